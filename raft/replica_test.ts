@@ -174,7 +174,7 @@ Deno.test("raft bug 33: members with different histories take identical snapshot
     command,
     client: fc.integer({ min: 1, max: 3 }),
     sequence: fc.integer({ min: 1, max: 20 }),
-    /** The member to stop or to restart with an empty state machine. */
+    /** The id of the follower to stop in this step; 0 for none. */
     turn: fc.constantFrom(0, 0, 0, 2, 3),
   });
   fc.assert(
@@ -308,7 +308,7 @@ Deno.test("replica: a read is answered once its read index is applied", () => {
   const [machine] = machines(1) as [KeyValueMachine];
   const group = new ReplicaGroup([machine], NEVER);
   const replica = group.elect(1);
-  // More entries than one call of `take` applies.
+  // Propose more entries than the 512 that one call of `take` applies.
   for (let sequence = 1; sequence <= 1000; sequence++) {
     replica.propose(sequence, sealed(put("a", `${sequence}`), { sequence }), 0);
   }
@@ -337,7 +337,7 @@ Deno.test("replica: follower reads see acknowledged writes and need a leader", (
   assertEquals(group.outcomes.get(2001), { kind: "unreadable", ticket: 2001 });
 });
 
-Deno.test("replica: a command is refused until every member supports its level", () => {
+Deno.test("replica: a command is refused until all members support its compatibility level", () => {
   const group = new ReplicaGroup([...machines(2), new KeyValueMachine(1)], NEVER);
   group.elect(1);
   assertEquals(group.propose(1, sealed(INCREMENT)), "upgrade_in_progress");

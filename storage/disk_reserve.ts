@@ -89,7 +89,7 @@ export class DiskReserve {
     const { freeBytes, reserveBytes, isLow } = this.status;
     const floorBytes = isFollower ? reserveBytes / 2 : reserveBytes;
     const isReached = isFollower ? freeBytes < floorBytes : isLow;
-    // A write may cross into the reserved space, but must leave at least half of it free.
+    // Allow a write that starts outside the reserve and leaves at least half of the reserve free.
     if (!isReached && freeBytes - bytes >= floorBytes / 2) return;
     this.#counters.fullWrites++;
     const message = `the disk is full: ${freeBytes} bytes are free, ${reserveBytes} are reserved`;

@@ -71,7 +71,7 @@ Deno.test("inventory: a copied data directory is flagged on its first open only"
   assertEquals([await isUnverified(original), await isUnverified(original)], [true, false]);
 });
 
-Deno.test("inventory: a lost first segment is damage, unless an old release ran last", async () => {
+Deno.test("inventory: a lost first segment is damage, except after a downgrade", async () => {
   await using folder = await temporaryFolder();
   const { store, directory } = await replicated(new RealDisk(), folder.path);
   await store.close();

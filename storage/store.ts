@@ -42,7 +42,7 @@ export interface StoreOptions {
   readonly fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
   /** Free disk space that new data may not use. If absent, there is no reserve. */
   readonly reserve?: ReserveSettings;
-  /** Selects the shards whose logs may use the disk reserve, as consumer group logs always may. */
+  /** Selects more shards whose logs may use the disk reserve; consumer group logs always may. */
   readonly mayUseReserve?: (key: ShardKey) => boolean;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;

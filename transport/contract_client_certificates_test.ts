@@ -88,7 +88,7 @@ mutual("a key of another certificate is refused before dialling", async (transpo
 eachEngine(
   "a cipher suite allow-list is enforced, or rejected if unsupported",
   async (engine) => {
-    // Deno's client prefers AES-256.
+    // Allow only ChaCha20. Deno's client negotiates AES-256, so it must be refused.
     const options = { cipherSuites: ["TLS_CHACHA20_POLY1305_SHA256"] };
     if (!engine.canCheckCipherSuites) {
       return assertEquals((await failureOf(listen(engine, options))).code, "unsupported");

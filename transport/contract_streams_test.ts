@@ -328,7 +328,7 @@ eachTransport(
         await pause(400);
         return before === written;
       }, "the writer stalls");
-      // Bounded by the receive windows and send buffer, far below the total.
+      // With no reader, the writer got only as far as the receive windows and send buffer allow.
       assertLess(written, 16 * 1024 * 1024);
       let received = 0;
       let buffer = new Uint8Array(65_536);

@@ -22,8 +22,8 @@ import {
 const alpn = ["felix/1"];
 
 /**
- * Waits for one message from the server. A client that closes before the handshake is confirmed
- * uses keys that a quiche server has dropped, so the close goes unnoticed until the idle timeout.
+ * Sends one message from server to client, to confirm the handshake. If a client closes earlier, it
+ * uses keys that a quiche server has dropped, and the close goes unnoticed until the idle timeout.
  */
 async function greet(server: Connection, client: Connection): Promise<void> {
   const stream = await server.openUnidirectional();
@@ -69,7 +69,7 @@ each("bulk data is transferred in both directions", async ({ client, server }) =
   await answering;
 });
 
-each("cancel is seen by the writer", async ({ client, server }) => {
+each("the writer notices that the reader cancelled", async ({ client, server }) => {
   const near = await client.openUnidirectional();
   await near.write(bytesOf("x"));
   const far = await server.acceptUnidirectional();
@@ -99,7 +99,7 @@ each(
   },
 );
 
-each("a stream finished late still ends", async ({ client, server }) => {
+each("a FIN sent after the data was read still arrives", async ({ client, server }) => {
   // The FIN is sent separately from the data, with and without unacked bytes.
   for (let round = 0; round < 20; round++) {
     const near = await client.openUnidirectional();

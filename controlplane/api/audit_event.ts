@@ -23,7 +23,7 @@ export type AuditEventName =
   | "resources.create";
 
 export interface AuditEvent {
-  /** RFC 3339. */
+  /** Time of the event, in RFC 3339 format. */
   readonly ts: string;
   readonly event: AuditEventName;
   readonly outcome: "ok" | "refused" | "error";

@@ -6,7 +6,7 @@ import { TestApi } from "./testing/api_fixture.ts";
 
 const TENANT = "/v1/tenants/t1";
 
-Deno.test("a staged key's tokens are valid until the key is retired", async () => {
+Deno.test("a signing key verifies tokens from its staging until it is retired", async () => {
   const api = await TestApi.open();
   const admin = () => api.token("t1", "tenant.manage:tenant:t1");
   const old = await admin();
@@ -30,7 +30,7 @@ Deno.test("a staged key's tokens are valid until the key is retired", async () =
   assertEquals((await api.ask(`GET ${TENANT}/signing-keys`, fresh)).status, 200);
 });
 
-Deno.test("issuers are validated, and only operators may change them", async () => {
+Deno.test("issuers are validated, and changing one needs a cluster permission", async () => {
   const api = await TestApi.open();
   const admin = await api.token("t1", "tenant.manage:tenant:t1");
   const operator = await api.token("t1", "tenant.manage:tenant:t1", "tenant.manage:cluster:*");

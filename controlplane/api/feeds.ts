@@ -43,7 +43,7 @@ export class Feeds {
     if (since > head() && !await barrierWithin(this.#store, CATCH_UP_MS)) {
       throw new StoreUnavailable("no leader confirmed the state");
     }
-    // The wait also ends when a restore replaces the state.
+    // Long poll: wait for the next sequence number to change, by a write or by a restore.
     if (since === head()) await this.#waiters.until(() => head() !== since, waitMs, gone);
     return feedOf(this.#store.state).since(since, limit);
   }

@@ -72,7 +72,7 @@ Deno.test("a change feed continues from the sequence number of its snapshot", as
   }
 });
 
-Deno.test("a page is limited in size and returns the next sequence number", async () => {
+Deno.test("a change feed page is size-limited and gives the next sequence number", async () => {
   const { api, viewer } = await open();
   const create = async (from: number, to: number) => {
     for (let at = from; at < to; at++) {
@@ -90,7 +90,7 @@ Deno.test("a page is limited in size and returns the next sequence number", asyn
   assertEquals([await page(0), await page(1000)], [[1000, 1000], [1, 1001]]);
 });
 
-Deno.test("assignments include the stream's routing and support long polls", async () => {
+Deno.test("the assignment feed includes stream routing and supports long polls", async () => {
   const { api, viewer } = await open();
   const waiting = api.ask("GET /v1/shard-assignments/changes?since=0&wait_ms=20000", viewer);
   await assign(api);

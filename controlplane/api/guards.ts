@@ -108,12 +108,15 @@ export function demandOfNode(request: Context<ApiVariables>, action: Action, id:
   request.set("object", formatObject(nodeObject(id)));
 }
 
-/** Requires `action` on the path's node, on its machine or on the cluster. */
+/** Requires `action` on the broker in the path, on that broker's machine or on the cluster. */
 export function overNode(action: Action): CallerGuard {
   return ofAny((request) => demandOfNode(request, action, request.req.param("node")!));
 }
 
-/** Like `overNode` for an additional worker of a machine, and like `overCluster` otherwise. */
+/**
+ * Requires `action` on the cluster. If the broker in the path is an additional worker of a machine,
+ * `action` on that worker or on its machine is enough.
+ */
 export function overWorkerOrCluster(action: Action): CallerGuard {
   return ofAny((request) => {
     const id = request.req.param("node")!;

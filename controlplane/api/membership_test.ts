@@ -110,7 +110,7 @@ Deno.test("the listing shows replica progress only from the current generation",
   assertEquals(await replicaSet(), undefined);
 });
 
-Deno.test("a late deregistration does not affect the broker's next incarnation", async () => {
+Deno.test("a deregistration sent before a broker registered again is refused", async () => {
   const { api } = await placedApi([]);
   const broker = await api.token("ops", "node.manage:node:n9");
   const register = { ...NODE, advertise_addr: "10.0.0.9:5001" };

@@ -58,7 +58,7 @@ Deno.test("a node's listing includes the regions bridged to its region", async (
   assertEquals(sources, [[], ["local"], []]);
 });
 
-Deno.test("node filters combine, also across pages", async () => {
+Deno.test("filters on the broker listing combine, also across pages", async () => {
   const { api, viewer } = await open();
   const listed = async (query: string) => {
     const { body } = await api.ask(`GET /v1/nodes?${query}`, viewer);
@@ -106,7 +106,7 @@ Deno.test("a node patch is validated, and allowed with the node's own token", as
   assertEquals((await api.ask("DELETE /v1/nodes/n1", own)).status, 403, "operators alone");
 });
 
-Deno.test("a feature is switched on when every serving node has it", async () => {
+Deno.test("a fleet feature can be enabled only if all serving brokers support it", async () => {
   const { api, viewer, manager } = await open();
   const finalize = (query = "") =>
     api.ask(`POST /v1/fleet/features/jump_hash_routing/finalize${query}`, manager);

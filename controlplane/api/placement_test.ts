@@ -70,7 +70,7 @@ Deno.test("only an unavailable shard can be abandoned", async () => {
   assertEquals([body.step, body.assignment.leader], ["discard", other]);
 });
 
-Deno.test("moves are paused for all instances", async () => {
+Deno.test("shard moves can be paused and resumed, and the plan shows the pause", async () => {
   const { api, manager, viewer } = await placedApi();
   assertEquals((await api.ask("POST /v1/placement/pause", manager)).body, { paused: true });
   assertEquals((await api.ask("GET /v1/placement/plan", viewer)).body.paused, true);

@@ -13,9 +13,9 @@ export function whyNotReady(
 }
 
 /**
- * Responds with 503 while this instance is not receiving the leader's writes: its state may lack a
- * revocation for as long as its disk is full. If there is no leader, requests are served, because
- * no instance has newer state.
+ * Responds with 503 while this instance lags behind the Raft leader, as on a full disk: it could
+ * accept a revoked credential. If there is no leader, requests are served, because no instance has
+ * newer state.
  */
 export function refuseWhileBehind(store: ApiContext["store"]): MiddlewareHandler {
   return async (_, next) => {

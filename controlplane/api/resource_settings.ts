@@ -8,7 +8,10 @@ import { hasOrWillHave } from "../state/commands/node_commands.ts";
 /** Fields that only a create request sets. */
 const FIXED = ["kind", "shards", "region", "routing", "durable", "cleanup_policy"] as const;
 
-/** `Quorum` for three or more durable replicas in a cluster that replicates; else `Leader`. */
+/**
+ * The default consistency: `Quorum` if the resource is durable, has three or more replicas and the
+ * cluster has replication enabled; otherwise `Leader`.
+ */
 export function defaultConsistency(
   state: Metadata,
   resource: Stream | Cache,

@@ -56,7 +56,7 @@ export interface RouteForm<Surroundings, Path, Query, Body, Given> {
   readonly body?: Body;
   /** The body may be missing. */
   readonly hasOptionalBody?: true;
-  /** Success responses by status, the default first; if absent, 204. */
+  /** Success responses by status; the first is the default. If absent, the route answers 204. */
   readonly answers?: Given;
   /** Error responses; default `REFUSALS`. */
   readonly refusals?: Answers;

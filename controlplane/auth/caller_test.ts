@@ -65,7 +65,7 @@ Deno.test("a broker-audience token is rejected except during a migration", async
   await callers({ acceptBrokerAudience: true }).ofTenant("t1", header);
 });
 
-Deno.test("an unknown tenant looks like a bad token once the state is loaded", async () => {
+Deno.test("an unknown tenant gets invalid_token, or 503 before the state is loaded", async () => {
   const header = await bearer(RFC_KEY, { tid: "t9" });
   const names = ["t9", "", "..", "../t1", "t1/", "T1", "__proto__", "constructor"];
   for (const tenant of names) {

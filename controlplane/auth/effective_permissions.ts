@@ -52,7 +52,7 @@ export function subjectsOf({ id, groups }: Principal, groupings: readonly Groupi
   let latest: readonly string[] = [id];
   for (let depth = 0; depth < MAX_DEPTH && latest.length > 0; depth++) {
     const next = latest.flatMap((user) => (rolesOf.get(user) ?? []).map(({ role }) => role));
-    // Group membership counts as a grouping for this evaluation only.
+    // Follow the principal's identity provider groups like assigned roles; they are not stored.
     if (depth === 0) next.push(...groups);
     latest = [...new Set(next)].filter((role) => !reached.has(role));
     for (const role of latest) reached.add(role);

@@ -50,7 +50,7 @@ Deno.test("a tenant's manager manages everything in it", () => {
   ]);
 });
 
-Deno.test("a namespace's manager manages what is in it", () => {
+Deno.test("a manager of a namespace also manages its streams and caches", () => {
   assertEquals(permissionsOf({ policies: policies("alice ns.manage namespace:t1/ns") }), [
     ...NAMESPACE_PERMISSIONS("ns/*"),
     "ns.manage:namespace:t1/ns",
@@ -102,7 +102,7 @@ Deno.test("role inheritance stops after ten levels", () => {
   assertEquals(permissionsOf(rules), ["node.view:cluster:*"]);
 });
 
-Deno.test("groups of the identity provider are subjects and lead to roles", () => {
+Deno.test("an identity provider's group grants its policies and roles to its members", () => {
   const staff = groupSubject("https://idp.example", "staff");
   assertEquals(staff, "group:https://idp.example#staff");
   const rules = {

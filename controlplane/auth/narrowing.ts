@@ -61,8 +61,8 @@ export function checkNarrowing(tenant: string, narrowing: Narrowing): void {
     }
   }
   if (permissions === undefined) return;
-  // An older control plane ignores `permissions`; `requested: []` makes it grant nothing instead of
-  // everything.
+  // Require `requested: []` with `permissions`: an older control plane ignores `permissions`, and
+  // then grants nothing instead of everything.
   if (requested?.length !== 0 || (resources?.length ?? 0) > 0) {
     const rule = "`permissions` needs `requested` to be [] and no `resources`";
     throw new Refused("bad_request", rule);
@@ -78,7 +78,7 @@ function cut(held: Permission, scope: RbacObject): Permission[] {
   const { action, object } = held;
   if (within(scope, object)) return [held];
   if (scope.kind === object.kind) return within(object, scope) ? [{ action, object: scope }] : [];
-  // A wildcard namespace is narrowed to the namespace that the scope names.
+  // A permission on all namespaces (`*`) is narrowed to the namespace that `scope` names.
   const [namespace = "*"] = scope.path;
   const reachesIn = scope.kind === "namespace" && object.tenant === scope.tenant &&
     object.path.length > 1 && object.path[0] === "*";

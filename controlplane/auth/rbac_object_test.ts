@@ -86,7 +86,7 @@ Deno.test("malformed objects do not parse", () => {
   for (const text of INVALID) assertEquals(parseObject(text), null, text);
 });
 
-Deno.test("a tenant may name its own objects and cluster objects", () => {
+Deno.test("parseObjectOf accepts the tenant's own and cluster objects, and no others", () => {
   assertEquals(parseObjectOf("t1", "stream:t1/a/b"), object("stream:t1/a/b"));
   assertEquals(parseObjectOf("t1", "cluster:*"), object("cluster:*"));
   assertEquals(parseObjectOf("t2", "stream:t1/a/b"), null);
@@ -159,7 +159,7 @@ Deno.test("a scope contains a target exactly if it covers all its resources", ()
   assertEquals([objects.length, contained > objects.length], [69, true]);
 });
 
-Deno.test("a cache contains its keys and a prefix its longer prefixes, not vice versa", () => {
+Deno.test("permission on a cache or key prefix covers narrower keys, not vice versa", () => {
   const ends = ["*", "c", "c/*", "c/a*", "c/a/b*", "c/a/b"];
   const chain = ["namespace:t1/ns", ...ends.map((end) => `cache:t1/ns/${end}`)];
   for (const [wide, scope] of chain.entries()) {

@@ -91,7 +91,7 @@ Deno.test("forged, malformed and unauthorized delegations are refused", async ()
   assertEquals((await demanded({ permissions: [] })).status, 403);
 });
 
-Deno.test("migration mode accepts tokens without may_act", async () => {
+Deno.test("in migration mode, a token without a may_act claim can be delegated", async () => {
   const subject_token = await labToken(RFC_KEY, { ...CLIENT, may_act: undefined });
   const { expires_in } = await delegation(true).delegate(GATEWAY, {
     grant_type: GRANT,

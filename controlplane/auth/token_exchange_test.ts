@@ -111,7 +111,7 @@ Deno.test("groups of a provider that is no longer trusted are ignored", async ()
   assertEquals((await claimsOf(refreshed)).permissions, BROKER_PERMISSIONS);
 });
 
-Deno.test("reusing a refresh token revokes its family", async () => {
+Deno.test("reusing a refresh token revokes all refresh tokens of that login", async () => {
   const { state, exchange, login, told } = createLab();
   const first = await login();
   const second = await exchange.refresh("t1", first);
@@ -156,7 +156,7 @@ Deno.test("a refresh cannot change the audience", async () => {
   assertEquals((await refusalOf(() => exchange.refresh("t1", wider))).status, 400);
 });
 
-Deno.test("an invalid exchange is refused with the first check that fails", async () => {
+Deno.test("an invalid token exchange gets the error of the first failing check", async () => {
   const { state, exchange, login } = createLab();
   const token = await providerToken(key);
   const refusal = async (tenant: string, header: string | null, request: Narrowing = {}) => {
@@ -186,7 +186,7 @@ Deno.test("no token is issued if its refresh token cannot be stored", async () =
   assertEquals(told, []);
 });
 
-Deno.test("cache key permissions come from a policy or from narrowing", async () => {
+Deno.test("a token can be limited to cache keys by a policy or by the request", async () => {
   const { state, login } = createLab();
   const policy = { subject: alice, action: "cache.write", object: "cache:t1/ns/c/user:1" };
   state.rules.policies = [...state.rules.policies, policy];

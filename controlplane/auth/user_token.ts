@@ -9,7 +9,7 @@ import type { RbacObject } from "./rbac_object.ts";
 import { Refused } from "./refusal.ts";
 
 const OBJECT_KINDS: readonly string[] = ["stream", "cache", "group"];
-/** Each action on groups, with the action that implies it. */
+/** Each consumer group action, followed by the broader action that implies it, if any. */
 const GROUP_ACTIONS: readonly (readonly Action[])[] = [
   ["group.read"],
   ["group.consume", IMPLIED_ACTIONS["group.consume"]],
@@ -79,7 +79,10 @@ function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
     broader !== undefined && allows(counted, broader, wanted.object);
 }
 
-/** The group-level permissions in `held` that limit this permission on its streams. */
+/**
+ * The permissions in `held` on individual consumer groups that restrict the given permission: those
+ * for a related action on overlapping streams.
+ */
 function groupLimitsOf(held: readonly Permission[], { action, object }: Permission): Permission[] {
   const family = GROUP_ACTIONS.find((each) => each.includes(action));
   const stream = streamOf(object);

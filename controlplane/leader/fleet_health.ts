@@ -12,7 +12,7 @@ export const CLOCK_TOLERANCE_MS = 5000;
 
 /** The time on which most brokers agree. */
 export interface MajorityClock {
-  /** The agreed wall time minus the leader's monotonic time. */
+  /** The wall time on which the brokers agree, minus the leader's monotonic time. */
   readonly baseMs: number;
   /** How many brokers agree. */
   readonly brokers: number;

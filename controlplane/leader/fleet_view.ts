@@ -77,7 +77,7 @@ export class FleetView {
     return ({ node_id, status }) => {
       const heard = nodes.get(node_id);
       if (ageMs > MAX_AGE_MS || heard === undefined) return undefined;
-      // A registration after the snapshot counts as a heartbeat.
+      // The broker registered again since the leader's data was fetched: count that as a heartbeat.
       return heard.incarnation < status.incarnation
         ? { incarnation: status.incarnation, silentMs: ageMs, health: undefined }
         : { ...heard, silentMs: heard.silentMs + ageMs };
@@ -100,7 +100,8 @@ export class FleetView {
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
     }
-    // Declaring the clock wrong needs a majority; noticing that it was corrected does not.
+    // If the local clock was marked wrong, check whether it has been corrected. That needs no
+    // majority of brokers, unlike marking it wrong.
     if (this.clockOffsetMs !== 0) this.#setOffset(wallMs() - nowMs() - this.#baseMs!);
   }
 
@@ -122,7 +123,8 @@ export class FleetView {
         silentMs: liveness.silentMs(node, nowMs),
         health: liveness.health.shown(node, majority),
       }]),
-      // One broker's credential must not be enough to change when tokens expire.
+      // Require two agreeing brokers, so that one broker cannot shift the clock that expires
+      // tokens.
       wallMs: majority !== null && majority.brokers > 1 ? majority.baseMs + nowMs : null,
     };
   }

@@ -49,7 +49,7 @@ Deno.test("clock skew is measured against the broker majority, not the Raft lead
   assertEquals(writes, 0);
 });
 
-Deno.test("two brokers that disagree have no majority", async () => {
+Deno.test("no clock offset is reported if the only two brokers' clocks disagree", async () => {
   assertEquals(await (await open(2)).beat(HOUR_MS, 0), [null, null]);
 });
 

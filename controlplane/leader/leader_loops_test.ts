@@ -65,7 +65,7 @@ async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS)
   return { store, heartbeats, loops };
 }
 
-Deno.test("a leader that its followers cannot reach is replaced at once [FO5]", async () => {
+Deno.test("a shard leader that its followers cannot reach is replaced at once [FO5]", async () => {
   const { store, heartbeats, loops } = await open();
   const assignment = () => [...store.state.assignments.values()][0]!;
   const { leader, replicas } = assignment();
@@ -77,13 +77,13 @@ Deno.test("a leader that its followers cannot reach is replaced at once [FO5]", 
   await loops.stop();
 });
 
-Deno.test("a silent leader is replaced by the first sweep after it expires [FO5]", async () => {
+Deno.test("a shard fails over as soon as its leader's heartbeat expires [FO5]", async () => {
   let nowMs = 0;
   const { store, heartbeats, loops } = await open(() => nowMs, 1);
   const assignment = () => [...store.state.assignments.values()][0]!;
   const { leader, replicas } = assignment();
   await heartbeats.take({ node_id: leader, incarnation: 1, suspects: [] });
-  // The expiry timeout plus the regrant margin.
+  // The heartbeat expiry timeout plus the extra wait before shards are reassigned.
   nowMs = 18_750;
   for (const node_id of replicas) await heartbeats.take({ node_id, incarnation: 1, suspects: [] });
   nowMs++;

@@ -41,7 +41,7 @@ export class NodeLiveness {
     this.health = new FleetHealth(settings.expiryTimeoutMs);
   }
 
-  /** Records a heartbeat; returns whether it names a new suspect. */
+  /** Records a heartbeat; returns whether it reports a peer as newly unreachable. */
   hear(beat: NodeIncarnation, suspects: readonly string[], nowMs: number): boolean {
     const { incarnation } = beat;
     const before = this.#heard.get(beat.node_id)?.suspects ?? [];
@@ -58,7 +58,10 @@ export class NodeLiveness {
     return 0;
   }
 
-  /** Discounts the last `deafMs`, during which this instance itself was stalled. */
+  /**
+   * Subtracts `deafMs`, for which this instance was stalled, from every broker's silence, and
+   * forgets their reports of unreachable peers.
+   */
   excuse(deafMs: number, nowMs: number): void {
     for (const heard of this.#heard.values()) {
       heard.atMs = Math.min(nowMs, heard.atMs + deafMs);

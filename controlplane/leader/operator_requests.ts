@@ -31,7 +31,7 @@ export interface MoveRequest {
   readonly isDryRun: boolean;
 }
 
-/** Request to abandon all of a shard's replicas except the one on `kept`, if not `null`. */
+/** Request to abandon a shard's replicas: all of them, or all but the one on broker `kept`. */
 export interface AbandonRequest {
   readonly key: ShardKey;
   readonly kept: string | null;

@@ -183,7 +183,10 @@ export class ShardPlacement {
     }
   }
 
-  /** Writes the steps' assignments and returns each outcome; `null` if this instance is fenced. */
+  /**
+   * Writes the steps' assignments and returns each outcome; `null` if this instance's fencing token
+   * for placement is stale.
+   */
   async write(steps: readonly PlannedStep[]): Promise<readonly WriteOutcome[] | null> {
     const actions: StepAction[] = [];
     const writes = steps.flatMap((step): AssignmentWrite[] => {

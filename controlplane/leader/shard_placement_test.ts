@@ -123,7 +123,7 @@ Deno.test("placement is idle until the state changes", async () => {
   assertEquals([leadersOf(store), counters.written], [["n1"], 2]);
 });
 
-Deno.test("a plan is discarded on a leader change or a pause", async () => {
+Deno.test("a placement plan is discarded on a Raft leader change or a pause", async () => {
   const store = await fleet("n1");
   const streams = [streamOf("a", { shards: 600, durable: false })];
   await store.write({ op: "create_resources", streams, caches: [] });

@@ -12,7 +12,7 @@ const RESTART_MS = 1000;
  */
 const BUNDLED = ["--no-config", "--unstable-no-legacy-abort"];
 
-/** What to run, and where to report. */
+/** The local control plane members to run, and callbacks for their starts and errors. */
 export interface GroupOptions {
   readonly group: LocalGroup;
   readonly directory: string;
@@ -40,7 +40,8 @@ export async function runMembers(
       const child = supervisor.start(args, variablesOf(group, member, directory));
       started(member.id, child.process.pid);
       const { code, signal } = await child.status;
-      // Invalid settings or an address in use: a restart would fail in the same way.
+      // An exit code other than 0 or 70 means invalid settings or an address in use. A restart
+      // would fail in the same way, so stop all members.
       if (signal === null && code !== 0 && code !== 70) supervisor.stop(code);
       if (supervisor.stopping.aborted) return;
       err(`controlplane: member ${member.id} exited (${signal ?? code}); restarting\n`);

@@ -55,7 +55,9 @@ export class OperatorAccess {
     void this.#renew();
   }
 
-  /** Rewrites the file with the current process ids, once the control plane is reachable. */
+  /**
+   * Rewrites `controlplane.json` with the current process ids, once the control plane is reachable.
+   */
   refresh(): void {
     if (!this.#isOpen || this.#isClosed) return;
     const { group, pids, scheme } = this.#options;

@@ -75,7 +75,7 @@ export interface ReplicaReport {
    * true for the rest of the generation.
    */
   readonly settled?: boolean;
-  /** The next generation, if it has the same voters; its first report inherits `settled`. */
+  /** The next generation's number, if its voters are unchanged; it then starts out as `settled`. */
   readonly settled_next?: number;
 }
 

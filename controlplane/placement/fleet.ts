@@ -39,7 +39,7 @@ export interface Broker {
   roles: number;
   /** Shards that it will lead once the current moves finish. */
   leads: number;
-  /** Moves to this broker minus moves from it, among those delayed by the concurrent move limit. */
+  /** Moves to this broker minus moves from it, counting only moves that wait for a free slot. */
   queued: number;
 }
 
@@ -90,7 +90,9 @@ export class Fleet {
   readonly #receiving = new Set<string>();
   /** Whether any machine has several workers that take shards. */
   readonly hasWorkers: boolean;
-  /** Soft limit on the replicas of a broker that is chosen to lead a new shard. */
+  /**
+   * Soft limit on the number of replicas that a broker may hold and still get a new shard to lead.
+   */
   readonly cap: number;
   /** Target maximum of shards led per broker. */
   readonly leaderShare: number;

@@ -18,7 +18,8 @@ export function trackJoins(
     if (replica === undefined) continue;
     const text = keyText(key);
     const report = reports.get(text);
-    // Once a move has stopped writes, time it only from the leader's report at that generation.
+    // After a move has stopped writes, start the stall timer only once the leader has reported at
+    // the current generation.
     if (state === "draining" && report?.generation !== generation) continue;
     const offset = lastOffset(report, replica);
     const known = before.get(text);

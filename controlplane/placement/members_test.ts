@@ -52,12 +52,12 @@ Deno.test("a shard waits for its only replica until it is abandoned [FO8]", () =
   assertEquals(setOf(cluster), ["d"]);
 });
 
-Deno.test("a draining replica leaves once the others have a quorum [ME1 ME2]", () => {
+Deno.test("a draining replica is removed once the rest have the newest records [ME1 ME2]", () => {
   const cluster = start();
   cluster.kill("e");
   cluster.set("draining", ["c"]);
   assertEquals([step(cluster), step(cluster)], ["reseat", "admit"]);
-  // If `d` joined now, `b` and `d` would be a majority without the last acknowledged record.
+  // If `d` replaced `c` now, `b` and `d` would form a majority that lacks the last acked record.
   const early = { caught_up: ["c"], offsets: { b: 4999, c: 5000, d: 4999 } };
   assertEquals(step(cluster, early), "waiting: destination catching up");
   assertEquals(setOf(cluster), ["a", "b", "c", "d"]);
@@ -77,7 +77,7 @@ Deno.test("a lost replica is replaced even if its first replacement dies [ME3]",
   }
 });
 
-Deno.test("a set of two gains a third replica, which survives a failover [ME4]", () => {
+Deno.test("a two-replica shard gains a third replica, which survives a failover [ME4]", () => {
   for (const last of ["seat", "place"]) {
     const cluster = start({}, ["b"]);
     cluster.kill("e");
@@ -87,7 +87,7 @@ Deno.test("a set of two gains a third replica, which survives a failover [ME4]",
   }
 });
 
-Deno.test("a halted replica is no move destination, and is later replaced [ME5]", () => {
+Deno.test("a shard is not moved to a halted replica, which is later replaced [ME5]", () => {
   const cluster = start({ replication_factor: 2 }, ["b"]);
   const halt = {
     reason: "needs_bootstrap",
@@ -118,7 +118,7 @@ Deno.test("a damaged replica is replaced within seconds", () => {
   assertEquals(step(cluster, halted), "restore");
 });
 
-Deno.test("a stalled replica yields its move slot to another shard [ME6]", () => {
+Deno.test("a replica whose copying stalls frees its move slot for another shard [ME6]", () => {
   const cluster = start({}, ["b"]);
   cluster.streams.push({ ...cluster.streams[0]!, stream: "t" });
   const other = { ...cluster.at("s"), stream: "t", leader: "d" };

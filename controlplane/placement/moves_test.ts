@@ -25,7 +25,7 @@ function draining(brokers: number, changes: Partial<Stream> = {}): [Cluster, str
   return [cluster, leader];
 }
 
-Deno.test("moves: a single-replica shard is copied, fenced, then handed to the destination", () => {
+Deno.test("moves: a single-replica shard is copied, stops writes, then changes leader", () => {
   for (const consistency of ["Leader", "Quorum"] as const) {
     const [cluster, old] = draining(2, { consistency });
     const destination = other(cluster);
@@ -44,7 +44,7 @@ Deno.test("moves: a single-replica shard is copied, fenced, then handed to the d
     assertEquals(cluster.pass(), { "s/0": "fence" });
     assertEquals([cluster.at("s").state, cluster.at("s").successor], ["draining", destination]);
 
-    // A report from the staged generation does not count for the fenced generation.
+    // The leader's report from before writes were stopped is of an older generation: ignored.
     assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
     cluster.report("s", { drained: false });
     assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
@@ -89,10 +89,10 @@ Deno.test("moves: an in-sync follower takes over, then the old leader leaves", (
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: a Quorum shard replaces only its old leader with the destination", () => {
+Deno.test("moves: the destination replaces a Quorum shard's leader; the followers stay", () => {
   const [cluster, old] = draining(5, QUORUM);
   const followers = cluster.at("s").replicas;
-  // The other replicas already lead their share, so the destination is outside the set.
+  // Give the followers their share of leaders, so that the move goes to a broker with no replica.
   cluster.report("s", { caught_up: [] });
   cluster.streams = [...cluster.streams, streamOf("x"), streamOf("y")];
   const place = (name: string, leader: string) => {
@@ -117,7 +117,7 @@ Deno.test("moves: a Quorum shard replaces only its old leader with the destinati
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: a destination that dies or halts is dropped, even after the fence", () => {
+Deno.test("moves: a destination that dies or halts is dropped, even after writes stop", () => {
   const [cluster, old] = draining(3);
   cluster.pass();
   const first = cluster.at("s").successor!;
@@ -173,7 +173,7 @@ Deno.test("moves: no acknowledged record is lost if the only replica dies at any
   assertEquals([state, successor, move_reason], ["assigning", undefined, undefined]);
 });
 
-Deno.test("failover: followers depose a leader at every step of a move", () => {
+Deno.test("failover: at every step of a move, an unreachable leader is replaced", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     for (const isFenced of [false, true]) {
       const [cluster] = draining(4, { ...QUORUM, consistency });
@@ -243,7 +243,7 @@ Deno.test("first placement: a Quorum shard waits until a majority of its brokers
   assertEquals([replicasOf(small), listReplication(small.input()).under_replicated], [["a"], 1]);
 });
 
-Deno.test("failover: a halted leader is replaced even if reports are required", () => {
+Deno.test("failover: a halted leader is replaced even with promoteRequireReport set", () => {
   const [cluster, old] = draining(3, QUORUM);
   cluster.policy = { ...cluster.policy, promoteRequireReport: true };
   const halt = { reason: "needs_bootstrap", generation: 1, since_millis: 0 } as const;
@@ -277,7 +277,7 @@ Deno.test("moves: a move never times out once it has stopped writes", () => {
   assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
 });
 
-Deno.test("moves: a fenced shard does not wait for a stalled destination", () => {
+Deno.test("moves: a stalled destination is dropped within seconds once writes have stopped", () => {
   const [cluster, old] = draining(2);
   cluster.pass();
   cluster.report("s");
@@ -371,7 +371,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica is kept only if the replica set had an even size", () => {
+Deno.test("failover: a joining replica is kept only if the other voters are even in number", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
@@ -390,7 +390,7 @@ Deno.test("failover: a joining replica is kept only if the replica set had an ev
   }
 });
 
-Deno.test("failover: Leader consistency elects the longest log and keeps the set", () => {
+Deno.test("failover: Leader consistency promotes the longest log, dropping no replica", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.caches = [cacheOf("s", { replication_factor: 3 })];
   cluster.pass();
@@ -401,7 +401,7 @@ Deno.test("failover: Leader consistency elects the longest log and keeps the set
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: with two replicas and Leader consistency, a recent follower leads", () => {
+Deno.test("failover: a Leader-consistency pair promotes its follower if recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();
@@ -416,7 +416,7 @@ Deno.test("failover: with two replicas and Leader consistency, a recent follower
   assertEquals([cluster.pass(), replicasOf(cluster)], [{ "s/0": "place" }, [follower]]);
 });
 
-Deno.test("failover: followers that cannot reach a live leader depose it", () => {
+Deno.test("failover: a live leader is replaced if its followers cannot reach it", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -430,7 +430,7 @@ Deno.test("failover: followers that cannot reach a live leader depose it", () =>
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("failover: a leader is replaced while a replica joins, or when it is halted", () => {
+Deno.test("failover: works while a replica joins, and replaces a halted leader", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
   cluster.pass();

@@ -37,7 +37,7 @@ function start(): Cluster {
   return cluster;
 }
 
-Deno.test("operator: a move to an in-sync replica fences at once", () => {
+Deno.test("operator: a move to an in-sync replica stops writes at once, with no copying", () => {
   const cluster = start();
   cluster.paused = true;
   const step = requestMove(cluster.input(), KEY, "b");
@@ -50,7 +50,7 @@ Deno.test("operator: a move to an in-sync replica fences at once", () => {
   assertEquals([cluster.at("s").leader, cluster.at("s").replicas], ["b", ["a"]]);
 });
 
-Deno.test("operator: a move to another broker is staged, and shown with its lag", () => {
+Deno.test("operator: a move to a broker with no replica copies first, and lists its lag", () => {
   const cluster = start();
   for (const id of ["a", "b", "c"]) cluster.join(id, { zone: id === "a" ? "x" : "y" });
   const step = requestMove(cluster.input(), KEY, "c");
@@ -106,7 +106,7 @@ Deno.test("operator: an invalid move is refused with a specific code [MO12]", ()
   refuse("unknown_shard", "d", { ...KEY, stream: "new" });
 });
 
-Deno.test("operator: cancel stops a move before the fence and reverts it afterwards", () => {
+Deno.test("operator: a move can be cancelled both before and after it stops writes", () => {
   const cluster = start();
   assertRefused("not_moving", () => cancelMove(cluster.input(), KEY));
   const started = cluster.nowMillis;

@@ -30,7 +30,10 @@ export class Slots {
     return this.maxPerNode > 0 && [leader, receiver].some(isFull) ? WAITING.nodeSlot : null;
   }
 
-  /** Takes a slot for a move; `receiver` is `undefined` if it was dropped. */
+  /**
+   * Counts a running move toward the limits; `receiver` is `undefined` if the move has lost its
+   * destination.
+   */
   take(leader: string, receiver: string | undefined): void {
     this.#taken++;
     for (const id of receiver === undefined ? [leader] : [leader, receiver]) {

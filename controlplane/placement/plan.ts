@@ -27,7 +27,8 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   }
   const handOver = planImpairedLeader(pass, shard, current);
   if (handOver !== null) return handOver;
-  // When leaders cannot move, replica changes go first so that a waiting move cannot block them.
+  // If leader moves are disabled, plan follower changes first, or a move that waits forever would
+  // block them.
   const rules = pass.input.movesLeaders === false
     ? [planSetChange, planLeaderMove]
     : [planLeaderMove, planSetChange];

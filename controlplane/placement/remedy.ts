@@ -36,7 +36,10 @@ function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignmen
     );
 }
 
-/** Whether the shard has a leader that serves alone, or a majority of usable replicas. */
+/**
+ * Whether the shard can be served: a majority of its replicas is usable or, with `Leader`
+ * consistency, its leader is.
+ */
 export function canBeServed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { isQuorum, durable } = shard.owner;
   // With `Leader` consistency an elected leader serves without its followers.

@@ -47,7 +47,7 @@ function shared(a: readonly Entry[], b: readonly Entry[]): number {
 class Shard {
   readonly cluster: Cluster;
   readonly logs = new Map<string, Entry[]>();
-  /** Brokers that lost their volume, by the generation at which they did. */
+  /** For each broker that lost its volume, the shard's generation at that time. */
   readonly wiped = new Map<string, number>();
   acknowledged: Entry[] = [];
   #open: ShardAssignment | undefined;

@@ -8,7 +8,7 @@ import { learnerOf, members } from "./evidence.ts";
 import type { Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
 
-/** Whether enough followers hold the records below `offset` for a majority with the leader. */
+/** Whether a majority of the voters, counting the leader, has all records below `offset`. */
 function isHeld(report: ReplicaReport, assignment: ShardAssignment, offset: number): boolean {
   const voters = members(assignment);
   const holders = voters.filter((id) =>
@@ -35,8 +35,9 @@ export function noteSettled(
 }
 
 /**
- * Keeps the replica set settled in the assignment `after` if its voters are unchanged. A set of two
- * replicas that has lost one could not become settled again.
+ * Carries the report's `settled` flag (the replica set may change) over to the assignment `after`
+ * if the voters are the same. Otherwise a set of two replicas that has lost one could never be
+ * changed again.
  */
 export function carrySettled(
   held: ReplicaReport,

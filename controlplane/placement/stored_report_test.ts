@@ -49,7 +49,7 @@ Deno.test("stored report: a replica lost with its volume does not count", () => 
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 
-Deno.test("stored report: once a majority has caught up, that holds for the generation", () => {
+Deno.test("stored report: a replica set stays free to change once a majority has caught up", () => {
   const behind = keepReport(undefined, reportOf(99), at);
   const later = keepReport(behind, reportOf(100, { leader_offset: 500 }), at);
   const without = keepReport(later, reportOf(null, { leader_offset: 900 }), at);

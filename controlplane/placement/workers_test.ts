@@ -66,7 +66,7 @@ function settle(cluster: Cluster): void {
   assert(advance(cluster, 2000), `no rest: ${JSON.stringify(plan(cluster.input()))}`);
 }
 
-Deno.test("workers: no history puts two voters of a shard on one machine", () => {
+Deno.test("workers: no sequence of changes puts two voters of a shard on one machine", () => {
   const change = fc.record({
     what: fc.constantFrom("resize", "kill", "kill one", "drain", "wait", "move", "create"),
     at: fc.nat(4),
@@ -172,7 +172,7 @@ Deno.test("with one worker each, a rolling restart leaves every stream's leaders
   for (const [name, { length }] of led) assert(length <= 3, `${name} leads ${length} of 6`);
 });
 
-Deno.test("workers: a machine is evicted although the others have idle workers", () => {
+Deno.test("workers: a machine can be evicted when all other machines have a replica", () => {
   const cluster = open({ ...THREE, machines: [2, 2, 2] });
   settle(cluster);
   const leaving = workersOf(cluster, "node-3");
@@ -184,7 +184,7 @@ Deno.test("workers: a machine is evicted although the others have idle workers",
   }
 });
 
-Deno.test("workers: a machine cannot adopt a second replica of the same shard", () => {
+Deno.test("workers: taking over a data directory never gives a machine two replicas", () => {
   const cluster = open({ ...THREE, streams: [{ ...THREE.streams[0]!, shards: 1 }] });
   settle(cluster);
   cluster.kill("node-3");

@@ -146,8 +146,9 @@ function loopsOf(
       hint: "set the clock, and check the machine's time synchronization",
     });
   };
-  // Use the brokers' majority clock: log timestamps never go back, so one entry from a wrong clock
-  // would have a lasting effect. Placement judges the age of reports by the same clock.
+  // Timestamp commands by the clock that most brokers agree on: Raft log timestamps never go back,
+  // so one from a wrong clock would have a lasting effect. Placement judges the age of reports by
+  // the same clock.
   const clusterMs = () => heartbeats.fleet.wallMs();
   store.wallMs = clusterMs;
   const liveness = () => heartbeats.liveness;

@@ -8,7 +8,7 @@ import { checkBackend } from "./settings.ts";
 const BACKEND = "FELIX_CONTROLPLANE_STORAGE_BACKEND";
 const DATABASE = { FELIX_CONTROLPLANE_POSTGRES_URL: "postgres://127.0.0.1/felix" };
 
-Deno.test("a URL selects PostgreSQL unless another backend is named", () => {
+Deno.test("a database URL is refused as PostgreSQL unless another backend is named", () => {
   const check = (env: Record<string, string>): void => checkBackend((name) => env[name], false);
   assertThrows(() => check(DATABASE), Error, "PostgreSQL");
   check({ ...DATABASE, [BACKEND]: "raft" });

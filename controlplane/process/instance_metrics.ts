@@ -141,7 +141,9 @@ export class InstanceMetrics {
   }
 }
 
-/** Exports a gauge under its legacy `_total` name and without the suffix. */
+/**
+ * Exports a gauge twice: under its legacy name, which ends in `_total`, and without that suffix.
+ */
 function renamed(name: string, help: string, read: () => number): Family[] {
   return [gauge(name, help, read), gauge(name.replace(/_total$/, ""), help, read)];
 }

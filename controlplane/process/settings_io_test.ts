@@ -74,7 +74,7 @@ Deno.test("an invalid setting is refused by name", () => {
   assertThrows(() => read({}, "{"), ConfigError, "f line 1");
 });
 
-Deno.test("no server warns that a control plane setting is unknown", () => {
+Deno.test("the check for unknown variables accepts every control plane setting", () => {
   const names = Object.fromEntries([...SETTINGS.byName.keys()].map((name) => [name, "x"]));
   assertEquals(unknownVariables({ ...names, FELIX_REGION_IT: "x" }), [
     { name: "FELIX_REGION_IT", didYouMean: ["FELIX_REGION_ID"] },

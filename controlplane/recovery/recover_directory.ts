@@ -59,7 +59,8 @@ async function recover(request: RecoveryRequest): Promise<Recovery> {
   const { dataDirectory, member, keep, credential, commit } = request;
   const disk = new RealDisk();
   const [current, next] = [join(dataDirectory, "metadata"), join(dataDirectory, "metadata.new")];
-  // A crash between the two renames leaves only the new directory, which is complete by then.
+  // If an earlier recovery crashed between its two renames, only `metadata.new` exists, and it is
+  // complete.
   const source = [current, next].find((path) => existsSync(join(path, "log")));
   if (source === undefined) {
     const advice = "give --data, or copy the metadata of any one machine there from a backup";

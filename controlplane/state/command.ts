@@ -117,7 +117,7 @@ export interface AssignmentWrite {
 export type ShardCommand =
   | { readonly op: "take_placement_lease"; readonly holder: string }
   | { readonly op: "set_moves_paused"; readonly paused: boolean }
-  /** Each write must match its expected generation, and `fence` the newest fencing token. */
+  /** Writes assignments. Each needs its expected generation; `fence` must be the newest token. */
   | {
     readonly op: "put_shard_assignments";
     readonly writes: readonly AssignmentWrite[];
@@ -236,7 +236,7 @@ export type SettingCommand =
     readonly op: "set_region_bridge";
     readonly bridge: Bridge;
     readonly exists: boolean;
-    /** The proposer's configured bridges: the list to change if none is stored yet. */
+    /** The proposing member's configured bridges; they are the starting list if none is stored. */
     readonly initial: readonly Bridge[];
   };
 

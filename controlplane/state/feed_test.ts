@@ -23,7 +23,7 @@ Deno.test("pages have no gaps, and missed changes are detectable", () => {
   assertEquals(page(99), [[], 25], "the feed is behind the reader: it began anew");
 });
 
-Deno.test("a conforming reader never misses a change unnoticed", () => {
+Deno.test("a feed reader that checks sequence numbers detects every missed change", () => {
   const sizes = fc.tuple(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 7 }));
   const steps = fc.array(fc.oneof(fc.constant("read" as const), fc.nat(12)), { maxLength: 40 });
   fc.assert(fc.property(sizes, steps, ([capacity, limit], run) => {

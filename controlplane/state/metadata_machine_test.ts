@@ -54,7 +54,7 @@ Deno.test("a recreated resource gets a new incarnation once all brokers support 
   assertEquals(make("c", 5), 5);
 });
 
-Deno.test("jump hash needs every broker's support, and then becomes the default", () => {
+Deno.test("jump hash routing needs every broker's support, then becomes the default", () => {
   const machine = TestMachine.withBasics();
   const finalize: Command = { op: "finalize_fleet_feature", feature: "jump_hash_routing" };
   const routingOf = (name: string) => machine.state.streams.get(`t1\0ns\0${name}`)?.routing;

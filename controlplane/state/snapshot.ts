@@ -71,8 +71,8 @@ function* lines(state: Metadata): Generator<Line> {
   }
   for (const name of FEED_NAMES) {
     const feed: Feed<FeedItem> = state[name] as unknown as Feed<FeedItem>;
-    // Omit the empty feed: members below compatibility level 6 cannot read it, and it stays empty
-    // while there are any.
+    // Omit an empty revocation feed: members below compatibility level 6 cannot read it. It stays
+    // empty for as long as the group has such a member.
     if (name === "revocationFeed" && feed.nextSeq === 0) continue;
     yield { feed: name, next_seq: feed.nextSeq, items: [...feed.kept()] };
   }

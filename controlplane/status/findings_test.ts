@@ -53,7 +53,7 @@ Deno.test("an unreachable replica is reported, and its shard is under-replicated
   assertEquals(codes(), [`replica_halted ${far}`]);
 });
 
-Deno.test("while shards move, the advice for unconfirmed replicas is to pause placement", () => {
+Deno.test("if a moving shard's replicas are unreported, the advice is to pause placement", () => {
   const { cluster, found, near } = healthy();
   cluster.wait(60_000);
   const input = cluster.input();
@@ -134,7 +134,7 @@ Deno.test("lost brokers are reported, and a stuck shard comes with its remedy", 
   assert(first!.advice.endsWith(`felix shard abandon t1/ns/orders/0 --keep ${near}`));
 });
 
-Deno.test("silent and non-voting members are reported", () => {
+Deno.test("unresponsive and non-voting Raft members are reported", () => {
   const { found } = healthy();
   const followers = [{ id: 2, match: 0, state: "probe", silentMs: 6000 }] as const;
   const group = { voters: [ONE!, TWO!], learners: [THREE!], followers };
@@ -189,7 +189,7 @@ Deno.test("the workers of a machine count as one machine, and are reported as on
   assertEquals(down(), [["node-1", "felix cluster remove node-1"]]);
 });
 
-Deno.test("a machine's clock has one vote, however many workers it has", () => {
+Deno.test("a machine counts once toward the majority clock, however many workers it has", () => {
   const { nodes } = new Cluster(["node-1", "node-1.worker-2", "node-1.worker-3", "b", "c"]);
   const health = new FleetHealth(1000);
   for (const node_id of nodes.keys()) {

@@ -62,7 +62,7 @@ export function* brokerFindings(
   const running = nodes.filter(isUp);
   const runningMachines = new Set(running.map(({ node_id }) => machineOf(node_id)));
   const reported = new Set<string>();
-  // Sorted by id, so that a finding shared by all workers is reported under their machine.
+  // Sort by id, so that a finding shared by a machine's workers is reported for the first one.
   for (const node of nodes.toSorted((a, b) => compareText(a.node_id, b.node_id))) {
     const { node_id, spec } = node;
     const host = hostOf(spec.client_addr ?? spec.advertise_addr);

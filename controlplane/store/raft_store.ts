@@ -129,7 +129,8 @@ export class RaftStore implements MetadataStore {
   }
 
   async write(command: Command): Promise<unknown> {
-    // Use the group's compatibility level as known here, which is lower if this member lags.
+    // Send the command at the group's compatibility level, or at the level that it needs if that is
+    // higher: a lagging member may not know the group's current level yet.
     const level = Math.max(this.#member.loop?.replica.level ?? 1, levelOf(command));
     const result = await unlessUnavailable(this.#member.write(encodeCommand(command), level));
     // For a duplicate command, the group may no longer have the original result.

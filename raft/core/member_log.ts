@@ -9,7 +9,7 @@ import { EntryKind } from "./entry.ts";
 import type { Entry, Position } from "./entry.ts";
 import type { Restored, Snapshot } from "./journal_record.ts";
 
-/** A membership and the index of its entry. */
+/** A group membership and the index of the log entry that holds it. */
 interface Placed {
   readonly index: number;
   readonly configuration: Configuration;

@@ -109,7 +109,7 @@ function hasCaughtUp({ log, leadership, limits }: MemberState, id: MemberId): bo
   return peer?.state === "replicate" && log.last - peer.match <= limits.entries;
 }
 
-/** Whether a majority of the voters of `next` has responded recently. */
+/** Whether a majority of the voters in the membership `next` has responded recently. */
 function wouldDecide({ id: self, leadership, nowMs, timing }: MemberState, next: Configuration) {
   const active = next.voters.filter(({ id }) =>
     id === self || nowMs - (leadership!.peers.get(id)?.heardMs ?? -Infinity) < timing.electionMaxMs
@@ -128,7 +128,8 @@ export function settleMembership(state: MemberState): void {
   if (peers.size >= membersOf(configuration).length) {
     const staying = new Set(membersOf(configuration).map(({ id }) => id));
     for (const [id, peer] of peers) {
-      // A removed member must learn that its removal committed, or it would start elections.
+      // Keep replicating to a removed member until it knows that its removal committed; otherwise
+      // it would start elections.
       const hasLearned = peer.match >= configurationIndex && peer.sentCommit >= configurationIndex;
       const gone = nowMs - peer.heardMs >= timing.electionMaxMs;
       if (!staying.has(id) && (hasLearned || gone)) peers.delete(id);

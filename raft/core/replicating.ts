@@ -41,7 +41,7 @@ function heartbeat(state: MemberState, id: MemberId, progress: Progress): void {
     progress.inflight = [];
     return sendBatch(state, id, progress);
   }
-  // The log of a follower that awaits a snapshot is unknown, so use `prevIndex` 0.
+  // Heartbeat. A follower that awaits a snapshot gets `prevIndex` 0, as its log is unknown.
   sendAppend(state, id, progress, progress.state === "snapshot" ? 0 : progress.next - 1, []);
 }
 
@@ -62,7 +62,8 @@ function sendAppend(
   entries: readonly Entry[],
 ): void {
   const { log, commit, leadership } = state;
-  // Term 0 for a compacted entry matches nothing, so the follower reports its position.
+  // If the previous entry was compacted, send term 0: it matches nothing, so the follower rejects
+  // the request and reports where its log ends.
   const prevTerm = log.termAt(prevIndex) ?? 0;
   const { round } = leadership!;
   send(state, id, { kind: "append_request", prevIndex, prevTerm, entries, commit, round });
@@ -79,7 +80,10 @@ function sendPiece(state: MemberState, id: MemberId, { transfer }: Progress): vo
   transfer!.sentMs = state.nowMs;
 }
 
-/** Records contact and returns the sender's progress; `null` for an unknown peer or journal. */
+/**
+ * Records a follower's response time and returns its progress; `null` if the follower is unknown or
+ * its journal id has changed.
+ */
 function heard(state: MemberState, from: MemberId, journalId: string): Progress | null {
   const progress = state.leadership?.peers.get(from);
   if (progress === undefined) return null;

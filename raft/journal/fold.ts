@@ -27,7 +27,7 @@ export interface JournalState {
   readonly headless: boolean;
 }
 
-/** The state before replay; `headless` if the journal's oldest segments were deleted. */
+/** The state before replay. Pass `headless` if the journal's oldest segments were deleted. */
 export function emptyState(headless: boolean): JournalState {
   return {
     meta: null,

@@ -57,16 +57,16 @@ Deno.test("journal fold: replays entries, conflicts, snapshots and purges", () =
   assertEquals(held([...four, snapshot(9, 2), entry(10, 2)]), "9/2 10/2");
 });
 
-Deno.test("journal fold: a trimmed journal resumes at the right index", () => {
+Deno.test("journal fold: replay finds the first index after old segments were deleted", () => {
   const told = [meta(), snapshot(8), purge(6)];
   assertEquals(held([entry(7), entry(8), ...told, entry(9)], true), "6/1 7/1 8/1 9/1");
   assertEquals(held([meta(), snapshot(6), purge(6), entry(7)], true), "6/1 7/1");
-  // These entries are discarded by a later record, and their predecessors were trimmed.
+  // Entry 9 is discarded by the truncation, and the entries before it were in deleted segments.
   assertEquals(
     held([entry(9), truncate(7), entry(7, 2), ...told.slice(0, 1), snapshot(6), purge(6)], true),
     "6/1 7/2",
   );
-  // The snapshot was taken while later entries existed that have since been trimmed.
+  // Entries 5 and 6, which followed the first snapshot, were in segments that are now deleted.
   assertEquals(held([snapshot(4), entry(7), entry(8), ...told], true), "6/1 7/1 8/1");
   assertEquals(held([snapshot(4), purge(2), entry(7), entry(8), ...told], true), "6/1 7/1 8/1");
 });

@@ -109,7 +109,7 @@ Deno.test("journal: every write is durable after exactly one flush", async () =>
   assertEquals(text(restored.entries[29]!.data), "entry 30");
 });
 
-Deno.test("journal: the state read at startup is unaffected by writes, until dropped", async () => {
+Deno.test("journal: `restored` keeps the startup state until `dropRestored`", async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).write(entries(1, 3));
   const journal = await open(disk.afterCrash({ names: "lost", data: "lost" }));
@@ -232,7 +232,7 @@ Deno.test("journal: a damaged snapshot falls back to the previous one", async ()
   await assertFails("corrupt", () => open(purged));
 });
 
-Deno.test("journal: snapshots with an empty journal are reported as data loss", async () => {
+Deno.test("journal: snapshot files without a log are reported as data loss", async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).write([entry(1), snapshot(1)]);
   const left = new SimulatedDisk();

@@ -13,8 +13,8 @@ import { referenceTo } from "./snapshot_files.ts";
 import type { SnapshotFiles } from "./snapshot_files.ts";
 
 /**
- * A point at which the journal can be trimmed: the retained entries stored before the segment log's
- * `offset` have Raft indexes of at most `last`.
+ * A point at which the journal can be trimmed. The retained entries that are stored before `offset`
+ * in the segment log have Raft indexes of at most `last`.
  */
 export interface Mark {
   readonly offset: number;

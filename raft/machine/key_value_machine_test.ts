@@ -83,7 +83,7 @@ Deno.test("key-value machine: a malformed command fails and changes nothing", ()
   assertEquals(saved(machine), '["a","1"]\n');
 });
 
-Deno.test("key-value machine: an operation that needs a higher feature level is rejected", () => {
+Deno.test("key-value machine: a command above the compatibility level is rejected", () => {
   const increment: KeyValueCommand = { op: "increment", key: "a", by: 1 };
   assertEquals(keyValueLevel(increment), 2);
   assertEquals(keyValueLevel({ op: "delete", key: "a" }), 1);

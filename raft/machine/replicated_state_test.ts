@@ -63,7 +63,7 @@ Deno.test("replicated state: a command that needs a newer build changes nothing"
   assertEquals(saved(state), before);
 });
 
-Deno.test("replicated state: the feature level only rises, and older builds cannot load it", () => {
+Deno.test("replicated state: the compatibility level never falls and bars older builds", () => {
   const state = new ReplicatedState(new KeyValueMachine());
   assertEquals(state.level, 1);
   for (const level of [2, 1]) {

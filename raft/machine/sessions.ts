@@ -46,7 +46,8 @@ export class Sessions {
   recall(client: ClientId, sequence: number): Remembered | null {
     const session = this.#sessions.get(keyOf(client));
     if (session === undefined) {
-      // A client that started before an evicted client's last command may have been evicted too.
+      // An unknown client that started before the last command of any evicted client may itself
+      // have been evicted, so its command may be a duplicate.
       return client.born < this.#forgotten ? { kind: "expired" } : null;
     }
     if (sequence <= session.floor) return { kind: "expired" };

@@ -57,7 +57,8 @@ Deno.test("sessions: the 256 most recently active clients are retained", () => {
   for (const table of [sessions, restored]) {
     assertEquals(table.recall(client(1), 1), { kind: "answer", answer: answer(1) });
     assertEquals(table.recall(client(3), 1), { kind: "answer", answer: answer(1) });
-    // Client 2 was evicted with its last command at entry 2, so older clients may have been too.
+    // Client 2 was evicted, and its last command was entry 2. So any unknown client that started
+    // before entry 2 counts as expired.
     assertEquals(table.recall(client(2), 1), EXPIRED);
     assertEquals(table.recall(client(2), 2), EXPIRED);
     assertEquals(table.recall(client(300, 1), 1), EXPIRED);

@@ -25,8 +25,8 @@ export class Proposer {
   }
 
   /**
-   * Whether one more command would evict the response to the oldest pending one from the session
-   * table; if so, the caller must start a new session.
+   * Whether one more command would push the oldest pending command's response out of the group's
+   * session table. If so, the caller must start a new session.
    */
   get isSpent(): boolean {
     const [oldest = this.#sequence] = this.#open;

@@ -7,7 +7,7 @@ import { Proposer } from "./proposer.ts";
 
 const COMMAND = new Uint8Array(0);
 
-Deno.test("proposer: the `done` watermark never passes an unanswered command", () => {
+Deno.test("proposer: responses are released only up to the oldest unanswered command", () => {
   const proposer = new Proposer(1, 7, 0);
   const [first, second] = [proposer.begin(COMMAND, 1), proposer.begin(COMMAND, 1)];
   proposer.finish(second);
@@ -16,7 +16,7 @@ Deno.test("proposer: the `done` watermark never passes an unanswered command", (
   assertEquals(openEnvelope(proposer.begin(COMMAND, 1).sealed).done, 2);
 });
 
-Deno.test("proposer: a session is retired before a pending response is evicted", () => {
+Deno.test("proposer: a session ends before a pending command's response could be evicted", () => {
   const proposer = new Proposer(1, 7, 0);
   const stuck = proposer.begin(COMMAND, 1);
   let others = 0;

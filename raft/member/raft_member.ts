@@ -324,8 +324,8 @@ export class RaftMember {
     for (let asked = 0; !this.#closed; asked++) {
       const conditions = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
-      // A sole founder has no peers to poll, so it first waits for a message from a group that may
-      // already exist with more members.
+      // A member configured as the only initial one has no peers to poll. Before it creates a
+      // group, it waits in case an existing group, grown since, contacts it.
       const isListening = foundsWithAll && others.length === 0 &&
         (asked < POLLS_FOR_ALL || this.#isExpected);
       const verdict = isListening

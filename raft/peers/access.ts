@@ -50,7 +50,10 @@ export function peerHeaders(identity: PeerIdentity, to: MemberId): Record<string
   };
 }
 
-/** Returns why `headers` are rejected, or `null`. A `member` must also send `from` and `to`. */
+/**
+ * Returns why `headers` are rejected, or `null`. If `member` is true, the caller is a peer and must
+ * also send the sender and recipient ids.
+ */
 export function refuse(
   headers: Headers,
   identity: PeerIdentity,

@@ -25,12 +25,12 @@ Deno.test("a member with valid headers is accepted", () => {
   assertEquals(refuse(peerHeaders(identity(1), 2), identity(2), true), null);
 });
 
-Deno.test("raft bug 38: each failed check, including the target, has its HTTP status", () => {
+Deno.test("raft bug 38: each bad peer header, also the recipient, has its HTTP status", () => {
   let headers: Headers = peerHeaders(identity(1), 2);
   for (const [name, value, status, reason] of CHECKS.toReversed()) {
     const right = peerHeaders(identity(1), 2);
     assertEquals(refuse({ ...right, [name]: value }, identity(2), true), { status, reason });
-    // This header and those of all later checks are invalid.
+    // With this header and all later ones invalid, the first failing check decides the status.
     headers = { ...headers, [name]: value };
     assertEquals(refuse(headers, identity(2), true), { status, reason });
   }

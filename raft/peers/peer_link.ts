@@ -104,7 +104,8 @@ export class PeerLink {
   }
 
   /**
-   * Connects at a limited rate, buffering meanwhile, because `lost` may trigger an instant resend.
+   * Connects, at most once per `RETRY_MS`: the `lost` callback may resend at once, which would
+   * otherwise cause a busy loop. Messages are buffered meanwhile.
    */
   #connect(): void {
     let request: http.ClientRequest | null = null;

@@ -125,7 +125,7 @@ Deno.test("a link closed while connecting leaks nothing and sends nothing", asyn
   const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
   for (const [turns, link] of links.entries()) {
     const question = link.request("any", NOTHING, 300_000);
-    // Close a little later in each iteration.
+    // Close each link one timer turn later than the last, to hit every stage of connecting.
     for (let turn = 0; turn < turns; turn++) await new Promise((next) => setTimeout(next, 0));
     link.close();
     await within(question, "a question on a closed link");
@@ -141,14 +141,14 @@ Deno.test("a link closed while connecting leaks nothing and sends nothing", asyn
 Deno.test("an unresponsive connection is closed", async () => {
   const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const link = new CountingLink(server.addr.port);
-  // Not even the upgrade request is answered.
+  // First case: the peer never answers the HTTP upgrade request.
   const question = link.request("any", NOTHING, 300_000);
   const silent = await server.accept();
   assertEquals(await within(question, "a question to a silent one"), null);
   // The peer also sees the attempt closed.
   while (await within(silent.read(new Uint8Array(4096)), "the end of an attempt") !== null);
   silent.close();
-  // The peer accepts the connection and then stays silent.
+  // Second case: the peer accepts the connection and then stays silent.
   link.send([messageOf(1)]);
   const deaf = await accept(server);
   const { lost } = link;

@@ -73,8 +73,8 @@ export class PeerListener {
   ): Promise<PeerListener> {
     const listener = new PeerListener(options);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // This listener stays: a later error, such as descriptor exhaustion, must not crash the
-    // process.
+    // Leave this error handler installed: a later error, such as running out of file descriptors,
+    // must not crash the process.
     listener.#server.on("error", reject);
     listener.#server.listen(port, hostname, resolve);
     await promise;

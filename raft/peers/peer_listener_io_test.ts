@@ -125,7 +125,7 @@ test("the listener closes a connection that the peer half-closed", async (_heare
   assertEquals(await readAll(connection), "");
 });
 
-test("a listener closes with connections of every kind open", async (_hearer, { port }) => {
+test("a listener closes while peers and clients are connected", async (_hearer, { port }) => {
   const open = [
     await connect(port),
     await connect(port, undefined, { authorization: "no" }),
@@ -145,7 +145,7 @@ test("a frame sent together with the upgrade request is delivered", async (heare
   connection.close();
 });
 
-test("unread responses are not buffered without bound", async (hearer, { port }) => {
+test("a peer that does not read its responses is disconnected", async (hearer, { port }) => {
   const body = new Uint8Array(4 * 1024 * 1024);
   hearer.answer = () => Promise.resolve({ status: 200, body });
   const connection = await connect(port);

@@ -65,7 +65,9 @@ export class Scenario {
     this.#add(id, [{ kind: "vote_withheld", withheld: true }], journal);
   }
 
-  /** Gives the member's log entries of these terms after the first entry. */
+  /**
+   * Appends one entry per element of `terms` to the member's stored log, and restarts the member.
+   */
   setLog(id: MemberId, terms: readonly number[]): void {
     const { volume } = this.#players.get(id)!;
     for (const term of terms) {
@@ -122,7 +124,7 @@ export class Scenario {
     for (const id of waiting) this.act(id, (core, nowMs) => core.tick(nowMs));
   }
 
-  /** Advances a member's clock without a tick. */
+  /** Advances a member's clock without running its timers. */
   pass(ms: number, id: MemberId): void {
     this.#players.get(id)!.nowMs += ms;
   }
@@ -323,7 +325,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     scenario.keep(others);
     scenario.deliver(first === undefined ? [] : [first]);
   },
-  /** Delivers and keeps a copy in flight. */
+  /** Delivers the matching messages and leaves duplicates of them in flight. */
   repeat: (scenario, pattern) => {
     const messages = scenario.pick(text(pattern));
     scenario.deliver(messages);

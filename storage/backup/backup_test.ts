@@ -135,7 +135,7 @@ Deno.test("a backup snapshot protects its unread records from trimming", async (
   assertEquals(log.base, 12);
 });
 
-Deno.test("a backup snapshot skips known records only if the log still holds them", async () => {
+Deno.test("a backup skips records already copied only if the log still has them", async () => {
   const log = await filled(3);
   const { next, fingerprint } = await log.snapshot().read(1 << 20);
   const positionAfterSkip = async () => {
@@ -165,7 +165,7 @@ Deno.test("a large restore is fsynced while it arrives, before a segment is full
   await incoming.complete(20, []);
 });
 
-Deno.test("chunks that arrive during a write are gathered, up to 2 MiB", async () => {
+Deno.test("restore chunks that arrive during a write are buffered, up to 2 MiB", async () => {
   const [source, target] = [await filled(0), await filled(0)];
   await source.append(Array.from({ length: 30 }, () => plain(100_000)));
   const [written, slowWrite] = [[] as number[], Promise.withResolvers<void>()];

@@ -78,8 +78,9 @@ export class IncomingLog {
   }
 
   /**
-   * Writes the generation history and fsyncs the log. If given, `generation` starts at the tail.
-   * @throws {StorageError} `corruption`: the records do not end at `next`
+   * Writes the generation history `epochs` and fsyncs the log. If `generation` is given, begins
+   * that leader generation at the tail. @throws {StorageError} `corruption`: the records do not end
+   * at `next`
    */
   async complete(next: number, epochs: readonly Epoch[], generation?: number): Promise<void> {
     const log = this.#log;

@@ -31,8 +31,8 @@ export class LogSnapshot {
   }
 
   /**
-   * Skips the records below `next` if the last of them has this fingerprint, which shows that the
-   * reader has them already. @throws {StorageError}
+   * Skips the records below `next` if the last of them has the checksum `fingerprint`, which shows
+   * that the backup has them already. @throws {StorageError}
    */
   async skipKnown(next: number, fingerprint: number): Promise<void> {
     if (next <= this.position || next > this.next) return;

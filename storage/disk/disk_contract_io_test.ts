@@ -180,7 +180,7 @@ Deno.test("the simulated disk: an fsync covers only the writes that preceded it"
   assertEquals(new TextDecoder().decode(left), "before");
 });
 
-Deno.test("the simulated disk crashes permanently at the scheduled operation", async () => {
+Deno.test("the simulated disk fails every operation from its scheduled crash on", async () => {
   const disk = new SimulatedDisk();
   disk.crashAfter(2);
   const file = disk.open("/f", "create");

@@ -40,8 +40,8 @@ const FLAGS: Readonly<Record<OpenMode, string>> = { read: "r", write: "r+", crea
 const NO_QUOTA = Deno.build.os === "linux" ? 122 : 69;
 
 /**
- * Whether a call failed because a running fsync holds its descriptor. The runtime normally syncs a
- * duplicate, but at the open-file limit it borrows the original.
+ * Whether a call failed because a running fsync holds the file's descriptor. Deno normally fsyncs a
+ * duplicate of the descriptor, but at the open-file limit it uses the original.
  */
 function isTaken(cause: unknown): boolean {
   return cause instanceof Deno.errors.Busy;
@@ -144,7 +144,7 @@ class RealFile implements DiskFile {
       fdatasyncSync(this.descriptor);
       return true;
     } catch (error) {
-      // Never retry on another descriptor: it may not report a failed write-back.
+      // Do not retry the fsync on another descriptor, which might miss an earlier write-back error.
       if (isTaken(error)) return false;
       throw diskFailure("syncing", this.path, error);
     }
@@ -250,7 +250,7 @@ export class RealDisk implements Disk {
     try {
       if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, DIRECTORY_MODE);
     } catch {
-      // The directory is missing or has another owner; new files in it are private anyway.
+      // Ignore a missing directory or one with another owner; new files are private anyway.
     }
   }
 

@@ -21,7 +21,7 @@ Deno.test("the real disk: a file is usable during fsync with no free descriptor"
   assertEquals((await Deno.stat(`${folder.path}/name`)).size, 0, "another file has that name now");
 });
 
-Deno.test("the real disk: a released lock is free while another thread forks", async () => {
+Deno.test("the real disk: a child process forked meanwhile retains no released lock", async () => {
   await using folder = await temporaryFolder("felix-lock-");
   const source = `for (let left = 200; left > 0; left--) new Deno.Command("true").outputSync();
     postMessage("done");`;

@@ -42,7 +42,10 @@ export function decodeDurableMark(bytes: Uint8Array): DurableMark | null {
   return segment < 0 || syncedBytes < 0 ? null : { segment, syncedBytes };
 }
 
-/** The position in `segment` after which nothing was reported synced; `null` if unknown. */
+/**
+ * The byte position in `segment` up to which the durable mark confirms an fsync, at least the
+ * header's end; `null` without a mark, or if `segment` is older than the mark's.
+ */
 export function unsyncedFrom(mark: DurableMark | null, segment: number): number | null {
   if (mark === null || segment < mark.segment) return null;
   if (segment > mark.segment) return SEGMENT_HEADER_BYTES;

@@ -96,7 +96,7 @@ Deno.test("the newest 1024 generations are kept", () => {
   assertEquals(decodeEpochs(encodeEpochs(over)), [...history]);
 });
 
-Deno.test("pruning drops generations without records, but never the newest", () => {
+Deno.test("pruning drops generations whose records were removed, except the newest", () => {
   const history = [1, 2, 3].map((generation) => ({ generation, start: generation * 10 }));
   const left = (base: number) => pruneEpochs(history, base).map(({ generation }) => generation);
   assertEquals(left(0), [1, 2, 3]);

@@ -143,7 +143,7 @@ Deno.test("zeroed bytes never decode as a record", () => {
   assertEquals(decode(new Uint8Array(64)), "RecordHeaderChecksum");
 });
 
-Deno.test("the index adds one entry per index interval, matching the reference bytes", () => {
+Deno.test("the sparse index has an entry per byte interval, and the reference encoding", () => {
   const index = new SparseIndex(0, 100);
   for (let offset = 0; offset < 10; offset++) index.add(offset, 32 + 40 * offset, 40);
   const decoded = SparseIndex.decode(index.encode(), 0, 100)!;

@@ -97,7 +97,7 @@ Deno.test("a producer snapshot round-trips", () => {
   }));
 });
 
-Deno.test("a changed, missing or added byte under the checksum invalidates a snapshot", () => {
+Deno.test("truncating, extending or corrupting a producer snapshot invalidates it", () => {
   const good = encodeProducerSnapshot(example);
   for (let length = 0; length < good.length; length++) {
     assertEquals(decodeProducerSnapshot(good.subarray(0, length)), null);

@@ -189,7 +189,8 @@ export function bodySize(bodyBytes: number, count: number): number {
 }
 
 /**
- * Bytes that `extractBody` leaves free before the packed payloads: a header minus a length prefix.
+ * Bytes that `extractBody` leaves unused before its output: the size of a record header minus that
+ * of a length prefix.
  */
 export const BODY_HEADROOM_BYTES: number = RECORD_HEADER_BYTES - BODY_PREFIX_BYTES;
 
@@ -285,7 +286,8 @@ export class RecordCursor {
     if (view.getUint32(at + 20) !== crc32(bytes, at, at + 20)) return "RecordHeaderChecksum";
     const word = view.getUint32(at);
     const kind = (word & KIND_MASK) >>> 0;
-    // In older segments the `EXTENDED` bit counts toward the length, which is then rejected.
+    // Before version 7, the `EXTENDED` bit is read as part of the length, which makes the record
+    // too large and so invalid.
     this.isExtended = version >= EXTENDED_VERSION && (word & EXTENDED) !== 0;
     this.payloadBytes = word & (this.isExtended ? LENGTH_MASK : ~KIND_MASK);
     this.kind = kind as RecordKind;

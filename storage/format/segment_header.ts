@@ -48,7 +48,7 @@ export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | FormatKi
   if (view.getUint32(24) !== crc32(bytes, 0, 24)) return "SegmentHeaderChecksum";
   const base = getU64(view, 8);
   const createdAtMicros = getU64(view, 16);
-  // A base above 2^53 - 1 is as unusable as a bad checksum.
+  // Report a base offset above 2^53 - 1 as a bad header checksum.
   if (base < 0) return "SegmentHeaderChecksum";
   return { version, base, createdAtMicros: Math.max(0, createdAtMicros) };
 }

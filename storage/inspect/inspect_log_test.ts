@@ -109,7 +109,7 @@ Deno.test("a flipped bit is reported with its segment, position and kind", async
   ]);
 });
 
-Deno.test("inspection finds damage before the last index entry, which opening misses", async () => {
+Deno.test("inspection finds damage in a sealed segment that opening does not read", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk, "/dense", "streams", { indexSpacingBytes: 1 });
   flipBit(disk, segmentPath(directory, 0), 32 + 28);

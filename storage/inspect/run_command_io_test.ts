@@ -142,7 +142,7 @@ Deno.test("repair lists the damaged records and drops them only with --yes", asy
   assertStringIncludes(dumped[4]!, "placed order 4");
 });
 
-Deno.test("a repaired segment retains record metadata and uses the oldest format", async () => {
+Deno.test("repair keeps record metadata and writes the oldest version that fits", async () => {
   for (const [more, version] of [[{}, 4], [{ extension: Uint8Array.of(1, 97) }, 7]] as const) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });

@@ -59,7 +59,7 @@ export async function planSalvage(
     const saved = new SegmentSalvage(view.file(segment), view.length(segment), segment);
     await saved.run(expected);
     const { parts, next, version } = saved;
-    // The first segment is unreadable, so the log's base is unknown.
+    // The earlier segments had nothing readable, so report all offsets before this one as lost.
     if (isOpen && expected === null) lost.push({ from: 0, until: saved.base });
     // An empty segment is retained only if it is the last: it records the log's tail.
     const isEmpty = parts.length === 0 && segment !== view.ids.at(-1);
@@ -70,7 +70,7 @@ export async function planSalvage(
     if (isEmpty || damaged.has(segment) || parts.some(({ kind }) => kind === "lost")) {
       segments.push({ segment, base, version, parts });
     }
-    // The next segment's base shows how many records were lost at the end of this one.
+    // If this segment ends in damage, only the next one's base shows how many records were lost.
     isOpen = saved.isCutShort;
     expected = next;
   }
@@ -84,7 +84,9 @@ class SegmentSalvage {
   next: number | null = null;
   /** Whether the segment ends in invalid data. */
   isCutShort = false;
-  /** At least the version needed for generation-start records, which fill lost offsets. */
+  /**
+   * Format version of the rewritten segment; at least that of the placeholders for lost offsets.
+   */
   version = versionFor(RecordKind.generationStart);
   readonly parts: SavedPart[] = [];
 

@@ -69,7 +69,9 @@ export class SegmentWalk {
     }
   }
 
-  /** Starts before the first record, assuming offset `base` regardless of the header. */
+  /**
+   * Starts a walk before the first record, ignoring the header and assuming first offset `base`.
+   */
   static within(file: DiskFile, length: number, segment: number, base: number): SegmentWalk {
     return new SegmentWalk(segment, { base, version: NEWEST_VERSION }, file, length);
   }

@@ -37,7 +37,7 @@ export async function beginGeneration(
     const { next } = await stage({ payload, kind: RecordKind.generationStart });
     await state.commits.wait(next);
   } catch (error) {
-    // Nothing was written, or the log has failed; either way the generation has not started.
+    // The start record was not written, or the log has failed, so drop the new generation.
     generations.forget();
     throw error;
   }

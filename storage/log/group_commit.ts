@@ -80,7 +80,8 @@ export class GroupCommit {
         const durable = await this.#flush(covered.length === 1 && covered[0]!.isUrgent);
         if (durable > this.durable) this.durable = durable;
         this.#settle();
-        // The flush covered the whole log, so its remaining waiters wait for truncated records.
+        // The flush covered the whole log, so a waiter that it did not satisfy is waiting for
+        // truncated records. Reject it.
         if (this.#waiters.length > 0) this.#rejectBeyond(this.durable, covered);
       }
     } catch (error) {

@@ -75,7 +75,7 @@ Deno.test("a disk on which every 20th fsync is slow blocks the process only twic
   await world.store.close();
 });
 
-Deno.test("a fast disk with rare slow fsyncs still syncs inline", async () => {
+Deno.test("a fast disk with rare slow fsyncs still fsyncs on the main thread", async () => {
   const world = await World.open();
   let quick = 0;
   for (let round = 0; round < 8; round++) {
@@ -88,7 +88,7 @@ Deno.test("a fast disk with rare slow fsyncs still syncs inline", async () => {
   await world.store.close();
 });
 
-Deno.test("a 3 ms fsync suspends inline syncing for only four flushes", async () => {
+Deno.test("after a 3 ms fsync, only four flushes are kept off the main thread", async () => {
   const world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {
@@ -100,7 +100,7 @@ Deno.test("a 3 ms fsync suspends inline syncing for only four flushes", async ()
   await world.store.close();
 });
 
-Deno.test("a flush with several waiters, or no waiting client, never runs inline", async () => {
+Deno.test("only a flush for a single waiting client may block the main thread", async () => {
   const world = await World.open();
   await world.append(4);
   const together = async (other: number): Promise<number[]> =>

@@ -182,7 +182,8 @@ async function untilNotCut<Page>(
       if (state.cuts !== cuts) continue;
       if (error instanceof StorageError && !state.closed) {
         state.checkHeld(start);
-        // Ignore failures during a roll or truncation, which may remove files that are being read.
+        // Do not mark the log as damaged during a roll or truncation, which may remove files that
+        // are being read.
         if (state.restructuring === null) state.noteReadFailure(error);
       }
       throw error;
@@ -220,7 +221,7 @@ async function readOnce(
     // Retention removed the next record: end the page, so that the next read fails instead of
     // skipping records.
     if (next < state.base) break;
-    // Continue only at a segment boundary; stopping mid-segment means that the page is full.
+    // With `oneWindow`, end the page if the last read stopped in the middle of a segment.
     if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
     const segment = state.segmentOf(next);
     if (next >= segment.next) await awaitTruncation(state);

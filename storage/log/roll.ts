@@ -40,7 +40,8 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
     old.file.close();
     const { file: _file, index: _index, ...sealed } = old;
     state.active = active;
-    // A roll that only upgrades the version can leave an empty segment, which must not be sealed.
+    // If the roll only raised the format version, the old segment may be empty: remove it instead
+    // of sealing it.
     const empty = old.next === old.base;
     (empty ? state.condemned : state.sealed).push(sealed);
     if (!empty) await writeIndex(state, old.indexPath, old.index);
@@ -68,7 +69,8 @@ export async function newActive(
       indexSpacingBytes: settings.indexSpacingBytes,
     });
   } catch (error) {
-    // The partial file could not be removed and might later lie between two valid segments.
+    // `sync_failed` means that the partial file could not be removed. Fail the log, since that file
+    // might later lie between two valid segments.
     if (error instanceof StorageError && error.code !== "sync_failed") throw error;
     throw state.poison("a new segment was left incomplete", error);
   }

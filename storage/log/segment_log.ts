@@ -66,8 +66,8 @@ export class SegmentLog {
   /** The log rolls to a new segment before the active one exceeds this size. */
   segmentBytes: number;
   /**
-   * Set on a follower: only `stage` of a `RecordRun` is allowed; `stageBody` and other forms fail
-   * with `stale_generation`.
+   * Set on a follower, to refuse local writes: only `stage` with a `RecordRun` (replicated records)
+   * is allowed, and other appends fail with `stale_generation`.
    */
   isFollowing = false;
   /**

@@ -291,7 +291,7 @@ Deno.test("a read during a truncation waits for it to finish", async () => {
     const reads: Promise<{ next: number }>[] = [];
     let removed = 0;
     shared.disk.syncDirectory = (path) => {
-      // The active segment and the one before it are gone, and the tail has not moved.
+      // Read in mid-truncation: the last two segments are gone, but the tail has not moved yet.
       if (++removed === 2) reads.push(log.read(7), log.readRun(7));
       return syncDirectory(path);
     };
@@ -381,7 +381,7 @@ Deno.test("nextChange resolves on the next append, or when the log closes", asyn
   });
 });
 
-Deno.test("committing truncated records fails, before or after the truncation", () =>
+Deno.test("commit rejects for truncated records, even if their offsets are reused", () =>
   withFolder(async (directory) => {
     const log = await SegmentLog.open(environment({ fsync: "on_commit" }), directory, "log");
     const refused = (commit: Promise<void>) =>
@@ -403,7 +403,7 @@ Deno.test("committing truncated records fails, before or after the truncation", 
     await log.close();
   }));
 
-Deno.test("a read loop ends when its target offset is truncated", () =>
+Deno.test("readSome rejects if the records it should read were truncated", () =>
   withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "log");
     await log.append([plain("a"), plain("b")]);

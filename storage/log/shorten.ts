@@ -62,7 +62,7 @@ export async function shortenOldest(
     !state.closed && state.cuts === cuts && state.sealed[0] === segment &&
     state.condemned.length === 0 && first.offset <= removableBelow(state);
   if (!isAllowed()) return 0;
-  // A copy that fills the disk would fail the writes of other logs.
+  // Skip the copy unless twice its size is free: a full disk would fail other logs' writes.
   if (2 * bytes > (disk.space?.(directory)?.freeBytes ?? Infinity)) return 0;
   const draft = `${directory}/${DRAFT_FILE}`;
   const file = disk.open(draft, "create");
@@ -70,7 +70,8 @@ export async function shortenOldest(
     const index = await copy(state, segment, first, file).finally(() => file.close());
     return await operations.run(async () => {
       if (!isAllowed()) return 0;
-      // After a crash, a stale durable mark could claim more bytes than the shortened segment has.
+      // Fsync the durable mark first: after a crash, an older mark could claim more bytes than the
+      // shortened segment has.
       await state.mark.persist();
       if (isAllowed()) await moveRecordedBase(disk, directory, first.offset);
       if (!isAllowed()) return 0;

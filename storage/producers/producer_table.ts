@@ -255,8 +255,8 @@ export class ProducerTable {
   /** Records a batch whose records are now all in the log. */
   #remember({ tag: { producerId, sequence }, first, held, digest }: Opened): void {
     let window = this.#producers.get(producerId);
-    // After a sequence gap, restart the producer's history: the producer was unknown when this
-    // batch was admitted.
+    // If the sequence does not follow the producer's last one, start a new history: the batch was
+    // admitted when the producer was unknown.
     if (window === undefined || window.nextSequence !== sequence) {
       window = new BatchWindow(sequence, this.limits.batches);
     }

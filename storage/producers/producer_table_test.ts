@@ -179,7 +179,7 @@ Deno.test("a resent batch is appended in full if a record followed its partial a
   }
 });
 
-Deno.test("the table detects an interrupted batch from the gap in observed offsets", () => {
+Deno.test("a partial producer batch is dropped if another record interrupts it", () => {
   const table = new ProducerTable();
   const [first, second] = recordsOf(offer(1n, 0, "a", "b"));
   table.observe(5, first!);

@@ -59,13 +59,13 @@ Deno.test("a new producer epoch starts at sequence 0 and fences the old epoch", 
   assertEquals(shard.offer(1, 0, 2), { kind: "duplicate", first: 2, length: 2 });
 });
 
-Deno.test("an unknown producer resumes only if the log may have forgotten it", () => {
+Deno.test("an unknown Kafka producer may start mid-sequence only after log retention", () => {
   const shard = new Shard();
   assertEquals(shard.offer(0, 5, 1).kind, "unknown_producer");
   shard.table.forgetBelow(shard.tail = 10);
   assertEquals(shard.offer(0, 5, 1, { mayResume: false }).kind, "unknown_producer");
   assertEquals(shard.offer(0, 5, 1).kind, "append");
-  // The batch is not a duplicate: reporting one would acknowledge records that were never written.
+  // Sequences 0 to 4 were never written, so this batch must not be acknowledged as a duplicate.
   assertEquals(shard.offer(0, 0, 5).kind, "sequence_gap");
 });
 

@@ -85,7 +85,9 @@ export class Compactor {
     }
   }
 
-  /** Caps `logBytes` after a replay, since some replayed records may have been removed since. */
+  /**
+   * Caps `logBytes` at the log's size after a replay, since replayed records may have been removed.
+   */
   begin(): void {
     this.logBytes = Math.min(this.logBytes, this.#log.bytes);
   }

@@ -29,13 +29,15 @@ export interface CounterState {
   readonly expiresAtMs: number;
 }
 
-/** A committed counter. A checkpoint replaces the object. */
+/**
+ * A counter's committed state. A checkpoint record, which restates the sum, replaces the object.
+ */
 class Counter implements CounterState {
   constructor(
     readonly key: string,
     public sum: bigint,
     readonly expiresAtMs: number,
-    /** Offset of the oldest record that the sum needs. */
+    /** Offset of the oldest log record that contributes to the sum. */
     readonly since: number,
     /** Payload size of the record at offset `since`. */
     readonly bytes: number,

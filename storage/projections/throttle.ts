@@ -6,7 +6,7 @@ export class Throttle {
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
   readonly #sleep: (ms: number, signal: AbortSignal) => Promise<void>;
-  /** The time until which the bytes charged so far use up the allowed rate. */
+  /** The time at which the bytes charged so far are paid off at the allowed rate. */
   #paidAtMs = 0;
 
   /** `bytesPerSecond`: 0 = unlimited. `sleep` must resolve early, without an error, on abort. */

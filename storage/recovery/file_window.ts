@@ -35,7 +35,7 @@ export class FileWindow {
     // Allocate a new buffer each time: returned payloads are views of the previous one.
     this.bytes = new Uint8Array(size);
     this.view = new DataView(this.bytes.buffer);
-    // Small scan reads are synchronous, since a scan need not yield to other work.
+    // Read synchronously if this is a small read of a recovery scan, which need not yield.
     const atOnce = this.windowBytes === SCAN_WINDOW_BYTES && size <= SMALL_BYTES;
     let filled = 0;
     while (filled < size) {

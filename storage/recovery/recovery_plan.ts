@@ -246,7 +246,8 @@ class Planner {
         const scan = await this.#scan(id, null, last);
         if (scan.next > last.offset) return { segment: found(id, scan), rebuilt: false };
       } catch (error) {
-        // The index itself may be wrong; a full scan decides.
+        // Ignore corruption here: the index may be what is wrong, so let the full scan below
+        // decide.
         if (!(error instanceof CorruptionError)) throw error;
       }
     }
@@ -254,7 +255,10 @@ class Planner {
     return { segment: found(id, scan), rebuilt: true };
   }
 
-  /** Step H: handles a second-newest segment that was rolled before its last bytes were synced. */
+  /**
+   * Recovery step H: checks the segments, first repairing the second-newest one if the log rolled
+   * before its last bytes were fsynced.
+   */
   async #chainOrFinishSeal(): Promise<Chain> {
     try {
       return await this.#chain();

@@ -121,8 +121,8 @@ export class QmuxSession {
       },
     };
     this.#output.parameters({
-      // Announce no timeout: the smaller announced value would apply to both sides, but each side
-      // applies its own (T12).
+      // Announce no idle timeout. In QMux the smaller announced value would bind both sides,
+      // whereas here each side applies its own (T12).
       idleTimeoutMs: 0,
       connectionWindowBytes,
       localWindowBytes: this.#streamWindowBytes,
@@ -345,7 +345,8 @@ export class QmuxSession {
       stream.sendControl(output);
       if (stream.isDone) this.#retire(stream);
     }
-    // Announce new stream credit without batching: the peer may hold ids that it has not used yet.
+    // Raise the peer's stream limits at once, without batching: it may have reached a limit with
+    // streams that it has opened but not sent on yet.
     const { bidirectional: { credit: both }, unidirectional: { credit: oneWay } } = this.#counts;
     if (both.gain > 0) output.frame([FRAME.maxBidirectional, both.announce()]);
     if (oneWay.gain > 0) output.frame([FRAME.maxUnidirectional, oneWay.announce()]);

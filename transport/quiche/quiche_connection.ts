@@ -24,9 +24,12 @@ import type { UdpSocket } from "./udp_socket.ts";
 const LINGER_MS = 100;
 /** Grace added to the idle timeout: datagrams may be queued behind a busy event loop. */
 const LATE_MS = 50;
-/** Time allowed for an ack beyond the round trips: the 25 ms ack delay plus slack. */
+/** Time allowed for an ack on top of four round trips: the 25 ms ack delay plus slack. */
 const SETTLE_MS = 100;
-/** A quiche deadline further away than this is the idle timeout, not a probe timeout. */
+/**
+ * If quiche's next timer is further away than this, it is the idle timeout and not a retransmission
+ * probe, so all sent data is acknowledged.
+ */
 const QUIET_MS = 1000;
 /** Packets sent before yielding to the event loop. */
 const PACKETS_PER_PUMP = 32;
@@ -263,7 +266,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     try {
       this.quic.close(application, code, new TextEncoder().encode(reason));
     } catch {
-      // Already closed by quiche; it is still reported as a local close.
+      // quiche has already closed the connection; report it as a local close anyway.
     }
     this.#flush();
     this.#end({ by: "local", applicationCode: code, reason });
@@ -328,7 +331,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     if (this.#info !== null || !this.#established) return;
     if (!this.#sentSinceTick) this.quic.sendAckEliciting();
     this.#sentSinceTick = false;
-    // Drain the events, which would otherwise pile up in quiche.
+    // Discard quiche's path and retired connection id events, which would otherwise pile up.
     while (this.quic.pathEventNext() !== null);
     while (this.quic.retiredScidNext() !== null);
     this.schedule();

@@ -245,9 +245,9 @@ export class QuicheStream implements ByteStream {
   }
 
   /**
-   * Discards data received after `cancel`. STOP_SENDING goes only to a peer that keeps sending:
+   * Discards data received after `cancel`. Sends STOP_SENDING only if the peer keeps sending:
    * quiche 0.18 never returns a stopped stream's credit (T9), so a stream that is about to end is
-   * better drained.
+   * better read to its end.
    */
   #discard(notifyPeer: boolean): void {
     let discarded = 0;

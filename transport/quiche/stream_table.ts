@@ -72,7 +72,9 @@ export class StreamTable {
     });
   }
 
-  /** Completes pending opens, and reaps reset streams. */
+  /**
+   * Opens streams that waited for the peer's limit, and has quiche free those that the peer reset.
+   */
   serve(): void {
     for (const kind of this.#kinds) this.#serveOpening(kind);
     for (const id of this.#reap) this.#tryReap(id);

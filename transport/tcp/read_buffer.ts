@@ -25,8 +25,8 @@ export function plainBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
 }
 
 /**
- * Like `plainBuffer`, for Node, which reads one TLS record at a time and runs all promises after
- * each. A full record is usually followed by more, so those are passed on together.
+ * Like `plainBuffer`, but joins consecutive full TLS records into one call of `receive`. For Node,
+ * which reads one record at a time and runs all promises after each.
  */
 export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
   // Keep the buffer small until the first read, since many dials are refused during an outage.
@@ -42,7 +42,8 @@ export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffe
     flush();
   };
   const onread: OnReadOpts = {
-    // Returns the buffer for the next read. The socket retains it, so `end` may be reset only here.
+    // Returns the space for the next read. The socket keeps it until that read, so this is the only
+    // place that may move the write position `end` back.
     buffer() {
       if (end > 0 && bytes.length === RECORD_BYTES) bytes = new Uint8Array(GATHERED_BYTES);
       if (start === end) start = end = 0;

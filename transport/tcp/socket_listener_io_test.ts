@@ -69,7 +69,7 @@ Deno.test("a connection that the listener does not admit is closed", async () =>
   assertEquals(await new Response(first.readable).bytes(), await new Blob(chunks).bytes());
 });
 
-Deno.test("a client without the required certificate is refused and released", async () => {
+Deno.test("a client without the required certificate is disconnected and reported", async () => {
   await using server = await start({
     ...certificates.server,
     clientCa: certificates.authority.cert,

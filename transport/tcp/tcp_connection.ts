@@ -79,7 +79,8 @@ export class TcpConnection implements Connection {
     const receive = (chunk: Uint8Array): void => this.receive(chunk);
     socket.on("data", (chunk: Uint8Array) => {
       receive(chunk);
-      // Switch only when the socket has emitted all that it buffered, so that bytes stay in order.
+      // Switch to the shared read buffer only once the socket has emitted all that it buffered, so
+      // that bytes stay in order.
       if (socket.readableLength === 0) reusePlaintextBuffer(socket, receive);
     });
     socket.on("error", (error) => session.lose(error.message));

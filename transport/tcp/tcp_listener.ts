@@ -198,7 +198,7 @@ export class TcpListener implements RenewableListener {
     arrival.socket = socket;
     const refusal = refusalOfPeer(socket, this.#options);
     if (refusal !== null) return this.#fail(arrival, refusal);
-    // Proxies such as nginx offer no ALPN id.
+    // Treat a client without an ALPN id as HTTP, since proxies such as nginx offer none.
     if (socket.alpnProtocol && socket.alpnProtocol !== HTTP_ALPN) this.#establish(arrival);
     else if (this.#options.webSocket !== undefined) this.#readRequest(arrival);
     else this.#fail(arrival, "the client offered no ALPN id");

@@ -133,7 +133,7 @@ function openSocket(
       secureContext: contextOf(options),
       ...reads && { onread: reads.onread },
     });
-    // Flush before the connection sees the end: the buffered bytes may contain the reason.
+    // Deliver buffered bytes before the connection sees the end: they may hold the close reason.
     for (const event of ["end", "error", "close"]) socket.on(event, () => reads?.flush());
     return socket;
   } catch (cause) {

@@ -19,7 +19,7 @@ function sendUntilClosed(socket: Socket, bytes: Uint8Array | string): Promise<un
   return new Promise((resolve) => socket.on("close", resolve));
 }
 
-Deno.test("tcp: clients of other protocols are rejected without a handshake timeout", async () => {
+Deno.test("tcp: clients of other protocols are refused at once, not by a timeout", async () => {
   const listener = await listen(tcpTransport);
   const { port } = listener;
   const strays = [
@@ -43,7 +43,7 @@ Deno.test("tcp: a session ticket is no substitute for a client certificate (T7)"
   const closed = sendUntilClosed(first, EMPTY_PARAMETERS);
   const [session] = await Promise.all([
     new Promise<ConnectionOptions["session"]>((resolve) => first.once("session", resolve)),
-    // Deno reports the ticket only when the connection ends.
+    // Close the connection, because Deno emits the TLS session ticket only then.
     acceptOne(open).then((connection) => connection.close()),
   ]);
   const resumed = sendUntilClosed(

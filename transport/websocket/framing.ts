@@ -153,8 +153,8 @@ export class WebSocketFraming {
 }
 
 /**
- * Length of a frame header. Always at least 2, so a stale second byte cannot make a one-byte header
- * look complete.
+ * Length of the WebSocket frame header that `header` begins. Never below 2, so it is safe to call
+ * when only the first byte has arrived.
  */
 function headerLength(header: Uint8Array): number {
   return 2 + extendedLengthBytes(header) + (header[1]! >= MASKED ? MASK_BYTES : 0);

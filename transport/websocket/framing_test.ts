@@ -72,7 +72,7 @@ Deno.test("websocket framing: records survive any split, in both directions", ()
   }));
 });
 
-Deno.test("websocket framing: arbitrary input never throws, and ends at most once", () => {
+Deno.test("websocket framing: arbitrary input never throws, and closes at most once", () => {
   const byte = fc.oneof(fc.constantFrom(0, 1, 2, 0x7e, 0x80, 0x82, 0x89), fc.nat(255));
   const role = fc.constantFrom("client" as const, "server" as const);
   fc.assert(

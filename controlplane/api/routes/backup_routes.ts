@@ -162,7 +162,10 @@ function* entriesOf(state: Metadata): Generator<Read<typeof Entry>> {
   }
 }
 
-/** Enables the backup's features in a new cluster; in any other, the operator must do so. */
+/**
+ * Enables the fleet features that a backup uses if the cluster is new. Otherwise throws
+ * `not_finalized` if a required one is not enabled.
+ */
 async function enableFeatures(
   { store }: ApiContext,
   features: readonly string[],

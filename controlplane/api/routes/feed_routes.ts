@@ -18,7 +18,7 @@ import { StateWaiters } from "../state_waiters.ts";
 /** Maximum duration of a long poll. */
 const MAX_WAIT_MS = 25_000;
 
-/** A numeric query parameter; 0 if missing or invalid. */
+/** Schema of a numeric query parameter, which is read as 0 if missing or invalid. */
 const Count = z.string().optional()
   .transform((text) => /^\d{1,15}$/.test(text ?? "") ? Number(text) : 0)
   .openapi({ type: "integer" });

@@ -26,7 +26,9 @@ import type { Read } from "../route.ts";
 
 const Millis = z.number().int();
 const Count = z.number().int().min(0);
-/** Not limited to safe integers: a broker may send an oversized value. */
+/**
+ * Schema of a reported log offset. Not limited to safe integers: a broker may send a larger one.
+ */
 const Offset = z.number().min(0);
 
 const Terms = {
@@ -145,7 +147,8 @@ async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promis
 async function freeAddress(store: ApiContext["store"], id: string, address: string): Promise<void> {
   for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
     if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;
-    // If the address is in use, a known broker gets a retryable 503; a new one is refused later.
+    // If a running broker has the address, an already registered broker gets a retryable 503. A new
+    // broker is refused later, by the state machine.
     const busy = new ApiError(503, "unavailable", `${address} is still in use by node ${node_id}`);
     if (lifecycle !== "down") {
       if (store.state.nodes.has(id)) throw busy;

@@ -236,14 +236,18 @@ export function withFactor<Given extends NewResource>(
 ): Given {
   const table = "stream" in given ? state.streams : state.caches;
   const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
-  // Keep an existing factor of 1, so that a repeated create succeeds after the default rose.
+  // An existing resource keeps its factor of 1, so that repeating its create request still succeeds
+  // after the cluster's default was raised.
   const isSingle = given.durable === false || existing?.replication_factor === 1;
   const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
   const factor = given.replication_factor ?? (isSingle ? 1 : usual);
   return { ...given, replication_factor: factor };
 }
 
-/** Waits for the initial brokers, or the first one to register would get all the first shards. */
+/**
+ * Waits until a new cluster's initial brokers have registered; otherwise the first broker to
+ * register would get all shards of the first streams.
+ */
 export async function awaitInitialBrokers(
   { store, closing, initialBrokers }: ApiContext,
   request: Context<ApiVariables>,

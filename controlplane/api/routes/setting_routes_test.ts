@@ -37,7 +37,7 @@ Deno.test("a region bridge is used by placement and shown in the system info", a
   assertEquals(api.placement.input().policy.bridges, []);
 });
 
-Deno.test("configured bridges apply only until a list is stored", () => {
+Deno.test("configured region bridges apply only until a list of bridges is stored", () => {
   const [a, b, c] = ["a", "b", "c"].map((source) => ({ source, destination: "z" }));
   const [state, restored] = [new Metadata(), new Metadata()];
   const command = { op: "set_region_bridge", bridge: b!, exists: true, initial: [a!] } as const;

@@ -13,7 +13,7 @@ export interface ContractRow {
   readonly route: string;
   /** Required parameters, with the leading `?`. */
   readonly query?: string;
-  /** Path parameters that override `NAMES`. */
+  /** Path parameters that replace the defaults in `NAMES` for this route. */
   readonly names?:
     | Readonly<Record<string, string>>
     | ((answers: Answers) => Record<string, string>);

@@ -29,7 +29,7 @@ export async function placedApi(features: readonly string[] = COPYING): Promise<
   for (const at of [1, 2]) {
     const node = { node_id: `n${at}`, advertise_addr: `10.0.0.${at}:5001`, region: "local" };
     await api.ask("POST /v1/nodes", manager, { ...node, features, store_id: `disk ${at}` });
-    // Place all shards before the second broker registers.
+    // Place all shards before the second broker registers, so that `n1` leads them all.
     if (at === 1) await api.placement.pass();
   }
   return {

@@ -14,7 +14,7 @@ import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.t
 import type { ProviderDocument, ProviderNetwork } from "./provider_documents.ts";
 import { Refused } from "../refusal.ts";
 
-/** Algorithms that a provider may sign with, and the keys that fit them. */
+/** Algorithms that an identity provider may sign with, and the key type that each requires. */
 const KEY_TYPES = {
   ES256: { kty: "EC", crv: "P-256" },
   RS256: { kty: "RSA", crv: undefined },
@@ -127,7 +127,7 @@ function discoveryUrl({ discovery_url, issuer }: IdpIssuer): string {
   return discovery_url ?? `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
 }
 
-/** The keys with this id that the algorithm can use. */
+/** The keys in a provider's JWKS that have the id `kid` and suit the token's algorithm. */
 function fitting(document: ProviderDocument, kid: string, algorithm: ProviderAlgorithm): JWK[] {
   const { kty, crv } = KEY_TYPES[algorithm];
   const keys = Array.isArray(document["keys"]) ? document["keys"] : [];

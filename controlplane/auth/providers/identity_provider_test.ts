@@ -213,7 +213,7 @@ Deno.test("an issuer with an invalid name, URL or claim mapping is refused", asy
   assertEquals(lab.asked, []);
 });
 
-Deno.test("setting the clock back expires cached documents", async () => {
+Deno.test("setting the clock back expires cached identity provider documents", async () => {
   const lab = new ProviderLab([key]);
   const policy = { allowInsecureHttp: false, allowPrivate: false };
   const documents = new ProviderDocuments(lab, policy);

@@ -17,7 +17,7 @@ export interface AdoptRequest {
   readonly from: string;
 }
 
-/** The steps left to write, and the shards that keep the old id. */
+/** Steps that reassign shards to the data directory's new broker, and the shards left unchanged. */
 export interface AdoptionPlan {
   readonly steps: readonly PlannedStep[];
   readonly skipped: readonly ShardKey[];

@@ -21,7 +21,7 @@ function start(changes: Partial<ShardAssignment> = {}): Cluster {
   return cluster;
 }
 
-Deno.test("adoption: the adopting broker takes the old broker's role in a new generation", () => {
+Deno.test("adoption: a broker that takes over a data directory gets the old broker's roles", () => {
   const parts: ((id: string) => Partial<ShardAssignment>)[] = [
     (id) => ({ leader: id, replicas: [] }),
     (id) => ({ replicas: ["b", id] }),
@@ -37,7 +37,7 @@ Deno.test("adoption: the adopting broker takes the old broker's role in a new ge
   }
 });
 
-Deno.test("adoption: halted, relocated and duplicate replicas are skipped", () => {
+Deno.test("adoption: a replica is not reassigned if halted, on another disk or a duplicate", () => {
   const halted = start();
   halted.report("s", { halted: { old: { reason: "diverged", generation: 4, since_millis: 0 } } });
   const elsewhere = start({ stores: { old: "an earlier disk" } });

@@ -170,7 +170,7 @@ export function planSetChange(
   }
   const change = findChange(pass, shard, current);
   if (change === null) return planWorkerBalance(pass, shard, current);
-  // Wait for a promotion to finish: the leader's report shows that it has opened the shard.
+  // Wait for the leader's report, which shows that it has opened the shard after its election.
   if (report === undefined && current.replicas.length > 0) return waiting(WAITING.noReport);
   if (!isSettled(shard)) return waiting(WAITING.settling);
   if (input.paused) return waiting(WAITING.paused);

@@ -10,8 +10,8 @@ import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
 /**
- * The member to drop: the one on the newcomer's machine, else a departing leader, else a lost or
- * draining one, else the least useful.
+ * The replica to drop when a move adds a new one: the replica on the new one's machine, else a
+ * departing leader, else a lost or draining one, else the least useful.
  */
 function leavingMember(
   { fleet }: Pass,
@@ -71,7 +71,7 @@ export function planCutOver(
     return waiting(WAITING.leaderStopping);
   }
   const followers = followersUnder(pass, shard, current, leader);
-  // When a follower moves between two workers, the leader stays: it has every record too.
+  // If the move only shifts a follower between two workers of a machine, keep the current leader.
   const stays = current.move_reason === "replace" && followers.includes(current.leader) &&
     availability(current.leader) === "live" && !isHalted(shard, current.leader);
   const next = stays ? current.leader : leader;

@@ -13,7 +13,7 @@ function start(brokers: readonly string[], replication_factor = 3, shards = 1): 
   return cluster;
 }
 
-Deno.test("eviction empties a draining or dead broker at once, with or without a spare", () => {
+Deno.test("eviction removes a draining or dead broker's replicas, even with no spare", () => {
   for (const brokers of [["a", "b", "c"], ["a", "b", "c", "d"]]) {
     for (const isDead of [false, true]) {
       const cluster = start(brokers, 3, 4);
@@ -58,7 +58,7 @@ Deno.test("the recovery command suggested for a stuck restored shard is accepted
   const cluster = start(["a", "b", "c"]);
   const lost = cluster.at("s").replicas[0]!;
   cluster.kill(lost);
-  // Each restored replica resigns once, because it may lack records.
+  // Each replica restored from a backup gives up leadership once, because it may lack records.
   for (let resigned = 0; resigned < 2; resigned++) {
     const { leader, generation } = cluster.at("s");
     const halted = {

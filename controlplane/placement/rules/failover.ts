@@ -22,8 +22,9 @@ const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
 };
 
 /**
- * The voters: the established members, plus a joining replica if their number is even. With an odd
- * number, the joining replica never decided a majority, so it may be dropped.
+ * The replicas that vote in a failover: the established members, plus a joining replica if the
+ * established ones are even in number. If they are odd, no majority ever depended on the joining
+ * replica, so it may be dropped.
  */
 function voters(current: ShardAssignment): string[] {
   const all = members(current);
@@ -111,7 +112,8 @@ export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment
 /** Promotes the best available replica of a durable shard that lost its leader. */
 export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { leader } = current;
-  // A restarted leader has the longest log, with records that it may not have replicated yet.
+  // A leader that only restarted leads again: its log is the longest, and may have records that it
+  // has not replicated yet.
   const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
     ? leader
     : furthest(pass.fleet, shard, successors(pass, shard, current));

@@ -35,8 +35,8 @@ function failureOf(pass: Pass, shard: Shard, receiver: string): "abandon" | "hal
 }
 
 /**
- * The move fields to keep when the destination fails before the fence. A halted destination is not
- * retried until `restoreAfterMs` after the move's start time.
+ * The move fields to keep when a destination fails before writes are stopped: for a halted one, the
+ * move's start time, so that it is not retried until `restoreAfterMs` later.
  */
 function afterFailure(failure: "abandon" | "halted", current: ShardAssignment): MoveFields {
   const { move_started_at_millis } = current;
@@ -62,7 +62,10 @@ function giveUpLate(
   };
 }
 
-/** Waits for the fenced leader to drain; drops the destination if it fails meanwhile. */
+/**
+ * After a move has stopped writes, waits for the leader to replicate its last records; drops the
+ * destination if it fails meanwhile.
+ */
 function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { successor, move_started_at_millis, move_reason } = current;
   if (successor === undefined) return waiting(WAITING.leaderStopping);
@@ -159,7 +162,8 @@ export function planRunningMove(pass: Pass, shard: Shard, current: ShardAssignme
   if (isFenced && report?.drained && report.generation === current.generation) {
     return planCutOver(pass, shard, current, report);
   }
-  // The leader has stopped; a new generation would invalidate the report that picks its successor.
+  // The leader has deregistered. Write nothing: a new generation would invalidate its last report,
+  // by which its successor is chosen.
   if (pass.fleet.standing(shard, current.leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }

@@ -75,7 +75,8 @@ function chooseDestination(
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
     isReached(broker.id) &&
-    // A worker on a follower's machine would replace that follower instead of the leader.
+    // For a drain, skip workers on a follower's machine: a move there would replace that follower
+    // instead of the leader.
     (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
   );
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;

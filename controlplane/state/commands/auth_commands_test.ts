@@ -49,7 +49,7 @@ Deno.test("a tenant can be bootstrapped again only until an administrator logs i
   assertEquals(machine.run(known), { kid: "k1" }, "it had a key");
 });
 
-Deno.test("a tenant from an earlier release cannot be reinitialized", () => {
+Deno.test("a tenant bootstrapped below metadata level 3 cannot be bootstrapped again", () => {
   const machine = new TestMachine();
   machine.level = 2;
   assertEquals(machine.run(BOOTSTRAP), { kid: "k9" });
@@ -223,7 +223,7 @@ Deno.test("a quick refresh retry succeeds and invalidates the lost response's to
   assertEquals(rotate(machine, "4", "a", "c", "guess"), "replayed");
 });
 
-Deno.test("the oldest logins are evicted, and a principal's logins can be revoked", () => {
+Deno.test("a principal keeps only its newest 100 logins, which can be revoked together", () => {
   const machine = TestMachine.withBasics();
   const familyOf = (at: number) => `${"0".repeat(16)}${String(at).padStart(3, "0")}`;
   for (let at = 0; at < 102; at++) {

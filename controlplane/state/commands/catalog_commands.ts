@@ -199,7 +199,8 @@ function createResources(
 }
 
 /**
- * Sets a stream's routing, fixed at creation; the default is jump hash once the fleet enables it.
+ * Sets how a new stream maps keys to shards. The default is jump hash if that fleet feature is
+ * enabled, else modulo.
  */
 function withRouting(state: Metadata, stream: NewStream, held: Stream | undefined): Stream {
   const { routing: asked, ...plain } = stream;
@@ -216,9 +217,9 @@ function withRouting(state: Metadata, stream: NewStream, held: Stream | undefine
 }
 
 /**
- * Whether new streams and caches get an incarnation: only once every member, and every broker that
- * may return, supports it. An older broker would store their records where it would not find them
- * later.
+ * Whether new streams and caches get an incarnation (an id that tells apart those that reuse a
+ * name): only once every member, and every broker that may return, supports it. An older broker
+ * would store their records where it would not find them later.
  */
 function hasIncarnations(state: Metadata, level: number): boolean {
   return level >= 2 &&

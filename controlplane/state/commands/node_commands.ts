@@ -126,7 +126,8 @@ function register(
   const isOther = before !== undefined && before !== store_id;
   if (level >= 2 && isOther && store_id !== undefined && isServing(known!)) {
     const why = "serves with another data directory; give each broker an id of its own";
-    // After a crash, a retry succeeds once the old registration has expired.
+    // Refuse a second broker with the same id. If the first has crashed, a retry succeeds once its
+    // registration has expired.
     throw new CommandRefused("still_serving", `node ${node_id} ${why}`);
   }
   checkAddress(state, node_id, spec);
@@ -161,8 +162,9 @@ function register(
 }
 
 /**
- * Marks a registering broker's replicas as lost or present, by its data directory. Assignments from
- * earlier releases record no directory; `before`, the broker's previous one, is assumed.
+ * Marks each replica of a registering broker as lost or present, by whether the broker still has
+ * the data directory recorded for it. Assignments from earlier releases record none; `before`, the
+ * broker's previous directory, is then assumed.
  */
 function checkReplicas(
   state: Metadata,

@@ -27,8 +27,8 @@ function useUp(): void {
 }
 
 /**
- * Starts a sync that holds the file's own descriptor. Threads of the runtime open files for a
- * moment, so a descriptor may be free again after `useUp`; then this tries once more.
+ * Starts an fsync with no descriptor free, so that it occupies the file's own. Retries, because a
+ * runtime thread may have freed a descriptor after `useUp`.
  */
 async function occupy(target: DiskFile): Promise<{ syncing: Promise<void> }> {
   for (let tries = 0; tries < 100; tries++) {

@@ -67,8 +67,8 @@ export async function readBallotAndCommit(
     const held = `the log ends at ${tail}, offset ${commit} was committed`;
     throw new StorageError("corruption", `${label}: records are missing: ${held}`);
   }
-  // The `ballot` file is written before `replica`, so if its generation is older, the newer
-  // generation has no known leader.
+  // The `ballot` file is always written before the `replica` file. If it still has an older
+  // generation, use the newer one, whose leader is unknown.
   if (ballot.generation >= replica.generation) return { ...ballot, commit };
   return { ...ballot, generation: replica.generation, leader: null, commit };
 }
@@ -130,10 +130,12 @@ export class Generations {
     const isLost = isDamaged && state.tail > state.base;
     if (isDamaged) {
       warn?.(`${label}: the generations file is corrupt, so the log's history is unknown`);
-      // Leave the damaged file until a leader writes, so that a restart still detects the loss.
+      // If the history of existing records is lost, keep the damaged file until a leader writes, so
+      // that a restart still detects the loss.
       if (!isLost) await remove(disk, directory, `${directory}/${EPOCHS_FILE}`);
     }
-    // If retention spares uncommitted records (`holds`), everything below the base is committed.
+    // With `holds`, retention removes only committed records, so the commit offset is at least the
+    // log's base.
     const commit = promises.holds ? Math.max(promises.commit, state.base) : promises.commit;
     const known = { ...promises, commit };
     const generations = new Generations(state, pruneEpochs(found, state.base), known);
@@ -216,7 +218,7 @@ export class Generations {
       throw new StorageError("stale_generation", `${this.state.label}: ${accepted}`);
     }
     const saved = this.#saved;
-    // Fast path: this is called for every batch from the leader.
+    // Return at once if this ballot is already saved: a follower calls this for every batch.
     const isKept = generation === saved.generation && generation === this.accepted &&
       (leader === null || leader === saved.leader);
     if (isKept) return;
@@ -349,7 +351,7 @@ export class Generations {
     try {
       await disk.syncDirectory(directory);
     } catch (error) {
-      // It is now unknown whether a restart would find the old or the new file.
+      // Fail the log: it is unknown whether a restart would find the old or the new file.
       throw this.state.poison("replication state could not be made durable", error);
     }
   }

@@ -24,7 +24,10 @@ export async function openLandmarks(state: LogState, firstMark: number | null): 
   state.landmarks.controlRun = { from: await findEventsEnd(state), to: state.tail };
 }
 
-/** Finds the offset after the last event by reading backwards from the tail in growing steps. */
+/**
+ * Finds the offset after the last record that is not a trim or a generation start, by reading
+ * backwards from the tail in growing steps.
+ */
 async function findEventsEnd(state: LogState): Promise<number> {
   const oldest = versionFor(RecordKind.generationStart);
   let end = state.tail;
@@ -66,8 +69,8 @@ async function findTrimAndCommit(state: LogState, firstMark: number | null): Pro
 }
 
 /**
- * Saves the newest trim and commit offsets before the active segment. Call before observing its
- * records.
+ * Writes the offsets of the sealed segments' newest trim and commit records to the `landmarks`
+ * file. Call it before any record of the active segment is observed.
  */
 export async function saveLandmarks(state: LogState): Promise<void> {
   const { landmarks: { trim, commit }, active: { base: asOf } } = state;

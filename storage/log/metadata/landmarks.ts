@@ -24,8 +24,7 @@ export class Landmarks {
   /** Offset of the newest commit; -1 if the log has none. */
   commit = -1;
   /**
-   * The previous trim. A follower may learn that it is committed from a batch that holds a newer
-   * trim.
+   * The trim before the newest. It stays in force while the newest is not known to be committed.
    */
   #earlier: Trim | null = null;
   /** Offsets [from, to) of the newest run of consecutive trim and generation-start records. */
@@ -44,7 +43,9 @@ export class Landmarks {
     this.trim = { ...body, offset };
   }
 
-  /** The offset below which records are trimmed, counting only trims located below `settled`. */
+  /**
+   * The offset below which records are hidden, by the newest trim record located below `settled`.
+   */
   hiddenBelow(settled: number): number {
     const trim = [this.trim, this.#earlier].find((each) => each !== null && each.offset < settled);
     return trim?.before ?? 0;

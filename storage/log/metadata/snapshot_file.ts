@@ -70,7 +70,10 @@ export class SnapshotFile {
     }
   }
 
-  /** Identifies the records below `next`; `null` if the log does not hold the last of them. */
+  /**
+   * Describes the records below `next` by the last one's generation, time and checksum; `null` if
+   * the log does not hold that record.
+   */
   async #rangeUntil(next: number): Promise<SnapshotRange | null> {
     const state = this.#state;
     if (next <= state.base || next > state.readable) return null;

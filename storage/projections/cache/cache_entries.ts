@@ -15,8 +15,8 @@ const COLUMNS = 4;
 /** Rows per block. Each block tracks a lower bound of its rows' expiry times. */
 const BLOCK_ROWS = 64;
 /**
- * Once half of a snapshot's rows are loaded, each further load moves this many extra rows to the
- * table, so that the snapshot can be freed.
+ * Once half of the index snapshot's rows have been moved to the key table, each later move takes
+ * this many more rows along, so that the snapshot is eventually freed.
  */
 const DRAIN_ROWS = 4;
 

@@ -68,8 +68,8 @@ export class CacheLog implements CacheIndex, Compactable {
    */
   readonly snapshots: IndexSnapshots | null;
   /**
-   * Entries by expiry: all with a TTL if the index is compact (`packed`), otherwise only expired
-   * ones.
+   * Entries ordered by expiry time. With the compact index (`packed`) it holds every entry with a
+   * TTL; otherwise only those already found expired.
    */
   readonly #expiry: ExpiryQueue<CacheEntry>;
   /** Keeps the index in sync with the log. */

@@ -241,7 +241,8 @@ export class CacheWatch {
       this.#past = null;
       this.#live = [];
       this.#liveAt = 0;
-      // A replay of changes can resume, but a listing of current values must restart.
+      // Report where to resume: a replay of changes continues at its position, but a listing of
+      // current values starts over at 0.
       this.#lose(past.kind === "changes" ? past.from : 0);
     }
   }
@@ -308,8 +309,8 @@ export class CacheWatch {
         const value = await this.#cache.valueOf(held);
         return { key, value, offset: held.offset, expiresAtMs: held.expiresAtMs };
       } catch (error) {
-        // Compaction may have moved the record; retry there. A newer value arrives as a live
-        // change.
+        // If compaction moved this version's record, read it at its new offset. A newer value is
+        // not read here: it arrives as a live change.
         const moved = this.#cache.entryOf(key);
         if (moved === undefined || moved.offset === held.offset || moved.version !== version) {
           throw error;

@@ -10,7 +10,7 @@ export const MAX_SLAB_VALUE_BYTES = 4096;
 const SLAB_BYTES = 64 * 1024;
 /** In a slab, each value follows its handle and its length. */
 const HEADER_BYTES = 6;
-/** 32-bit words of metadata per handle. The words of `NO_HANDLE` are the LRU ring's sentinel. */
+/** 32-bit words of metadata per stored value. The entry of handle 0 is the LRU list's sentinel. */
 const WORDS = 6;
 const [SLAB, START, NEWER, OLDER, ROW, COST] = [0, 1, 2, 3, 4, 5];
 /** The start position that marks a value as having its own buffer instead of space in a slab. */
@@ -175,8 +175,8 @@ export class HeldValues {
   }
 
   /**
-   * Finds the next full slab that is at least a fifth unused. One exists whenever a fifth of all
-   * slab space is unused.
+   * Finds the next slab, other than the one being filled, that is at least a fifth unused. One
+   * exists whenever a fifth of all slab space is unused.
    */
   #sparse(): number {
     for (;;) {

@@ -126,7 +126,8 @@ Deno.test("S18: truncation, stale files and damage never corrupt the index", asy
           if (kind === "reset") await log.reset(pick % 2 === 0 ? log.base : log.tail);
           if (kind === "truncate" || kind === "reset") await shard.follow(keys);
           if (old === undefined || kind === "restart") return;
-          // Restore the old file even after a truncation, since older releases do not remove it.
+          // Write the old snapshot file back, even after a truncation: older releases leave it in
+          // place.
           if (kind === "flip") old[pick % old.length]! ^= 1 << pick % 8;
           const bytes = kind === "tear" ? old.subarray(0, pick % old.length) : old;
           await writeFileSynced(disk, shard.path, bytes);
@@ -138,7 +139,7 @@ Deno.test("S18: truncation, stale files and damage never corrupt the index", asy
   assert(restored > 0);
 });
 
-Deno.test("S18: a snapshot is ignored if another leader rewrote the same last record", async () => {
+Deno.test("S18: a snapshot is ignored if a new leader wrote an equal last record", async () => {
   await using shard = await Shard.open();
   await shard.fill(["a", "b", "ab", "äö"]);
   const file = shard.file!;
@@ -185,7 +186,7 @@ Deno.test("a cache with a replay callback neither writes nor reads snapshots", a
   assertEquals(logged, KEYS);
 });
 
-Deno.test("S18: an index that may lack a write with an unknown outcome is not saved", async () => {
+Deno.test("S18: no index snapshot is saved after a write with an unknown outcome", async () => {
   let commits = 0;
   await using shard = await Shard.open({
     commit: () =>

@@ -14,7 +14,7 @@ import {
   writeKey,
 } from "./key_bytes.ts";
 
-/** The 32-bit words at the start of each row; one double for each column follows them. */
+/** Positions of the four 32-bit words that start each row; one double per column follows them. */
 const [HASH, KEY_START, KEY_END, HANDLE] = [0, 1, 2, 3];
 const FIRST_COLUMN = 2;
 const MIN_ROWS = 8;
@@ -190,7 +190,9 @@ export class KeyTable {
     return this.#words[this.#wordsAt(row) + HANDLE]!;
   }
 
-  /** The first slot with this content, probing from the home slot of `hash`. */
+  /**
+   * The first hash slot that holds `content` (a row number plus one, or 0), probing from `hash`.
+   */
   #slotWith(hash: number, content: number): number {
     const mask = this.#slots.length - 1;
     let slot = hash & mask;
