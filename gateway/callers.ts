@@ -28,10 +28,10 @@ const MAX_HELD_BYTES = 64 * 1024 * 1024;
  */
 const MAX_VIEWS = 1000;
 const MAX_IDLE = 256;
-/** Maximum callers from one address that may be authenticating at the same time. */
+/** Maximum callers from one IP address that may be authenticating at the same time. */
 const MAX_CONNECTING = 256;
 const REQUEST_TIMEOUT_MS = 20_000;
-/** How long the gateway retries, enough for a failover. After that the caller gets the error. */
+/** How long the gateway retries a broker request before it fails; long enough for a failover. */
 const RETRY_MS = 5000;
 
 /** The state shared by all requests with the same `Authorization` header. */
@@ -86,7 +86,10 @@ export class Callers {
     return view;
   }
 
-  /** Ends a request. `isRefused`: the caller's token is no longer valid. */
+  /**
+   * Ends one of `caller`'s requests. If `isRefused` (its token is no longer valid), the caller is
+   * forgotten, and its client is closed after its last request.
+   */
   release(caller: Caller, isRefused: boolean): void {
     caller.usedMs = performance.now();
     caller.requests--;

@@ -9,7 +9,8 @@ import type { GatewayOptions } from "./options.ts";
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
- * Creates one caller's transport. The local broker applies limits to `clientAddress` and logs it.
+ * Creates the transport for one HTTP caller's client. `clientAddress` is the caller's IP address,
+ * which the local broker uses for its limits and logs.
  */
 export function clusterTransport(options: GatewayOptions, clientAddress: string): Transport {
   const colon = options.address.lastIndexOf(":");

@@ -17,7 +17,10 @@ import { problemEvent } from "./routes/events.ts";
 import { ROUTES } from "./routes/all.ts";
 
 const SWEEP_MS = 1000;
-/** During a drain, time for busy connections to get a last response that makes them close. */
+/**
+ * How long a drain waits before closing connections, so that busy ones can first receive a response
+ * that closes them cleanly.
+ */
 const DRAIN_GRACE_MS = 500;
 /** Maximum bytes of request bodies and unsent responses across all callers. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;
@@ -35,7 +38,7 @@ interface Match {
   route?: Route | undefined;
   params?: Record<string, string>;
   query?: Record<string, string[]>;
-  /** `query`, once it has been validated. */
+  /** The result of validating `query` against the route's schema; absent until then. */
   checked?: object;
   /** Produces the response for a path that needs no authentication. */
   reply?: (() => Reply) | undefined;

@@ -103,7 +103,7 @@ export class Link extends Duplex {
   override _read(): void {}
 
   override _writev(all: Chunk[], done: (error?: Error | null) => void): void {
-    // `node:http` ends each response with an empty chunk.
+    // Skip empty chunks; `node:http` ends each response with one.
     const chunks = all.filter(({ chunk }) => chunk.length > 0);
     if (chunks.length === 0) return done();
     const { chunk, encoding } = chunks[0]!;
@@ -154,7 +154,8 @@ export class Link extends Duplex {
     }
     this.push(bytes);
     if (this.readableLength <= MAX_UNPARSED_BYTES) return;
-    // Recheck on the next turn: the parser can pause briefly even while a request is being read.
+    // Close the connection only if the unparsed input is still over the limit on the next event
+    // loop turn: the parser can pause briefly even while a request is being read.
     setImmediate(() => this.readableLength > MAX_UNPARSED_BYTES && this.destroy());
   };
 

@@ -40,7 +40,7 @@ export interface Route<Query = unknown, Body = unknown> {
   readonly headers?: Readonly<Record<string, string>>;
   /** Accepts the token as `access_token` in the query, since `EventSource` cannot set headers. */
   readonly isEventStream?: true;
-  /** Set if the route is not idempotent: an `Idempotency-Key` is then refused with this advice. */
+  /** Set if the route is not idempotent: the error advice for a request with `Idempotency-Key`. */
   readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;
   handle(call: Call<Query, Body>): Promise<Reply>;
@@ -52,10 +52,10 @@ export const BYTES: z.ZodType<Uint8Array> = z.instanceof(Uint8Array);
 /** Schema of a non-negative integer in a request body, such as a duration or count. */
 export const WHOLE: z.ZodInt = z.int().min(0);
 
-/** How long a request may wait. */
+/** Schema of a long-poll timeout in milliseconds, at most `MAX_WAIT_MS`. */
 export const WAIT_MS: z.ZodInt = WHOLE.max(MAX_WAIT_MS);
 
-/** A boolean in a query. */
+/** Schema of a query parameter that is `true` or `false`; default `false`. */
 export const FLAG: z.ZodType<boolean> = z.preprocess(
   (text) => text === "true" || (text === "false" ? false : text),
   z.boolean().default(false),
@@ -92,7 +92,8 @@ export function queryOf({ query }: Route, lists: Readonly<Record<string, string[
 export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
   if (schema === undefined || schema === BYTES) return bytes;
   const body = parseBody(bytes);
-  // Validate against one branch, because a union's error says only that no branch matched.
+  // If the schema allows one item or an array, validate against the matching branch only, because a
+  // union's error says only that no branch matched.
   const [one, many] = schema instanceof z.ZodUnion ? schema.options as z.ZodType[] : [];
   return checked((Array.isArray(body) ? many : one) ?? schema, body, "body");
 }

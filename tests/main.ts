@@ -51,7 +51,8 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
         run.tier === tier && run.permissions === permissions
       )
     );
-  // In-process brokers have no real transport, so a run for another one leaves them out.
+  // If TEST_TRANSPORT is set, skip the in-memory conformance run, whose brokers use no real
+  // transport.
   const isMeant = (file: string) =>
     !file.startsWith(CONFORMANCE) || !Deno.env.has("TEST_TRANSPORT");
   const parts = [

@@ -35,7 +35,7 @@ function App(): JSX.Element {
   };
   useEffect(() => {
     void resume();
-    // A link that is pasted into an open tab changes only the fragment.
+    // Also sign in on a fragment change: a sign-in link pasted into an open tab causes no reload.
     addEventListener("hashchange", () => location.hash.startsWith("#code=") && resume());
   }, []);
   useEffect(() => () => session?.close(), [session]);

@@ -111,7 +111,8 @@ export function serveLocalConsole(options: LocalConsoleOptions): LocalConsole {
 type Send = (path: string, init: RequestInit) => Promise<Response>;
 
 /**
- * Sends requests to one member and switches to the next after a failure. Only reads are retried.
+ * Returns a function that sends requests to one control plane member, and switches to the next
+ * member after a failure. Only reads are retried.
  */
 function sender(urls: readonly string[], client: Deno.HttpClient): Send {
   let at = 0;

@@ -10,7 +10,10 @@ import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
 const PACKAGES = ["wire", "transport", "client"];
-/** Only `./cli` imports this module. It needs npm packages, so it stays in `@felix/transport`. */
+/**
+ * The one module that the client build leaves in `@felix/transport`, because it needs npm packages.
+ * Only `./cli` imports it.
+ */
 const CERTIFICATES = "@felix/transport/certificates";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
@@ -19,7 +22,7 @@ const CLI = "./cli";
 const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
 const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
 const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
-/** Optional packages are imported by a computed name, which bundlers must leave alone. */
+/** Matches `import(name)` of an optional package, which bundlers must not try to resolve. */
 const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
 /**
@@ -175,7 +178,7 @@ async function writeCommonJs(folder: string, paths: readonly string[]): Promise<
   const index = paths.map((path, at) => `export * as entry${at} from "./${path}.js";\n`);
   await write(join(folder, "index.js"), index.join(""));
   const bundle = ["bundle", "--quiet", "--no-config", "--format", "cjs", "--minify"];
-  // Names are kept for stack traces.
+  // Keep function and class names in the bundle, so that stack traces stay readable.
   const output = ["--keep-names", "--output", "cjs/bundle.js"];
   await run(Deno.execPath(), [...bundle, ...output, "index.js"], folder);
   await Deno.remove(join(folder, "index.js"));

@@ -259,7 +259,7 @@ Deno.test("the adapters work with Keyv, express-session and express-rate-limit",
   });
 });
 
-Deno.test("the commands in the local package's dev greeting work", async () => {
+Deno.test("the publish command that the packaged `felix dev` prints at startup works", async () => {
   const tarball = `${ROOT}dist/felix-${VERSION}.tgz`;
   for (const start of [`npx -y "file:${tarball}"`, "npx felix"]) {
     await using folder = await temporaryFolder();
@@ -300,7 +300,7 @@ Deno.test("the README's first command and tour work in an empty folder", async (
   await using folder = await temporaryFolder();
   await using elsewhere = await temporaryFolder();
   const runtimes = await installRuntimes(elsewhere.path);
-  // npm builds this commit four times: the first build is real, and the others copy it.
+  // npm builds this commit four times. Cache the bundles so that only the first build makes them.
   Deno.env.set("FELIX_BUNDLES_CACHE", `${elsewhere.path}/bundles`);
   using _cache = { [Symbol.dispose]: () => Deno.env.delete("FELIX_BUNDLES_CACHE") };
   await whileServing(await readme('npx -y "git+$URL" dev'), folder.path, async () => {
@@ -308,24 +308,24 @@ Deno.test("the README's first command and tour work in an empty folder", async (
     await run("bash", ["-c", install], folder.path);
     await tour(folder.path);
     await Deno.copyFile(`${ROOT}deploy/npm/client_check.mjs`, `${folder.path}/check.mjs`);
-    await context.step("Node and Bun against dev", async () => {
+    await context.step("the example runs in Node and Bun against `felix dev`", async () => {
       await tourIn(runtimes, folder.path);
       for (const runtime of runtimes) await run(runtime, ["check.mjs"], folder.path);
     });
-    await context.step("Deno without --unstable-net", async () => {
+    await context.step("the README's example runs in Deno without --unstable-net", async () => {
       const deno = ["run", "--allow-net", "--allow-read", "tour.mjs"];
       assertEquals(await run(Deno.execPath(), deno, folder.path), TOUR_PRINTS);
     });
     await context.step(
-      "Node and Bun against the production broker",
+      "the README's example runs in Node and Bun against a standalone broker",
       () => tourInProduction(runtimes, `${folder.path}/production`),
     );
     await context.step(
-      "Node and Bun against a cluster that loses a broker",
+      "the README's example runs in Node and Bun before and after a broker is killed",
       () => tourInCluster(runtimes, `${folder.path}/cluster`),
     );
-    // The broker's ALPN port has no TCP listener, like an older broker, so only a client of that
-    // port needs the QUIC add-on.
+    // The QUIC add-on was not needed so far. Install it to test `alpnBroker`, a port that has no
+    // TCP listener, like an older broker.
     assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
     await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
     for (const runtime of runtimes) await run(runtime, ["check.mjs", "alpnBroker"], folder.path);

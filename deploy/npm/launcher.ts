@@ -60,7 +60,8 @@ function start(args: readonly string[]): ChildProcess {
   const env = { ...process.env, NPM_FELIX_COMMAND: commandLine() } as NodeJS.ProcessEnv;
   // npm sets INIT_CWD to the directory that a project script was run from; it does not apply here.
   delete env["INIT_CWD"];
-  // A server stops when this pipe closes, so it does not keep its ports if the launcher is killed.
+  // Give a server a stdin pipe, and make it stop when the pipe closes. It then releases its ports
+  // even if this launcher is killed.
   const hasPipe = SERVERS.includes(name) && env["FELIX_STOP_WITH_STDIN"] === undefined;
   if (hasPipe) env["FELIX_STOP_WITH_STDIN"] = "true";
   const child = spawn(findDeno(), [
@@ -78,7 +79,7 @@ function start(args: readonly string[]): ChildProcess {
 }
 
 const child = start(process.argv.slice(2));
-// A terminal sends Ctrl-C to the child too, so it must not be forwarded.
+// Do not forward Ctrl-C from a terminal, because the terminal sends it to the child too.
 const isFromTerminal = (signal: NodeJS.Signals): boolean =>
   signal === "SIGINT" && process.stdin.isTTY;
 let isStopping = false;
@@ -88,7 +89,8 @@ for (const signal of SIGNALS) {
     if (!isFromTerminal(signal)) child.kill(signal);
   });
 }
-// `npx` runs this through a shell that exits on a signal without forwarding it.
+// Under `npx`, stop the child when the parent process exits: `npx` runs this launcher through a
+// shell that exits on a signal without forwarding it.
 const parent = process.ppid;
 if (process.env["npm_command"] === "exec") {
   setInterval(() => {

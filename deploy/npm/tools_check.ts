@@ -44,7 +44,8 @@ async function tour() {
   const value = await client.cache("sessions").getText("alice");
   const missing = await client.stream("none").publish("x").catch((error) => error);
   await client.close();
-  // A wrong server name fails the TLS check over TCP, and the QUIC fallback lacks its add-on.
+  // This connection must fail: the wrong server name fails the TLS check over TCP, and the QUIC
+  // fallback's add-on is not installed.
   const refused = await connect({ ...options, serverName: "other", reconnect: { attempts: 1 } })
    .catch((error) => error);
   return [
@@ -82,7 +83,7 @@ export async function checkTools(
     await project.tool("jest");
   });
 
-  await context.step("TypeScript with module: commonjs and node16", async () => {
+  await context.step("tsc compiles the client with module: commonjs and node16", async () => {
     for (const project of all) {
       await project.write("program.ts", importsOf(project.name, "import") + tour + PRINT);
     }
@@ -121,7 +122,8 @@ export async function checkTools(
     const used = `globalThis.felix = { ${Object.values(NAMES).join(", ")} };`;
     await project.write("page.js", imports + used);
     await project.write("index.html", '<script type="module" src="page.js"></script>');
-    // Warnings, such as one about a built-in module of Node, go to standard error.
+    // Capture standard error too, so that any Vite warning, such as one about a built-in module of
+    // Node, fails the test.
     const build = `"${tools.path}/node_modules/.bin/vite" build --logLevel warn 2>&1`;
     assertEquals(await run("bash", ["-c", build], project.path), "");
     await project.write("load.mjs", LOAD_PAGE);
@@ -129,7 +131,10 @@ export async function checkTools(
   });
 }
 
-/** Runs the page's script with web globals only; reading a file must fail with a typed error. */
+/**
+ * A Node script that runs Vite's bundle with web globals only. The client's attempt to read a file
+ * must fail with a typed error.
+ */
 const LOAD_PAGE = `
 import { readdirSync, readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";

@@ -13,13 +13,13 @@ const MAX_JOBS = 1000;
 const NAME = z.string().min(1).max(128);
 const TIME = z.iso.datetime().optional();
 
-/** The query parameter of every route of a queue. */
+/** Schema of the `group` query parameter, which every queue route accepts. */
 export const GROUP = { group: z.string().min(1).default("workers") };
 
 /** A pass-through codec: the routes encode payloads and results themselves. */
 const AS_BYTES: JobCodec = { encode: (value) => value as string, decode: (bytes) => bytes };
 
-/** The queue that a request names. */
+/** Returns the handle of the queue that a request's path and `group` parameter name. */
 export function queueOf(
   { felix, params, query: { group } }: Call<{ readonly group: string }>,
 ): QueueHandle<Uint8Array, string | Uint8Array, string | Uint8Array> {
@@ -96,8 +96,8 @@ const add = route({
     const queue = queueOf(call);
     const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]).catch(
       (error) => {
-        // Jobs that span several shards or requests are not added atomically, so some may have been
-        // added.
+        // Report an unknown outcome for a failed batch: jobs that span several shards or requests
+        // are not added atomically, so some may have been added.
         if (jobs.length === 1 || !(error.retryable || error.code === "limit_exceeded")) throw error;
         if (error.code === "not_found") throw error;
         throw new Problem(

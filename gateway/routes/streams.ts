@@ -68,8 +68,8 @@ const publish = route({
     const records = [body].flat().map(({ key, headers, ...content }) => (
       { payload: payloadOf(content), ...key && { key, recordKey: key }, headers }
     ));
-    // Refuse the whole request: a broker would reject only the records with the oversized one's
-    // key.
+    // Refuse the whole request if any record is too large. Otherwise a broker would reject only the
+    // records that share that record's key, and store the rest.
     if (records.some(({ payload }) => Buffer.byteLength(payload) > MAX_RECORD_BYTES)) {
       throw new Problem(413, "limit_exceeded", "a record is larger than 8 MiB");
     }

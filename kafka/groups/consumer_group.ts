@@ -71,16 +71,16 @@ type Phase =
   | {
     readonly state: "PreparingRebalance";
     /**
-     * When members that have not rejoined are removed; `Infinity` if only such static members
-     * remain.
+     * Deadline for members to rejoin before they are removed; `Infinity` if only static members,
+     * which are not removed, have yet to rejoin.
      */
     deadlineMs: number;
-    /** The end of the initial delay; null unless the group was empty. */
+    /** When the initial wait for more members ends; null unless the group was empty. */
     delayEndMs: number | null;
   }
   | {
     readonly state: "CompletingRebalance";
-    /** When members that have not synced are dropped. */
+    /** Deadline for members to send SyncGroup before they are removed. */
     deadlineMs: number;
     /** Whether the group leader's assignment has arrived. Only the first one is accepted (K4). */
     isStoring: boolean;
@@ -91,8 +91,8 @@ const NO_BYTES = new Uint8Array(0);
 const MAX_PROTOCOLS = 64;
 const MAX_ID_PREFIX_LENGTH = 255;
 /**
- * How far a member's generation may be ahead of a restored snapshot's and still be trusted. The
- * bound prevents overflow.
+ * How far a member's generation may be ahead of the restored snapshot's and still be trusted. The
+ * bound keeps a bogus value from overflowing the generation id.
  */
 const MAX_UNSTORED_GENERATIONS = 10_000;
 const MEMBER_ID_REQUIRED_VERSION = 4;
@@ -460,7 +460,8 @@ export class ConsumerGroup {
     const byId = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
     let sizeBytes = this.sizeBytes;
     for (const memberId of this.#members.keys()) sizeBytes += byId.get(memberId)?.length ?? 0;
-    // Kafka returns this code when a group is too large to store.
+    // Reject an oversized assignment with the code that Kafka returns for a group too large to
+    // store.
     if (sizeBytes > this.#options.limits.maxBytes) {
       return finish(ErrorCode.UNKNOWN_SERVER_ERROR, nowMs);
     }

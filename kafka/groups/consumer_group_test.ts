@@ -49,7 +49,7 @@ class Harness {
     return answers;
   }
 
-  /** Assigns `bytes` bytes to m1 and one more to m2. */
+  /** Sends SyncGroup, with an assignment of `bytes` bytes for m1 and `bytes + 1` for m2. */
   sync(memberId: string, generationId: number, bytes = 1): Response<"SyncGroup">[] {
     const answers: Response<"SyncGroup">[] = [];
     const assignments = ["m1", "m2"].map((memberId, index) => ({
@@ -104,7 +104,7 @@ function stable(isStatic = false): Harness {
 const codes = (...lists: { errorCode?: number | undefined }[][]) =>
   lists.flat().map(({ errorCode }) => errorCode);
 
-Deno.test("from JoinGroup v4 a member first gets an id; a rebalance waits for it", () => {
+Deno.test("from JoinGroup v4 a new member first gets an id; a rebalance awaits its rejoin", () => {
   const harness = stable();
   const [first] = harness.join({}, 4);
   assertEquals([first!.errorCode, first!.memberId], [ErrorCode.MEMBER_ID_REQUIRED, "m3"]);
@@ -190,7 +190,7 @@ Deno.test("a failure to store the group's assignment starts a rebalance", () => 
   assertEquals(stale.group.state, "PreparingRebalance");
 });
 
-Deno.test("silent members expire, and the empty group is stored", () => {
+Deno.test("members that send no heartbeat expire, and the empty group is stored", () => {
   const harness = stable();
   harness.advance(SESSION_MS, "m1");
   assertEquals([harness.heartbeat("m1", 2), harness.heartbeat("m2", 2)], [
@@ -246,7 +246,7 @@ Deno.test("a batch LeaveGroup returns a result for each member", () => {
   assertEquals(group.state, "Empty");
 });
 
-Deno.test("only the current generation may commit, or anyone if the group is empty", () => {
+Deno.test("only the current generation may commit offsets, or anyone in an empty group", () => {
   assertEquals(new Harness().group.checkCommit(-1, "", null, 0), NONE);
   assertEquals(joined().group.checkCommit(2, "m1", null, 0), REBALANCE_IN_PROGRESS);
   const harness = stable();

@@ -35,9 +35,9 @@ class Simulation {
   readonly #random: Random;
   readonly #clients: Client[];
   readonly #unanswered = new Set<object>();
-  /** By generation, the assignment that members have received. */
+  /** The id of the assignment that members received, by generation. */
   readonly #handedOut = new Map<number, number>();
-  /** Each generation and assignment that was ever stored. */
+  /** Every pair of generation and assignment that was ever stored in a snapshot. */
   readonly #durable = new Set<string>();
   #writes: { snapshot: GroupSnapshot; done: (code: number, nowMs: number) => void }[] = [];
   #stored: Uint8Array | undefined;

@@ -90,7 +90,7 @@ Deno.test("large record data is encoded as a separate chunk", () => {
   );
 });
 
-Deno.test("a 64-bit integer saturates at the safe range", () => {
+Deno.test("a decoded 64-bit integer is clamped to JavaScript's safe integer range", () => {
   const { body } = decodeResponse(
     "InitProducerId",
     0,

@@ -1,7 +1,7 @@
 // Splits a connection's input into requests, each of which has a four-byte length. Rule: a length
 // is checked before anything is allocated for it.
 
-/** Memory charged per queued request, so that tiny ones are not free. */
+/** Bytes added to each queued request's size, so that tiny requests also count as memory use. */
 const OVERHEAD_BYTES = 128;
 
 /** A queue of the request frames that were received but not yet handled. */

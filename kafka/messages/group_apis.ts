@@ -194,7 +194,7 @@ export const GROUP_APIS = {
       memberId: "string? =null",
       memberEpoch: "int32",
       heartbeatIntervalMs: "int32",
-      // Really a nullable structure, but always null, which is encoded as -1.
+      // In the protocol this is a nullable structure. It is always null here, which is the byte -1.
       assignment: "int8 =-1",
     },
   },

@@ -42,7 +42,10 @@ export const NO_HEADERS: readonly KafkaHeader[] = Object.freeze([]);
 /** The only supported message format. */
 export const MAGIC = 2;
 
-/** Byte positions in a batch. `length` counts from `leaderEpoch`, `crc` from `attributes`. */
+/**
+ * Byte positions of a batch header's fields. `length` counts the bytes from `leaderEpoch` to the
+ * end of the batch, and `crc` covers those from `attributes` on.
+ */
 export const AT = {
   baseOffset: 0,
   length: 8,

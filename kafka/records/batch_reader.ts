@@ -19,7 +19,10 @@ import { crc32c } from "./crc32c.ts";
 /** What each record and each header costs in a {@linkcode DecodeBudget}. */
 export const RECORD_COST_BYTES = 32;
 
-/** Length, attributes, two deltas, key length, value length and header count: one byte each. */
+/**
+ * Size of the smallest record: one byte each for its length, attributes, timestamp delta, offset
+ * delta, key length, value length and header count.
+ */
 const MIN_RECORD_BYTES = 7;
 const MIN_HEADER_BYTES = 2;
 

@@ -4,7 +4,7 @@ import { setInt64 } from "../int64.ts";
 import { AT, type KafkaHeader, type KafkaRecord, MAGIC } from "./batch.ts";
 import { crc32c } from "./crc32c.ts";
 
-/** Clients verify and buffer a batch as a whole, so a new batch starts after this size. */
+/** Size at which a new batch starts, because clients verify and buffer a batch as a whole. */
 const BATCH_BYTES = 1024 * 1024;
 const MAX_OFFSET_DELTA = 2 ** 31 - 1;
 /** Keeps the zigzag encoding of a timestamp delta within the safe integer range. */
@@ -17,7 +17,8 @@ export class BatchWriter {
   #count = 0;
   #lastOffset = -1;
   /**
-   * Where the unfinished batch starts. It and the fields below apply while `#batchCount` is not 0.
+   * Position of the unfinished batch in the buffer. Valid, like the batch's offset and timestamp
+   * fields, only while `#batchCount` is not 0.
    */
   #batchStart = 0;
   #batchCount = 0;
@@ -156,7 +157,7 @@ export function encodeBatch(content: BatchContent): Uint8Array {
   return bytes;
 }
 
-/** Writes the producer's fields, and then the checksum. */
+/** Completes a batch header: writes the producer id, epoch and sequence, then the checksum. */
 function seal(view: DataView, producerId: number, epoch: number, baseSequence: number): void {
   setInt64(view, AT.producerId, producerId);
   view.setInt16(AT.producerEpoch, epoch);

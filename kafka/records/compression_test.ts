@@ -47,6 +47,6 @@ Deno.test("K2: a failed gzip or zstd decompression uses up the whole byte budget
   }
 });
 
-Deno.test("an unknown codec is refused", () => {
+Deno.test("an unknown compression codec is refused", () => {
   assertEquals(refusal(5, PLAIN), ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
 });

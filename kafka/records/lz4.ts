@@ -6,7 +6,7 @@ import { copyLiteral, copyMatch } from "./block_copy.ts";
 import { charge, type DecodeBudget } from "./budget.ts";
 
 const FRAME_MAGIC = 0x184d2204;
-/** Magic, flags, block descriptor and header checksum. */
+/** Size of the smallest LZ4 frame header: magic, flags, block descriptor and checksum. */
 const MIN_HEADER_BYTES = 7;
 const FLAG = { dictionary: 0x01, contentChecksum: 0x04, contentSize: 0x08, blockChecksum: 0x10 };
 const MIN_MATCH_BYTES = 4;

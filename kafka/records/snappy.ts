@@ -5,7 +5,7 @@ import { ErrorCode, KafkaError } from "../errors.ts";
 import { copyLiteral, copyMatch } from "./block_copy.ts";
 import { charge, type DecodeBudget } from "./budget.ts";
 
-/** The framing starts with these bytes and two 32-bit version numbers. */
+/** The first bytes of snappy-java's framed format; two 32-bit version numbers follow them. */
 const FRAMING_MAGIC = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];
 const FRAMING_HEADER_BYTES = 16;
 
@@ -27,7 +27,7 @@ export function decompressSnappy(input: Uint8Array, budget: DecodeBudget): Uint8
   return output;
 }
 
-/** Calls `visit` with the range of each block's elements and the size that the block declares. */
+/** Calls `visit` with each Snappy block's compressed byte range and its declared output size. */
 function forEachBlock(
   input: Uint8Array,
   visit: (start: number, end: number, sizeBytes: number) => void,

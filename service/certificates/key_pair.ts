@@ -60,7 +60,7 @@ function blocksIn(text: string, label: RegExp): string[] {
     .map(([block]) => `${block}\n`);
 }
 
-/** Orders the chain from the leaf up through its issuers; `null` if none matches `key`. */
+/** Orders `chain` from the leaf up through its issuers; `null` if no certificate matches `key`. */
 function inOrder(chain: readonly X509Certificate[], key: KeyObject): X509Certificate[] | null {
   const rest = new Set(chain);
   const ordered: X509Certificate[] = [];

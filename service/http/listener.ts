@@ -35,8 +35,8 @@ const DEFAULT_TIMEOUTS: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000
  */
 const MAX_HEADER_BYTES = 64 * 1024;
 /**
- * A longer body closes its connection. This exceeds the API's own limit, so that a client can still
- * read a 413 response.
+ * Request body size above which the connection is closed. It exceeds the API's own limit, so that a
+ * client can still read a 413 response.
  */
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** Pipelined requests of one connection that may await their responses. */

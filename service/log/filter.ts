@@ -35,7 +35,10 @@ const CRATES: Readonly<Record<string, string>> = {
   felix_transport: "transport",
 };
 
-/** Parses `info,broker.publish=debug`; `problem` is a phrase that follows the setting's name. */
+/**
+ * Parses a filter such as `info,broker.publish=debug`. If it is invalid, returns a `problem` to
+ * append to the setting's name in an error message.
+ */
 export function parseLogFilter(text: string): LogFilter | { readonly problem: string } {
   let root: FilterLevel = "info";
   const components = new Map<string, FilterLevel>();

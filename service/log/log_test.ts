@@ -14,7 +14,7 @@ function capture(filter: string, format: "json" | "text" = "json"): [Logger, str
   return [log, lines];
 }
 
-Deno.test("level aliases are accepted", () => {
+Deno.test("aliases of log level names are accepted", () => {
   const filter = parseLogFilter("warning,controlplane=fatal") as LogFilter;
   assertEquals([filter.root, levelOf(filter, "controlplane")], ["warn", "error"]);
 });
@@ -46,7 +46,7 @@ Deno.test("template-like text is logged literally", () => {
   assertEquals(JSON.parse(lines[0]!).msg, "a {b} c");
 });
 
-Deno.test("levels are per component; the longest prefix wins", () => {
+Deno.test("log levels are set per component, and the longest matching prefix wins", () => {
   const [log, lines] = capture("warn,broker.publish=debug,broker.publish.lane=off");
   const publish = log.child("publish");
   log.info("no");

@@ -95,7 +95,7 @@ export function info(name: string, help: string, labels: Record<string, string>)
   return family(name, help, "gauge", () => [{ value: 1, labels }], "first");
 }
 
-/** A histogram; `parts` are its series by their labels. */
+/** Builds a histogram metric family; `parts` pairs each label set with its `Histogram`. */
 export function histogram(
   name: string,
   help: string,

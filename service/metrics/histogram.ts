@@ -19,7 +19,8 @@ export class Histogram {
   /** Sum of all values. */
   sum = 0;
   /**
-   * Lookup table: the first candidate bucket for each power-of-two multiple of the smallest edge.
+   * Speeds up `observe`: maps a value's power of two, relative to the smallest edge, to the first
+   * bucket that could hold it.
    */
   readonly #firstBucket: Uint8Array;
 

@@ -106,7 +106,7 @@ export class Supervisor {
     this.#end.resolve(this.#code);
   }
 
-  /** The children whose turn it is to stop. */
+  /** The children to stop now: with `inOrder`, the oldest only after all others have exited. */
   #draining(): Child[] {
     const others = this.#children.filter((child) => child !== this.#oldest);
     return this.inOrder && others.length > 0 ? others : this.#children;

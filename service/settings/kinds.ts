@@ -8,7 +8,7 @@ export type Parsed<Value> = { readonly value: Value } | { readonly problem: stri
 
 /** The type of a setting's value, with its parser. */
 export interface Kind<Value> {
-  /** The accepted values, for the documentation. */
+  /** A description of the accepted values, for the generated documentation. */
   readonly takes: string;
   /** Parses `text`, which is from the config file if `inFile`. A `null` value means unset. */
   parse(text: string, inFile: boolean): Parsed<Value | null>;
@@ -69,7 +69,7 @@ export function choice<const Word extends string>(...words: readonly Word[]): Ki
   };
 }
 
-/** A string validated by `problem`, which returns `null` if it is valid. */
+/** A string setting type. `problem` describes why a text is invalid, or returns `null`. */
 function textual(takes: string, problem: (text: string) => string | null): Kind<string> {
   return {
     takes,
@@ -152,7 +152,7 @@ function isIpv6(text: string): boolean {
   return URL.canParse(`http://[${text}]/`);
 }
 
-/** `text` between quotes, cut to a length that keeps a message on one line. */
+/** Quotes `text` for an error message, truncated so that the message stays on one line. */
 function quote(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 77)}...` : text);
 }

@@ -40,7 +40,7 @@ Deno.test("addresses round-trip through parsing and formatting", () => {
   }
 });
 
-Deno.test("parsers never throw and always report a problem on one line", () => {
+Deno.test("setting parsers never throw, and describe invalid input in one line", () => {
   const kinds = [BYTES_OR_ZERO, BOOLEAN, ADDRESS, HOST_PORT, PATH, URLS, LOG_FILTER, choice("a")];
   fc.assert(fc.property(fc.string({ unit: "binary" }), fc.constantFrom(...kinds), (text, kind) => {
     const parsed = kind.parse(text, true);

@@ -3,7 +3,7 @@
 
 import type { Kind } from "./kinds.ts";
 
-/** Settings whose value is known, by name. */
+/** Access by name to already resolved settings, for computing a derived default. */
 export interface KnownSettings {
   isSet(name: string): boolean;
   number(name: string): number;
@@ -38,7 +38,7 @@ export interface SettingDetails {
 
 /** One setting. */
 export interface Setting<Value = unknown> extends SettingDetails {
-  /** Environment variable. */
+  /** The name of the setting's environment variable. */
   readonly name: string;
   readonly key: string | null;
   readonly kind: Kind<Value>;
@@ -51,13 +51,13 @@ export interface SettingGroup {
   readonly [member: string]: Setting | SettingGroup;
 }
 
-/** The values of a group. */
+/** The type of the settings object for a `SettingGroup`: each setting replaced by its value. */
 export type Values<Group> = {
   readonly [Member in keyof Group]: Group[Member] extends Setting<infer Value> ? Value
     : Values<Group[Member]>;
 };
 
-/** A setting; its value may be `null` if it has no default. */
+/** Declares a setting. Its value type includes `null` if it has no default. */
 export function setting<Value, Default extends string | null>(
   name: string,
   kind: Kind<Value>,
@@ -79,7 +79,7 @@ export function settingsIn(group: SettingGroup): Setting[] {
   return Object.values(group).flatMap((entry) => isSetting(entry) ? [entry] : settingsIn(entry));
 }
 
-/** The settings object of a group. */
+/** Builds the settings object for `group`: the same structure, with each setting's value. */
 export function valuesOf<Group extends SettingGroup>(
   group: Group,
   resolved: { get(name: string): { readonly value: unknown } },

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { editDistance, suggest, unknownVariables } from "./suggestions.ts";
 
-Deno.test("names with an omitted segment are suggested before typo matches", () => {
+Deno.test("for an unknown variable, names with one more segment are suggested before typos", () => {
   const known = ["FELIX_A_B_C", "FELIX_A_C", "FELIX_A_D"];
   assertEquals(suggest("FELIX_A_C", ["FELIX_A_B_C", "FELIX_A_D"]), ["FELIX_A_B_C", "FELIX_A_D"]);
   assertEquals(suggest("FELIX_C_A", known), ["FELIX_A_C", "FELIX_A_D"], "two letters");
@@ -18,7 +18,7 @@ Deno.test("Kubernetes service variables are not reported as unknown", () => {
   assertEquals(unknownVariables(env).map(({ name }) => name), ["FELIX_BROKER_POTR"]);
 });
 
-Deno.test("the edit distance is exact up to its limit", () => {
+Deno.test("`editDistance` is exact for distances up to the given limit", () => {
   assertEquals(editDistance("kitten", "sitting", 3), 3);
   assertEquals(editDistance("kitten", "sitting", 2) > 2, true);
   fc.assert(fc.property(fc.string({ maxLength: 8 }), fc.string({ maxLength: 8 }), (a, b) => {

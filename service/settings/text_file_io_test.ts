@@ -9,7 +9,7 @@ const TEXT = "region: Zürich\n";
 const utf8 = [...new TextEncoder().encode(TEXT)];
 const codes = [...TEXT].map((character) => character.charCodeAt(0));
 
-Deno.test("a file is decoded by its byte order mark, as UTF-8, or rejected", async () => {
+Deno.test("a file is decoded by its byte order mark, else as UTF-8, or is rejected", async () => {
   await using folder = await temporaryFolder();
   const path = `${folder.path}/config.yml`;
   const read = (bytes: number[]) => {

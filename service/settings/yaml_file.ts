@@ -114,8 +114,8 @@ function resolved(node: unknown, { document }: Reading): unknown {
 }
 
 /**
- * Returns a scalar as it is written, since `007` may be a name. Uses YAML's parsed number instead,
- * as for `1.8e+06`, if only that is valid for the setting.
+ * Returns a YAML scalar's source text, since `007` may be a name. If the setting rejects that text
+ * but accepts YAML's parsed number, as for `1.8e+06`, returns that number as text.
  */
 function textOf({ value, source }: Scalar, setting: Setting): string {
   if (typeof value === "string" || source === undefined) return String(value);

@@ -5,7 +5,7 @@
 /** Length of the send timestamp that prefixes every streamed payload (spec/operations.md §14.1). */
 export const STAMP_BYTES = 16;
 
-/** Publishes acknowledged batches, with no subscriber. */
+/** A workload that publishes acknowledged batches, with no subscriber. */
 export interface IngestCell {
   readonly kind: "ingest";
   readonly payloadBytes: number;
@@ -14,7 +14,7 @@ export interface IngestCell {
   readonly records: number;
 }
 
-/** Publish to a stream that `fanout` subscribers read; every delivery counts. */
+/** A workload that publishes to a stream read by `fanout` subscribers, and counts deliveries. */
 export interface FanoutCell {
   readonly kind: "fanout";
   readonly payloadBytes: number;
@@ -26,7 +26,7 @@ export interface FanoutCell {
   readonly latencyRecords: number;
 }
 
-/** Acknowledged publishes, `inFlight` at a time. */
+/** A workload of acknowledged publishes, `inFlight` at a time. */
 export interface AckedCell {
   readonly kind: "acked";
   readonly payloadBytes: number;
@@ -38,7 +38,7 @@ export interface AckedCell {
   readonly durationMs: number;
 }
 
-/** Cache requests, `inFlight` at a time, over `streams` streams of one connection. */
+/** A workload of cache requests, `inFlight` at a time, over `streams` streams of one connection. */
 export interface CacheCell {
   readonly kind: "cache";
   readonly operation: "put" | "get" | "miss";
@@ -67,7 +67,7 @@ export interface ReplayCell {
   readonly records: number;
 }
 
-/** Opens a log of `bytes` after a crash: one segment, all of which must be verified. */
+/** A workload that times crash recovery of a log of `bytes`: one segment, verified in full. */
 export interface RecoveryCell {
   readonly kind: "recovery";
   readonly payloadBytes: number;
@@ -75,7 +75,8 @@ export interface RecoveryCell {
 }
 
 /**
- * Memory used by idle connections (opened as the published Python client does) or subscriptions.
+ * A workload that measures the memory of idle connections (opened as the published Python client
+ * does) or idle subscriptions.
  */
 export interface IdleCell {
   readonly kind: "idle";

@@ -15,7 +15,7 @@ export interface ChildOptions {
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** Discards its output; for third-party servers. */
+  /** Discards the child's output; used for third-party servers. */
   readonly quiet?: boolean;
   /** User id to run the child as; defaults to that of the harness. */
   readonly uid?: number;

@@ -19,7 +19,7 @@ const TRIALS = 3;
 const QUEUES = 20;
 const TABS = 5;
 const IDLE_MS = 10_000;
-/** Twice the longest interval at which the console polls a broker. */
+/** How long CPU use is measured: twice the longest interval at which the console polls a broker. */
 const WATCH_MS = 20_000;
 
 function catalogOf(count: number, durable: boolean): object {
@@ -35,7 +35,7 @@ async function signIn(browser: Browser, broker: DevBroker): Promise<Page> {
   return page;
 }
 
-/** Milliseconds from each navigation to the frame that shows `text`, timed in the page. */
+/** Navigates to `path` repeatedly, and reports the milliseconds until the page shows `text`. */
 async function timeToOpen(page: Page, path: string, text: string): Promise<string> {
   const times: number[] = [];
   for (let trial = 0; trial < TRIALS; trial++) {

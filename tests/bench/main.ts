@@ -66,14 +66,14 @@ async function measureRows(options: Options, stop: AbortSignal): Promise<RowResu
   return results;
 }
 
-/** Whether a Felix row failed; a missing optional program is not a failure. */
+/** Whether Felix's run of a workload failed; a missing optional program is not a failure. */
 function failed(result: RowResult): boolean {
   return result.void !== undefined && !result.void.startsWith("not installed");
 }
 
 async function run(stop: AbortSignal): Promise<boolean> {
   const options = parseOptions(Deno.args);
-  // Inherited by the processes that generate load.
+  // The load generator processes inherit this variable, which selects their transport.
   Deno.env.set("TEST_TRANSPORT", options.transport);
   const results = await measureRows(options, stop);
   if (results.length < options.rows.length) return false;

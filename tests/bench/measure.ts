@@ -139,7 +139,7 @@ async function measureOnce(
   }
 }
 
-/** Returns the medians over the trials, or no figures if a trial failed for the reason `why`. */
+/** Returns the medians over the trials. If `why` gives a failure reason, returns no figures. */
 export function summarize(trials: readonly Trial[], why?: string): Figures {
   if (why !== undefined || trials.length === 0) {
     const nothing = { rate: null, p50_ms: null, p99_ms: null, core_us_per_record: null };

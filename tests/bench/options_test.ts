@@ -7,7 +7,7 @@ import { UsageError } from "./runner.ts";
 
 const names = (...args: string[]): string[] => parseOptions(args).rows.map(({ name }) => name);
 
-Deno.test("row names are unique", () => {
+Deno.test("benchmark workload names are unique", () => {
   const all = rows(FULL).map(({ name }) => name);
   assertEquals(new Set(all).size, all.length);
   const expected = [
@@ -43,7 +43,7 @@ Deno.test("row names are unique", () => {
   assertEquals(all.toSorted(), expected.toSorted());
 });
 
-Deno.test("throughput rows move more than the send window, in whole batches", () => {
+Deno.test("throughput workloads publish at least 256 MiB, in whole batches", () => {
   for (const { name, cell } of rows(FULL)) {
     if (cell.kind !== "ingest" && cell.kind !== "fanout") continue;
     assertEquals(cell.records % cell.batch, 0, name);
@@ -51,14 +51,14 @@ Deno.test("throughput rows move more than the send window, in whole batches", ()
   }
 });
 
-Deno.test("rows are selected by exact name first, else by prefix", () => {
+Deno.test("benchmark workloads are selected by exact name first, else by prefix", () => {
   assertEquals(names("cache-get-1"), ["cache-get-1"]);
   assertEquals(names("fanout-10-256x"), ["fanout-10-256x1", "fanout-10-256x64"]);
   assertEquals(names("cache-get-256"), ["cache-get-256-32", "cache-get-256-32-spread"]);
   assertEquals(names().length, rows(FULL).length);
 });
 
-Deno.test("options are parsed, and --alone omits the optional contenders", () => {
+Deno.test("options are parsed, and --alone omits the optional comparison systems", () => {
   const options = parseOptions(["--smoke", "--json", "--alone", "--write", "out.md"]);
   assertEquals([options.smoke, options.json, options.trials], [true, true, 1]);
   assertEquals(options.write, "out.md");
@@ -66,14 +66,14 @@ Deno.test("options are parsed, and --alone omits the optional contenders", () =>
   assertEquals(parseOptions(["--trials", "5"]).trials, 5);
 });
 
-Deno.test("invalid arguments are rejected with the row names or the usage", () => {
+Deno.test("invalid arguments are rejected with the list of workloads or the usage text", () => {
   for (const args of [["nonsense"], ["--nonsense"], ["--trials", "0"], ["--write"]]) {
     const error = assertThrows(() => parseOptions(args), UsageError);
     assertStringIncludes(String(error), args[0] === "nonsense" ? "ingest-256x64" : "deno task");
   }
 });
 
-Deno.test("every named benchmark exists, and its name is not a prefix of a row name", () => {
+Deno.test("every named benchmark exists, and its name is not a prefix of a workload name", () => {
   for (const [name, module] of BENCHMARKS) {
     assert(Deno.statSync(new URL(module, import.meta.url)).isFile, name);
     assertThrows(() => parseOptions([name]), UsageError);

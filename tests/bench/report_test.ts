@@ -29,7 +29,7 @@ Deno.test("a result has the medians over all trials and the max/min spread of th
   assertEquals(ours.spread, 3);
 });
 
-Deno.test("one failed trial invalidates a contender's figures", () => {
+Deno.test("one failed trial invalidates all benchmark figures of that system", () => {
   const figures = summarize([trial(100, 3, 5)], "lost 3 of 10");
   assertEquals([figures.rate, figures.void], [null, "lost 3 of 10"]);
 });
@@ -39,7 +39,7 @@ Deno.test("a ratio is Felix's figure over the other's, or null if either is miss
   assertEquals(result.ratios.nats, { rate: null, p50: null, core_us_server: null });
 });
 
-Deno.test("the table says why a contender has no figures", () => {
+Deno.test("the benchmark table says why a system has no figures", () => {
   const text = tableRow(result);
   assertStringIncludes(text, "acked-1-256");
   assertStringIncludes(text, "0.50x");
@@ -55,7 +55,7 @@ Deno.test("the JSON line lists the baseline and third-party systems separately",
   assertEquals(line.beside, result.beside);
 });
 
-Deno.test("the report page names the machine, the versions and every contender", () => {
+Deno.test("the report page names the machine, the versions and every measured system", () => {
   const machine = {
     cpu: "A processor",
     cores: 2,

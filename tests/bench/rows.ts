@@ -17,7 +17,7 @@ export type Contender =
   | "raw (fsync)"
   /** Bytes over bare TLS. */
   | "raw (TLS)"
-  /** The smallest server that the published Python client accepts. */
+  /** The smallest server that the published Python client accepts as a broker. */
   | "least"
   /** Sequential writes to a file, or reads from it. */
   | "disk (fsync)"
@@ -59,23 +59,24 @@ export interface Row {
 /** The data volumes and durations of a run. */
 export interface Volume {
   /**
-   * Bytes published in a throughput row. Less than the send window would only measure buffering.
+   * Bytes published in a throughput workload. It must exceed the send window, or the run would only
+   * measure buffering.
    */
   readonly bytes: number;
   /** Upper bound on records where payloads are small. */
   readonly maxRecords: number;
   readonly latencyRecords: number;
-  /** Length of a closed-loop run. */
+  /** Duration of a run that keeps a fixed number of requests in flight. */
   readonly durationMs: number;
-  /** Connections and subscriptions of the idle rows. */
+  /** Number of connections to open when measuring idle memory. */
   readonly idleConnections: number;
   readonly idleSubscriptions: number;
-  /** Size of the log of the recovery row. */
+  /** Size of the log on which crash recovery is timed. */
   readonly logBytes: number;
   readonly settleMs: number;
   /**
-   * Wait before reading the memory of idle subscriptions, which is small next to the garbage that
-   * V8 frees late.
+   * How long to wait before reading the memory of idle subscriptions. Their memory is small, so V8
+   * must first free its garbage.
    */
   readonly subscriptionSettleMs: number;
 }
@@ -116,7 +117,7 @@ const CONCURRENCY = 32;
 const INGEST_TIMES = 4;
 const SINGLE_FANOUT_TIMES = 2;
 
-/** Records of a throughput row: `times` the volume, in whole batches. */
+/** Number of records for a throughput workload: `times` the volume, rounded up to whole batches. */
 function recordsFor(volume: Volume, payloadBytes: number, batch: number, times: number): number {
   const enough = payloadBytes === 0 ? volume.maxRecords : volume.bytes / payloadBytes;
   return Math.ceil(Math.min(enough, volume.maxRecords) * times / batch) * batch;
@@ -205,7 +206,7 @@ function cacheRows({ durationMs }: Volume): Row[] {
   ];
 }
 
-/** Third-party logs, with fsync before every acknowledgement and with their defaults. */
+/** The third-party durable logs to compare with, each with fsync per ack and on its defaults. */
 const LOGS: readonly Contender[] = [
   "jetstream (fsync)",
   "jetstream (fsync 2 min)",

@@ -24,7 +24,7 @@ export interface RunOptions<Row> {
 export interface Syntax<Row> {
   readonly usage: string;
   readonly rows: (smoke: boolean) => readonly Row[];
-  /** The option that sets the number of trials, and its default without `--smoke`. */
+  /** The name of the flag that sets the number of trials, and its default without `--smoke`. */
   readonly trials: readonly [option: string, count: number];
   readonly transport: "quic" | "tcp";
   /** Further options; their values are returned in `values`. */

@@ -100,7 +100,7 @@ export class Session implements AsyncDisposable {
     await this.#resources.disposeAsync();
   }
 
-  /** Owns `resource` until the session ends; disposes it at once if the session has ended. */
+  /** Disposes `resource` when the session ends; if it already has, disposes it now and throws. */
   async #own<T extends AsyncDisposable>(resource: T): Promise<T> {
     if (!this.#resources.disposed) return this.#resources.use(resource);
     await resource[Symbol.asyncDispose]();
@@ -151,7 +151,7 @@ export class Session implements AsyncDisposable {
     }
   }
 
-  /** A data folder for a contender that has no server. */
+  /** Returns a stand-in server, just a data folder, for measurements that use the disk directly. */
   async #folder(): Promise<MeasuredServer> {
     const { path: directory } = this.#resources.use(await temporaryFolder("felix-bench-"));
     const target = { hostname: "", port: 0, directory };

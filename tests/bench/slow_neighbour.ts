@@ -77,7 +77,8 @@ async function main(seconds: number): Promise<void> {
   const rate = ({ perSecond, peakBytes }: Phase): string =>
     `${perSecond} records/s, broker at most ${Math.round(peakBytes / MEBIBYTE)} MiB`;
   await stuck.close();
-  // Measure alone again, to separate drift during the run from the neighbour's effect.
+  // Measure the healthy reader alone again, to tell drift over time from the stalled subscriber's
+  // effect.
   const after = await phase(broker, publisher, reader, seconds);
   const ratio = beside.perSecond * 2 / (alone.perSecond + after.perSecond);
   const lines = [

@@ -19,7 +19,7 @@ Deno.test("the median and the max/min spread of trials are computed", () => {
   assertEquals(spread([7]), 1);
 });
 
-Deno.test("samples stay bounded and evenly spread when they overflow", () => {
+Deno.test("a full `Samples` set stays bounded and evenly spread over the run", () => {
   const samples = new Samples(64);
   for (let value = 0; value < 10_000; value++) samples.add(value);
   const { p50Ms, p99Ms } = samples.summary();

@@ -26,7 +26,8 @@ Deno.test("the browser bundle has the client's API and no Deno or Node in it", a
     await assertRejects(connecting, UnsupportedError, "browsers have no");
   }
 
-  // Thousands of pages share a broker, so they ping it less often than servers do.
+  // The browser build must ping less often than other builds, because thousands of pages share a
+  // broker.
   let timing: unknown;
   const transport: Transport = {
     ...webSocketTransport,

@@ -11,7 +11,7 @@ import { poll, sleep } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { startNginx } from "./nginx.ts";
 
-/** Longer than the resume deadline outside browsers. */
+/** How long the page stays offline: longer than a non-browser client keeps trying to resume. */
 const OFFLINE_SECONDS = Number(Deno.env.get("FELIX_TEST_OFFLINE_SECONDS") ?? 45);
 const hostOf = (address: string) => address.split(":")[0]!;
 const needed = locate("nginx") === undefined ? "nginx" : "chromium";
@@ -71,7 +71,8 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
     return !seen.some((code) => ["timeout", "connection"].includes(code)) && seen;
   }, LONG_WAIT);
   assert(codes.every((code) => ["forbidden", "not_found"].includes(code)), `${codes}`);
-  // The client repeats a slow connection attempt, so only the sockets that stay open count.
+  // Check for duplicates only among open sockets, because the client repeats a slow connection
+  // attempt.
   await poll(() => {
     const open = sockets.filter((socket) => !socket.isClosed()).map((socket) => socket.url());
     return new Set(open).size === open.length;

@@ -46,7 +46,7 @@ testWith("chromium", "a page publishes, resumes, watches a cache and works a que
 
   link.cut();
   await client.stream("events").publishBatch(["missed 1", "missed 2"]);
-  // The page opens another WebSocket once it has given up on the silent ones.
+  // Wait until the page gives up on its unresponsive WebSockets and opens a new one.
   await page.waitForEvent("websocket");
   await assertShows(page, "#events", ["0: hello"]);
   link.mend();
@@ -84,7 +84,8 @@ testWith("chromium", "over wss://, a listed origin connects and another is refus
   const page = await browser.newPage({ ignoreHTTPSErrors: true });
 
   await page.goto(listed!);
-  // Larger than a transport record and the flow control windows, so frames are split and wait.
+  // Exceed the transport's record size and flow control windows, so that frames must be split and
+  // wait for credit.
   const text = "x".repeat(3_000_000);
   await page.locator("#publish button:enabled").waitFor();
   await page.addStyleTag({ content: "main { display: none }" });

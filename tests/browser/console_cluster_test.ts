@@ -8,10 +8,10 @@ import { Machines } from "../support/clusters/machines.ts";
 import { ServerProcess } from "../support/server_process.ts";
 import { ConsoleTab, launchChromium, printedLink } from "./console_tab.ts";
 
-testWith("chromium", "the console of a cluster", async (test) => {
+testWith("chromium", "the console shows and manages a cluster", async (test) => {
   await using machines = await Machines.create();
   await machines.init([1]);
-  // A slow machine must not make the broker count as down.
+  // Use a long expiry, so that a slow test machine cannot make the broker count as down.
   await machines.boot([1], "FELIX_NODE_EXPIRY_TIMEOUT_MS=120000");
   await using browser = await launchChromium();
   await machines.status();
@@ -36,7 +36,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
     await tab.sees("node-1", tab.table("Connections"));
   });
 
-  await test.step("felix console proxies only for its page, and only to brokers", async () => {
+  await test.step("felix console proxies only for its own page, and only to brokers", async () => {
     const status = async (path: string, headers = {}): Promise<number> => {
       const response = await fetch(new URL(path, tab.page.url()), { headers });
       await response.body?.cancel();

@@ -163,7 +163,8 @@ async function largeValues({ tab, client }: Setting): Promise<void> {
   for (let at = 0; at < 30; at++) {
     const { shard, offset } = await orders.publish(`order ${at}.`, { key: `k${at}` });
     places.unshift(`${shard}:${offset}`);
-    // The console merges shards by record timestamp, which has millisecond resolution.
+    // Wait for a new millisecond, because the console orders records of different shards by
+    // timestamp.
     const publishedMs = Date.now();
     await eventually(() => Date.now() > publishedMs + 1, "the next millisecond");
   }
@@ -222,7 +223,7 @@ async function viewer({ broker, browser, tab: { page } }: Setting): Promise<void
   }
 }
 
-testWith("chromium", "the console's jobs, large values and viewers", async (test) => {
+testWith("chromium", "the console handles jobs, large values and read-only users", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true });
   await using client = await connectTo(broker);
   await using browser = await launchChromium();

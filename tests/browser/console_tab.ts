@@ -11,7 +11,9 @@ const DEADLINE_MS = 60_000;
 /** Text that would run a script, and show no brackets, if it were parsed as markup. */
 export const MARKUP = `<img src=x onerror="document.title='ran'"><b>bold</b>`;
 
-/** The overview of a healthy broker, whatever the state of this machine's disk. */
+/**
+ * Matches the overview page of a healthy broker, even if the test machine's disk is nearly full.
+ */
 export const HEALTHY = /All clear|Disk nearly full/;
 
 export function launchChromium(): Promise<Browser> {
@@ -141,7 +143,7 @@ export class ConsoleTab implements AsyncDisposable {
     assertEquals(await this.page.locator("main b, main img[src=x]").count(), 0);
   }
 
-  /** Closes the tab, and fails if it had a fault. */
+  /** Closes the tab; fails if it had an uncaught error or a content security policy violation. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.page.close();
     assertEquals(this.faults, []);

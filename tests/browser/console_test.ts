@@ -326,7 +326,7 @@ async function brokerDies({ tab, broker }: Setting): Promise<void> {
   assertEquals(await tab.page.evaluate("document.documentElement.scrollWidth"), 380);
 }
 
-testWith("chromium", "the console of a development broker", async (test) => {
+testWith("chromium", "the console shows and manages a development broker", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true });
   await using client = await connectTo(broker);
   await using browser = await launchChromium();
@@ -335,14 +335,14 @@ testWith("chromium", "the console of a development broker", async (test) => {
   const address = JSON.parse(await Deno.readTextFile(`${broker.state}/dev.json`)).console;
   const steps = {
     "streams are created, read, followed, edited and deleted": streams,
-    "dead jobs need attention, and are retried or discarded": queues,
+    "dead jobs are listed as a problem, and can be retried or discarded": queues,
     "a queue needs no worker, and actions name exactly one job": jobActions,
     "keys are listed live, put and deleted": caches,
     "publishes, deliveries, jobs and cache requests are charted": charts,
-    "a link works once, and a read-only token only reads": readOnlyToken,
+    "a sign-in link works once, and a read-only token only reads": readOnlyToken,
     "a page of another origin cannot use a link, the API or the broker": anotherOrigin,
-    "felix console serves it with the command's own access": consoleCommand,
-    "a certificate that expires soon needs attention": certificateExpires,
+    "felix console serves the page with the CLI's own permissions": consoleCommand,
+    "a certificate that expires soon is listed as a problem": certificateExpires,
     "when the broker dies, the page reports it and keeps its data": brokerDies,
   };
   for (const [name, step] of Object.entries(steps)) {

@@ -48,7 +48,7 @@ testWith("nginx", "a client reaches every broker of a cluster through nginx", as
   assertEquals([...dialled].sort(), urls.sort());
   await client.close();
 
-  // Without a proxy, the URLs of the development file need no CA.
+  // The `ws://` URLs in the development file also work directly, without the proxy or a CA.
   assertEquals(dev.webSocket, brokers.map((address) => `ws://${address}`).join(","));
   await (await connect({ addresses: dev.webSocket, tenant: dev.tenant, token })).close();
   assertEquals(await launcher.stop(), 0);

@@ -97,7 +97,7 @@ async function beginning(felix: Felix, { directory }: LocalControlPlane): Promis
   await done(felix, "dev-token ann --tenant shop --audience felix-controlplane --save ann.token");
   const ann = `--token-file ${directory}/ann.token --tenant shop`;
   assertStringIncludes(await done(felix, `issuer list ${ann}`), "https://issuer.example");
-  // Only an operator can grant a broker's permissions.
+  // Ann was bootstrapped with `--operators`, so she can grant the permissions that brokers need.
   await done(felix, `rbac policy add ${principal} node.manage node:broker-9 ${ann}`);
   await done(felix, `rbac policy add ${principal} node.view cluster:* ${ann}`);
   await fails(felix, 4, `bootstrap bob --tenant shop ${issuer}`);

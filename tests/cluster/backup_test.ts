@@ -87,7 +87,7 @@ Deno.test("a backup under load and through a failover restores into another clus
     );
     await felix("backup restore backups orders --backup 1 --as orders-first");
     assertEquals(await recordsOf(app, "orders-old"), acked);
-    // A second restore under the same name takes over, and the first one says so.
+    // A second restore under the same name takes over, and the first fails with an error saying so.
     const slow = assertRejects(
       () => felix("backup restore backups orders --as twice --mib-per-second 1"),
       Error,

@@ -22,7 +22,7 @@ const CACHE = "sessions";
 const VALUE = new Uint8Array(64);
 const KEY_BYTES = 16;
 const WARM_UP_KEYS = 1000;
-/** Lets followers catch up and an index snapshot finish. */
+/** Wait before measuring memory, so that followers catch up and an index snapshot finishes. */
 const SETTLE_MS = 5000;
 
 const env = { TEST_MEMORY_PROBE: "1", FELIX_CACHE_MEMORY_BYTES: String(2 ** 32) };

@@ -30,7 +30,8 @@ async function foundAndExpire(machines: Machines): Promise<void> {
   });
   await Deno.writeTextFile(`${folder}/prod/node-1/cert.pem`, expired.cert);
   await Deno.writeTextFile(`${folder}/prod/node-1/key.pem`, expired.key);
-  // Over TCP, a broker also verifies the certificates of peers that connect to it.
+  // Start the machine with the expired certificate on QUIC: over TCP, its peers would verify that
+  // certificate when it connects to them.
   await machines.boot([1], "FELIX_INTERNAL_TRANSPORT=quic");
   await machines.boot([2, 3], "FELIX_INTERNAL_TRANSPORT=tcp");
   await poll(() => IDS.every((id) => machines.log(id).includes('"serving"')), LONG_WAIT);

@@ -28,7 +28,7 @@ to="\${@: -1}"
 cp -r "\${@:1:$#-1}" "\${to#*:}"
 `;
 
-/** Substitutes local names and ports; the only change made to the page. */
+/** Replaces the guide's addresses, ports, paths and issuer with local ones, and nothing else. */
 function replaced(text: string, folder: string, issuer: string, ports: readonly number[]): string {
   return PORTS.reduce(
     (page, port, at) => page.replaceAll(`:${port}`, `:${ports[at]}`),
@@ -82,7 +82,8 @@ Deno.test("a cluster is set up by following docs/cluster-manual.md", async () =>
       return "";
     }
     if (lead.endsWith("On the first machine:")) {
-      // No administrator has logged in yet, so a mistyped name can be corrected.
+      // Run the command with a mistyped name first: until an administrator has logged in, running
+      // it again corrects the name.
       await machines[0]!.type(code.replace(" ann)", " amn)"));
       return await machines[0]!.type(code);
     }

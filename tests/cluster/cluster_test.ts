@@ -6,7 +6,7 @@ import type { FelixClient } from "@felix/client";
 import { CONTROL_GROUP, ReplicatedCluster } from "./replication/replicated_cluster.ts";
 import { poll, sleep } from "../support/poll.ts";
 
-/** Frequent enough to hit every phase of a change, yet a light load. */
+/** Pause between publishes: short enough to hit every phase of a fault, yet a light load. */
 const EVERY_MS = 10;
 
 /** Publishes keyed records sequentially until stopped; none may fail. */
@@ -106,7 +106,10 @@ async function shardsAreSpread(cluster: ReplicatedCluster): Promise<void> {
   }
 }
 
-/** Faults for one control plane member. When a fault resolves, the member is up or restarting. */
+/**
+ * Faults to inject into one control plane member, by name. When a fault's promise resolves, the
+ * member is up or restarting.
+ */
 const STRIKES: Readonly<Record<string, (cluster: ReplicatedCluster, id: number) => Promise<void>>> =
   {
     killed: (cluster, id) => Promise.resolve(Deno.kill(memberOf(cluster, id).pid, "SIGKILL")),
@@ -129,7 +132,7 @@ Deno.test("shards and traffic survive control plane leader faults [QU51]", async
   await brokersListenToEachOther(cluster);
   await context.step({
     name: "shards are spread over the brokers, and found from either of them",
-    // Reads of the processes' output stay pending throughout.
+    // Disable the leak checks, because reads of the processes' output stay pending throughout.
     sanitizeOps: false,
     sanitizeResources: false,
     fn: () => shardsAreSpread(cluster),
@@ -141,7 +144,8 @@ Deno.test("shards and traffic survive control plane leader faults [QU51]", async
   for (const [how, strike] of Object.entries(STRIKES)) {
     await context.step({
       name: how,
-      // Output reads and background traffic stay pending across steps.
+      // Disable the leak checks, because output reads and background traffic stay pending across
+      // steps.
       sanitizeOps: false,
       sanitizeResources: false,
       fn: async () => {
@@ -166,7 +170,7 @@ Deno.test("shards and traffic survive control plane leader faults [QU51]", async
   assertEquals(await readAll(client, "wide", acknowledged.length), acknowledged.toSorted());
 });
 
-/** Short timeouts, so that every lease expires long before the outage ends. */
+/** Short heartbeat timeouts, so that brokers' leases expire early in the control plane outage. */
 const HASTY = { FELIX_NODE_HEARTBEAT_INTERVAL_MS: "300", FELIX_NODE_EXPIRY_TIMEOUT_MS: "1500" };
 /** Extra outage time in milliseconds, to test a long outage. */
 const OUTAGE_MS = Number(Deno.env.get("FELIX_TEST_OUTAGE_MS") ?? 0);

@@ -11,7 +11,10 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { installFelix, Shell, shellBlocks } from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-/** Runs the page's failover commands in `folder`; returns the killed broker's index. */
+/**
+ * Runs the failover commands of docs/getting-started.md in `folder`; returns the index of the
+ * killed broker.
+ */
 async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
   const page = await Deno.readTextFile(new URL("docs/getting-started.md", REPOSITORY_ROOT));
   const block = shellBlocks(page).find(({ code }) => code.includes("kill -9 PID"));
@@ -24,7 +27,7 @@ async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
   const before = await shell.type(lines.slice(0, killAt).join("\n"));
   assertMatch(before, /^\d+\n[^]*\bledger\b.*\bbroker-\d/);
 
-  // Kill the leader of the record's shard, the worst case that the page allows.
+  // Kill the leader of the record's shard, the worst case that the guide's steps allow.
   const felix = felixIn(folder);
   const record = JSON.parse(await done(felix, "sub ledger --from earliest --count 1 --json"));
   const { shards } = JSON.parse(await done(felix, "shard list ledger --json"));
@@ -34,7 +37,7 @@ async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
 
   let after = "";
   for (const line of lines.slice(killAt + 1)) {
-    // The page says to repeat a command that fails during the failover.
+    // Retry, because the guide says to repeat a command that fails during the failover.
     after += await poll(() => shell.type(line), { deadlineMs: 60_000, what: line });
   }
   assertMatch(after, /^\d+\nhello\nstill here\nonline\n?$/);
@@ -52,7 +55,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
   assertEquals(dev.streams, ["events", "wide", "ledger"]);
   {
     await using client = await connectToCluster(dev);
-    // Brokers learn of a new stream shortly after its creation.
+    // Poll, because brokers learn of a new stream only shortly after its creation.
     const width = async () => (await client.stream("wide").routing()).shards;
     assertEquals(await poll(width, { what: "the stream's shard count" }), 8);
     const shards = new Set<number | null>();

@@ -48,7 +48,7 @@ Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) =>
     protocols: [{ name: "range", metadata: bytes("") }],
   }, 3);
 
-  await test.step("the CLI lists the groups as text", async () => {
+  await test.step("the CLI lists the Kafka groups as text", async () => {
     assertEquals((await done(felix, "kafka group list")).split("\n"), [
       "KAFKA_GROUP       STATE                MEMBERS  LAG  TOPICS",
       'a "b"\\\\n\\x1b[31m  Empty                      0    1  sales',
@@ -86,7 +86,7 @@ Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) =>
     assertEquals(await lagsWith("stream.publish:stream:t1/default/*"), []);
   });
 
-  await test.step("the metrics include the groups", async () => {
+  await test.step("the metrics include the Kafka groups", async () => {
     const lines = (await metrics()).split("\n");
     const sales = 'topic="t1/default/sales",partition="0"';
     const expected = [
@@ -98,7 +98,7 @@ Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) =>
     assertEquals(expected.filter((line) => !lines.includes(line)), []);
   });
 
-  await test.step("groups are listed across pages, and use no storage quota", async () => {
+  await test.step("Kafka groups are listed across pages, and use no storage quota", async () => {
     const names = Array.from({ length: 300 }, (_, at) => `${at}`.padStart(1000, "z"));
     const codes = await Promise.all(names.map((name) => kafka.commit(name, "audit", 0)));
     assertEquals(new Set(codes), new Set([0]));
@@ -151,7 +151,8 @@ Deno.test("Kafka group lag is computed across three servers and survives a resto
   assertEquals(lagsIn(before), [["a", 0], ["b", 4], ["c", 6], ["d", 9], ["e", 12], ["f", 15]]);
 
   await felix("backup create backups");
-  // A manifest lists the shards in the order in which they were copied.
+  // Check that the Kafka groups' shards were backed up first; a manifest lists shards in the order
+  // in which they were copied.
   const manifest = await machines.shell.type("cat $(grep -rl started_at backups)");
   const copied = Object.keys(JSON.parse(manifest).content.shards);
   assertEquals(copied.findLastIndex((id) => id.includes("kafka-groups")), 15);

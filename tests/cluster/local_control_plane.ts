@@ -7,7 +7,7 @@ import type { ServerProcessOptions } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import type { TemporaryFolder } from "../support/temporary_folder.ts";
 
-/** A running member responds well within this time. */
+/** Timeout for probing a control plane member; a running one responds well within it. */
 const SILENCE_MS = 500;
 const MODULE = "controlplane/main.ts";
 const FREE_PORTS = {

@@ -58,7 +58,8 @@ Deno.test("running, dead and never-started machines are removed under load", asy
 
     await machines.kill(4);
     using admin = new AdminClient(machines.admin);
-    // Ask immediately: the killed member's earlier responses must not count towards the quorum.
+    // Request the removal right after the kill, to check that the killed member's earlier responses
+    // do not count towards the quorum.
     const verdict = () =>
       admin.members.remove(2, { dryRun: true })
         .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");
@@ -135,7 +136,8 @@ Deno.test("a cluster that lost its majority is recovered from one surviving mach
     await assertRejects(() => admin.credentials.delete("admin"), Error, "last administrator");
     const [create, remove] = (await commandsOf("Regain access"))[0]!.split("\n");
     await onFirst(create!);
-    // Swap in the new credentials: the load rereads their file once its own credential is deleted.
+    // Swap in the new credentials. The background clients reread this file once their own
+    // credential is deleted.
     await shell.type(
       `cp prod/admin/credentials.json lost.json
        cp machines/1/rescue.credentials.json prod/admin/credentials.json`,

@@ -140,7 +140,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
     await poll(() => /in sync and votes again/.test(machines.log(2)), LONG_WAIT);
     await machines.status();
 
-    // Balancing may have moved the shard since placement was resumed.
+    // Look up the shard's broker again: balancing may have moved it since placement was resumed.
     const shards = await machines.felix("shard list");
     const holder = Number(/single\/0 +stream +node-(\d)/.exec(shards)![1]);
     assertEquals(await machines.stop(holder), 0);
@@ -158,7 +158,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
   });
   await machines.expectRecords(records);
 
-  // Restore the whole cluster from backups, except for the broker data of two machines.
+  // Restore every machine's metadata from its backup, but the broker data of machine 3 only.
   await Promise.all([1, 2, 3].map((id) => machines.kill(id)));
   for (const id of [1, 2, 3]) await putBack(id, "metadata");
   await putBack(3, "broker");

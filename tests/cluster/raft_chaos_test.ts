@@ -29,7 +29,9 @@ class Load {
     await this.#writers;
   }
 
-  /** Each key is written once, so a write with an unknown outcome affects no other. */
+  /**
+   * Writes until stopped, each key only once, so that an unknown outcome affects no other write.
+   */
   async #write(writer: number): Promise<void> {
     for (let at = 0; !this.stopped; at++) {
       const key = `${writer}.${at}`;
@@ -80,7 +82,7 @@ Deno.test("acknowledged writes survive random kills and freezes of members", asy
   assert(load.acknowledged > 0);
 });
 
-Deno.test("a member without its volume joins again, and votes once it has caught up", async () => {
+Deno.test("a Raft member that lost its volume rejoins, and votes once caught up", async () => {
   await using folder = await temporaryFolder();
   const members = await threeMembers(folder.path);
   await using _end = endOf(members);
@@ -108,7 +110,8 @@ Deno.test("raft bug 29: a frozen leader delays writes only briefly", async () =>
   for (const member of members) member.start();
   const { leader } = await agreed(members);
   members[leader - 1]!.freeze();
-  // The frozen leader accepts but never responds; the write has ten seconds in total.
+  // The frozen leader accepts connections but never responds. The write must still succeed within
+  // its ten seconds.
   assert(await members[leader % 3]!.put("a", "b") !== null);
   members[leader - 1]!.thaw();
   await agreed(members);

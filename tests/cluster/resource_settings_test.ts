@@ -17,7 +17,7 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
   const warned = () => warnings.splice(0).join("\n");
   await admin.namespaces.create({ namespace: "default" });
 
-  await test.step("the durable setting cannot be changed", async () => {
+  await test.step("an existing resource's `durable` setting cannot be changed", async () => {
     for (const durable of [true, false]) {
       const { name } = await admin.streams.create({ name: `${durable}`, durable });
       const change = () => admin.streams.update(name, { durable: !durable });
@@ -68,7 +68,7 @@ Deno.test("stream and cache settings are validated and applied", async (test) =>
     assertEquals(await created("explicit", { consistency: "leader" }), ["leader", "leader"]);
   });
 
-  await test.step("an explicit key mapping is applied", async () => {
+  await test.step("a stream is created with the requested key-to-shard mapping", async () => {
     await admin.features.finalize("jump_hash_routing");
     for (const keyMapping of ["modulo", "jumpHash"] as const) {
       assertEquals(

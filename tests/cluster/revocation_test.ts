@@ -78,7 +78,8 @@ Deno.test("deleting a credential disconnects every client with a token from it",
     await poll(() => assertRejects(visit, AuthError, DELETED), LONG_WAIT);
   }
 
-  // The revoked clients are still open, so only the brokers can have closed their connections.
+  // Close only the clients that were not revoked. If no connection remains, the brokers must have
+  // closed those of the revoked clients.
   await Promise.all([bystander, successor, next].map((client) => client.close()));
   const { ports } = JSON.parse(
     await Deno.readTextFile(`${machines.folder}/prod/node-1/cluster.json`),

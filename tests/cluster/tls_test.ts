@@ -48,7 +48,7 @@ Deno.test("the control plane reloads its certificate while serving", async () =>
   await assertRejects(() => ask(initialize, old.ca), TypeError);
   await assertRejects(() => ask(initialize, old.ca, next), TypeError);
 
-  // The key does not match yet, so the old certificate stays in use.
+  // Replace only the certificate. It does not match the old key, so the old pair stays in use.
   await Deno.copyFile(next.certFile, old.certFile);
   plane.signal("SIGHUP");
   await poll(() => plane.stdout.includes("cannot be used"), { what: "a refusal" });

@@ -17,8 +17,8 @@ export function declarationsIn(text: string): Declarations {
 }
 
 /**
- * The text that records an entry point; `null` if nothing has changed. `earlier` has the
- * declarations that each earlier release recorded for it, oldest first.
+ * Builds the file that records one entry point's API changes in a release; `null` if nothing has
+ * changed. `earlier` has the declarations that each earlier release recorded for it, oldest first.
  */
 export function recordOf(
   file: string,
@@ -33,7 +33,8 @@ export function recordOf(
   const changed = new Set(
     names.filter((name) => earlier.get(releaseOf(name))?.get(name) !== current.get(name)),
   );
-  // The iteration also visits the names that are added during it.
+  // Also mark every declaration that uses a changed one. This is transitive, because iterating a
+  // `Set` visits the names added meanwhile.
   for (const used of changed) {
     for (const name of names) if (usedBy(name).includes(used)) changed.add(name);
   }
@@ -65,7 +66,10 @@ export function recordOf(
   ].join("\n");
 }
 
-/** Records a release after those in `releases.txt`. `entries`: specifier and API by file name. */
+/**
+ * Writes the API snapshot of `release` to `released/`, as the successor of those in `releases.txt`.
+ * `entries` maps each file name to its entry point's specifier and declarations.
+ */
 export function writeRelease(
   release: string,
   entries: ReadonlyMap<string, readonly [string, Declarations]>,

@@ -1,4 +1,4 @@
-// What a release records, given the records of earlier releases.
+// Which API declarations a release's snapshot records, given the snapshots of earlier releases.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { declarationsIn, recordOf } from "./release_record.ts";
@@ -8,11 +8,11 @@ const FIRST = `type Code = "a"; type Name = string; type Failure = { code: Code;
 const earlier = new Map([["first", declarationsIn(FIRST)]]);
 const record = (text: string) => recordOf("a.ts", "@felix/a", declarationsIn(text), earlier);
 
-Deno.test("a release with an unchanged entry point records no file for it", () => {
+Deno.test("a release's API snapshot has no file for an unchanged entry point", () => {
   assertEquals(record(FIRST), null);
 });
 
-Deno.test("a changed type is recorded again, with everything that uses it", () => {
+Deno.test("an API snapshot repeats a changed type, with every declaration that uses it", () => {
   const text = record(FIRST.replace('"a"', '"a" | "b"'))!;
   assertEquals([...declarationsIn(text).keys()], ["Code", "Failure", "fail:"]);
   assertStringIncludes(text, 'import type { Name } from "../first/a.ts";');

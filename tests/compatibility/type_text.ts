@@ -68,7 +68,8 @@ export class TypeText {
   signature({ typeParams, params, returnType }: Described, isConstructor = false): string {
     const args = params.map((param: Described, at: number) => this.#parameter(param, at));
     const start = isConstructor ? "new " : "";
-    // `extends any` would require the function to accept every type, but the bound is unknown.
+    // Print an unknown bound as `extends never`: `extends any` would require the function to accept
+    // every type.
     const generic = this.generic(typeParams).replaceAll(/ extends any(?=[,>])/g, " extends never");
     return `${start}${generic}(${args.join(", ")}) => ${this.type(returnType)}`;
   }

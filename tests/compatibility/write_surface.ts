@@ -28,7 +28,8 @@ async function entryPoints(): Promise<[string, string][]> {
       found.push([name + entry.slice(1), member + file.slice(1)]);
     }
   }
-  // The other entry points of `package.json` are those of the client.
+  // Add only the `testing` entry from `package.json`; its other entry points are the client's,
+  // which are already in `found`.
   return [...found, [TESTING, "testing.ts"]];
 }
 
@@ -89,7 +90,10 @@ class EntryPoint {
     return lines;
   }
 
-  /** `deno doc` describes an array that is `as const` as a mutable one. */
+  /**
+   * Prints a constant's type, adding `readonly` to arrays, which `deno doc` reports as mutable even
+   * with `as const`.
+   */
   #constant({ tsType }: Described): string {
     return (tsType?.kind === "array" ? "readonly " : "") + this.#text.type(tsType);
   }
@@ -113,7 +117,8 @@ class EntryPoint {
     }
     const parents = (def.extends ?? [])
       .map((each: Described) => `${text.type(each).replace(/^Omit</, "Without<")} & `).join("");
-    // A types-only entry point describes data that programs read, so compare structurally.
+    // Compare the interfaces of a types-only entry point member by member (`Kept`), since they
+    // describe data that programs read. For others, only check that they exist (`Named`).
     const how = this.#values.size === 0 ? "Kept" : "Named";
     return `${start} ${how}<${now}, ${parents}${text.members(def)}>;`;
   }

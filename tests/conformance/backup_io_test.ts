@@ -67,7 +67,8 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   // restore.
   assertEquals((await client.stream("orders").publish("new")).offset, 3n);
 
-  // The newest backup in the folder has a different history; the first backup must stay intact.
+  // Back up the old and the restored broker into the same folder. Their logs have diverged, so the
+  // data must be copied again, and earlier backups must stay intact.
   await done(old.felix, `backup create ${folder.path}`);
   const { copied_bytes } = JSON.parse(
     await done(next.felix, `backup create ${folder.path} --json`),

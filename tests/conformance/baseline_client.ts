@@ -20,7 +20,7 @@ export const NEWEST_OFFER = {
 export const H = "00000000010001610000000131";
 export const K = "01000000026b31000000020001610000000131000262630000000378797a";
 
-/** A payload and its key and header block in hex. */
+/** A record to publish: its payload, and its encoded key and headers in hex. */
 export type Sent = readonly [payload: string, block: string];
 
 export interface Seen {
@@ -116,7 +116,7 @@ export class BaselineClient implements AsyncDisposable {
     return this.ask("commit", { event: btoa(event), changes, ...members });
   }
 
-  /** Value, version and `as_of` of a key. */
+  /** Reads a key's committed state; returns its value, version and `as_of`. */
   async state(key: string, members = {}): Promise<unknown[]> {
     const { type, value, version, as_of } = await this.ask("state_get", { key, ...members });
     assertEquals(type, "state_value");

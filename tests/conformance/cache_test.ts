@@ -8,7 +8,7 @@ import { BaselineClient } from "./baseline_client.ts";
 import { concat, json, readJson } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
-/** A client that does not negotiate versions, which only durable caches have. */
+/** Client capabilities without entry versions, which only durable caches support. */
 const OFFER = {
   ...FULL_OFFER,
   client_features: (FULL_OFFER.client_features! & ~0x0200_0000) >>> 0,
@@ -158,7 +158,8 @@ KINDS.forEach(({ name, durable }) =>
       await test.step("values expire", () => expiry(connection));
       await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
       await test.step("a sharded cache serves every key", () => widerThanOneShard(connection));
-      await test.step("the connection is still usable afterwards", () => connection.assertServes());
+      await test.step("the connection is still usable after the cache requests", () =>
+        connection.assertServes());
     },
   })
 );

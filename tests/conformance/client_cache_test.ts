@@ -46,7 +46,8 @@ Deno.test("watches, mirrors and counters survive broker restarts", async () => {
     if (round === 2) break;
     if (round === 1) await broker.kill();
     await broker.restart();
-    // A read is retried when its connection dies; a write would have an unknown outcome.
+    // Use a read to reconnect: it is retried when its connection dies, whereas a write would have
+    // an unknown outcome.
     assertEquals(await cache.getText("k0"), `${round}`);
   }
   assertEquals(await counters.get("n"), 2n ** 60n + 3n);

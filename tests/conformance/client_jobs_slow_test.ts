@@ -180,7 +180,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     assertEquals([digest!.data, digest!.nextAt!.getUTCHours(), others], ["d", 2, []]);
   }),
 
-  "a schema checks data on both sides": onQueue(async (unchecked, client) => {
+  "a schema checks job data in producer and worker": onQueue(async (unchecked, client) => {
     const queue = client.queue("events", { schema: z.object({ to: z.string().trim() }) });
     await assertRejects(() => queue.add({ to: 1 } as never), InvalidArgumentError, "data.to:");
     const [bad, good] = await unchecked.addMany([{ data: {} }, { data: { to: " ada " } }]);

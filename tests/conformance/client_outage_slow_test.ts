@@ -37,7 +37,8 @@ for (const failure of ["fails", "has only an expired token"]) {
       jobs.push(job.text());
     });
     if (failure === "fails") source.next = () => Promise.reject(new Error("502"));
-    // Long enough for the broker to have ended the subscription, the watch and the worker's poll.
+    // Wait until the broker has ended the subscription, the watch and the worker's poll because the
+    // token expired.
     await sleep(5000);
     await poll(() => client.status.state === "disconnected", { what: "the outage" });
     const { code, retryable, detail } = client.status.error!;

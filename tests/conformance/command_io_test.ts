@@ -17,7 +17,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
-/** A reserved address at which nothing listens. */
+/** An address with a reserved port on which nothing listens. */
 const NOWHERE = `127.0.0.1:${await freePortRange(1)}`;
 
 async function streams(felix: Felix, task: Felix): Promise<void> {
@@ -196,7 +196,8 @@ Deno.test("felix: every subcommand works against a broker", async (test) => {
   await test.step("the consumer group commands work", () => groups(felix));
   await test.step("a polling worker counts as active", () => waitingWorker(felix, broker));
   await test.step("the cache and counter commands work", () => caches(felix));
-  await test.step("topology, help, log and raft all run", () => elsewhere(felix, task, broker));
+  await test.step("the topology, help, log and raft commands all run", () =>
+    elsewhere(felix, task, broker));
   await test.step("sub exits cleanly when its output pipe closes", async () => {
     assertEquals(await cutShort(folder.path), "0 hello\n");
   });

@@ -100,7 +100,8 @@ Deno.test({
 
 Deno.test({
   name: "the disk reserve is measured on the real file system and enforced",
-  // The largest reserve has to exceed the free space.
+  // Skip if more than 1 TiB is free, because the reserve (at most 1 TiB) must exceed the free
+  // space.
   ignore: statfsSync(tmpdir()).bavail * statfsSync(tmpdir()).bsize > 2 ** 40,
   fn: async () => {
     const env = { FELIX_DURABLE_RESERVE_BYTES: `${2 ** 40}` };

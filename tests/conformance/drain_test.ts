@@ -147,8 +147,8 @@ Deno.test("a planned restart fails no publish or cache call", async () => {
 });
 
 Deno.test({
-  name: "a second start on the same state keeps certificates and tokens",
-  // Needs a real process or socket.
+  name: "a dev broker restarted on the same state keeps its CA and accepts old tokens",
+  // Skip with the in-memory broker: this test needs a real process or socket.
   ignore: IN_MEMORY,
   fn: async () => {
     await using broker = await DevBroker.start({ launcher: true });

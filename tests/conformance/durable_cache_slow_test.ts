@@ -206,7 +206,7 @@ Deno.test("an unread watch reports that it lagged, and can resume [CA23]", async
   const stream = await connection.stream();
   const value = "x".repeat(64 * 1024);
   const slow = await watch(connection, { prefix: "" });
-  // More than the transport buffers for an unread stream, plus the broker's queue.
+  // Write more than the transport's buffer for an unread stream and the broker's queue can hold.
   const stored = 150;
   for (let at = 0; at < stored; at++) await store(stream, `k${at}`, value);
   let next = 0;

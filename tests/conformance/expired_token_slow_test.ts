@@ -91,7 +91,7 @@ Deno.test("a client with a renewed token is unaffected by the expiry", async () 
   await worker.stop();
 });
 
-Deno.test("idling or reading slowly does not extend a token", async (test) => {
+Deno.test("a token expires on time even for an idle or slowly reading client", async (test) => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   await using slow = await RawConnection.connect(broker);
@@ -107,7 +107,8 @@ Deno.test("idling or reading slowly does not extend a token", async (test) => {
     await writer.send(publish({ payloads: [payload], requestId: 1 }));
     await writer.frame();
   };
-  // More than the transport buffers for a stalled reader, but less than its queue holds.
+  // Publish more than the transport buffers for a stalled reader, but less than the broker's
+  // subscriber queue holds.
   for (let count = 0; count < 24; count++) await write(new Uint8Array(512 * 1024));
   assertEquals((await witness.message())["code"], "revoked");
   await write("late");
@@ -118,7 +119,7 @@ Deno.test("idling or reading slowly does not extend a token", async (test) => {
     const payloads = frames.slice(1, -1).flatMap((frame) => readEvents(frame).payloads);
     assertEquals(payloads.filter(({ length }) => length < 10).map(textOf), []);
   });
-  await test.step("a publish-only stream writes nothing after the expiry", async () => {
+  await test.step("a publish-only stream stores no record after its token expires", async () => {
     const { events } = await connection.subscribe();
     const isStopped = () =>
       silent.write(publish({ payloads: ["late"] })).then(() => false, () => true);

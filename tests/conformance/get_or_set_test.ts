@@ -42,7 +42,7 @@ Deno.test("getOrSet", async (test) => {
     assertEquals([await call, await waiter], ["first", "first"]);
   });
 
-  await test.step("a failed loader fails its client's callers and frees the lock", async () => {
+  await test.step("a failed getOrSet loader rejects its callers and frees the lock", async () => {
     const { load, started, fail } = heldLoader();
     const calls = [load, () => "unused"].map((each) =>
       assertRejects(() => first.cache("wide").getOrSet("failed", each), RangeError)
@@ -64,7 +64,7 @@ Deno.test("getOrSet", async (test) => {
     await call;
   });
 
-  await test.step("a loaded value is not stored after a put, a delete or a lost lock", async () => {
+  await test.step("getOrSet drops its value after a put, a delete or a lost lock", async () => {
     const writes = [
       [(key: string) => b.put(key, "new"), "new"],
       [(key: string) => a.delete(key), null],
@@ -80,7 +80,7 @@ Deno.test("getOrSet", async (test) => {
     }
   });
 
-  await test.step("the loader is aborted only when its last caller stops waiting", async () => {
+  await test.step("getOrSet aborts a loader only when its last caller stops waiting", async () => {
     const { load, started } = heldLoader();
     const abort = new AbortController();
     const waiting = assertRejects(() => a.getOrSet("hung", load, { signal: abort.signal }));

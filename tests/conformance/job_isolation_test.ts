@@ -52,7 +52,8 @@ Deno.test("2,000 pending result() calls each resolve correctly and delay no othe
   const results = Promise.all(jobs.map((job, n) => (n % 3 ? job : queue.job(job.id)).result(WAIT)));
   const group = client.group("events", "workers");
 
-  // If result waits were served in rotation, each round would take more than a second.
+  // New `result()` calls must not queue behind the 2,000 pending ones. If they took turns, each
+  // round would take more than a second.
   const startMs = performance.now();
   for (let round = 0; round < 20; round++) {
     const job = await queue.add("cancelled");
@@ -64,7 +65,7 @@ Deno.test("2,000 pending result() calls each resolve correctly and delay no othe
   await assertRejects(() => queue.job("other").result(WAIT), JobError, "unknown");
   await assertRejects(() => jobs[0]!.result({ timeoutMs: 20 }), Error, "longer than");
 
-  // These results do not fit into one response.
+  // Make the first 100 results so large that they do not fit into one response.
   const resultOf = (n: unknown) => Number(n) < 100 ? `${n}`.repeat(30_000) : n;
   const claims = await group.poll({ maxRecords: 100 });
   await Promise.all(

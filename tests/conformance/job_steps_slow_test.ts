@@ -9,7 +9,10 @@ import { DevBroker } from "../support/servers.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
-/** Timeout that only a prompt wake-up meets: a parent job first checks for lost wake-ups later. */
+/**
+ * Timeout for a parent job's result. It is shorter than the parent's periodic check for lost
+ * wake-ups, so it is met only if the child wakes the parent directly.
+ */
 const WOKEN = { timeoutMs: 14_000 };
 const AT_ONCE = { retry: { baseMs: 1 } };
 

@@ -111,9 +111,10 @@ Deno.test("streams begin and end as specified", async (test) => {
   await test.step("requests after a subscribe on the same stream are ignored", () =>
     nothingAfterSubscribe(connection));
   await test.step("forty concurrent streams are served", () => fortyStreams(connection));
-  await test.step("the connection is still usable afterwards", () => connection.assertServes());
+  await test.step("the connection is still usable after its streams have ended", () =>
+    connection.assertServes());
   await test.step(
-    "at most 16 streams are read before they authenticate; further ones wait",
+    "a connection reads at most 16 unauthenticated streams; further ones wait",
     () => sixteenSilentStreams(broker),
   );
 });

@@ -40,7 +40,7 @@ Deno.test("a listener that requires ALPN accepts only felix/1", async () => {
   await assertRejects(() => dial(strict, ["felix-internal/1"]), TransportError);
 });
 
-Deno.test("clients that use ALPN are directed to separate ports", async () => {
+Deno.test("the topology gives ALPN clients the broker's separate ALPN port", async () => {
   const env = {
     FELIX_QUIC_ALPN_BIND: "127.0.0.1:0",
     FELIX_CLIENT_ADVERTISE_ADDR: "broker.example:20000",

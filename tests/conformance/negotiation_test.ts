@@ -130,11 +130,17 @@ async function noOffsetsInMemory(connection: RawConnection): Promise<void> {
 Deno.test("responses use only the capabilities that the client offered", async (test) => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
-  await test.step("with no features offered, auth gets a plain ok", () => plainAuth(connection));
-  await test.step("with no features offered, binary acks are plain", () => plainAcks(connection));
-  await test.step("with no features offered, JSON stays plain", () => plainJson(connection));
-  await test.step("with no features offered, events are plain", () => plainEvents(connection));
-  await test.step("the published client's offer is negotiated", () => fullOffer(connection));
-  await test.step("partial offers are negotiated", () => partialOffers(connection));
+  await test.step("with no features offered, auth gets a bare `ok` response", () =>
+    plainAuth(connection));
+  await test.step("with no features offered, binary acks have no optional fields", () =>
+    plainAcks(connection));
+  await test.step("with no features offered, JSON responses have no optional fields", () =>
+    plainJson(connection));
+  await test.step("with no features offered, events have no optional fields", () =>
+    plainEvents(connection));
+  await test.step("the broker accepts the capabilities that the Python client offers", () =>
+    fullOffer(connection));
+  await test.step("a client that offers only some capabilities gets only those", () =>
+    partialOffers(connection));
   await test.step("an in-memory stream sends no offsets", () => noOffsetsInMemory(connection));
 });

@@ -81,11 +81,12 @@ Deno.test("a token's permissions are enforced", async (test) => {
     "cache.read:cache:t1/default/*",
   ]);
   const writer = await broker.mintToken(["stream.publish:stream:t1/default/events"]);
-  await test.step("a reader may not write", () => readerMayNotWrite(connection, reader));
-  await test.step("a writer may not read", () => writerMayNotRead(connection, writer));
+  await test.step("a read-only token may not write", () => readerMayNotWrite(connection, reader));
+  await test.step("a write-only token may not read", () => writerMayNotRead(connection, writer));
   await test.step("tokens on one connection do not share permissions", () =>
     tokensDoNotMix(connection, reader, writer));
   await test.step("a permission can be limited to one stream of a namespace", () =>
     partOfAScope(connection, writer));
-  await test.step("the connection is still usable afterwards", () => connection.assertServes());
+  await test.step("the connection is still usable after the refused requests", () =>
+    connection.assertServes());
 });

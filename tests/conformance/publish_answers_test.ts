@@ -94,6 +94,6 @@ const durability: SharedTest = async (broker, namespace) => {
 testsOnOneBroker("publish responses", { durable: true }, {
   "a client may opt in to out-of-order responses": plain,
   "a producer's batches keep their order": numbered,
-  "out-of-order responses are offered with a window": offered,
+  "the broker offers out-of-order responses with a publish window": offered,
   "the ack guarantee is reported to clients that ask": durability,
 });

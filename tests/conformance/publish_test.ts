@@ -140,16 +140,17 @@ async function largeRequestIds(connection: RawConnection): Promise<void> {
 Deno.test("publishing", async (test) => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
-  await test.step("with a window, publishes are answered in order", () =>
+  await test.step("with a publish window, publishes are answered in order", () =>
     answersInOrder(connection));
-  await test.step("without a window, each publish gets one answer", () =>
+  await test.step("without a publish window, each publish gets one answer", () =>
     oneAnswerEach(connection));
   await test.step("acked records arrive once and in order", () => deliveredInOrder(connection));
   await test.step("unacked publishes get no response", () => unansweredForms(connection));
   await test.step("an empty batch is acknowledged", () => emptyBatch(connection));
   await test.step("records of up to 8 MiB are delivered", () => largeRecords(connection));
   await test.step("request ids above 2^53 round-trip", () => largeRequestIds(connection));
-  await test.step("the connection is still usable afterwards", () => connection.assertServes());
+  await test.step("the connection is still usable after the publish tests", () =>
+    connection.assertServes());
 });
 
 Deno.test("with acks on enqueue, records stay in order and bad publishes are refused", async () => {

@@ -12,7 +12,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 const NONE = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
 const HOUR_MS = 3_600_000;
 
-Deno.test("a queue is listed once it has a job, to callers who may consume it", async () => {
+Deno.test("a queue is listed once it has a job, and only to its permitted consumers", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const wide = { name: "wide", group: "mail", counts: { ...NONE, waiting: 20 } };
   const all = [{ name: "events", group: "workers", counts: { ...NONE, delayed: 1 } }, wide];

@@ -141,7 +141,7 @@ for (const scope of SCOPES) {
   });
 }
 
-Deno.test("quotas: a worker over the limit of groups warns once, and waits", async () => {
+Deno.test("quotas: a worker whose group exceeds the group limit warns once and waits", async () => {
   await using broker = await start({ FELIX_TENANT_MAX_GROUPS: "1" });
   const warnings: string[] = [];
   const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
@@ -206,7 +206,7 @@ Deno.test("quotas: a wait longer than the call's timeout is reported at once", a
   await using broker = await start({ [setting]: "1" });
   await using client = await connectTo(broker);
   await client.stream("events").publishBatch(numbers(1000));
-  // A producer's calls have no timeout by default.
+  // Leave out the idempotent producer: its calls have no timeout by default, so they would wait.
   const { idempotent: _, ...writes } = writesOf(client);
   for (const write of Object.values(writes)) await assertRefused(write, setting);
 });
@@ -230,7 +230,7 @@ testWithPermissions("quotas: the development command accepts quota settings", as
   await assertRefused(() => client.stream("events").subscribe(), setting);
 });
 
-Deno.test("quotas: a busy client reuses its connections at the limit", async () => {
+Deno.test("quotas: a client at its connection limit works with those it has", async () => {
   await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "3" });
   await using client = await connectTo(broker, { pools: { publish: { sharding: "roundRobin" } } });
   const [events, cache] = [client.stream("events"), client.cache("sessions")];
@@ -286,7 +286,7 @@ Deno.test("quotas: a tenant over its storage quota can still read, ack and delet
   await eventually(() => events.publish("x"));
 });
 
-Deno.test("quotas: writes since the last measurement count as stored bytes", async () => {
+Deno.test("quotas: the storage limit counts writes since disk use was last measured", async () => {
   await using broker = await start({ FELIX_TENANT_MAX_STORED_BYTES: "100000" });
   await using client = await connectTo(broker, ONCE);
   const events = client.stream("events");

@@ -217,7 +217,10 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     return new FrameStream(stream);
   }
 
-  /** Subscribes as the published Python client does; returns the event stream after its hello. */
+  /**
+   * Subscribes as the published Python client does; returns the response and the event stream, with
+   * its opening hello frame already read.
+   */
   async subscribe(
     request: Record<string, unknown> = {},
     offer: Offer = FULL_OFFER,

@@ -121,7 +121,7 @@ const order = connected(async ({ stream, publish }) => {
 });
 
 testsOnOneBroker("reads of a durable stream", { durable: true }, {
-  "pages end at their bounds": pages,
+  "a paged read stops at its requested bounds": pages,
   "a page holds 4 MiB, or one record that is larger": large,
   "an offset can be looked up by timestamp": times,
   "invalid reads are refused or end the stream": refusals,

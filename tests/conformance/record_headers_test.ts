@@ -39,7 +39,7 @@ for (const durable of [false, true]) {
   });
 }
 
-Deno.test("a resent batch is deduplicated by payload and keeps its headers", async () => {
+Deno.test("a batch resent with other headers is deduplicated and keeps the first", async () => {
   await using broker = await DevBroker.start({ durable: true });
   for (const block of [H, K]) {
     if (block === K) await broker.restart();

@@ -48,7 +48,8 @@ for (const [before, after] of [[1, 4], [4, 2]] as const) {
     const seen = new Set<unknown>();
     await using _worker = consumer.queue("mail").work(({ data }) => void seen.add(data));
     await poll(() => seen.size === IDS.length);
-    // A poll of a removed shard may be refused before the worker notices the new shard count.
+    // Accept either error: a poll of a removed shard may be refused before the worker notices the
+    // new shard count.
     const code = await ended;
     assert(code === "stale_width" || (after < before && code === "invalid_request"), code);
   });

@@ -14,7 +14,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 const NAME = { tenant: "t1", namespace: "default", stream: "events" };
 const STREAM = { ...NAME, shards: 1, routing: "modulo", durable: true } as const;
 
-Deno.test("a skipped offset is reported, live and in history", async () => {
+Deno.test("an internal record's offset is reported as skipped, live and on replay", async () => {
   await using folder = await temporaryFolder();
   const nowMicros = () => Date.now() * 1000;
   const disk = new RealDisk();

@@ -21,7 +21,7 @@ const ALLOWANCE = 160 * MEBIBYTE;
 /** Minimum bytes to publish, enough to fill the flow control window and the 16 MiB queue. */
 const MIN_BYTES = 64 * MEBIBYTE;
 
-/** Reads until a record of `sentinel` bytes; returns how many came before it. */
+/** Reads events until a record whose length is `sentinel`; returns how many came before it. */
 async function countUntil(
   events: FrameStream,
   sentinel: number,
@@ -39,7 +39,7 @@ async function countUntil(
 
 Deno.test({
   name: "a stalled subscriber affects only itself",
-  // Measures the memory of a broker process.
+  // Skip with the in-memory broker: this test measures the memory of a broker process.
   ignore: IN_MEMORY,
   fn: async () => {
     const env = { FELIX_SUB_QUEUE_POLICY: "drop_new" };
@@ -141,7 +141,7 @@ async function publishUntilRefused(publisher: RawStream): Promise<Ack[]> {
 
 Deno.test({
   name: "under `block` a stalled subscriber blocks publishers, losslessly",
-  // Measures the memory of a broker process.
+  // Skip with the in-memory broker: this test measures the memory of a broker process.
   ignore: IN_MEMORY,
   fn: () =>
     besideSlowReader({}, async (broker, publisher, events) => {
@@ -198,7 +198,8 @@ Deno.test({
       }, { everyMs: 50, what: "a blocked shard" });
       const waiting = await broker.metric("felix_broker_ingress_queue_depth");
       assert(waiting <= 18, `${waiting} records of 64 KiB wait for the shard`);
-      // The transport buffers 10 MiB for an unread stream, and 1.25 MiB are in flight.
+      // Allow 16 MiB: the transport buffers 10 MiB for an unread stream, and 1.25 MiB are in
+      // flight.
       assert(before < 16 * 16, `${before} records of 64 KiB are stored for the subscriber`);
       for (let next = 1; next <= total;) {
         for (const record of readEvents(await events.frame()).payloads) {

@@ -119,7 +119,7 @@ testsOnOneBroker("bounded subscriptions", {
 }, {
   "an end offset in history": history,
   "an end offset in the future cuts the batch that crosses it": live,
-  "an end offset far back on disk": fromDisk,
+  "a subscription ends at an end offset far back in the stored log": fromDisk,
   "a bounded subscription ends early when records are dropped": tooSlow,
   "a bounded subscription needs offsets": refusals,
   "bounded subscriptions are offered": offered,

@@ -139,15 +139,17 @@ Deno.test("subscribing", async (test) => {
   await test.step("a subscription starts at the requested position", () => positions(connection));
   await test.step("an unavailable start position is refused", () => cursorErrors(connection));
   await test.step("a subscription id in use is refused", () => identifiers(connection));
-  await test.step("the queue capacity is reported back", () => queueCapacity(connection));
+  await test.step("the subscribe response reports the subscriber's queue capacity", () =>
+    queueCapacity(connection));
   await test.step("a shard beyond the shard count is refused", () => shardOutOfRange(connection));
   await test.step("a subscription cancelled by the client is released", () =>
     cancelledSubscriptions(connection));
   await test.step(
-    "a keyed record goes only to the shard in the routing vectors",
+    "a keyed record goes only to the shard that the routing test vectors give",
     () => keysByVectors(connection),
   );
-  await test.step("the connection is still usable afterwards", () => connection.assertServes());
+  await test.step("the connection is still usable after the subscription tests", () =>
+    connection.assertServes());
 });
 
 Deno.test("subscriptions of one connection are limited", async () => {
@@ -167,7 +169,7 @@ Deno.test("subscriptions of one connection are limited", async () => {
 });
 
 interface RoutingVector {
-  /** Hex; `null`: a publish without a key. */
+  /** The routing key in hex; `null` for a publish without a key. */
   readonly key_hex: string | null;
   /** The expected shard, by shard count. */
   readonly modulo: Readonly<Record<string, number>>;

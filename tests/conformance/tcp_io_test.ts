@@ -47,7 +47,8 @@ Deno.test("a blocked event loop does not drop TCP connections", async () => {
   await using broker = await DevBroker.start({ env });
   let disconnects = 0;
   const hooks = { onDisconnect: () => void disconnects++ };
-  // The client notices stalls longer than the idle timeout minus the keep-alive interval.
+  // These settings make the client notice any stall over 1 s (idle timeout minus keep-alive
+  // interval).
   const times = { idleTimeoutMs: 20_000, keepAliveMs: 19_000 };
   await using client = await connectTo(broker, { transport: "tcp", hooks, ...times });
   await tour(client);
@@ -56,7 +57,7 @@ Deno.test("a blocked event loop does not drop TCP connections", async () => {
   assertEquals(disconnects, 0);
 });
 
-Deno.test("a dial waits for a starting broker, and reports why it gave up", async () => {
+Deno.test("connect waits for a starting broker, and names the cause on a timeout", async () => {
   await using broker = await DevBroker.start({ port: await freeUdpPort() });
   await broker.stop();
   const dial = (dialTimeoutMs: number) =>

@@ -35,7 +35,7 @@ Deno.test("a trim hides records from every reader, at once and after a restart",
   }
 });
 
-Deno.test("a fully trimmed shard continues at the offset after its trim records", async () => {
+Deno.test("after a full trim, the next offset follows those of the trim markers", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   await client.publish(["a", ""]);

@@ -32,7 +32,7 @@ Deno.test("without FELIX_WEB_PLAINTEXT only wss:// works, even with --transport"
   assertEquals(code, 0, err);
 });
 
-/** A proxy for `ws://` that reports all its clients as `user`. */
+/** Starts a `ws://` proxy that sends `X-Forwarded-For: user` for all its clients. */
 async function proxyFor(broker: DevBroker, user: string) {
   const server = createServer((front) =>
     front.once("data", (head) => {

@@ -110,7 +110,10 @@ function assertSays(decoded: unknown, expected: unknown, path: string): void {
   } else assertEquals(decoded, expected, path);
 }
 
-/** Expected values of decode-only frames, whose vectors show text that decoding discards. */
+/**
+ * The expected decoding of vectors that cannot be re-encoded, because decoding discards some of
+ * their text.
+ */
 const READS_AS: Readonly<Record<string, Record<string, unknown>>> = {
   error_unknown_code_and_detail_member: {
     type: "error",
@@ -291,7 +294,8 @@ function decodeWith({ decoder, expect }: MalformedVector, bytes: Uint8Array): vo
   const { flags, payload } = decodeFrame(bytes);
   switch (decoder) {
     case "publish":
-      // The vectors' decoder rejects acked publishes; ours accepts every form, so check `ack`.
+      // The test vectors expect this decoder to reject acked publishes. Ours accepts every form, so
+      // reject them here.
       if (decodePublish(flags, payload).ack !== 0) throw new WireError("malformed", "acked");
       return;
     case "acked_publish":

@@ -73,7 +73,7 @@ Deno.test("a changed catalog reaches every worker", async () => {
   await catalog("{ name: wide, shards: 3 }", "{ name: late, shards: 3 }");
   await broker.reloadCatalog();
   await using felix = await connectTo(broker);
-  // The keys fall on every shard.
+  // Publish every key, because together the keys cover every shard.
   for (const key of KEYS) {
     await poll(() => felix.stream("late").publish("record", { key }).then(() => true), {
       what: `the shard of ${key}`,

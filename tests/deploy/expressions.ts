@@ -57,7 +57,7 @@ export function faultsOf(
   if (selectors.length === 0) return [`${expression}: names no metric`];
   const labels = [...groupedBy(expression), ...shown];
   return selectors.flatMap(({ 0: selector, 1: name, 2: text = "", index }) => {
-    // Each side of a join has its own labels.
+    // In a PromQL join each side has its own labels, so use the `by` clause before this selector.
     const own = /\bgroup_(left|right)\b/.test(expression)
       ? groupedBy(expression.slice(expression.lastIndexOf(" by ", index), index))
       : labels;

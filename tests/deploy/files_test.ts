@@ -19,7 +19,7 @@ Deno.test("images and units size the heap by their memory limit", () => {
   }
 });
 
-Deno.test("one Compose service builds each image", () => {
+Deno.test("only one Compose service builds the shared broker image", () => {
   const { services } = parse(read("deploy/compose.cluster.yaml"), { merge: true });
   const built = Object.values<{ image: string; build?: unknown }>(services)
     .filter(({ build }) => build !== undefined).map(({ image }) => image);
@@ -36,7 +36,7 @@ Deno.test("git and Docker ignore generated keys and state in every folder", () =
   assertMatch(read(".dockerignore"), /^deploy\/prod$/m);
 });
 
-Deno.test("`prepare` runs no command that Windows lacks", () => {
+Deno.test("npm's `prepare` script runs no external command that Windows lacks", () => {
   for (const file of ["main", "bundles", "client_build", "library"]) {
     const commands = [...read(`deploy/npm/${file}.ts`).matchAll(/\brun\("(\w+)"/g)];
     assertEquals(commands.map(([, name]) => name).filter((name) => name !== "tar"), [], file);

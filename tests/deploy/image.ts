@@ -96,7 +96,8 @@ async function carryOut(line: string, image: Image, stages: Stages): Promise<Ima
       await copy(words, image, stages);
       return image;
     case "RUN": {
-      // Use this machine's environment, which configures the package registries.
+      // Run with this machine's environment, not the image's, because it configures the package
+      // registries.
       const args = ["-c", placed(rest, image.root)];
       const cwd = `${image.root}${image.directory}`;
       await succeed(new Deno.Command("sh", { args, cwd }), line);

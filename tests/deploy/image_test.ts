@@ -38,7 +38,7 @@ async function owner(image: Image, path: string): Promise<number | null> {
 
 Deno.test({
   name: "both images run as non-root, and docs/deployment.md works",
-  // As with Docker, only root can change a folder's owner.
+  // Skip unless running as root: as with Docker, only root can change a folder's owner.
   ignore: Deno.uid() !== 0,
   fn: async () => {
     await using folder = await temporaryFolder();

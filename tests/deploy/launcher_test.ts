@@ -8,7 +8,8 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 import { succeed, testWith } from "./program.ts";
 
 /**
- * A fake server that drains for three of the launcher's parent checks. It exits if never stopped.
+ * A fake server that prints how many SIGTERMs it got. It takes 1.6 s to stop, enough for the
+ * launcher to check its parent process three times. It exits by itself if never stopped.
  */
 const SERVER = `let requests = 0;
 Deno.addSignalListener("SIGTERM", () => {
@@ -26,7 +27,7 @@ if (Deno.env.get("FELIX_STOP_WITH_STDIN") === "true") {
   Deno.exit(0);
 }`;
 
-/** Like the real wrapper, it forwards no signals. */
+/** A fake `bin.cjs` of the `deno` npm package. Like the real one, it forwards no signals. */
 const WRAPPER = `require("node:child_process")
   .spawnSync(${JSON.stringify(Deno.execPath())}, process.argv.slice(2), { stdio: "inherit" });`;
 

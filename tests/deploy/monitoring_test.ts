@@ -100,7 +100,8 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
     await commitAnywhere(dev.kafka!.split(","), "billing", "events", 0);
   }
   const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
-  // The recording rule keeps the labels of the committed offsets.
+  // Add a sample for the lag metric, which a Prometheus recording rule derives from the committed
+  // offsets, with their labels.
   const { labels } = samples.find(({ name }) => name === "felix_kafka_group_committed_offset")!;
   samples.push({ name: "felix_kafka_group_lag", labels });
   assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);
@@ -114,7 +115,8 @@ testWith("promtool", "promtool accepts the alert rules", async () => {
 });
 
 testWith("promtool", "alerts fire when they should, and only then", async () => {
-  // promtool compares annotations too; these cases are about timing and labels alone.
+  // Strip the annotations, which promtool would compare too; these cases test only timing and
+  // labels.
   await using folder = await temporaryFolder();
   const bare = rules().map(({ annotations: _, ...rule }) => rule);
   const groups = [{ name: "felix", rules: bare }];

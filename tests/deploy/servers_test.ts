@@ -112,7 +112,8 @@ Deno.test("a server run as its systemd unit says keeps a record across a restart
   assertEquals(["KillMode", "Restart", "RestartPreventExitStatus"].map(values), [["mixed"], [
     "always",
   ], []]);
-  // An installation is bundled, but these sources need the dependencies in the usual DENO_DIR.
+  // Drop the unit's DENO_DIR: unlike a bundled installation, these sources need the dependencies in
+  // the usual cache.
   const { DENO_DIR: _, ...env } = Object.fromEntries(
     values("Environment").map((pair) => pair.split("=")),
   );

@@ -29,7 +29,8 @@ testWith("systemd-analyze", "systemd accepts the unit files", async () => {
   const paths = units.map((server) => `${folder.path}/felix-${server}.service`);
   for (const [at, server] of units.entries()) {
     const unit = await read(`deploy/felix-${server}.service`);
-    // systemd's verifier checks that the command is installed.
+    // Replace `felix` with an existing executable, because systemd's verifier checks that the
+    // command is installed.
     await Deno.writeTextFile(paths[at]!, unit.replace("=felix ", `=${Deno.execPath()} `));
   }
   assertEquals(await succeed("systemd-analyze", ["verify", ...paths]), "");

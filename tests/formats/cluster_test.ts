@@ -48,7 +48,7 @@ Deno.test("the state of a 0.1.0 cluster opens completely", async () => {
   for (const name of ["orders", "hashed"]) {
     const written = stored.records.filter(({ stream }) => stream === name);
     const all = written.map(({ shard, offset, payload }) => `${shard} ${offset} ${payload}`);
-    // Some shards are unavailable until each broker learns that the other is back.
+    // Poll, because some shards are unavailable until each broker learns that the other is back.
     const found = await poll(() => readAll(client, name, all.length), { what: `all of ${name}` });
     assertEquals(found, all.sort(), name);
   }

@@ -62,7 +62,7 @@ async function groups(client: FelixClient, stored: SingleBroker): Promise<void> 
   const named = ({ group, shard }: { group: string; shard: number }) => `${group} ${shard}`;
   const sorted = <Row extends { group: string; shard: number }>(rows: readonly Row[]) =>
     rows.toSorted((a, b) => named(a) < named(b) ? -1 : 1);
-  // Release 0.1.0 did not list the shards that a group had not read.
+  // Also expect the shards that a group has not read, which release 0.1.0 did not list.
   const known = new Set(stored.groups.map(named));
   const unread = stored.groups.filter(({ group }) => !known.has(named({ group, shard: 1 })))
     .map(({ group }) => ({ group, shard: 1, committed: null, tail: 9, deadLetters: 0 }));

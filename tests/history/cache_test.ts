@@ -51,7 +51,7 @@ Deno.test("detects a counter that decreases or returns one sum twice", () => {
   assertBreaks("counter", add(0, { sum: 1 }), add(0, { sum: 1 }));
 });
 
-Deno.test("an unknown addition may count at once, late or never", () => {
+Deno.test("a counter increment of unknown outcome may apply at once, late or never", () => {
   assertGood(add(0, { sum: 1 }), add(3, unknown), count(1, 9), count(2, 19));
   assertGood(add(0, { sum: 2 }), add(0, { sum: 1 }), add(0, unknown), count(2, 9));
   assertGood(add(0), count(null, 9), { kind: "leader only", object: "c" });

@@ -44,7 +44,8 @@ const GROUP_RULES = [
 const MAX_PER_RULE = 20;
 
 /**
- * Evidence with more entries is not minimized: it lists a counter's additions, which all matter.
+ * Maximum entries of a violation's evidence that `smallest` minimizes. Longer evidence lists a
+ * counter's additions, which all matter.
  */
 const MAX_TRIED = 20;
 

@@ -6,12 +6,12 @@ import { groupBy } from "./real_time.ts";
 import type { Stream, Streams } from "./streams.ts";
 import { type Observation, only, pieceOf, type Violation } from "./violation.ts";
 
-/** The time from which some client knew of an event. */
+/** A committed event, and the time from which some client knew of it. */
 interface Known {
   readonly atMs: number;
   readonly offset: number;
   readonly commit: Append;
-  /** The read that saw the event, or the event's final record if the commit was acknowledged. */
+  /** Evidence of the event: the read that saw it or, for an acked commit, its final log record. */
   readonly shown: Observation | FinalRecord;
 }
 
@@ -31,7 +31,10 @@ export function* partialCommits(streams: Streams): Generator<Violation> {
   }
 }
 
-/** Checks that the record at a state's version, which is an offset, is the commit that wrote it. */
+/**
+ * Checks that the log record at the offset (`version`) that a state read returned is the commit
+ * that wrote that state.
+ */
 function* withoutEvent(
   { logs, object, isQuorum }: Stream,
   state: StateRead,

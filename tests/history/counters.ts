@@ -24,7 +24,7 @@ export function* brokenCounters(history: History): Generator<Violation> {
   }
   for (const ofKey of groupBy(calls, ({ object, key }) => `${object} ${key}`).values()) {
     if (weak.has(ofKey[0]!.object)) continue;
-    // Sort equal sums by start time, so that they never count as an inversion.
+    // Order equal sums by start time, so that they are never reported as a decrease.
     const sums = ofKey.flatMap(sumsOf)
       .sort((a, b) => a.sum - b.sum || a.invokedMs - b.invokedMs);
     yield* outOfBounds(ofKey.filter((call) => call.kind === "add"), sums);

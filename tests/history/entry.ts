@@ -49,7 +49,7 @@ export interface Delivered extends Call {
   readonly kind: "handed";
   readonly shard: number;
   readonly records: readonly SeenRecord[];
-  /** Offset at which the session must continue; absent: after the previous record. */
+  /** Offset at which this delivery must start; if absent, right after the previous record. */
   readonly from?: number;
   /** Whether the broker reported that it dropped records before this delivery. */
   readonly lagged?: boolean;

@@ -39,7 +39,7 @@ export interface Group {
   readonly leaderships: readonly Leadership[];
   /** Deliveries by offset, sorted by start time. */
   readonly deliveries: ReadonlyMap<number, readonly Delivery[]>;
-  /** The periods between leader changes and repositions. */
+  /** The periods between leader changes, seeks and dead-letter retries, which all reset claims. */
   readonly epochs: Epochs;
   /** The final log, by offset. */
   readonly records: readonly FinalRecord[];

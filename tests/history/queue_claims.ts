@@ -15,8 +15,8 @@ export function* sharedClaims(group: Group): Generator<Violation> {
     ({ offset }) => offset,
   );
   for (const [offset, deliveries] of group.deliveries) {
-    // The periods between nacks and extensions of the claim, counting those with an unknown
-    // outcome.
+    // Split time at each nack or extension of this record's claim, including those with an unknown
+    // outcome. A claim is exclusive only within one such period.
     const held = new Epochs((releases.get(offset) ?? []).map(whenInEffect));
     for (let at = 1; at < deliveries.length; at++) {
       const [first, second] = [deliveries[at - 1]!, deliveries[at]!];
@@ -65,7 +65,8 @@ export function* miscountedDeliveries(group: Group): Generator<Violation> {
     const [first] = deliveries;
     const isFirstEver = first?.attempt !== undefined && epochs.of(first) === 0 &&
       deliveries.every(({ attempt = 0 }) => attempt >= first.attempt!);
-    // A poll whose response was lost may account for the unseen deliveries.
+    // Report a first delivery with an attempt above 1, unless an earlier poll whose response was
+    // lost may account for the unseen deliveries.
     if (isFirstEver && first.attempt! > 1 && firstLostMs > first.completedMs) {
       const what = `${offset} of ${name} came first as delivery ${first.attempt}`;
       yield { rule: "Q3", what, piece: [settings, pollOf(first)] };

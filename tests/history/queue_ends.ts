@@ -43,7 +43,8 @@ export function* unfinishedRecords(group: Group): Generator<Violation> {
   for (const record of records) {
     const { offset, value } = record;
     const append = writers.get(value);
-    // An append with an unknown outcome may have landed after the last poll.
+    // Check only acknowledged appends: one with an unknown outcome may have landed after the last
+    // poll.
     if (offset < settings.start || append?.outcome !== "ok" || listed.has(offset)) continue;
     const ofRecord = (deliveries.get(offset) ?? []).filter(({ claim }) =>
       (claim.value ?? value) === value
@@ -126,7 +127,7 @@ function* passedRecords(group: Group, describes: readonly Describe[]): Generator
   if (describes.length === 0) return;
   const { name, settings, records } = group;
   const offsets = records.map(({ offset }) => offset);
-  /** Running maximum of the finish times, by offset. */
+  /** For each record, the last to finish among it and all records at lower offsets. */
   const latest: End[] = [];
   for (const end of endsOf(group)) {
     const before = latest.at(-1);

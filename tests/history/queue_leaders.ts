@@ -15,7 +15,7 @@ export function* staleLeaders(group: Group): Generator<Violation> {
   for (const answer of answers) {
     const { broker, outcome, invokedMs, completedMs, client } = answer;
     const first = countBelow(opened, invokedMs) - 1;
-    // Before the first known leadership, any broker may have been the leader.
+    // Skip calls made before the first known leadership, when any broker may have been the leader.
     if (broker === undefined || outcome !== "ok" || first < 0) continue;
     const leaders = leaderships.slice(first, countUpTo(assigned, completedMs));
     if (leaders.some((leader) => leader.broker === broker)) continue;

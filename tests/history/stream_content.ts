@@ -24,7 +24,10 @@ export class Retention {
     }
   }
 
-  /** An append that began after a retained one was acknowledged must be retained too. */
+  /**
+   * Whether retention may have removed this append. One that began after a retained append was
+   * acknowledged must be retained too.
+   */
   mayHaveRemoved({ shard, offset, invokedMs }: Append): boolean {
     return [...this.#stream.logs.values()].some((log) => {
       const { base } = log.facts;

@@ -36,7 +36,7 @@ function* misplacedAppends({ object, appends, places, logs }: Stream): Generator
     if (outcome !== "ok" || place === undefined) continue;
     const isThere = (shard ?? place.shard) === place.shard &&
       (offset ?? place.offset) === place.offset;
-    // A duplicated value is reported under R2 instead.
+    // Skip a value that is also at its acknowledged offset: that duplicate is reported under R2.
     const isDoubled = () =>
       offset !== undefined && logs.get(shard ?? 0)?.at(offset)?.value === value;
     if (isThere || isDoubled()) continue;

@@ -21,7 +21,7 @@ Deno.test("R1: ignores unknown outcomes and records removed by retention", () =>
     append("c", 5),
     ...log("c", 7),
   );
-  // This append began after a retained record was acknowledged.
+  // Retention cannot explain this loss: the append began after a retained record was acknowledged.
   assertBreaks("R1", append("a", 0), append("b", 5), ...log("a", 7));
   assertGood(...appends("ab"), ...log("b"), { kind: "leader only", object: "s" });
 });

@@ -60,7 +60,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     assertEquals(await accepted(), before + 1);
   });
 
-  await test.step("only listed origins are served", async () => {
+  await test.step("the HTTP API serves only the listed CORS origins", async () => {
     const from = (origin: string, method: string) =>
       api(`${method} queues/mail`, undefined, { origin });
     assertEquals(codeOf(await from("https://other.example", "GET")), "403 forbidden");
@@ -91,7 +91,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     }
   });
 
-  await test.step("a proxy may upgrade a connection that it has used before", async () => {
+  await test.step("a connection already used for HTTP can be upgraded to WebSocket", async () => {
     using raw = await RawHttp.open(broker);
     await raw.send(headOf(broker, "GET health", "Connection: Upgrade", "Upgrade: h2c"));
     assertMatch(await raw.until(/"ok"}\n/), /^HTTP\/1.1 200/);
@@ -135,13 +135,13 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     await poll(async () => (await api("GET caches/sessions/entries/large")).status === 200);
   });
 
-  await test.step("endless pipelining closes the connection", async () => {
+  await test.step("pipelining too many HTTP requests closes the connection", async () => {
     using raw = await RawHttp.open(broker);
     await raw.send(headOf(broker, "POST queues/mail/claims", "Content-Length: 0").repeat(100));
     assertEquals(await raw.until(), "");
   });
 
-  await test.step("a shutdown ends waits and event streams cleanly", async () => {
+  await test.step("a shutdown ends long polls and event streams cleanly", async () => {
     using events = await RawHttp.open(broker);
     await events.send(headOf(broker, "GET streams/events/events"));
     await events.until(/id: \d+\n/);

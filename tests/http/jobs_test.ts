@@ -61,7 +61,7 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals((await api("GET queues/mail")).json.dead, 2);
   });
 
-  await test.step("an abandoned claim uses an attempt, and its receipt is stale", async () => {
+  await test.step("an abandoned claim uses up an attempt, and its receipt goes stale", async () => {
     await api("POST queues/mail/jobs", { id: "lost", data: 1 });
     const [old] = await claim("mail", { visibilityMs: 100 });
     const [job] = await claim("mail");

@@ -39,7 +39,7 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     assertEquals((await api("GET streams/events/records")).json.next, 4);
   });
 
-  await test.step("events of all shards resume after any id, without a gap", async () => {
+  await test.step("server-sent events of all shards resume from any id without a gap", async () => {
     const publish = (from: number) =>
       api(
         "POST streams/wide/records",

@@ -43,7 +43,7 @@ Deno.test("the published client reaches all shards through one forwarding broker
   const scope = [tenant, namespace, "wide"];
   for (const text of Array.from({ length: 12 }, (_, at) => `key ${at}`)) {
     const at = { client, scope, key: text };
-    // The cache is new, and the brokers learn of it one by one.
+    // Retry the put, because the brokers learn of the new cache one by one.
     const put = async () => {
       await python.call("cache_put", { ...at, value: base64(text) });
       return true;

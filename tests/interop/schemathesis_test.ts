@@ -17,7 +17,10 @@ const CHECKS = [
   "ignored_auth",
 ];
 
-/** Use existing names and short waits, so that generated requests get past validation. */
+/**
+ * Schemathesis hooks that substitute existing names and short waits, so that generated requests get
+ * past validation.
+ */
 const HOOKS = `
 import schemathesis
 
@@ -66,7 +69,7 @@ Deno.test("schemathesis finds no server error and no deviation from the OpenAPI 
       Deno.env.get("FELIX_TEST_EXAMPLES") ?? "25",
       "--generation-deterministic",
     ],
-    // The response of this operation never ends.
+    // Exclude the server-sent events operation, whose response never ends.
     ...["--exclude-operation-id", "followRecords"],
   );
   assertEquals(await broker.metric("felix_http_responses_total", "500"), 0);

@@ -103,7 +103,7 @@ Deno.test("Kafka clients are authenticated and authorized", async (test) => {
     );
   });
 
-  await test.step("a connection renews its token, but keeps its principal", async () => {
+  await test.step("a Kafka connection can renew its token, but not change principal", async () => {
     await using client = await login(broker, await broker.mintToken([], "p:one"));
     const wider = await broker.mintToken(["stream.read:stream:t1/default/events"], "p:one", 100);
     const { sessionLifetimeMs } = await client.login("t1", wider);

@@ -33,7 +33,7 @@ function start(): Promise<DevBroker> {
   return DevBroker.start({ durable: true, launcher: true, kafka: true });
 }
 
-Deno.test("a crash loses no offset, member or producer sequence", async () => {
+Deno.test("a crash loses no Kafka offset, group member or producer sequence", async () => {
   await using broker = await start();
   const batch = batchOf(["a"], { producerId: 5, producerEpoch: 0, baseSequence: 0 });
   await using before = await KafkaClient.connect(broker.kafka);
@@ -64,7 +64,7 @@ Deno.test("consumer groups work through the Kafka listener", async (test) => {
   const remove = async () =>
     (await kafka.ask("DeleteGroups", { groupsNames: [groupId] })).results[0]!.errorCode;
 
-  await test.step("only a current member commits, until its session expires", async () => {
+  await test.step("only current members commit offsets, and idle sessions expire", async () => {
     const { memberId, generationId: generation } = await join(kafka, { sessionTimeoutMs: 5000 });
     assertEquals(await kafka.commit(groupId, "events", 9), ErrorCode.UNKNOWN_MEMBER_ID);
     assertEquals(
@@ -127,7 +127,7 @@ const MAX_RESERVE_BYTES = 2 ** 40;
 const { bavail, bsize } = statfsSync(tmpdir());
 
 Deno.test("groups join and commit while a full disk refuses records", {
-  // The largest reserve has to exceed the free space.
+  // Skip if there is more free space than the largest disk reserve, which must exceed it.
   ignore: bavail * bsize > MAX_RESERVE_BYTES,
 }, async () => {
   const env = { FELIX_DURABLE_RESERVE_BYTES: `${MAX_RESERVE_BYTES}` };

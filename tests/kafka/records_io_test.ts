@@ -135,7 +135,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals((await fetched).values, ["late"]);
   });
 
-  await test.step("the end offset excludes a trailing trim record", async () => {
+  await test.step("the Kafka end offset excludes a trim marker at the end of the log", async () => {
     await create("trimmed");
     await kafka.produce("trimmed", batchOf(["a", "b", "c"]));
     await felix.stream("trimmed").trim(1n, { expectedOffset: 3n });
@@ -194,7 +194,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     }
   });
 
-  await test.step("a config that is requested many times is described once", async () => {
+  await test.step("a config named many times in one request is described once", async () => {
     const names = [...Array(50_000).fill("1"), "", "7"];
     const resources = names.map((resourceName) => ({ resourceType: 4, resourceName }));
     const { results } = await kafka.ask("DescribeConfigs", { resources });

@@ -35,7 +35,8 @@ async function run({ subject, seed, seconds, twice, profile }: Task): Promise<Ta
   }
 }
 
-// A simulated power loss rejects promises that the process had not awaited.
+// Ignore `SimulatedCrash` rejections: a simulated power loss rejects promises that the process had
+// not awaited.
 globalThis.addEventListener("unhandledrejection", (event) => {
   if (event.reason instanceof SimulatedCrash) event.preventDefault();
 });

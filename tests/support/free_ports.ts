@@ -36,7 +36,7 @@ export async function freePortRange(count: number): Promise<number> {
 
 /** A UDP port for a broker that must restart at the same address. */
 export async function freeUdpPort(): Promise<number> {
-  // Each in-memory broker has a network of its own.
+  // Any port is free for an in-memory broker, which has a network of its own.
   return IN_MEMORY ? randomPort() : (await freePorts(1))[0]!;
 }
 

@@ -22,7 +22,7 @@ Deno.test("poll retries after a throw and reports it on timeout", async () => {
   assertEquals(asked > 1, true);
 });
 
-Deno.test("within passes on results and errors, and leaves no timer", async () => {
+Deno.test("`within` passes on results and errors, and leaves no timer", async () => {
   assertEquals(await within(Promise.resolve(7), "it"), 7);
   await assertRejects(() => within(Promise.reject(new TypeError("no")), "it"), TypeError, "no");
   const never = new Promise<never>(() => {});

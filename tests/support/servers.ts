@@ -60,7 +60,7 @@ const FREE_PORTS = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_METRICS_BIND: 
 export class DevBroker implements AsyncDisposable {
   readonly #options: DevBrokerOptions;
   readonly #folder: TemporaryFolder | null;
-  /** Replaces the folder in a run without permissions. */
+  /** The in-memory disk and network, used instead of a folder in a run without Deno permissions. */
   #machine: MemoryMachine | null = null;
   #running: ServerProcess | MemoryBroker | null = null;
   #file: DevFile | null = null;

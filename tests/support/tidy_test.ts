@@ -42,7 +42,7 @@ Deno.test("a file opens with one to six lines of comment", () => {
   ]);
 });
 
-Deno.test("leftover markers are found in comments, not in strings or code", () => {
+Deno.test("leftover work markers are found in comments, not in strings or code", () => {
   const marker = ["TO", "DO"].join("");
   assertEquals(check(lint, "a.ts", `const a = "${marker}";\n`), []);
   assertEquals(check(lint, "a.ts", `let a;\n/*\n * ${marker}: later\n */\n`), [
@@ -83,7 +83,7 @@ Deno.test("machine-specific paths and registry hosts are refused", () => {
   assertEquals(check(checkMachineText, "docs/a.md", "/var/lib/felix ./work/a tests/work/b\n"), []);
 });
 
-Deno.test("packages have no default exports and no bare errors", () => {
+Deno.test("packages have no default exports and throw no plain `Error`", () => {
   assertEquals(check(lint, "wire/a.ts", 'throw new Error("no");\n'), [
     "wire/a.ts:1: bare Error; a failure has a typed class",
   ]);

@@ -34,7 +34,8 @@ Deno.test("only the conformance suite skips tests for lack of permissions", asyn
 });
 
 Deno.test("plain `deno test` leaves out the `_io` files of every folder that it runs", () => {
-  // Deno does not apply a single `!**/*_io_test.ts` inside the members of a workspace.
+  // Each folder needs its own exclusion, because Deno does not apply a single `!**/*_io_test.ts`
+  // inside the members of a workspace.
   const { include } = config.test;
   const folders = include.filter((entry) => entry.endsWith("/"));
   assertEquals(folders.filter((folder) => !include.includes(`!${folder}**/*_io_test.ts`)), []);

@@ -28,7 +28,7 @@ async function follow(cache: CacheHandle, prefix: string, page: KeyPage): Promis
   return watch ?? { async *[Symbol.asyncIterator]() {}, close: () => Promise.resolve() };
 }
 
-/** The time, updated each second. */
+/** Returns the current time in milliseconds, and re-renders the view every second. */
 function useNowMs(): number {
   const [, tick] = useState(0);
   useEffect(() => {
@@ -51,7 +51,7 @@ export function CachePage({ name }: { name: string }): JSX.Element {
     async () => follow(await cache(), prefix, page),
     (item) => {
       if (item.type === "change") page.apply(item);
-      // Deletions may have been missed, so the page is listed again.
+      // After a resnapshot the watch may have missed deletions, so list the page's keys again.
       if (item.type === "resnapshot") setPlace({ prefix, starts: [...starts] });
       if (item.type === "shardClosed") throw item.error;
     },

@@ -38,8 +38,8 @@ export class KeyPage {
   }
 
   /**
-   * Applies a change to a key in this page's range. On overflow the last key moves to the next
-   * page.
+   * Applies a put or delete of a key in this page's range. If the page then exceeds its limit, its
+   * last key moves to the next page.
    */
   apply(entry: Entry): void {
     const { key, value } = entry;

@@ -14,7 +14,7 @@ function shardName({ kind, tenant, namespace, name, shard }: ShardKey): string {
   return `${kind} ${tenant}/${namespace}/${name}/${shard}`;
 }
 
-/** Moves in progress. */
+/** Lists the shard moves in progress. */
 export function Moves(): JSX.Element {
   const { admin } = useScope();
   const moves = useQuery(() => admin.placement.moves(), [], 3000);

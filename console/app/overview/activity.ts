@@ -31,7 +31,7 @@ export class Activity {
     this.#samples.set(stream, [...this.#samples.get(stream) ?? [], sample].slice(-TREND_SAMPLES));
   }
 
-  /** Drops the streams that match `isGone`. */
+  /** Discards the samples of every stream whose name satisfies `isGone`. */
   forget(isGone: (stream: string) => boolean): void {
     for (const stream of this.#samples.keys()) if (isGone(stream)) this.#samples.delete(stream);
   }

@@ -9,7 +9,7 @@ const LOW_FREE_SHARE = 0.1;
 /** How long before expiry a certificate is reported; matches the alert `FelixCertificateEnds`. */
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
-/** The findings of `broker`, which link to `href`. */
+/** Lists the problems with `broker`'s disk, logs and certificate. Each links to `href`. */
 export function brokerFindings(broker: BrokerState, href: string, nowMs: number): Finding[] {
   const { isFull, disk, failedLogs, damagedLogs, certificate } = broker;
   const name = broker.nodeId || "the broker";

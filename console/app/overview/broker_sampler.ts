@@ -6,7 +6,7 @@ import { ifOffered } from "../ui/diagnosis.ts";
 import { extended, type Point } from "./history.ts";
 import { type Figure, Traffic } from "./traffic.ts";
 
-/** The statistics of the brokers that respond, and the errors of the others. */
+/** Requests statistics from every broker; returns the responses and the errors separately. */
 export async function askBrokers(
   client: FelixClient,
   connections = false,
@@ -25,7 +25,7 @@ export async function askBrokers(
 /** Samples the traffic of all brokers while the page is open. */
 export class BrokerSampler {
   readonly traffic: Traffic = new Traffic();
-  /** Chart points, oldest first. */
+  /** The points of the overview's traffic chart, oldest first. */
   points: readonly Point<Figure>[] = [];
   /** Errors of the brokers that failed in the last round. */
   failures: readonly Error[] = [];

@@ -1,10 +1,10 @@
-// Fetches the overview's data from the control plane: the findings of `felix cluster status` or, if
-// those are unavailable, the node and shard listings.
+// Fetches the overview's data from the control plane: the problems (findings) that `felix cluster
+// status` reports or, if those are unavailable, the node and shard listings.
 
 import type { AdminClient } from "@felix/client/admin";
 import type { Evidence } from "./findings.ts";
 
-/** Fetches the control plane's findings, or the listings to derive them from. */
+/** Fetches the problems that the control plane reports, or else its node and shard listings. */
 export async function clusterEvidence(
   admin: AdminClient,
 ): Promise<Pick<Evidence, "reported" | "nodes" | "shards">> {

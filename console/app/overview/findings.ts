@@ -8,10 +8,10 @@ import { brokerFindings } from "./broker_findings.ts";
 import type { Finding } from "./finding.ts";
 import type { BrokerState } from "./traffic.ts";
 
-/** Data about the cluster and one namespace, from which findings are derived. */
+/** Data about the cluster and one namespace, from which the overview's problem list is built. */
 export interface Evidence {
   readonly namespace: string;
-  /** The control plane's findings; if absent, they are derived from `nodes` and `shards`. */
+  /** Problems that the control plane reports; if absent, derived from `nodes` and `shards`. */
   readonly reported?: readonly ClusterFinding[];
   readonly nodes: readonly NodeInfo[];
   /** The brokers that returned statistics. */
@@ -70,7 +70,8 @@ export function findingsOf(evidence: Evidence): Finding[] {
       remedy: `Check the leaders of the shards: ${[...failures.values()][0]!.message}`,
     },
     ...states.flatMap((state) =>
-      // Omit a broker's disk and certificate if the control plane's findings already cover them.
+      // Omit a broker's disk and certificate problems if the control plane supplied its own problem
+      // list, which already covers them.
       brokerFindings(
         reported ? { ...state, isFull: false, disk: null, certificate: null } : state,
         brokers,
@@ -111,7 +112,7 @@ function capitalized(text: string): string {
   return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
 }
 
-/** The first few distinct names. */
+/** Joins the first three distinct names with commas, followed by "and N more". */
 function listed(all: readonly string[]): string {
   const names = [...new Set(all)];
   return names.slice(0, 3).join(", ") + (names.length > 3 ? ` and ${names.length - 3} more` : "");

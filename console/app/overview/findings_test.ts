@@ -1,4 +1,4 @@
-// Rates and findings from samples.
+// Tests the overview's consumer group rates, and the list of problems that it shows.
 
 import type { NodeInfo, ShardCopies } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
@@ -6,7 +6,7 @@ import { Activity } from "./activity.ts";
 import { findingsOf } from "./findings.ts";
 import type { BrokerState } from "./traffic.ts";
 
-/** Builds an `Activity` with a sample every two seconds, each with 20 more records. */
+/** Builds an `Activity` with one sample per lag in `lags`, 2 s and 20 records apart. */
 function activityWith(lags: readonly number[]): Activity {
   const activity = new Activity();
   for (const [at, lag] of lags.entries()) {
@@ -20,19 +20,19 @@ function activityWith(lags: readonly number[]): Activity {
   return activity;
 }
 
-Deno.test("rates need two samples, and are never negative", () => {
+Deno.test("a group rate needs two samples, and is never negative", () => {
   const rates = (lags: number[]) => Object.values(activityWith(lags).totals());
   assertEquals(rates([5]), [null, 5]);
   assertEquals(rates([5, 15]), [5, 15]);
   assertEquals(rates([5, 120]), [0, 120]);
 });
 
-Deno.test("lag is growing only if it rose three times in a row", () => {
+Deno.test("a group's lag counts as growing only if it rose three times in a row", () => {
   const isGrowing = (lags: number[]) => activityWith(lags).groups()[0]!.isLagGrowing;
   assertEquals([[1, 2, 3], [1, 2, 2, 3], [9, 1, 2, 3, 4]].map(isGrowing), [false, false, true]);
 });
 
-Deno.test("findings are sorted by urgency, and a shard is reported once", () => {
+Deno.test("problems are sorted by urgency, and a leaderless shard is listed only once", () => {
   const shard = (name: string, leader: string | null) =>
     ({ namespace: "shop", name, leader, underReplicated: true }) as ShardCopies;
   const findings = findingsOf({
@@ -52,7 +52,7 @@ Deno.test("findings are sorted by urgency, and a shard is reported once", () => 
   ]);
 });
 
-Deno.test("the control plane's findings are shown, without duplicate disk findings", () => {
+Deno.test("problems from the control plane are shown, without duplicate disk warnings", () => {
   const advice = "enlarge the volume";
   const findings = findingsOf({
     namespace: "shop",

@@ -16,11 +16,11 @@ export class GroupSampler {
   points: readonly Point<keyof Totals>[] = [];
   /** The error from each stream whose last sample failed, by stream name. */
   readonly failures: Map<string, Error> = new Map();
-  /** Whether a round has finished. */
+  /** Whether `round` has finished at least once. */
   hasRun = false;
   #next = 0;
 
-  /** Samples the next batch of `streams`, which must be durable. */
+  /** Samples the groups of the next few `streams`, round-robin. The streams must be durable. */
   async round(view: NamespaceView, streams: readonly string[]): Promise<void> {
     await Promise.all(Array.from(
       { length: Math.min(ROUND_STREAMS, streams.length) },

@@ -3,13 +3,13 @@
 
 import type { InspectedBroker } from "@felix/client";
 
-/** A disk counts as full for this long after a refused write. */
+/** A broker's disk is shown as full for this long after it last refused a write. */
 const FULL_MS = 5 * 60_000;
 
 /** The name of a broker counter that is charted. */
 export type Figure = "published" | "delivered" | "acknowledged" | "cacheRequests";
 
-/** A broker as last seen. */
+/** A broker's latest statistics, plus whether its disk counts as full. */
 export interface BrokerState extends InspectedBroker {
   /** Whether it recently refused a write because its disk was full. */
   readonly isFull: boolean;
@@ -18,7 +18,7 @@ export interface BrokerState extends InspectedBroker {
 interface Seen {
   readonly last: InspectedBroker;
   readonly before: InspectedBroker | undefined;
-  /** The broker's uptime when `fullWrites` last increased. */
+  /** The broker's uptime when its count of writes refused for a full disk last increased. */
   readonly fullAtMs: number;
 }
 
@@ -26,7 +26,7 @@ interface Seen {
 export class Traffic {
   #seen = new Map<string, Seen>();
 
-  /** Records one round's responses, and forgets brokers that did not respond. */
+  /** Records the latest statistics of each broker, and forgets brokers that did not respond. */
   record(answers: readonly InspectedBroker[]): void {
     this.#seen = new Map(answers.map((last): [string, Seen] => {
       const known = this.#seen.get(last.nodeId);

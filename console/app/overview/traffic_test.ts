@@ -1,4 +1,4 @@
-// Rates and findings from the brokers' figures.
+// Tests the traffic rates and the problem reports that are derived from broker statistics.
 
 import type { InspectedBroker } from "@felix/client";
 import { assertEquals } from "@std/assert";
@@ -44,7 +44,7 @@ Deno.test("a disk counts as full for five minutes after a refused write", () => 
   assertEquals(seen, [false, true, true, false]);
 });
 
-Deno.test("disks, logs and certificates are reported past their thresholds", () => {
+Deno.test("low disk space, failed or damaged logs and expiring certificates are reported", () => {
   const found = (more: Partial<InspectedBroker>, nowMs = 0, isFull = false) =>
     brokerFindings({ ...HEALTHY, ...more, isFull }, "", nowMs).map(({ text }) => text);
   const disk = { bytes: 1000, freeBytes: 99 };

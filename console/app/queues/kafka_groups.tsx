@@ -16,7 +16,7 @@ const stateOf = ({ state }: KafkaGroup) => (
   <Badge tone={state === "Stable" ? "good" : state === "Empty" ? undefined : "warn"}>{state}</Badge>
 );
 
-/** The groups of the namespace, or those of one `topic` by partition. */
+/** Lists the namespace's Kafka consumer groups, or those of one `topic` by partition. */
 export function KafkaGroups({ topic }: { topic?: string }): JSX.Element | null {
   const { data } = useScope();
   const query = useQuery(async () => await ifOffered((await data()).kafkaGroups({ topic })), [

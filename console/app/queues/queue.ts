@@ -28,7 +28,10 @@ export interface Queue {
   readonly command: (topic: string, verb: string, ...rest: readonly string[]) => string;
 }
 
-/** The queue of stream `name` and `group`. Related jobs may be in another `namespace`. */
+/**
+ * Builds the `Queue` for stream `name` and consumer group `group`. Pass `namespace` to reach a
+ * related job outside the current namespace.
+ */
 export function queueIn(
   scope: Scope,
   name: string,
@@ -57,7 +60,7 @@ export function refOf({ ref, id }: Job): string {
   return ref ?? id;
 }
 
-/** The id that a job was added with, and its `ref` if a newer job has that id. */
+/** A job's display name: its id or, if a newer job has reused that id, `formerId (id)`. */
 export function nameOf({ id, formerId }: Job): string {
   return formerId === undefined ? id : `${formerId} (${id})`;
 }

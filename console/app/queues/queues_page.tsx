@@ -59,7 +59,7 @@ function Groups({ streams }: { streams: readonly string[] }): JSX.Element {
   const rates = useMemo(() => new GroupRates(), []);
   const query = useQuery(async () => {
     const view = await data();
-    // One stream without a leader must not hide the others.
+    // Tolerate individual failures, so that a stream without a leader does not hide the others.
     const answers = await Promise.allSettled(page.map((name) => countedGroupsOf(view, name)));
     const groups = answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []);
     return {

@@ -35,7 +35,7 @@ export function claimsOf(token: string): Claims {
     const claims = JSON.parse(new TextDecoder().decode(utf8));
     if (typeof claims.tid === "string" && typeof claims.sub === "string") return claims;
   } catch {
-    // Falls through to the error below.
+    // Ignore the decoding error; a `SignInError` is thrown below.
   }
   throw new SignInError("This is not a Felix token. Paste a whole token or credentials file.");
 }
@@ -87,7 +87,7 @@ export function remembered(): Login | null {
   return JSON.parse(sessionStorage.getItem(KEY) ?? localStorage.getItem(KEY) ?? "null");
 }
 
-/** Removes the stored login, and ends a link's session on the server. */
+/** Removes the stored login. If it came from a sign-in link, also ends the server's session. */
 export function forget(): void {
   const shared: LinkSession | null = JSON.parse(localStorage.getItem(KEY) ?? "null");
   if (shared !== null) request("DELETE", "session", shared).catch(() => {});

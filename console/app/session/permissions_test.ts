@@ -28,7 +28,7 @@ const CASES: readonly (readonly [permissions: string, Need, boolean])[] = [
   ["rbac.view:tenant:t1", ["rbac.policy.manage"], false],
 ];
 
-Deno.test("wildcards, implied actions, groups and keys match as on the servers", () => {
+Deno.test("permission wildcards, implied actions, groups and keys match as on the servers", () => {
   for (const [text, need, expected] of CASES) {
     const granted = { "felix-broker": text.split(" "), "felix-controlplane": text.split(" ") };
     assertEquals(allows(granted, PLACE, need), expected, `${text} for ${need}`);

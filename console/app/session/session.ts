@@ -57,7 +57,7 @@ export class Session {
     });
   }
 
-  /** The permissions of the current tokens; none for a server without a token. */
+  /** The permissions in each server's token; empty for a server that the user has no token for. */
   async granted(): Promise<Granted> {
     const of = async (audience: Audience) => {
       const token = await ifOffered(this.#tokens[audience].token());

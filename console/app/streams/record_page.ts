@@ -7,8 +7,8 @@ import { MAX_SCANNED, PAGE_BYTES, PAGE_ROWS } from "../ui/page_size.ts";
 import { boundsOf } from "./offsets.ts";
 
 /**
- * A page's position: `before` one offset per shard, or `from` one offset per shard or a time.
- * `null` means the newest records.
+ * Where a page of records lies: it ends `before` the given offsets (one per shard), or starts
+ * `from` the given offsets or time. `null` means the newest records.
  */
 export type Position =
   | { readonly before: readonly bigint[] }
@@ -72,7 +72,7 @@ export async function readPage(
   };
 }
 
-/** Yields a shard's records between `origin` and `limit`, in either direction. */
+/** Yields a shard's records from offset `origin` towards offset `limit`, forwards or backwards. */
 async function* walk(
   stream: StreamHandle,
   shard: number,

@@ -16,7 +16,7 @@ import { type Position, readPage, type RecordPage } from "./record_page.ts";
 
 const LIVE_ROWS = 50;
 
-/** Pages of the log, newest first. `published` changes when the user has published. */
+/** Shows a stream's records in pages, newest first. `published` changes on each user publish. */
 export function Records(
   { name, shards, published }: { name: string; shards: number; published: number },
 ): JSX.Element {
@@ -104,7 +104,7 @@ export function Records(
   );
 }
 
-/** Records as they are published. */
+/** Shows a stream's new records as they are published. */
 export function LiveTail({ name }: { name: string }): JSX.Element {
   const { data } = useScope();
   const [format, formatControl] = useFormat();

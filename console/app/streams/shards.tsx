@@ -52,7 +52,7 @@ export interface StreamTotals {
 /** How often totals are loaded again. They cost a request for each shard. */
 export const TOTALS_REFRESH_MS = 15_000;
 
-/** Sums over all shards of a durable stream. */
+/** Fetches a durable stream's record count and size, summed over its shards. */
 export async function readTotals(
   scope: Scope,
   name: string,
@@ -71,7 +71,7 @@ function totalsOf(rows: readonly ShardRow[]): StreamTotals {
   return { records: isNaN(records) ? "–" : count(records), size: isNaN(bytes) ? "–" : size(bytes) };
 }
 
-/** A page of the shards. */
+/** Shows a paginated table of the shards of stream `name`. */
 export function Shards({ name, shards }: { name: string; shards: number }): JSX.Element {
   const scope = useScope();
   const [page, pager] = usePage(Array.from({ length: shards }, (_, shard) => shard));

@@ -7,7 +7,7 @@ import { Action, flag } from "../ui/action.tsx";
 
 const CONSISTENCIES = ["leader", "quorum"];
 
-/** Asks for the name and the settings that are fixed at creation. */
+/** The dialog that creates a stream; it asks for the name and the settings fixed at creation. */
 export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
   const { admin, command } = useScope();
   return (
@@ -51,7 +51,7 @@ export function CreateStream({ onDone }: { onDone: () => void }): JSX.Element {
   );
 }
 
-/** Changes retention and replication. */
+/** The dialog that changes a stream's retention and replication. */
 export function EditStream(
   { stream, onDone }: { stream: StreamInfo; onDone: () => void },
 ): JSX.Element {

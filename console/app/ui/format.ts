@@ -7,7 +7,7 @@ const HEX_LINE_BYTES = 16;
 /** How a payload is displayed. `auto` formats JSON, on one line if it is short. */
 export type PayloadFormat = "auto" | "text" | "json" | "hex";
 
-/** A number with separators, and at most one decimal. */
+/** Formats a number with thousands separators and at most one decimal. */
 export function count(value: number | bigint): string {
   return value.toLocaleString("en-US", { maximumFractionDigits: 1 });
 }
@@ -17,13 +17,13 @@ export function plural(value: number | bigint, noun: string): string {
   return `${count(value)} ${noun}${Number(value) === 1 ? "" : "s"}`;
 }
 
-/** Milliseconds in their largest unit. */
+/** Formats a duration in the largest time unit that fits. */
 export function duration(ms: number): string {
   const [unit, unitMs] = DURATIONS.find(([, least]) => ms >= least) ?? ["ms", 1];
   return `${count(unit === "s" ? Math.round(ms / unitMs) : ms / unitMs)} ${unit}`;
 }
 
-/** Bytes in their largest unit. */
+/** Formats a byte count in the largest unit that fits. */
 export function size(bytes: number): string {
   const [unit, unitBytes] = SIZES.find(([, least]) => bytes >= least) ?? ["B", 1];
   return `${count(bytes / unitBytes)} ${unit}`;

@@ -24,6 +24,6 @@ Deno.test("invalid UTF-8 is shown as hex, unless truncation split a character", 
   assertEquals([payloadText(cut, "text"), payloadText(cut, "text", true)], ["61 c3", "a"]);
 });
 
-Deno.test("a command quotes what a shell would interpret", () => {
+Deno.test("a displayed command line quotes characters that a shell would interpret", () => {
   assertEquals(commandLine(["pub", "a.b", "it's $(x)", ""]), `felix pub a.b 'it'\\''s $(x)' ''`);
 });

@@ -6,5 +6,5 @@ export const PAGE_ROWS = 25;
 export const PAGE_BYTES = 2 * 1024 * 1024;
 /** A filter that the browser applies examines at most this many jobs or records for one page. */
 export const MAX_SCANNED = 2000;
-/** Each shard costs requests, so a stream with more shards than this is read only on request. */
+/** A stream with more shards is read only when the user asks, as each shard costs requests. */
 export const MAX_SHARDS = 32;

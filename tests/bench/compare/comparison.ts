@@ -2,7 +2,7 @@
 
 import { formatRate } from "../report.ts";
 
-/** A workload, and the system that Felix is compared with there. */
+/** A benchmark workload, and the third-party system that Felix is compared with on it. */
 export interface Pairing {
   readonly title: string;
   /** Name of a `deno task bench` row, or of a `deno task bench-copies` row if `ours` is set. */
@@ -70,7 +70,7 @@ const PLOT = {
   ticks: [0.25, 0.5, 1, 2, 4],
 };
 
-/** The ratios as an SVG image: bars from 1 on a logarithmic axis. */
+/** Draws the Felix-to-competitor ratios as SVG bars that start at 1 on a logarithmic axis. */
 export function plot(comparisons: readonly Comparison[]): string {
   const { width, row, top, level, doubling, ticks } = PLOT;
   const measured = comparisons.filter(({ ratio }) => ratio !== null);

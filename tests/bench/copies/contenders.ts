@@ -7,7 +7,10 @@ import type { Contender } from "./contender.ts";
 import { buildGoLoad, startJetStream } from "./jetstream_cluster.ts";
 import { startKafka } from "./kafka_cluster.ts";
 
-/** Starts the baseline and the installed systems. Disposing `resources` stops them. */
+/**
+ * Starts the systems that Felix is compared with: the bare TLS baseline and whichever third-party
+ * systems are installed. Disposing `resources` stops them.
+ */
 export async function startOthers(resources: AsyncDisposableStack): Promise<Contender[]> {
   const contenders = await startBare(resources);
   const nats = findProgram("nats-server");

@@ -84,7 +84,8 @@ export async function startJetStream(
     leader: async () => servers[await leader()]!.pid,
   };
   if (goLoad === null) return [contender];
-  // An atomic batch shares one fsync; without fsync, single publishes are faster.
+  // Use atomic batches only with fsync, which a batch shares. Without fsync, single publishes are
+  // faster.
   const load = { command: goLoad, args: always ? ["atomic"] : [] };
   return [contender, { ...contender, name: `${contender.name}, Go`, load }];
 }

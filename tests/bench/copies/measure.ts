@@ -1,6 +1,6 @@
-// One row of the replication benchmark. Contenders alternate in rounds of a second, so background
-// load affects them equally, and ratios are taken within a round. A contender that lost an ack
-// reports the reason instead of figures.
+// Measures one workload (row) of the replication benchmark. The systems (contenders) alternate in
+// rounds of a second, so background load affects them equally, and ratios are taken within a round.
+// A system that lost an ack reports the reason instead of figures.
 
 import type { LoadResult } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";
@@ -77,7 +77,7 @@ export async function measureRow(
   const turns = new Turns(loaded, stop);
   await turns.run(1, async ({ contender, load }) => {
     await load.ask({ op: "prepare", cell, target: await contender.target() });
-    // Go needs no warm-up, and the Kafka load does its own.
+    // Warm up only the JavaScript load generators: Go needs no warm-up, and Kafka's does its own.
     const isJavaScript = typeof contender.load === "string";
     for (let round = 0; isJavaScript && round < warmUps; round++) await load.ask({ op: "run" });
   });

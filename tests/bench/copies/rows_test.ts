@@ -8,7 +8,7 @@ import { parseCopiesOptions } from "./rows.ts";
 const names = (...args: string[]): string[] =>
   parseCopiesOptions(args).rows.map(({ name }) => name);
 
-Deno.test("rows are selected by name or prefix", () => {
+Deno.test("benchmark workloads are selected by name or prefix", () => {
   assertEquals(names(), [
     "acked-256x64",
     "acked-4096x64",
@@ -43,7 +43,7 @@ function resultOf(...rates: number[]): CopiesResult {
 
 Deno.test("the reported ratio is the median of the per-round ratios", () => {
   const rate = ({ rate }: Round): number => rate;
-  // The machine was busy in the second round.
+  // Both systems are slow in the second round, as on a busy machine; the ratio is unaffected.
   const [one, other] = [resultOf(10, 1, 12), resultOf(5, 0.5, 4)];
   assertEquals(ratio(one, other, rate), 2);
   assertEquals(middle(one, rate), 10);

@@ -41,7 +41,7 @@ function named(results: readonly CopiesResult[], name: string): CopiesResult | u
   return results.find(({ contender }) => contender === name);
 }
 
-/** The Kafka topic with fsync and as many replicas as `contender` has. */
+/** The name of the Kafka setup to compare `contender` with: fsync on, same number of replicas. */
 function kafkaFor(contender: string): string {
   return contender.endsWith("one copy") ? "kafka, one copy" : "kafka, synced";
 }

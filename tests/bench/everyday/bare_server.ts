@@ -13,10 +13,10 @@ const [cert, key, caFile, path] = Deno.args as [string, string, string, string];
 const VALUE = new Uint8Array(256);
 const logs: Log[] = [];
 const followers: BareLink[] = [];
-/** Logs with jobs that are not durable yet. */
+/** Number of logs with jobs that are not fsynced yet. */
 let busyLogs = 0;
 
-/** One queue's log, written by a single client or leader. Its counters count jobs. */
+/** One queue's log, written by a single client or leader. Positions are counted in jobs. */
 class Log {
   readonly #file: number;
   #unwritten: Uint8Array[] = [];
@@ -55,7 +55,8 @@ class Log {
       this.#isBusy = false;
       busyLogs--;
     };
-    // A single job is fsynced fastest synchronously, without the thread pool.
+    // Use the thread pool unless this is a lone job without followers, for which a synchronous
+    // fsync is faster.
     if (jobs.length > 1 || busyLogs > 1 || followers.length > 0) return fdatasync(this.#file, done);
     fdatasyncSync(this.#file);
     done(null);

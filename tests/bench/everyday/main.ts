@@ -25,7 +25,7 @@ import { startBareServers } from "./bare_client.ts";
 interface Row {
   readonly name: string;
   readonly servers: 1 | 3;
-  /** `work`: workers drain the queues meanwhile, and a job counts once it is handled. */
+  /** The operation measured. With `work`, workers also drain the queues, and handled jobs count. */
   readonly kind: "add" | "work" | "get";
   readonly callers: number;
   readonly queues: number;

@@ -20,7 +20,7 @@ function statusOf(pid: number, field: string): number {
   return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readProc(`/proc/${pid}/status`))![1]);
 }
 
-/** The resident memory of one machine, whose processes share the pages of their executable. */
+/** Resident MiB of the processes `pids`, counting the pages of their shared executable once. */
 function memoryMib(pids: readonly number[]): number {
   const shared = Math.max(...pids.map((pid) => statusOf(pid, "RssFile")));
   return Math.round(pids.reduce((sum, pid) => sum + statusOf(pid, "RssAnon"), shared) / 1024);
@@ -55,7 +55,7 @@ await inWorld(async (world) => {
       "ConsumerPerformance",
       `${side} --num-records ${(ROUNDS + 1) * RECORDS} --timeout 60000`,
     );
-    // The tool's last column is the rate without the time spent joining the group.
+    // Parse the last column of the tool's output: the rate, excluding the time to join the group.
     return Number(
       output.trim().split("\n").findLast((line) => /^\d{4}-/.test(line))!.split(",").at(-1),
     );

@@ -14,7 +14,7 @@ const ACK_BODY_BYTES = 11;
 const AUTH_OK = {
   type: "auth_ok",
   server_flags: 0x7fff,
-  // TOPOLOGY, CACHE_DELETE, STREAM_SHARDS, ERROR_CODES (spec/wire.md §3.5).
+  // The feature bits TOPOLOGY, CACHE_DELETE, STREAM_SHARDS and ERROR_CODES (spec/wire.md §3.5).
   server_features: 0x0825,
 };
 
@@ -70,7 +70,10 @@ export class LeastBroker {
     out.bytes[at + 10] = 0;
   }
 
-  /** Identifies the type by prefix: `{"type":"` is 9 bytes, then `cache_g` or `auth` follows. */
+  /**
+   * Responds to a JSON request. To avoid parsing, recognizes `cache_get`, `cache_put` and `auth` by
+   * the bytes after the leading `{"type":"`.
+   */
   #answerJson(body: Uint8Array, out: Answers): void {
     const first = body[9];
     const seventh = body[15];

@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import { frameText, jsonFrame, wholeFrame } from "../frames.ts";
 import { Answers, LeastBroker } from "./answers.ts";
 
-/** Answers as JSON texts, and how many bytes of `input` were used. */
+/** Feeds `input` to the minimal broker; returns its JSON responses and the bytes it consumed. */
 function answersTo(input: Uint8Array): { used: number; texts: string[] } {
   const out = new Answers();
   const used = new LeastBroker(2).answer(input, out);

@@ -18,7 +18,7 @@ const PUBLISHES_PER_WAIT = 64;
 const READ_EVENTS = 1024;
 /** A throughput run measures the latency of one in this many deliveries. */
 const SAMPLE_EVERY = 64;
-/** A run without progress for this long has lost records. */
+/** A run that makes no progress for this long is reported as having lost records. */
 const STALL_MS = 15_000;
 
 /** Counts what one subscription delivers. */

@@ -11,7 +11,7 @@ import { type PreparedLoad, serveLoad } from "../worker.ts";
 const POOL_STREAMS = 40;
 /** Number of connections opened concurrently. */
 const OPENERS = 4;
-/** Stays below a connection's limit of 1024 unidirectional streams. */
+/** Chosen to stay below a connection's limit of 1024 unidirectional QUIC streams. */
 const SUBSCRIPTIONS_PER_CONNECTION = 250;
 const FEATURE_TOPOLOGY = 1;
 

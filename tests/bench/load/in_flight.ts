@@ -87,7 +87,7 @@ async function keepRate(
   while (calls.length < expected) {
     const due = started + calls.length * 1000 / perSecond;
     while (performance.now() < due) await new Promise((resolve) => setTimeout(resolve, 0));
-    // A failed call is missing from `completed`, which invalidates the run.
+    // Ignore a failed call here: it is missing from `completed`, which invalidates the run.
     calls.push(
       call().then(() => {
         completed++;

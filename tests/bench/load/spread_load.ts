@@ -10,10 +10,10 @@ import { Samples } from "../statistics.ts";
 import type { PreparedLoad } from "../worker.ts";
 
 const READ_BYTES = 8 * 1024;
-/** Position of the letter that distinguishes `cache_value` (v) and `cache_ok` (o). */
+/** Byte position in a response of the letter that tells `cache_value` (v) from `cache_ok` (o). */
 const TYPE_LETTER_AT = HEADER_BYTES + '{"type":"cache_'.length;
 
-/** One stream with one request in flight. */
+/** One QUIC stream that sends cache requests, one at a time. */
 class Lane {
   readonly #requests: readonly Uint8Array<ArrayBuffer>[];
   readonly #marker: number;

@@ -19,7 +19,7 @@ export interface Contender {
   /** Whether data is fsynced before it is acknowledged, or shortly after. */
   readonly synced: "before" | "later";
   readonly use: QueueUse;
-  /** The measurements that this contender runs; the rest would be redundant. */
+  /** The kinds of measurement to run for this queue setup; the others would be redundant. */
   readonly kinds: readonly QueueMeasure["kind"][];
   /** Number of jobs in the backlog, chosen so that draining takes seconds but under a minute. */
   readonly backlog: number;
@@ -83,7 +83,10 @@ function overlapping({ name, use, ...plain }: Contender): Contender {
   return { ...plain, name: name.replace(" (", " with the ack ("), use: { ...use, overlaps: true } };
 }
 
-/** Felix, once per durability level; without fsync, a publish is comparable to Redis. */
+/**
+ * The Felix setups to measure, by poll size and durability. Those that acknowledge a publish before
+ * its fsync are comparable to Redis.
+ */
 function felixes(): Contender[] {
   const acksLater = { FELIX_GROUP_ACK_FSYNC: "periodic" };
   const allLater = { FELIX_DURABLE_FSYNC_MODE: "periodic" };

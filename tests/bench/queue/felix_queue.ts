@@ -57,7 +57,10 @@ export async function connectFelixQueue(
 
   const consume = consumerOf(group, batch, overlaps);
 
-  /** Jobs count only once the worker has stopped, since only then are its acks confirmed. */
+  /**
+   * Processes the jobs of `tally` with the client's worker. They count as acknowledged only once
+   * the worker has stopped, since only then are its acks confirmed.
+   */
   async function work(
     concurrency: number,
     tally: Tally,

@@ -25,7 +25,10 @@ const ITEMS = Array.from({ length: CHILDREN }, (_, at) => at);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((one, other) => one + other, 0);
 
-/** Milliseconds of each trial after a warm-up; `run` resolves to the sum of the results. */
+/**
+ * Times `run` repeatedly after one warm-up, and returns the sorted milliseconds. `run` must resolve
+ * to the sum of `ITEMS`.
+ */
 async function timed(run: () => Promise<number>): Promise<number[]> {
   const times: number[] = [];
   for (let trial = 0; trial <= TRIALS; trial++) {
@@ -87,8 +90,8 @@ async function usageOf(broker: DevBroker) {
 }
 
 /**
- * Measures the memory and CPU cost of parked jobs, relative to the same broker after it has
- * completed the same number of one-step jobs.
+ * Measures the memory and CPU cost of jobs suspended in `job.sleep`, relative to the same broker
+ * after it has completed the same number of one-step jobs.
  */
 async function parkedJobs(): Promise<void> {
   await using broker = await DevBroker.start({ durable: true, env: { TEST_MEMORY_PROBE: "1" } });

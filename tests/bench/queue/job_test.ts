@@ -26,6 +26,6 @@ Deno.test("a backlog is complete once every job is acked, ignoring duplicates", 
   assert(tally.complete && tally.elapsedMs >= 0);
 });
 
-Deno.test("a job of another backlog is not counted", () => {
+Deno.test("the benchmark's tally throws on an ack for a job outside its range", () => {
   assertThrows(() => new Tally(10, 2).acknowledged(12), JobsLost);
 });

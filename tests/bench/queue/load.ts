@@ -74,14 +74,17 @@ async function add(
   return { ...NONE, rate: jobs / (performance.now() - began) * 1000 };
 }
 
-/** Schedules jobs `gapMs` apart and measures their lateness; with 0, measures throughput. */
+/**
+ * Adds delayed jobs that are due `gapMs` apart, and measures how late they are delivered. If
+ * `gapMs` is 0, measures throughput instead.
+ */
 async function fire(
   load: QueueLoad,
   first: number,
   jobs: number,
   gapMs: number,
 ): Promise<QueueFigures> {
-  // Leave enough time to add all jobs. The run fails if any is due before then.
+  // Make the first job due late enough for all jobs to be added before then, or the run fails.
   const startMs = Date.now() + 500 + Math.ceil(jobs / 4);
   const dueMs = (number: number): number => startMs + (number - first) * gapMs;
   await load.fill(first, jobs, dueMs);
@@ -96,7 +99,7 @@ async function fire(
 
 async function measure(load: QueueLoad, task: QueueTask): Promise<QueueFigures> {
   const { measure, measure: { kind, jobs } } = task;
-  // JIT compilation takes tens of thousands of jobs, so these rows need a full-size warm-up.
+  // JIT compilation takes tens of thousands of jobs, so `fire` and `work` get a full-size warm-up.
   const warmUp = kind === "fire" || kind === "work" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);

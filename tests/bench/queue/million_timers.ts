@@ -9,7 +9,7 @@ import { bulks } from "./job.ts";
 
 const TIMERS = 1_000_000;
 const DAY_MS = 86_400_000;
-/** Long enough for the runtime to release unused memory. */
+/** Wait before each memory reading, long enough for the runtime to release unused memory. */
 const REST_MS = 30_000;
 
 await using broker = await DevBroker.start({ durable: true });

@@ -6,7 +6,7 @@ import { parseQueueOptions } from "./rows.ts";
 
 const names = (...args: string[]): string[] => parseQueueOptions(args).rows.map(({ name }) => name);
 
-Deno.test("rows are selected by name or prefix", () => {
+Deno.test("queue benchmark workloads are selected by name or prefix", () => {
   const delayed = ["delay", "fire", "timers"];
   assertEquals(names(), ["add", "work-1", "work-8", "work-64", "handlers", "latency", ...delayed]);
   assertEquals(names("work-8", "add"), ["add", "work-8"]);

@@ -9,7 +9,7 @@ export interface QueueUse {
   readonly batch: number;
   /** The server notifies waiting consumers of new jobs; otherwise they poll. */
   readonly notify: boolean;
-  /** Felix only: the next poll is sent with the ack, as in BullMQ, not after its response. */
+  /** Felix only: send the next poll with the ack, as BullMQ does, instead of awaiting the ack. */
   readonly overlaps?: boolean;
 }
 

@@ -8,7 +8,7 @@ import { DevBroker } from "../../support/servers.ts";
 import { bulks } from "./job.ts";
 
 const [JOBS = 400_000] = Deno.args.map(Number);
-/** Leaves enough time to add all jobs even at a low rate. */
+/** When all jobs become due: late enough to add them all first, even at a low rate. */
 const dueMs = Date.now() + 3000 + JOBS / 15;
 
 await using broker = await DevBroker.start({ durable: true });

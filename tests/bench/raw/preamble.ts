@@ -4,7 +4,7 @@
 
 /** How the baseline server handles a stream. */
 export const RawMode = {
-  /** Answer every `requestBytes` with `answerBytes`. */
+  /** Respond with `answerBytes` bytes to every `requestBytes` bytes received. */
   echo: 1,
   /** Open `count` one-way streams back and relay publishes on them. */
   subscribe: 2,

@@ -17,8 +17,8 @@ const READ_BYTES = 16 * 1024;
 const RELAY_READ_BYTES = 64 * 1024;
 const RELAY_BUFFERS = 4;
 /**
- * Replaces `RELAY_BUFFERS` when the server also writes to a file. A buffer is then in use until its
- * fsync, so group commit needs more of them to reach full rate.
+ * Number of relay buffers when the server also writes to a file. It exceeds `RELAY_BUFFERS` because
+ * a buffer stays in use until its fsync, and group commit needs more to reach full rate.
  */
 const DURABLE_RELAY_BUFFERS = 32;
 
@@ -57,7 +57,7 @@ function serveConnection(
   }).catch(() => {});
 }
 
-/** Opens `count` one-way streams; a first byte makes each visible to the other side. */
+/** Opens `count` one-way streams, and writes a byte to each so that the client sees it. */
 async function openSubscribers(connection: Deno.QuicConn, count: number): Promise<Writer[]> {
   const writers: Writer[] = [];
   for (let index = 0; index < count; index++) {

@@ -40,7 +40,7 @@ function serve(socket: TLSSocket): void {
     for (const follower of followers) follower.write(chunk);
     for (let at = 0; at < chunk.length;) at += writeSync(file, chunk, at);
     written += chunk.length;
-    // Data that arrives in this tick shares the fsync.
+    // Defer the fsync to a microtask, so that all data that arrives in this tick shares it.
     if (!isSyncing) queueMicrotask(sync);
     isSyncing = true;
   });

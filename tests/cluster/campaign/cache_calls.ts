@@ -7,7 +7,7 @@ const KEYS = ["k0", "k1", "k2"] as const;
 const COUNTERS = ["n0", "n1"] as const;
 const timeoutMs = CALL_MS;
 
-/** Stores a value, or reads one. */
+/** Puts `value` under a random cache key or reads one, and records the call in the history. */
 export async function useKey(caller: Caller, value: string): Promise<void> {
   const { name, client, recorder, random } = caller;
   const key = random.pick(KEYS);
@@ -21,7 +21,7 @@ export async function useKey(caller: Caller, value: string): Promise<void> {
   );
 }
 
-/** Adds one to a counter, or reads one. */
+/** Increments or reads a random counter, and records the call in the history. */
 export async function useCounter(caller: Caller): Promise<void> {
   const { name, client, recorder, random } = caller;
   const key = random.pick(COUNTERS);

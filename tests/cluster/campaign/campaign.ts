@@ -18,7 +18,7 @@ export interface CampaignOptions {
   readonly seed: number;
   /** How long to inject faults; `null` runs until each fault has been injected once. */
   readonly seconds: number | null;
-  /** Called after each fault. */
+  /** Called after each injected fault. */
   readonly onStrike?: (strike: Strike) => void;
 }
 

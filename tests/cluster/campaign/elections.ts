@@ -8,7 +8,7 @@ import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { QUEUE } from "./ground.ts";
 
 const POLL_MS = 100;
-/** Longer than a broker needs to respond unless a test has frozen it. */
+/** Timeout for polling a broker; only a broker that the test has frozen should exceed it. */
 const ANSWER_MS = 300;
 /** Metric that increases whenever a broker opens a shard as leader, including a reopen. */
 const OPENED = "felix_broker_promotions_opened_total";
@@ -46,7 +46,10 @@ export class Elections {
     }
   }
 
-  /** Notes that the broker at `address` acknowledged a record sent at `invokedMs`. */
+  /**
+   * Notes that the broker at `address` acknowledged a record sent at `invokedMs`. If that broker is
+   * the new leader and the record was sent after it was seen, the leader change is complete.
+   */
   acknowledged(address: string | null, invokedMs: number): void {
     const last = this.#changes.at(-1);
     if (last?.address === address && last.seenMs <= invokedMs) this.end();

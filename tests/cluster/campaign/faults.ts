@@ -16,9 +16,9 @@ export interface Scene {
 
 export interface Fault {
   begin(scene: Scene): Promise<void>;
-  /** Cleanup beyond what healing the cluster does. */
+  /** Undoes any part of the fault that `ReplicatedCluster.heal` does not. */
   end?(scene: Scene): Promise<void>;
-  /** The target must lead one of the `LISTS` streams. */
+  /** Whether the targeted broker must lead one of the workload's append-only streams (`LISTS`). */
   readonly needsLeader?: boolean;
   /** The fault affects no broker and ignores the target. */
   readonly sparesBrokers?: boolean;
@@ -72,7 +72,8 @@ async function partition(scene: Scene): Promise<void> {
   const others = othersOf(scene);
   const before = await target.metric(PEER_CONNECTIONS);
   await target.cutOffFrom(...others.map(({ id }) => id));
-  // The target rejects incoming requests. Its outgoing connections stay open but unused.
+  // Detect the partition by the target's peer connection count: it rejects incoming connections,
+  // while its outgoing ones stay open but unused.
   const hasEffect = async () => {
     const connections = await target.metric(PEER_CONNECTIONS);
     return connections < before || connections <= others.length;
@@ -97,7 +98,7 @@ async function dropControlPlaneReplies({ target }: Scene): Promise<void> {
   await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `a lost answer to ${target.id}` });
 }
 
-/** Runs the fault `strike` on a stream that the target leads, and waits for a failover. */
+/** Calls `strike` with a stream that the target broker leads, and waits for it to fail over. */
 async function loseList(
   { cluster, target }: Scene,
   strike: (list: string) => Promise<void>,
@@ -148,7 +149,7 @@ async function overlap(scene: Scene): Promise<void> {
   await SINGLE[second]!({ ...scene, target: other });
 }
 
-/** Counter that distinguishes each one-shot disk fault from the previous one. */
+/** Number of disk faults injected so far; makes each one-shot fault differ from the last. */
 let diskFaults = 0;
 
 /** Kills the target, because a broker recovers from a disk error only by restarting. */

@@ -9,13 +9,16 @@ import type { Recorder } from "../../history/recorder.ts";
 import { classify, seenIn } from "../replication/noted_calls.ts";
 import { CALL_MS, type Caller, recorded } from "./ground.ts";
 
-/** Longer than any fault: replacing a producer that gave up would leave idempotence untested. */
+/**
+ * Timeout of an idempotent publish. It outlasts any fault, because replacing a producer that gave
+ * up would leave idempotence untested.
+ */
 const PRODUCER_MS = 20_000;
 /** How long a record that is known to exist may take to arrive. */
 const RECORD_MS = 2000;
 /** Maximum records per read, so that the history grows no faster than the logs. */
 const MAX_READ = 256;
-/** Longer than any fault of a campaign, including recovery. */
+/** A timeout that outlasts any injected fault, including recovery. */
 const TIMEOUT_MS = 180_000;
 
 const offsetOf = ({ offset }: { readonly offset: bigint | null }) =>
@@ -72,7 +75,7 @@ export class Producers {
   }
 }
 
-/** Reads from the first record on, or from somewhere near the end. */
+/** Reads stream `list` from offset 0 or from near `end`, and records the result in the history. */
 export async function read({ name, client, recorder, random }: Caller, list: string, end: number) {
   const start = random.chance(0.25) ? 0 : Math.max(0, end - random.below(MAX_READ));
   const call = { kind: "read", client: name, object: list, shard: 0, records: [] } as const;
@@ -94,7 +97,7 @@ async function readFrom(client: FelixClient, list: string, start: number): Promi
   return records;
 }
 
-/** Treats a timeout as the end of the log, whose last offsets may hold no record. */
+/** Turns a read timeout into "no more records", since a log's last offsets may hold no record. */
 function none(error: unknown): never[] {
   if (error instanceof TimeoutError) return [];
   throw error;
@@ -121,7 +124,8 @@ export class Follower {
       const invokedMs = performance.now();
       const events = await subscription.readBatch(100, { signal, timeoutMs: TIMEOUT_MS })
         .catch((error) => {
-          // The stream may be idle for long, for example while poison jobs use up their attempts.
+          // Ignore a timeout if every acknowledged record has arrived: the stream may be idle for
+          // long, for example while poison jobs use up their attempts.
           if (error instanceof TimeoutError && this.next >= this.#end()) return null;
           throw error;
         });

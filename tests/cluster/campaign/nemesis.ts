@@ -18,7 +18,7 @@ export interface Plan {
   readonly canBeSlow: boolean;
   /** Whether the control plane must have three members. */
   readonly hasControlGroup: boolean;
-  /** Faults that must take effect for the campaign to count; the others are optional. */
+  /** Faults that must take effect, or the test run is inconclusive; the others are optional. */
   readonly needed: readonly FaultName[];
 }
 
@@ -117,7 +117,7 @@ export class Nemesis {
     return this.#names.length;
   }
 
-  /** Pauses, injects one fault, heals it and waits for recovery. */
+  /** Waits a moment, injects one fault, heals the cluster and waits for recovery. */
   async strike(): Promise<Strike> {
     const random = this.#random;
     if (this.#round.length === 0) this.#round = shuffled(this.#names, random);
@@ -144,7 +144,7 @@ export class Nemesis {
     return Math.round(performance.now() - this.#startMs);
   }
 
-  /** Prefers a broker that leads a shard. */
+  /** Picks a random broker to inject the fault into, preferring one that leads a shard. */
   async #pickTarget({ needsLeader = false }: Fault): Promise<ClusterBroker> {
     const object = this.#random.pick(needsLeader ? LISTS : OBJECTS);
     const other = this.#random.pick(this.#cluster.brokers);

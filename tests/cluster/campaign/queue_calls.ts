@@ -40,7 +40,8 @@ export async function claimJobs(caller: Caller, maxRecords: number): Promise<Cla
       ...claim.attempts > 0 ? { attempt: claim.attempts } : {},
     })),
   }));
-  // A poll whose response was lost may have claimed records that the consumer never saw.
+  // Record each poll whose response was lost with an unknown outcome: it may have claimed records
+  // that the consumer never saw.
   for (let lost = 0; lost < lostPolls.count; lost++) {
     recorder.note({ ...call, invokedMs, completedMs: performance.now(), outcome: "unknown" });
   }

@@ -29,7 +29,7 @@ const enough: Entry[] = Array.from({ length: 50 }, (_, at): Entry[] => [
   { kind: "settle", object: "q", shard: 0, group: "g", how: "ack", offset: at, ...call(at, "ok") },
 ]).flat();
 
-Deno.test("a campaign is conclusive only with calls of every kind and a fault", () => {
+Deno.test("a fault-injection run is conclusive only with calls of every kind and a fault", () => {
   assertEquals(lackingIn(enough, [strike]), []);
   assertEquals(lackingIn(enough, [{ ...strike, noEffect: "no" }]), ["no fault took effect"]);
   assertEquals(lackingIn(enough.slice(4), [strike]), ["49 of 50 acknowledged calls: append"]);
@@ -37,7 +37,7 @@ Deno.test("a campaign is conclusive only with calls of every kind and a fault", 
   assertEquals(lackingIn(enough, [strike], ["Kill", "Isolate"]), ["no Isolate took effect"]);
 });
 
-Deno.test("the longest outage is the largest gap between acked appends to one list", () => {
+Deno.test("the longest outage is the largest gap between acked appends to one stream", () => {
   const history = [append(0), append(100), append(2500, "unknown"), append(4100), append(4200)];
   assertEquals(longestOutage(history), { list: "history-0", ms: 4000 });
 });

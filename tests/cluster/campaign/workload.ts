@@ -155,7 +155,7 @@ export class Workload implements AsyncDisposable {
     return { name, client, recorder: this.#recorder, random, lostPolls };
   }
 
-  /** Stores the first client failure, ignoring cancellation at shutdown. */
+  /** Awaits a client's loop and stores the first error of any client, except during shutdown. */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;
@@ -198,7 +198,8 @@ export class Workload implements AsyncDisposable {
 
   async #consume(caller: Caller): Promise<void> {
     const isEmpty = () => performance.now() - this.#workedMs > 2 * queue.VISIBILITY_MS;
-    // `#workedMs` is meaningful only after the last record was published.
+    // Stop once publishing has ended and polls have stayed empty. `#workedMs` is 0 until the last
+    // record has been published.
     const isOver = () => !this.#isWriting && this.#workedMs > 0 && isEmpty();
     while (!isOver() && !this.#stop.signal.aborted) {
       const count = await queue.work(caller, !this.#isWriting);

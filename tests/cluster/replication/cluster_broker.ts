@@ -7,7 +7,7 @@ import { ServerProcess } from "../../support/server_process.ts";
 import { type Cut, CuttableLink } from "./cuttable_link.ts";
 import { SlowLink } from "./slow_link.ts";
 
-/** A running process responds within this time, even on a busy machine. */
+/** Timeout of the liveness probe; a running broker responds within it even on a busy machine. */
 const SILENCE_MS = 400;
 
 export interface BrokerPlan {
@@ -89,7 +89,8 @@ export class ClusterBroker implements AsyncDisposable {
       module: "broker/main.ts",
       root,
       env: {
-        // These files are read on every request, write and fsync, so benchmarks omit them.
+        // Fault injection files. The broker reads them on every request, write and fsync, so
+        // benchmarks override them.
         FELIX_PEER_PARTITION_FILE: partitionFile,
         FELIX_STORAGE_FAULT_FILE: this.#storageFaultFile,
         FELIX_CLIENT_ADVERTISE_ADDR: `127.0.0.1:${clients}`,

@@ -4,7 +4,7 @@
 /** What a cut link drops: everything, or only the target's responses. */
 export type Cut = "all" | "answers";
 
-/** Both ends of one connection. */
+/** The two sockets of one proxied connection. */
 interface Pair {
   readonly ends: readonly Deno.TcpConn[];
   hasLost: boolean;

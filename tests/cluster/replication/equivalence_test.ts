@@ -21,7 +21,7 @@ const SETTINGS = {
 };
 const NUMBERS = Array.from({ length: 300 }, (_, at) => `${at}`);
 
-/** A client's route to the stream, through one specific broker. */
+/** The cluster, and the one broker in it through which a test client connects. */
 interface Way {
   readonly cluster: ReplicatedCluster;
   readonly broker: ClusterBroker;
@@ -35,7 +35,7 @@ async function connectBy({ cluster, broker }: Way, token?: string) {
   return await RawConnection.connect({ ...access, port, ca, token });
 }
 
-/** Returns the route through a shard's leader, once that leader is serving. */
+/** Waits until a shard's leader is serving, and returns it as the broker to connect through. */
 function ownerIn(cluster: ReplicatedCluster, shard = 0): Promise<Way> {
   return poll(async () => {
     const way = { cluster, broker: await cluster.leaderOf("orders", shard) };
@@ -71,7 +71,7 @@ async function read(cluster: ReplicatedCluster, offset: number, key?: string) {
   return seen.slice(0, -1);
 }
 
-/** Publishes each payload, runs `meanwhile`, and expects exactly these in the stream. */
+/** Publishes `payloads`, runs `meanwhile`, and asserts that exactly those were appended. */
 async function arrives(way: Way, payloads: Uint8Array[], meanwhile = async () => {}) {
   const acks = await send(way, payloads.map((payload) => ({ payloads: [payload] })));
   assertEquals(acks.filter(({ ok }) => !ok), []);
@@ -99,7 +99,7 @@ const ALIKE: Readonly<Record<string, (way: Way) => Promise<void>>> = {
     assertEquals(await counts(), wanted);
   },
   "numbered records all arrive once and in order [EQ2]": (way) => arrives(way, NUMBERS.map(utf8)),
-  "every byte survives [EQ3]": (way) =>
+  "binary payloads arrive unchanged [EQ3]": (way) =>
     arrives(way, [Uint8Array.from({ length: 256 }, (_, byte) => byte)]),
   async "an unknown stream is refused, and has no shards [EQ4 RO12]"(way) {
     for (const request of [PUBLISH, { type: "subscribe" }]) {

@@ -64,7 +64,8 @@ async function measure(
     new Caller("stream", () => stream.publish("x")),
     new Caller("queue", async () => await group.ackAll(await group.poll({ waitMs: 100 }))),
     new Caller("cache", () => client.cache("values").put("key", "x")),
-    // Keeps a read lease alive, which the cache's next leader has to wait out.
+    // These reads keep renewing the leader's read lease, which the cache's next leader must wait
+    // out.
     new Caller("cache read", () => client.cache("values").get("key")),
   ];
   for (let round = 0; round < rounds; round++) {

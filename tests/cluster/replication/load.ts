@@ -14,13 +14,16 @@ import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Pause between publishes per shard: short enough to hit faults, without saturating the CPU. */
 const THINK_MS = 10;
-/** Longer than a fail-over: a plain publish that takes longer has failed. */
+/** Timeout of a non-idempotent publish; longer than a failover. */
 const CALL_MS = 8000;
-/** Longer than any fault of a test. */
+/** A timeout that outlasts any fault that a test injects. */
 const TIMEOUT_MS = 180_000;
 const BATCH = 3;
 const GROUP = "load";
-/** Group settings for the history check. Every record must be handled, so none is dead-lettered. */
+/**
+ * The group settings to record for the history checker. Every record must be handled, so none is
+ * dead-lettered.
+ */
 const WORKED = {
   group: GROUP,
   start: 0,
@@ -170,7 +173,7 @@ export class Load implements AsyncDisposable {
     const records = await this.#readFinally();
     const isRead = () => this.#failure !== null || this.#seen >= records;
     const isWorked = () => this.#acked.every((value) => this.#worked.has(value));
-    // On a timeout, the history check reports what is missing.
+    // Ignore a timeout here: the history check below reports which records are missing.
     await poll(() => isRead() && isWorked(), { deadlineMs: 20_000 }).catch(() => {});
     if (this.#failure !== null) throw this.#failure;
     return violationsOf(this.recorder.history());
@@ -184,7 +187,9 @@ export class Load implements AsyncDisposable {
     await Promise.all([...this.#publishing, this.#reading]);
   }
 
-  /** Stores the first failure for waiters to rethrow. */
+  /**
+   * Awaits a client's loop and stores the first error of any client, for other methods to rethrow.
+   */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;
@@ -261,8 +266,9 @@ export class Load implements AsyncDisposable {
   }
 
   /**
-   * Records a delivery to the worker. Its poll is only known to have begun after the load started,
-   * and its ack is sent when the handler returns.
+   * Records a delivery to the worker in the history. The poll's start is unknown, so the load's
+   * start is used. The ack is sent only when the handler returns, so its outcome is recorded as
+   * unknown.
    */
   #work(claim: Claim): void {
     const value = claim.text();

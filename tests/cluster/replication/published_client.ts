@@ -39,7 +39,7 @@ export class PublishedClient implements AsyncDisposable {
     }
   };
 
-  /** Classifies a failure by the client's own error. */
+  /** Classifies a failed publish as `fail` (nothing written) or `unknown`, by its retry hint. */
   readonly classify: Classifier = (error) => {
     const retry = error instanceof PublishedClientError ? error.retry : null;
     return ["retry", "retry_after", "redirect"].includes(retry ?? "") ? "fail" : "unknown";
@@ -49,7 +49,7 @@ export class PublishedClient implements AsyncDisposable {
     await this.#driver[Symbol.asyncDispose]();
   }
 
-  /** Name of a connected client, which is replaced after repeated failures. */
+  /** Returns the name of a connected Python client, reconnecting after repeated failures. */
   async #connected(): Promise<string> {
     if (this.#failures < FAILURES) return `c${this.#connections}`;
     const { addresses, tenant, caFile } = this.#cluster.access;

@@ -42,7 +42,7 @@ const TIMING_OF_BROKERS = {
   FELIX_KEEPALIVE_MS: "800",
   FELIX_GROUP_VISIBILITY_TIMEOUT_MS: "1500",
   FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "5000",
-  // Broker failures must never dead-letter a record.
+  // Allow many attempts, so that redeliveries after broker failures never dead-letter a record.
   FELIX_GROUP_MAX_ATTEMPTS: "1000",
 };
 
@@ -55,7 +55,7 @@ const TIMING_OF_CLIENTS = {
   reconnect: { attempts: 1000, maxBackoffMs: 200 },
 };
 
-/** The production timing. The node expiry is set because `LocalControlPlane` overrides it. */
+/** Production timeouts. The node expiry is reset here because `LocalControlPlane` overrides it. */
 const NO_TIMING = { controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000" }, brokers: {} };
 
 /** Three control planes and two brokers on default settings, for faults of the control plane. */

@@ -11,7 +11,7 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 /** Number of shards per stream. */
 const WIDTH = 250;
 const RECORDS = 64_000;
-/** A scrape visits every shard, so polling more often would distort the measurement. */
+/** Interval between metrics scrapes. Each visits every shard, so more would distort the results. */
 const POLL_MS = 1000;
 const IDLE_MS = 10_000;
 

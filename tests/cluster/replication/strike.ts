@@ -62,7 +62,7 @@ export async function strikeAll(
       const struck = cluster ??= await ReplicatedCluster.start(origin);
       const isGood = await context.step({
         name,
-        // Reads of the processes' output stay pending throughout.
+        // Disable the leak checks, because reads of the processes' output stay pending throughout.
         sanitizeOps: false,
         sanitizeResources: false,
         fn: () => strike(struck, name, fault),

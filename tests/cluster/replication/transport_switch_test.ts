@@ -11,14 +11,14 @@ import { isLedByAnother } from "./strike.ts";
 
 const stream = "orders";
 /**
- * A broker dials TCP before QUIC. That head start derives from this timeout, and must outlast a
- * busy machine's stalls.
+ * Gives TCP a long head start over QUIC when a broker dials a peer, so that TCP wins even on a busy
+ * machine. The head start derives from this handshake timeout.
  */
 const LONG_HEAD_START = { FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "8000" };
 const tcpConnections = (broker: ClusterBroker) =>
   broker.metric("felix_broker_peer_tcp_connections");
 
-Deno.test("a cluster switches to TCP and back under load, and fails over while mixed", async () => {
+Deno.test("brokers switch to TCP and back under load, and fail over while mixed", async () => {
   await using cluster = await ReplicatedCluster.start({ settings: { brokers: LONG_HEAD_START } });
   await cluster.createStream(stream);
   await using load = await Load.start(cluster, stream);
@@ -55,7 +55,7 @@ Deno.test("a cluster switches to TCP and back under load, and fails over while m
   assertEquals(await load.finish(), []);
 });
 
-Deno.test("a mixed cluster forwards over TCP and over QUIC", async () => {
+Deno.test("a cluster of TCP and QUIC brokers forwards over both transports", async () => {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
     settings: {

@@ -74,7 +74,10 @@ async function setCopies(
   }
 }
 
-/** Fails over to another broker, which resumes the group left by the earlier release. */
+/**
+ * Kills the leader, and checks that its successor resumes the consumer group that the earlier
+ * release stored.
+ */
 async function loseLeader(cluster: ReplicatedCluster, loads: readonly Load[]): Promise<void> {
   const { groups: [group] } = await expected<StoredCluster>("cluster");
   const leader = await cluster.leaderOf("orders");

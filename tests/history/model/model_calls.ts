@@ -29,7 +29,8 @@ export class ModelCalls {
 
   call(client: string, object: string, outcome: Outcome = "ok"): Call {
     const invokedMs = this.nowMs - this.random.between(0, SLOWEST_MS);
-    // A call with an unknown outcome may take effect after its caller timed out.
+    // Let a call with an unknown outcome end early, so it can take effect after its caller timed
+    // out.
     const from = outcome === "unknown" ? invokedMs : this.nowMs;
     return { client, object, invokedMs, completedMs: from + this.random.next(), outcome };
   }

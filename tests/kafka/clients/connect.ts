@@ -69,7 +69,8 @@ export async function checkConnect(world: World, programs: ConnectPrograms): Pro
   await expectChanges("3 c salt");
   await world.restart(leader);
 
-  // A starting worker reads its topics to their end offsets, and a failover leaves a gap there.
+  // Restart the worker right after a failover. At startup it reads its topics up to their end
+  // offsets, where the failover leaves an offset without a record.
   await worker.stop();
   await world.machines.kill(await world.leaderOf("connect-configs", 0));
   await sql("delete from orders where id = 2");
@@ -87,7 +88,7 @@ async function startPostgres(
   data: string,
   port: number,
 ): Promise<Program> {
-  // PostgreSQL does not run as root.
+  // PostgreSQL refuses to run as root, so under root run it as the user `postgres`.
   const isRoot = await world.run("id -u") === "0\n";
   if (isRoot) await world.run(`chown postgres '${data}'`);
   const asOwner = isRoot ? "setpriv --reuid postgres --regid postgres --clear-groups" : "";
@@ -104,7 +105,7 @@ async function configureWorker(world: World, restPort: number): Promise<void> {
   await world.write("worker.properties", [
     ...["", "producer.", "consumer.", "admin."]
       .flatMap((client) => connection.map((line) => client + line)),
-    // Connect turns idempotence off, so a failover could otherwise repeat a change.
+    // Enable idempotence, which Connect turns off, so that a failover cannot repeat a change.
     "producer.enable.idempotence=true",
     `listeners=http://127.0.0.1:${restPort}`,
     "group.id=connect",

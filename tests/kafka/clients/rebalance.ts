@@ -49,7 +49,8 @@ export async function checkRebalance(world: World, driver: Driver): Promise<void
   const produceAndReceive = async () => {
     const records = Array.from({ length: RECORDS_PER_ROUND }, (_, at) => {
       const number = expected.length + at;
-      // Clients send a batch uncompressed if compression would not shrink it.
+      // Use repetitive values, because clients send a batch uncompressed if compression would not
+      // shrink it.
       return { key: `key-${number}`, value: at % 10 === 0 ? "" : `value-${number}-`.repeat(20) };
     });
     await world.write("records", records.map(({ key, value }) => `${key},${value}`));

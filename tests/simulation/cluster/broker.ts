@@ -20,7 +20,7 @@ import { SimulatedProcess } from "./scheduler.ts";
 import { traceLog } from "./trace_log.ts";
 import { DATA_DIRECTORY, Volume } from "./volume.ts";
 
-/** The simulated brokers read only this certificate's expiry date. */
+/** A placeholder certificate; the simulated brokers read only its expiry date. */
 const CERTIFICATE = await createCertificateAuthority("Simulation");
 const RESTART_MS = 2000;
 const SHUTDOWN_MS = 60_000;

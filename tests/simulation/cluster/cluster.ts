@@ -29,10 +29,13 @@ export const LIMITED = "limited";
 export const WORKED = "worked";
 /** The queue of parent and child jobs (`FlowJobs`). */
 export const FLOWS = "flows";
-/** Two minimum-size segments. With a smaller limit, retention could remove the newest records. */
+/**
+ * The retention size limit: two minimum-size segments. With a smaller limit, retention could remove
+ * the newest records.
+ */
 export const RETAINED_BYTES = 128 * 1024;
 
-/** Maximum replication lag, in records, while clients publish. */
+/** Replication lag, in records, that still counts as caught up while clients publish. */
 const IN_FLIGHT_RECORDS = 50;
 const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 

@@ -127,7 +127,10 @@ export class SimulatedControlPlane {
     return await promise.finally(() => signal?.removeEventListener("abort", abort));
   };
 
-  /** Runs after every write, so that it also sees assignments that are replaced at once. */
+  /**
+   * Fails the run if two replicas of a shard are on one machine. It runs after every store write,
+   * so that it also sees assignments that are replaced at once.
+   */
   #checkPlacement({ state }: MemoryStore): void {
     const { scheduler } = this.process;
     const shared = [...state.assignments.values()].find(sharesMachine);

@@ -41,7 +41,7 @@ const TABLE = {
       const killed = workerOrMachine(scene);
       await crash(scene);
       for (const worker of killed) worker.kill();
-      // When one worker exits, `felix server` stops the others.
+      // Stop the machine's other workers, as `felix server` does when one worker exits.
       const workers = scene.cluster.workersOf(scene.target);
       const others = workers.filter((worker) => !killed.includes(worker));
       await Promise.all(others.map((worker) => worker.stop()));
@@ -156,7 +156,8 @@ const TABLE = {
     isGraceful: true,
     async begin({ cluster, random, note }) {
       cluster.tokenOutage = random.pick(["throws", "hangs"] as const);
-      // Long enough for every token to expire, including the brokers' 60 s leeway.
+      // Sometimes make the outage long enough for every token to expire, including the brokers' 60
+      // s leeway.
       const isLong = cluster.profile.tokenSeconds < 60 && random.chance(0.5);
       note(`the token source ${cluster.tokenOutage}${isLong ? " until all have expired" : ""}`);
       if (isLong) await sleep((cluster.profile.tokenSeconds + 65) * 1000);
@@ -184,7 +185,8 @@ const TABLE = {
       note(`failure rate ${target.volume.failureRate}`);
       return async () => {
         target.volume.failureRate = 0;
-        // An unreplicated log whose fsync has failed is only promised to recover on a restart.
+        // Restart a broker without replicas: after a failed fsync, its log is only guaranteed to
+        // recover on a restart.
         if (cluster.profile.replicas === 1) await target.stop().then(() => target.start());
       };
     }),
@@ -293,8 +295,9 @@ async function beginMove({ cluster, random, note }: Scene): Promise<string[]> {
 }
 
 /**
- * One follower lags, the target loses the records that it acknowledged meanwhile, and the leader
- * dies. The two followers may form a majority, but must wait for a replica that has the records.
+ * Injects three faults: one follower lags, the target follower loses the records that it
+ * acknowledged meanwhile, and the leader dies. The two followers may form a majority, but must wait
+ * for a replica that has the records.
  */
 async function lagLossCrash(scene: Scene): Promise<Heal> {
   const { cluster, target, random, backup, note } = scene;
@@ -356,9 +359,13 @@ function whileDown(damage: (scene: Scene) => void): Fault {
   };
 }
 
-/** Picks a random byte of a file. Half the picks are segments, since most files are metadata. */
+/**
+ * Picks a random byte on the target broker's disk to corrupt. Half the picks are restricted to
+ * segment files, since most files are metadata.
+ */
 function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene) {
-  // Replicas of the scratch stream are not compared, so damage to it could accumulate unnoticed.
+  // Spare the scratch stream: its replicas are not compared, so damage to it could accumulate
+  // unnoticed.
   const files = disk.paths().filter((path) => disk.fileSize(path)! > 0 && !path.includes(SCRATCH))
     .filter((path) => !path.endsWith("/store-id") || mayLoseVolume(cluster));
   const segments = files.filter((path) => path.endsWith(".log"));
@@ -370,7 +377,8 @@ function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene
 }
 
 /**
- * Whether the profile replaces a lost volume within the recovery deadline; the default does not.
+ * Whether a fault may destroy a volume: only if the profile replaces its replicas within the
+ * recovery deadline, which the default settings do not.
  */
 function mayLoseVolume({ profile }: Scene["cluster"]): boolean {
   return profile.restoreAfterMs < LIVENESS_MS;

@@ -4,7 +4,10 @@
 
 import { currentProcess } from "./scheduler.ts";
 
-/** Bounds the key cache, because every seed has its own keys and a worker may run for hours. */
+/**
+ * Maximum signing keys in the signature cache. Every seed has its own keys, and a worker may run
+ * for hours.
+ */
 const MAX_REMEMBERED_KEYS = 100;
 
 /** Virtualizes time and randomness, and disables the real `fetch`. */

@@ -1,10 +1,11 @@
-// Safeguards to remove, each with the scenario that must then fail.
+// Mutants for the cluster simulation: each removes one safeguard from the sources, and names the
+// scenario that must then fail.
 
 import type { Mutant } from "../mutant.ts";
 
-/** Paths are relative to `broker/`. */
+/** The source changes that each remove one safeguard. Paths are relative to `broker/`. */
 export const MUTANTS: readonly Mutant[] = [
-  // One replica: leadership and its hand-over.
+  // Safeguards of leadership and its handover.
   {
     name: "a broker that shuts down hands over while it still accepts writes",
     file: "process/cluster/cluster_node.ts",
@@ -33,7 +34,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "true",
     profile: "a deposed leader",
   },
-  // Read leases.
+  // Safeguards of cache read leases.
   {
     name: "a follower votes for another leader before its lease grant expires",
     file: "replication/replica.ts",
@@ -69,7 +70,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "this.#sentMs = this.#clocks.nowMs(); this.#sentWallMs = this.#clocks.wallMs();",
     profile: "no stale read",
   },
-  // The replication protocol.
+  // Safeguards of the replication protocol.
   {
     name: "a restarted leader keeps its generation",
     file: "replication/replica.ts",
@@ -77,7 +78,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "Math.max(-1, ",
     profile: "a restarted leader",
   },
-  // Replication of a shard's group logs.
+  // Safeguards for replicating a shard's consumer group logs.
   {
     name: "a new leader does not fetch the most up-to-date group journal",
     file: "replication/election.ts",
@@ -92,7 +93,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
     profile: "an answered seek",
   },
-  // The replica health rule.
+  // Safeguards against trusting a damaged or restored replica.
   {
     name: "an unverified replica decides an election",
     file: "replication/fence_majority.ts",
@@ -107,7 +108,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "",
     profile: "a segment that one cache replica lost",
   },
-  // Placement.
+  // Safeguards of shard placement.
   {
     name: "placement treats the workers of one machine as separate machines",
     file: "../controlplane/placement/fleet.ts",
@@ -115,7 +116,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "const machine = node_id;",
     profile: "all workers of a machine",
   },
-  // Kafka clients.
+  // Safeguards for Kafka clients.
   {
     name: "a Kafka consumer sees records that only the leader has",
     file: "kafka/partition.ts",
@@ -130,7 +131,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: "0",
     profile: "a deposed coordinator",
   },
-  // Jobs.
+  // Safeguards of job queues.
   {
     name: "a new leader does not replay job records that its journal is missing",
     file: "core/queue/jobs/job_ledger.ts",

@@ -70,7 +70,8 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   const losses = lossPeriods(profile, nemesis.rounds);
   violations.push(...checkHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
   if (losses.length === 0) violations.push(...workload.signsOfLoss);
-  // Kafka clients see only majority-replicated records, at any consistency level.
+  // Judge Kafka clients as if consistency were `Quorum`: they see only majority-replicated records
+  // at any level.
   if (lossPeriods({ ...profile, consistency: "Quorum" }, nemesis.rounds).length === 0) {
     violations.push(...workload.kafka?.problems.slice(0, 3) ?? []);
   }

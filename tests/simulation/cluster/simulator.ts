@@ -6,7 +6,10 @@ import type { ScenarioTask } from "./scenario.ts";
 import type { Outcome, Task } from "./simulation.ts";
 import type { SpinWatch } from "./spin_watch.ts";
 
-/** An event that runs this long is replayed, to distinguish an endless loop from a busy machine. */
+/**
+ * If one simulated event takes this much real time, the seed is replayed to tell an endless loop
+ * from a busy machine.
+ */
 const SUSPECT_MS = 2000;
 
 export class Simulator implements Disposable {

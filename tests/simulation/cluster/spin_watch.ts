@@ -4,7 +4,7 @@
 
 import v8 from "node:v8";
 
-/** No event of a healthy run creates this many promises. */
+/** An event that creates this many promises is reported as an endless loop. */
 const MAX_PROMISES = 200_000;
 
 export interface SpinWatch {

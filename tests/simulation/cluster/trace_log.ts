@@ -6,7 +6,8 @@ import type { SimulatedProcess } from "./scheduler.ts";
 /** Logs at debug level and above while `process` lives. */
 export function traceLog(process: SimulatedProcess): Logger {
   const at = (level: LogLevel) => (message: string, fields: LogFields = {}) => {
-    // Simulated brokers have no certificate files to reload.
+    // Drop lines from dead processes, and certificate errors: simulated brokers have no certificate
+    // files to reload.
     if (process.isDead || fields.code === "bad_certificate") return;
     // Skip lines about closed connections: every probe would log several.
     if (fields.reason === "client closed") return;

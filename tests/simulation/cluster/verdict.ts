@@ -13,9 +13,9 @@ import type { Round } from "./nemesis.ts";
 import type { Profile } from "./profile.ts";
 import type { Period } from "./scheduler.ts";
 
-/** On a healthy cluster a write is replicated, and periodically fsynced, within this time. */
+/** How long an acknowledged write may be unreplicated or unsynced on a healthy cluster. */
 const EXPOSURE_MS = 1000;
-/** Acks, dead letters and cursors survive a change of leader. Claims do not. */
+/** The history rules for acks, dead letters and cursors, which survive a leader change. */
 const DURABLE_GROUP_RULES = ["Q4", "Q6", "Q7"];
 
 /** The periods in which an acknowledged write is not promised to survive. */

@@ -47,7 +47,8 @@ export class Volume {
   /** Simulates a power loss, discarding unsynced changes according to `shape`. */
   losePower(shape: CrashShape): void {
     const disk = this.disk.afterCrash(shape);
-    // The simulated disk may restore a file whose directory is gone; no real file system does.
+    // Remove files whose directory is gone: the simulated disk may restore them, but no real file
+    // system does.
     for (const path of disk.paths()) if (disk.list(dirname(path)) === null) disk.unlink(path);
     this.disk = disk.afterCrash({ names: "kept", data: "kept" });
   }

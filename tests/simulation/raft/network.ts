@@ -25,7 +25,7 @@ export class Network {
     const { from, to } = message;
     const lost = !healed && random.chance(profile.lost);
     if (lost || this.#cut.has(`${from}>${to}`)) {
-      // The sender of a lost request is sometimes notified of the failure.
+      // Half the time, notify the sender that its message was lost.
       if (random.chance(0.5)) this.queue.after(300, () => this.failed(from, to));
       return;
     }

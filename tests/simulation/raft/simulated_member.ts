@@ -12,7 +12,7 @@ import { Volume } from "./volume.ts";
 import type { Witness } from "./witness.ts";
 
 const TICK_MS = 25;
-/** Small, so that a snapshot needs several messages. */
+/** Message size limits, small so that a snapshot needs several messages. */
 const LIMITS = { bytes: 1000, pieceBytes: 100 };
 
 /** The simulation services that a member uses. */

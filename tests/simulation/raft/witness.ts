@@ -43,7 +43,7 @@ export class Witness {
   /** The last observed commit index of each member process; a restart adds a new key. */
   readonly #commits = new Map<Replica, number>();
   #voters: readonly MemberId[] | null = null;
-  /** By register: the index of the newest write that a finished operation observed. */
+  /** By register, the log index of the newest write that a finished operation wrote or read. */
   readonly #shown = new Array<number>(REGISTERS).fill(0);
 
   constructor(readonly members: ReadonlyMap<MemberId, Watched>) {}
@@ -136,7 +136,8 @@ export class Witness {
     this.#leaders.set(term, id);
     this.elections++;
     for (let index = log.before.index; index <= this.committed; index++) {
-      // An election may be won late, after a newer term has committed entries.
+      // Exempt entries committed in this term or later: an election may be won late, after a newer
+      // term has committed entries.
       const known = this.#terms[index];
       const late = (this.#committedIn[index] ?? term) >= term;
       if (known === undefined || log.termAt(index) === known || late) continue;

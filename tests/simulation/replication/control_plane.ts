@@ -63,7 +63,9 @@ export class ControlPlane {
     return [...this.#machine.state.assignments.values()][0] ?? null;
   }
 
-  /** Whether a majority is known to have the log that the current leader started with. */
+  /**
+   * Whether the leader has reported that a majority has the log that it began its generation with.
+   */
   get isSettled(): boolean {
     const [report] = this.#machine.state.reports.values();
     const generation = this.assignment?.generation;

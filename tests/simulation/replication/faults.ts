@@ -45,8 +45,8 @@ const FAULTS: Readonly<Record<Fault, (world: World, broker: SimulatedBroker) => 
     const mayLose = isWhole(world);
     broker.crash({ names: "kept", data: "kept" });
     const history = broker.disk.paths().find((path) => path.endsWith("/epochs"));
-    // Damage one replica at a time: with a damaged generation history, a replica cannot vote until
-    // a leader writes to it.
+    // Damage the generation history only if every other replica's is intact: a replica without it
+    // cannot vote until a leader writes to it.
     const others = [...world.brokers.values()].filter((other) => other !== broker);
     if (
       mayLose && history !== undefined &&
@@ -76,8 +76,8 @@ const FAULTS: Readonly<Record<Fault, (world: World, broker: SimulatedBroker) => 
 };
 
 /**
- * Whether every replica is present and voting, so that one may be lost. The survivor of two
- * replicas continues only if it is known to have been in sync.
+ * Whether every replica is present and voting, so that a fault may destroy one. With two replicas,
+ * both must also be known to be in sync, or the survivor could not continue.
  */
 function isWhole({ controlPlane, profile, brokers }: World): boolean {
   const { assignment, isSettled } = controlPlane;

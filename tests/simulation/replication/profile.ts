@@ -29,7 +29,7 @@ export interface Profile {
   /** Numbers of brokers and of replicas. */
   readonly brokers: number;
   readonly copies: number;
-  /** Initial replication factor, if different: the stream is then patched under load. */
+  /** The initial replication factor, if it is not `copies`; it is then changed under load. */
   readonly firstCopies?: number;
   /** Size limit for retention; 0 disables it. */
   readonly retentionBytes: number;

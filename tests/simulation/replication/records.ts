@@ -13,7 +13,8 @@ export function plainRecord(text: string): NewRecord {
 }
 
 /**
- * A random record of any kind, for a log that ends at `tail`. Some differ only in their extension.
+ * A random record of any kind (data, commit or trim), for a log that ends at `tail`. Some differ
+ * only in their key and headers block (the extension).
  */
 export function anyRecord(text: string, tail: number, random: Random): NewRecord {
   const bytes = encoder.encode(text);

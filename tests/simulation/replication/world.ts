@@ -304,5 +304,7 @@ export class World implements Surroundings {
   }
 }
 
-/** Microtask turns per event; longer chains overlap with the next event. */
+/**
+ * Microtask turns to wait after each simulated event; longer promise chains overlap with the next.
+ */
 const TURNS = 30;

@@ -108,7 +108,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-Deno.test("the landmarks file avoids a scan, and is rebuilt when damaged", async () => {
+Deno.test("the commit and trim cache file avoids a scan, and is rebuilt if damaged", async () => {
   const disk = new SimulatedDisk();
   await run(disk, [plain, plain, trim, commit, ...Array(20).fill(plain), roll]);
   const store = await openStore(disk.afterCrash(LOST));
@@ -136,7 +136,7 @@ Deno.test("a trim frees its segments only once it is committed", async () => {
   assertEquals([await baseAt(3), await baseAt(6), await baseAt(7)], [0, 2, 5]);
 });
 
-Deno.test("state is visible up to the read limit, and is removed by retention", async () => {
+Deno.test("commit state is read as of a given offset, and is removed by retention", async () => {
   const log = await openLog(new SimulatedDisk());
   for (const step of [commit, commit, roll]) await step(log);
   const state = new CommitState(log);

@@ -98,7 +98,9 @@ class World {
     await this.store.close();
   }
 
-  /** The state that `checkRecovered` depends on. */
+  /**
+   * The state that `checkRecovered` depends on, so that equal crash cases are checked only once.
+   */
   toJSON(): unknown {
     const open = <Sent>({ sent, acked }: { sent: Sent[]; acked: number }) =>
       sent.slice(acked).map(String);
@@ -116,7 +118,7 @@ class World {
   }
 }
 
-/** Several compaction passes, each concurrent with writes. */
+/** The scenario to interrupt: writes that trigger several compactions and overlap with them. */
 async function live(world: World): Promise<void> {
   for (let round = 0; round < 12; round++) {
     await Promise.all([
@@ -183,7 +185,7 @@ async function checkKey(world: World, key: string, history: KeyHistory): Promise
   if (at === acked && version !== null) assertEquals(found!.version, version, key);
 }
 
-Deno.test("CA11, crash points: compaction of a cache and its counters", async () => {
+Deno.test("CA11: a cache and its counters survive a crash anywhere in compaction", async () => {
   const { compactions } = await run(new SimulatedDisk());
   assert(compactions >= 4, `${compactions} compactions`);
   const { operations, states } = await everyCrash({

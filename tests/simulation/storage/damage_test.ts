@@ -91,7 +91,8 @@ for (const [name, segmentBytes] of [["one segment", 10_000], ["several segments"
         const where = `${path} bit ${bit}`;
         assertEquals(records, written.records.slice(0, records.length), where);
         if (path.endsWith(".log")) {
-          // Checksums cover every byte of a segment except the header's four reserved bytes.
+          // Every flipped bit must be detected, except in the header's four reserved bytes, which
+          // no checksum covers.
           const reserved = bit >> 3 >= 28 && bit >> 3 < HEADER_BYTES;
           assertEquals(refusal === null, reserved, where);
           if (refusal === null) continue;
@@ -126,7 +127,7 @@ Deno.test("a last segment truncated at any byte is read up to its last whole rec
   }
 });
 
-Deno.test("zeroes from a sector boundary in the last record are a torn write", async () => {
+Deno.test("a last record zeroed from a sector boundary is dropped as a torn write", async () => {
   const disk = new SimulatedDisk();
   let store = await openStore(disk, 10_000);
   let log = await store.openLog("streams", KEY);
@@ -144,7 +145,7 @@ Deno.test("zeroes from a sector boundary in the last record are a torn write", a
   }
 });
 
-Deno.test("garbage after the last record is truncated at the durable mark", async () => {
+Deno.test("garbage after the recorded end of the fsynced bytes is truncated", async () => {
   const written = await write(10_000);
   const good = written.disk.bytes(written.newest);
   for (const tail of [[1], [1, 2, 3], Array(27).fill(9), Array(28).fill(9), Array(500).fill(255)]) {
@@ -155,8 +156,8 @@ Deno.test("garbage after the last record is truncated at the durable mark", asyn
       damaged(withoutMark(written), written.newest, bytes),
       10_000,
     );
-    // Without the durable mark (the stored end of the fsynced bytes), the garbage could be a
-    // corrupted record that had been fsynced.
+    // Without the stored end of the fsynced bytes, garbage as long as a record header (28 bytes)
+    // could be a corrupted record that had been fsynced, so the log must refuse to open.
     assertEquals(refusal === null, tail.length < 28);
   }
 });

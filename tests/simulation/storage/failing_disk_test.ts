@@ -59,7 +59,8 @@ Deno.test("a segment roll on a full disk refuses the append and is retried later
     const disk = new SimulatedDisk();
     const { log } = await open(disk, { segmentBytes: 100 });
     await log.append([record("x".repeat(60))]);
-    // A segment roll first stores how far the segment is fsynced, and that write may fail.
+    // Fail two writes: a segment roll first stores how far the segment is fsynced, and tolerates a
+    // failure of that write.
     if (operation === "write") disk.fail({ operation, code: "full" });
     disk.fail({ operation, code: "full" });
     const error = await assertRejects(() => log.append([record("y".repeat(60))]), StorageError);
@@ -96,7 +97,7 @@ Deno.test("a write that cannot be rolled back fails the log permanently", async 
   assertEquals(await texts(log), ["kept"]);
 });
 
-Deno.test("short writes are continued", async () => {
+Deno.test("an append completes even if the disk writes only a few bytes at a time", async () => {
   const disk = new SimulatedDisk();
   disk.maxWriteBytes = 7;
   const { log } = await open(disk);
@@ -132,7 +133,7 @@ Deno.test("appends during a slow flush share the next flush; flushes never overl
   assert(store.counters.syncs - syncs <= 2, `${store.counters.syncs - syncs} flushes`);
 });
 
-Deno.test("`periodic` and `none` acknowledge at once; a clean log is not synced", async () => {
+Deno.test("fsync `periodic` and `none` ack before syncing; an idle log is not synced", async () => {
   for (const fsync of ["periodic", "none"] as const) {
     const disk = new SimulatedDisk();
     const { store, log } = await open(disk, { fsync });
@@ -156,7 +157,7 @@ Deno.test("only one process can lock a data directory; the error names the holde
   await (await open(disk)).store.close();
 });
 
-Deno.test("a second store in one process shares the directory and closes first", async () => {
+Deno.test("a second store shares a process's directory lock without releasing it", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("a")]);

@@ -25,7 +25,7 @@ interface Promised {
   /** The leader that the replica accepted for its newest generation, if one was named. */
   leader: string | null;
   commit: number;
-  /** The part of `commit` that must survive a crash. */
+  /** The last commit offset known to be fsynced, which must survive a crash. */
   saved: number;
   /** Whether retention is limited to committed records. */
   holds: boolean;
@@ -143,7 +143,8 @@ async function check(log: SegmentLog, promised: Promised, mayForget: boolean): P
     .filter(({ kind }) => kind === RecordKind.generationStart)
     .map(({ offset, payload }) => ({ generation: payload[7]!, start: offset }));
   const known = generations.history.filter(({ start }) => start >= base);
-  // A reset clears the generation history before it removes the records.
+  // With `mayForget`, allow missing generations: a reset clears the generation history before it
+  // removes the records.
   assertEquals(known, mayForget ? starts.slice(starts.length - known.length) : starts);
   for (const { generation, start } of known) {
     assertEquals(generations.of(start), generation);
@@ -258,7 +259,7 @@ Deno.test("a log that lacks committed records fails to open", async () => {
   assert(error.code === "corruption" && error.message.includes("committed"), error.message);
 });
 
-Deno.test("labelling a known generation does not wait for a commit offset save", async () => {
+Deno.test("re-recording a known generation does not wait for a commit offset save", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.label(0, [{ generation: 1, start: 0 }]);
@@ -269,7 +270,7 @@ Deno.test("labelling a known generation does not wait for a commit offset save",
   await log.generations.label(2, [{ generation: 1, start: 0 }]);
 
   const next = log.generations.label(2, [{ generation: 2, start: 2 }]);
-  // This call replaces the queued generation, so it must wait for the pending save.
+  // This call supersedes generation 2, which is still queued, so it must wait for the pending save.
   const replacing = log.generations.label(2, [{ generation: 1, start: 0 }]);
   resolve();
   await Promise.all([saving, next, replacing]);
@@ -290,12 +291,12 @@ Deno.test("the commit offset is monotonic, at most the tail, and never truncated
   }
   await log.truncate(8);
   assertEquals(log.tail, 8);
-  // A reset past the commit offset implies that the earlier records were trimmed.
+  // A reset past the commit offset is allowed: it implies that the earlier records were trimmed.
   await log.reset(50);
   assertEquals([log.base, log.tail, log.generations.commit], [50, 50, 8]);
 });
 
-Deno.test("a generation starts once, and never after a newer one", async () => {
+Deno.test("a generation's start record is written once, and never after a newer one", async () => {
   const log = await openLog(new SimulatedDisk());
   await append(2)(log, nothing());
   assertEquals([await log.beginGeneration(3), await log.beginGeneration(3), log.tail], [2, 2, 3]);
@@ -398,7 +399,7 @@ Deno.test("one leader is accepted per generation, also after a restart", async (
   }
 });
 
-Deno.test("a replicated record keeps the leader's timestamp and producer marks", async () => {
+Deno.test("a replicated record keeps the leader's timestamp and producer tag", async () => {
   const log = await openLog(new SimulatedDisk());
   const tag = { producerId: 7n, sequence: 1n, length: 2 };
   const payload = new Uint8Array(3);

@@ -17,7 +17,7 @@ export class History {
     return this.#histories.at(-1)!;
   }
 
-  /** The state that `check` depends on. */
+  /** The state that `check` depends on, so that equal crash cases are checked only once. */
   toJSON(): unknown {
     return [this.#histories, this.acknowledged, this.trimmed];
   }

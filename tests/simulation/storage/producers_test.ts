@@ -134,7 +134,7 @@ Deno.test("a corrupt producer snapshot is reported and rebuilt", async () => {
   const path = disk.paths().find((path) => path.endsWith("/producers"))!;
   const good = disk.bytes(path);
   for (let at = 0; at < good.length; at++) {
-    // These two bytes are unused.
+    // Skip bytes 6 and 7 of the file, which are unused.
     if (at === 6 || at === 7) continue;
     const damaged = disk.afterCrash({ names: "lost", data: "lost" });
     damaged.setBytes(path, good.with(at, good[at]! ^ 0x15));
@@ -145,7 +145,7 @@ Deno.test("a corrupt producer snapshot is reported and rebuilt", async () => {
   }
 });
 
-Deno.test("a producer snapshot's offset is not checksummed, so it is verified", async () => {
+Deno.test("a producer snapshot with a wrong offset is detected and rewritten", async () => {
   const disk = new SimulatedDisk();
   await run(disk, SCENARIOS["rolls"]!);
   const path = disk.paths().find((path) => path.endsWith("/producers"))!;
@@ -170,7 +170,7 @@ Deno.test("a log without producers is opened without reading its sealed segments
   assertEquals([store.counters.readRecords, store.counters.producerStateRebuilds], [0, 0]);
 });
 
-Deno.test("a full disk loses only the producer snapshot", async () => {
+Deno.test("appends continue when a full disk prevents saving the producer snapshot", async () => {
   const disk = new SimulatedDisk();
   const store = await openStore(disk);
   const log = await store.openLog("streams", KEY);

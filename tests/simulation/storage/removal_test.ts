@@ -33,7 +33,7 @@ async function live(disk: SimulatedDisk): Promise<Stage> {
   return stage;
 }
 
-Deno.test("crash points: a removed log is either intact or gone", async () => {
+Deno.test("after a crash during its removal, a log is either intact or gone", async () => {
   const { states } = await everyCrash({
     live,
     recover: (disk) => openStore(disk),
@@ -48,7 +48,7 @@ Deno.test("crash points: a removed log is either intact or gone", async () => {
   assert(states > 100, `${states} states`);
 });
 
-Deno.test("incarnations of one name are separate logs, removed independently", async () => {
+Deno.test("a recreated stream has a separate log, which is removed independently", async () => {
   const store = await openStore(new SimulatedDisk());
   const first = { ...KEY, incarnation: 7 };
   const second = { ...KEY, incarnation: 2 ** 53 - 1 };
@@ -62,7 +62,7 @@ Deno.test("incarnations of one name are separate logs, removed independently", a
   await store.removeLog("streams", { ...KEY, name: "never there" });
 });
 
-Deno.test("renaming a directory moves its records to the next incarnation", async () => {
+Deno.test("a log directory renamed to a recreated stream's id keeps its records", async () => {
   const disk = new SimulatedDisk();
   const [before, after] = [{ ...KEY, incarnation: 7 }, { ...KEY, incarnation: 8 }];
   let store = await openStore(disk);

@@ -24,7 +24,7 @@ async function assertRetained(log: SegmentLog): Promise<void> {
   assertEquals((await readAll(log)).map(({ offset, payload }) => [offset, payload[0]]), expected);
 }
 
-Deno.test("crash points: a shortened segment keeps its newest records", async () => {
+Deno.test("a crash while retention shortens a segment keeps its newest records", async () => {
   const { states } = await everyCrash({
     async live(disk) {
       let isFilled = false;
@@ -56,7 +56,7 @@ Deno.test("crash points: a shortened segment keeps its newest records", async ()
   assert(states > 30, `${states} states`);
 });
 
-Deno.test("a segment is not shortened while its oldest records are needed", async () => {
+Deno.test("retention does not shorten a segment whose oldest records are needed", async () => {
   const log = await openLog(new SimulatedDisk());
   await fill(log);
   await log.retain(POLICY, 0, () => Promise.resolve(3));
@@ -66,7 +66,7 @@ Deno.test("a segment is not shortened while its oldest records are needed", asyn
   await assertRetained(log);
 });
 
-Deno.test("a segment is not shortened until the disk has space for the copy", async () => {
+Deno.test("retention shortens a segment only once the disk has space for a copy", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await fill(log);
@@ -78,7 +78,7 @@ Deno.test("a segment is not shortened until the disk has space for the copy", as
   }
 });
 
-Deno.test("a truncation during a segment shortening keeps all earlier records", async () => {
+Deno.test("a truncation while retention shortens a segment keeps earlier records", async () => {
   for (let turns = 0; turns < 120; turns++) {
     const disk = new SimulatedDisk();
     const log = await openLog(disk);

@@ -178,7 +178,7 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   await shell.type(`${init} --base-port ${await freeBasePort()}`);
   for (const id of [1, 2, 3]) await machines.install(id);
   for (const id of [1, 2, 3]) machines.start(id, server!.replace("node-1", `node-${id}`));
-  // Each attempt starts a process, which competes with the servers that are starting.
+  // Poll slowly: each attempt starts a process, which competes with the servers that are starting.
   const created = await poll(() => shell.type(create!), { everyMs: 500, deadlineMs: DEADLINE_MS });
   assertMatch(created, /consistency +quorum[^]*replication_factor +3/);
   assertEquals(await shell.type(publish!), "0\n");

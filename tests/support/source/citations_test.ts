@@ -26,14 +26,14 @@ Deno.test("valid citations pass, alone, in lists and in ranges", () => {
   assertEquals(check("[frames](../spec/wire.md), §10", "docs/a.md"), []);
 });
 
-Deno.test("a missing page is refused", () => {
+Deno.test("a citation of a missing spec page is refused", () => {
   assertEquals(check("\n// (spec/logs.md §1)"), ["wire/a.ts:2: there is no spec/logs.md"]);
   assertEquals(check("See `spec/logs.md`.", "docs/a.md"), [
     "docs/a.md:1: there is no spec/logs.md",
   ]);
 });
 
-Deno.test("a missing section is refused at any position in a list", () => {
+Deno.test("a citation of a missing section is refused at any position in a list", () => {
   assertEquals(check("// spec/log.md §3"), ["wire/a.ts:1: spec/log.md has no §3"]);
   assertEquals(check('Deno.test("marks (spec/log.md §1.1, §1.2)", run);'), [
     "wire/a.ts:1: spec/log.md has no §1.2",

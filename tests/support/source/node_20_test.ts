@@ -5,12 +5,15 @@ import { assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import { REPOSITORY_ROOT } from "../repository.ts";
 
-/** The client imports only types from this file. Its errors show that the check works. */
+/**
+ * A file that the client imports only types from, so it may use built-ins that Node 20 lacks. The
+ * errors reported for it show that the check works.
+ */
 const NOT_LOADED = "transport/certificates/issue.ts";
 
 Deno.test("the client uses no built-in that Node 20 lacks", async () => {
   const manifest = await Deno.readTextFile(new URL("client/deno.json", REPOSITORY_ROOT));
-  // The CLI runs only in Deno.
+  // Leave out the CLI, which runs only in Deno.
   const { "./cli": _, ...entries }: Record<string, string> = JSON.parse(manifest).exports;
   const config = fileURLToPath(new URL("node_20.json", import.meta.url));
   const { stderr } = await new Deno.Command(Deno.execPath(), {

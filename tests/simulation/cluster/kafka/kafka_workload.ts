@@ -155,7 +155,8 @@ export class KafkaWorkload {
     const { errorCode, offset: end } = await client.offsetAt(TOPIC, -1, partition);
     check(errorCode, "ListOffsets");
     const values: string[] = [];
-    // This loop never ends if the broker reports an end offset beyond the last record.
+    // Fetch up to the reported end offset, as Kafka clients do. If the broker reports an end beyond
+    // the last record, this loop hangs and fails the run.
     for (let next = 0; next < end;) {
       const { errorCode, records } = await client.fetch(TOPIC, next, { partition, maxWaitMs: 500 });
       check(errorCode, "Fetch");

@@ -63,7 +63,7 @@ async function shortToken({ plane }: Cluster): Promise<string> {
   return felix_token;
 }
 
-/** One call for each path through the client. */
+/** Client calls by name, one for each of the client's request paths. */
 const CALLS: Record<string, (client: FelixClient) => Promise<unknown>> = {
   publish: (client) => client.stream(QUEUE).publish("x"),
   read: (client) => client.stream(QUEUE).read({ maxRecords: 1 }),
@@ -86,7 +86,8 @@ async function failover(cluster: Cluster, fault: "kill" | "pause"): Promise<void
         if (isWarm) await call(client);
         runs.push(async () => {
           const startMs = performance.now();
-          // A write that was sent to the failed leader is not repeated by the client.
+          // Retry once here, because the client does not resend a write that it sent to the failed
+          // leader.
           await call(client).catch((error) =>
             error.outcomeUnknown ? call(client) : Promise.reject(error)
           );
@@ -101,7 +102,7 @@ async function failover(cluster: Cluster, fault: "kill" | "pause"): Promise<void
   assertEquals((await Promise.all(runs.map((run) => run().catch(String)))).filter(Boolean), []);
 }
 
-/** Scripts by name; `Quorum` unless the name says "Leader consistency". */
+/** The scenarios by name. They use `Quorum` unless the name says "Leader consistency". */
 const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
   "calls reach the successor of a killed leader in 5 s": (cluster) => failover(cluster, "kill"),
   "calls reach the successor of a paused leader in 5 s": (cluster) => failover(cluster, "pause"),
@@ -119,7 +120,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await counters.add("short", 1, { ttlMs: 2000 });
     await counters.add("gone", 5);
     assertEquals(await counters.delete("gone"), 5n);
-    // A leader's wrong clock alone must not expire a counter early.
+    // Set only the leader's clock an hour ahead; the counter must not expire early.
     leader.process.wallOffsetMs = 3_600_000;
     await sleep(10_000);
     assertEquals(await counters.add("hits", 1, window), 2n);
@@ -243,7 +244,8 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
 
   async "a write in flight when its stream's first token expires succeeds"(cluster) {
     const client = await cluster.connect({ token: () => shortToken(cluster) });
-    // Brokers accept a token for 60 s after it has expired.
+    // Keep writing across the moment when the broker stops accepting the token, 60 s after it has
+    // expired.
     for (const [pauseMs, busyMs] of [[0, 0], [67_000, 4500]] as const) {
       await sleep(pauseMs);
       await Promise.all([CALLS.publish!, CALLS.put!].map(async (call) => {
@@ -282,7 +284,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
       async trim() {
         const stream = client.stream(SCRATCH);
         const next = (await stream.publish("x")).offset! + 1n;
-        // A new leader appends a marker record, which takes an offset, so a mismatch is acceptable.
+        // Accept an offset mismatch: a new leader appends a marker record, which takes an offset.
         await stream.publish("y", { expectedOffset: next })
           .then(() => stream.trim(next, { expectedOffset: next + 1n }))
           .catch((error) => assert(error instanceof OffsetMismatchError, error));
@@ -335,7 +337,8 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await sleep(65_000);
     await using client = await cluster.connect({ token });
     await client.stream(QUEUE).publish("x", { timeoutMs: 5000 });
-    // Once the token source works again, overlapping callers must not keep its hung fetch alive.
+    // Check that the client abandons a hung token fetch once the token source works again, even if
+    // overlapping callers keep waiting for it.
     await sleep(30_000);
     const error = await assertRejects(() => cluster.connect({ token }), AuthError);
     assertEquals([error.retryable, error.detail?.reason], [true, "token_unavailable"]);

@@ -27,7 +27,10 @@ async function areReached(scene: Scene, count: number): Promise<void> {
   }, { what: `a report of ${count} replicas` });
 }
 
-/** Fences the shard for a move to a follower that stalls before the leader learns of the move. */
+/**
+ * Starts a move to a follower, and stalls that follower after the control plane has marked the
+ * shard as draining but before the leader learns of the move.
+ */
 async function fenceForStalledMove(scene: Scene, stall: (broker: SimulatedBroker) => unknown) {
   const { cluster, stream, leader, followers: [destination] } = scene;
   await areReached(scene, 3);

@@ -94,8 +94,8 @@ async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
     return await fences() - before;
   };
   const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
-  // Only a repeated add makes the leader confirm its leadership with a fence request to the
-  // followers. A few are allowed here, because the leader's probes count as fences too.
+  // Only a duplicate add makes the leader confirm its leadership, with a fence request to the
+  // followers. Allow a few for new adds too, because the leader's probes also count as fences.
   assert(await fencesOf(sequences) < 10);
   assert(await fencesOf(sequences.fill(50)) > 40);
 }
@@ -115,7 +115,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
       cache_put_if: { cache: "cache", key: "lock", value: btoa("mine"), condition: "absent" },
       publish_if: { ...batch, expected_offset: 100 },
       publish_idempotent: { ...batch, producer_id: 7, sequence: 5 },
-      // A repeat of this request returns the job that the first request added.
+      // When this add is sent again, it appends nothing and returns the job that was first added.
       "deno.job_add": { ...JOB, sequence: 1 },
     }).map(async ([type, fields]) => {
       const ask = await connectRaw(cluster, leader);
@@ -129,7 +129,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await answers()).filter((answer) => answer.includes("error")), []);
   // Wait for pending journal writes, which would hold back the response to the repeated add.
   await sleep(6000);
-  // While paused, the leader cannot notice that it has been replaced.
+  // Pause the partitioned leader, so that it cannot notice that it has been replaced.
   cluster.cut(leader, cluster.plane, ...followers);
   leader.process.pause();
   for (const name of ["stream", "cache"]) await nextLeader(cluster, name, leader);
@@ -155,7 +155,8 @@ async function electStaleJournal(cluster: SimulatedCluster, index: number): Prom
   const group = stream.group("workers");
   await group.ackAll(await group.poll({ maxRecords: 1 }));
   await sleep(3000);
-  // The control plane must not learn which follower is ahead.
+  // Cut the leader off from the control plane too, so that it cannot report which follower is
+  // ahead.
   cluster.cut(leader, stale, cluster.plane);
   await (await group.poll({ maxRecords: 1 }))[0]!.deadLetter();
   for (let jobs; (jobs = await group.poll({ maxRecords: 50 })).length > 0;) {
@@ -243,7 +244,10 @@ async function restoreOnlyWitness(cluster: SimulatedCluster): Promise<void> {
   assertEquals(records.map((record) => record.text()), ["old", "new"]);
 }
 
-/** Followers hold records that the leader had not fsynced; it must not reuse their offsets. */
+/**
+ * Checks that a leader that lost unsynced records in a power loss does not reuse their offsets,
+ * since its followers still hold those records.
+ */
 async function restartAfterPowerLoss(cluster: SimulatedCluster): Promise<void> {
   const [leader] = await create(cluster, "stream", "stream");
   const before = (await cluster.connect()).stream("stream");

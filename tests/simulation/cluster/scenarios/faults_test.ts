@@ -20,7 +20,7 @@ import { asSteps } from "./steps.ts";
 const SLOW_MS = 250;
 /** Long enough for several failure detection and placement passes of the control plane. */
 const PASSES_MS = 1500;
-/** Three times as long as the control plane waits for a heartbeat. */
+/** Length of an outage: three times as long as the control plane waits for a heartbeat. */
 const AWAY_MS = 6000;
 
 /** The median latency of the records that are published from now on. */
@@ -100,7 +100,7 @@ export const SCENARIOS = underLoad({
     leader.process.delaysMs.set(followers[1].id, SLOW_MS);
     const bothMs = await medianAckMs(load);
     assert(bothMs >= SLOW_MS, `${bothMs} ms, and no follower can have answered`);
-    // A record may wait for the batch in flight, and each batch also takes the usual time.
+    // Allow two slow round trips: a record may have to wait for the batch already in flight.
     assert(bothMs < 2 * (SLOW_MS + usualMs), `${bothMs} ms with two slow links`);
     assertEquals(load.failedSince(0), []);
   },
@@ -118,7 +118,8 @@ export const SCENARIOS = underLoad({
     const { disk } = leader.volume;
     const { beforeSync } = disk;
     const hasEffect = async () => {
-      // The producer resends to the next leader, and reports no failure.
+      // A leader change also shows that the fault hit, since the producer then resends to the new
+      // leader and reports no failure.
       if (load.failedSince(0).length > 0 || await cluster.leaderOf(stream) !== leader) return true;
       disk.beforeSync = () => {
         disk.beforeSync = beforeSync;

@@ -117,7 +117,8 @@ export const SCENARIOS: Scenarios = {
           moveTo(cluster, WORKED, cluster.brokers.find((other) => other !== leader)!),
       ];
       for (const change of changes) {
-        // When the leader changes, the first job has reported its start and the second has not.
+        // Time the two jobs so that, when the leader changes, the worker has reported the start of
+        // the first but not of the second.
         added.push(await jobs.add("stuck", 0));
         await sleep(1500);
         added.push(await jobs.add("stuck", 0));

@@ -144,7 +144,10 @@ async function stayWell(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await load.finish()).slice(0, 10), []);
 }
 
-/** Steps each leader's clock in turn, together with the control plane's clock if `isShared`. */
+/**
+ * Returns a scenario that shifts each leader's wall clock by `offsetMs` in turn, together with the
+ * control plane's clock if `isShared`.
+ */
 function jump(offsetMs: number, isShared = false) {
   return async (cluster: SimulatedCluster): Promise<void> => {
     const retention = { max_age_seconds: 600, max_size_bytes: null };

@@ -59,7 +59,7 @@ async function writeToSuccessor(cluster: SimulatedCluster, former: SimulatedBrok
   return { namedMs, ackedMs: performance.now() };
 }
 
-/** An additional fault of the granting follower while the leader is partitioned. */
+/** An additional fault of the follower that granted the read lease, while the leader is cut off. */
 type Twist = "nothing else" | "it restarts" | "its grant is delayed";
 
 /**
@@ -122,7 +122,10 @@ function handOverAtOnce(
   };
 }
 
-/** Reads 100 times in 5 seconds; returns how they were confirmed. Idle time costs no request. */
+/**
+ * Reads a cache 100 times in 5 seconds; returns how many reads used the lease and how many a quorum
+ * round trip. Also checks that an unused lease is not renewed.
+ */
 async function countReads(cluster: SimulatedCluster): Promise<number[]> {
   const [leader, follower] = await createCache(cluster);
   const ask = await connectRaw(cluster, leader);

@@ -10,7 +10,7 @@ import { eventually, ignoreFailedCall } from "./liveness.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 const DAY_MS = 86_400_000;
-/** High, because worker crashes consume attempts and must not dead-letter a job here. */
+/** Attempt limit of the jobs. It is high so that worker crashes never dead-letter one. */
 const ATTEMPTS = 100;
 
 /** `endless` children sleep until they are cancelled; a `fragile` child is dead-lettered once. */
@@ -34,7 +34,9 @@ export class FlowJobs {
    * because a repeated cancel needs the results.
    */
   readonly #hasShortTtl: boolean;
-  /** The value of each step that a handler has seen stored. */
+  /**
+   * The first result that `job.step` returned, by job name and step; a rerun must return the same.
+   */
   readonly #stored = new Map<string, number>();
   readonly #added = new Set<string>();
   readonly #finished = new Set<string>();
@@ -83,10 +85,11 @@ export class FlowJobs {
     await eventually("parents do not finish", async () => {
       for await (const { ref, data, dueAt } of queue.jobs("parked", CALL)) {
         if (data?.kind === "endless" && data.children) await queue.job(ref!).cancel(CALL);
-        // A leader whose clock was ahead has stored due times that are far away.
+        // Stop waiting for a job whose due time is far away because a leader's clock was ahead.
         else isLate ||= scheduler.hasClockJumped && +dueAt! > scheduler.wallMs() + 60_000;
       }
-      // A cancel whose outcome was unknown has to be repeated to reach the children.
+      // Cancel cancelled parents again: a cancel whose outcome was unknown may not have reached the
+      // children.
       for await (const { ref, data } of queue.jobs("cancelled", CALL)) {
         if (data?.children) await queue.job(ref!).cancel(CALL);
       }
@@ -130,7 +133,8 @@ export class FlowJobs {
     const step = async (part: string): Promise<void> => {
       const key = `${name} ${part}`;
       const value = await job.step(part, async () => {
-        // A killed process still runs the microtasks of its last event.
+        // Hang if the process was killed: it still runs the microtasks of its last event, but must
+        // do no more work.
         if (host.process.isDead) await new Promise(() => {});
         scheduler.trace(host.process.name, `runs ${key} (${job.id})`);
         this.#check(!this.#stored.has(key), `the stored step ${key} ran again`);

@@ -79,20 +79,20 @@ function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
     if (isLapse(message) || (isThrown && stack.includes("job_workers.ts"))) continue;
     yield `has an error that attempt ${attempt} did not throw: ${stack}`;
   }
-  // A job that was cancelled while it was delayed has no record.
+  // Exempt a job that was cancelled while delayed (its ref has `@~`), because it has no record.
   if (finishedAt === undefined && !info.ref?.includes("@~")) yield "has no finishedAt";
   if (state === "cancelled") return;
   for (let attempt = 1; attempt < attempts + Number(state === "dead"); attempt++) {
     if (!errors.some((error) => error.attempt === attempt)) yield `lacks error ${attempt}`;
   }
   if (state === "dead" && (!addedAt || !info.error)) yield "is dead without addedAt or error";
-  // The report of a worker whose claim has expired carries no start time.
+  // Require `startedAt` unless a claim expired: a worker's report after that carries no start time.
   if (!startedAt && !errors.some(({ message }) => isLapse(message)) && runs.length === 1) {
     if (runs[0]!.host.faults.length === 0) yield "has no startedAt";
   }
   if (epochMs === null) return;
   const times = [epochMs + addedMs, addedAt, startedAt, finishedAt].filter(Boolean).map(Number);
-  // Times are rounded to milliseconds.
+  // Check that the job's times are in order, allowing 2 ms for rounding.
   if (times.some((ms, at) => ms + 2 < (times[at - 1] ?? 0))) yield `has the times ${times}`;
 }
 
@@ -128,8 +128,8 @@ function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) 
 }
 
 /**
- * Checks that a job is taken from a worker only if that worker had a fault, or received no job from
- * the shard for half a visibility timeout.
+ * Checks that a worker loses a running job only if it had a fault, or received no job from the
+ * shard for half a visibility timeout.
  */
 function* checkHolders({ runs }: JobLife, ofShard: readonly Run[], { claimMs }: Circumstances) {
   for (const [at, { host, startMs, abortedMs, outcome, label }] of runs.entries()) {

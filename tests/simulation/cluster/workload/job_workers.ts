@@ -9,7 +9,7 @@ import { type Period, SimulatedProcess } from "../scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
-/** Time until a worker's next timer tick, on which it fires the abort signals after a stall. */
+/** Maximum time after a stall until a worker's next timer tick, when it fires the abort signals. */
 const TICK_MS = 101;
 
 /**
@@ -132,7 +132,8 @@ export class JobWorkers {
     this.hosts.push(this.#current[slot] = host);
     process.after(delayMs, async () => {
       let lacking: { startMs: number; endMs: number } | null = null;
-      // Without a token, a worker cannot open the stream that it needs to report.
+      // Record time without a token as a worker fault: the worker then cannot open the stream on
+      // which it reports.
       const onStatus = ({ state, error }: ClientStatus): void => {
         if (state === "connected" && lacking !== null) {
           [lacking.endMs, lacking] = [this.#nowMs, null];
@@ -145,7 +146,8 @@ export class JobWorkers {
       host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
       host.other = this.alsoWork?.(client, host);
       await Promise.all([host.worker.done, host.other?.done]).catch((error) => {
-        // To a worker, a journal lost in a power failure looks like a deleted group.
+        // Restart a worker that ends with `group_removed`: a journal lost in a power failure looks
+        // like a deleted group.
         if (error.code !== "group_removed") throw error;
         this.#report(error.message);
         this.#crash(host);
@@ -165,7 +167,8 @@ export class JobWorkers {
   }
 
   async #handle(host: WorkerProcess, job: Job<JobData>): Promise<string> {
-    // A killed process still runs the microtasks of its last event.
+    // Hang if the process was killed: it still runs the microtasks of its last event, but must do
+    // no more work.
     if (host.process.isDead) return await new Promise(() => {});
     const { scheduler } = this.#cluster;
     const { name, kind, durationMs } = job.data;

@@ -12,7 +12,7 @@ const CALL = { timeoutMs: CALL_MS };
 const VISIBILITY_MS = 6000;
 const KEYS = ["a", "b", "c", "d", "e", undefined];
 const LIMITS = { keyConcurrency: 1, concurrency: 3, rate: { max: 8, perMs: 1000 }, attempts: 1000 };
-/** Makes the stream outgrow its retention within a run. */
+/** Padding for job data, so that the stream exceeds its retention size within a run. */
 const PADDING = " ".repeat(RETAINED_BYTES / 48);
 
 interface Delivery {

@@ -12,7 +12,7 @@ const CALL = { timeoutMs: CALL_MS };
 const EVERY_MS = 5000;
 /** Maximum time from a timer firing to its record being appended, which may need a new segment. */
 const APPEND_MS = 1000;
-/** Longer than a run and any jump of a clock. */
+/** How long job ids are deduplicated: longer than a run plus any clock jump. */
 const DEDUPE_MS = 86_400_000;
 
 /** One call of `add`. */
@@ -66,7 +66,7 @@ export class TimedJobs {
       () => this.#add(`shared-${Math.floor(this.#sharedId++ / 3)}`, random.pick([0, delayMs])),
       () => this.#cancel(delayMs),
       () => this.#awaitResult(),
-      // Applications set their schedules again at every start.
+      // Set the schedules again, as an application does at every start.
       () => this.#putSchedules(),
     ])().catch(ignoreFailedCall);
   }
@@ -77,7 +77,8 @@ export class TimedJobs {
     const ticks = await this.#stopSchedules(endMs);
     await eventually("timed jobs do not finish", async () => {
       const { delayed, ...due } = await this.#queue.counts(CALL);
-      // A leader whose clock was ahead has stored due times that are far away.
+      // Ignore delayed jobs after a clock jump: a leader whose clock was ahead stored due times
+      // that are far away.
       const left = { ...due, delayed: this.#cluster.scheduler.hasClockJumped ? 0 : delayed };
       return Object.values(left).some((count) => count > 0) ? JSON.stringify(left) : null;
     });
@@ -110,7 +111,8 @@ export class TimedJobs {
       this.#handled.add(data);
       return `result of ${data}`;
     }, { visibilityMs: 5000, retry: { maxAttempts: 1000 } }).done.catch((error) => {
-      // To a worker, a journal lost in a power failure looks like a deleted group.
+      // Tolerate `group_removed`: to a worker, a journal lost in a power failure looks like a
+      // deleted group.
       if (error.code !== "group_removed") throw error;
       this.#check(false, error.message);
       this.#work(client);
@@ -138,7 +140,8 @@ export class TimedJobs {
     const data = `job-${this.#adds.size}`;
     const isAbsolute = delayMs > 0 && this.#cluster.scheduler.random.chance(0.5);
     const at = this.#cluster.scheduler.wallMs() + delayMs;
-    // A relative delay counts from the leader's clock, which may be wrong.
+    // Require no due time yet for a relative delay: it counts from the leader's clock, which may be
+    // wrong.
     const add = { id, dueMs: isAbsolute ? at : 0, expected: [0, 1] };
     this.#adds.set(data, add);
     const job = await this.#queue.add(data, {
@@ -154,7 +157,8 @@ export class TimedJobs {
   async #cancel(delayMs: number): Promise<void> {
     const { scheduler } = this.#cluster;
     const { job, add, data } = await this.#add(undefined, delayMs);
-    // A job that has fired is cancelled in its group, and stays in the stream.
+    // Allow the record to exist: cancelling a job that has already fired leaves its record in the
+    // stream.
     add.expected = [0, 1];
     const wasHandled = this.#handled.has(data);
     const isCancelled = await job.cancel(CALL);

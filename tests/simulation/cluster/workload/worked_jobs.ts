@@ -154,7 +154,8 @@ export class WorkedJobs {
     const lives: JobLife[] = [];
     for (const [job, info] of await this.#inspectEnded(this.#added)) {
       const runs = this.workers.runs.get(job.data.name) ?? [];
-      // A leader whose clock was ahead has stored due times that are far away.
+      // Skip a job that is still delayed after a clock jump: a leader whose clock was ahead stored
+      // a far-off due time.
       const isLate = info?.state === "delayed" && this.#cluster.scheduler.hasClockJumped;
       if (info !== null && !isLate) lives.push({ ...job, runs: [...runs], info });
     }
@@ -209,15 +210,17 @@ export class WorkedJobs {
 
   async #drain(): Promise<void> {
     const { scheduler, profile: { claimMs } } = this.#cluster;
-    // Poison jobs are redelivered one at a time (spec/jobs.md §4), so their claims add up.
+    // Extend the deadline for each job that kills its worker (poison): they are redelivered one at
+    // a time (spec/jobs.md §4), so their visibility timeouts add up.
     const poison = this.#added.filter(({ data }) => data.kind === "poison").length;
     await eventually("jobs do not end", async () => {
-      // A pause that timed out may have arrived after its resume.
+      // Resume the queue if needed: a `pause` that timed out may have arrived after its `resume`.
       if ((await this.#queue.settings(CALL)).paused) await this.#queue.resume(CALL);
       const { dead: _dead, delayed, ...open } = await this.#queue.counts(CALL);
       if (Object.values(open).some((count) => count > 0)) return JSON.stringify(open);
       if (delayed === 0 || scheduler.hasClockJumped) return null;
-      // Jobs whose `add` failed may be delayed for a day.
+      // Ignore jobs that are delayed for a day: they can remain from an `add` that reported a
+      // failure.
       const timers = await Array.fromAsync(this.#queue.jobs("delayed", CALL));
       const isDue = timers.some(({ dueAt }) => +dueAt! < scheduler.wallMs() + DAY_MS / 2);
       return isDue || timers.length < delayed ? "some are delayed" : null;

@@ -27,7 +27,9 @@ const timeoutMs = CALL_MS;
 
 export class Workload {
   readonly recorder = new Recorder(() => this.#cluster.scheduler.events.now);
-  /** Observations that are violations unless acknowledged writes may have been lost. */
+  /**
+   * Observed anomalies; they are violations unless the run's faults may lose acknowledged writes.
+   */
   readonly signsOfLoss: string[] = [];
   /** `null` if the profile has no Kafka listeners. */
   readonly kafka: KafkaWorkload | null;
@@ -203,7 +205,7 @@ export class Workload {
     const loop = async () => {
       while (this.#isRunning) {
         await step();
-        // Skewed, so that calls come in bursts.
+        // Favour short pauses, so that calls come in bursts.
         await sleep(3 * meanPauseMs * Math.random() ** 2);
       }
     };
@@ -286,7 +288,10 @@ export class Workload {
     return await queue.listDeadLetters(caller) ? null : "dead letters cannot be listed";
   }
 
-  /** A watch gives up when an outage outlasts its resume deadline; applications then reopen it. */
+  /**
+   * Watches the cache and, as an application would, reopens the watch when an outage outlasts its
+   * resume deadline.
+   */
   async #keepWatching(caller: Caller): Promise<void> {
     for (;;) {
       const error = await this.#watch(caller).catch((error) => error);
