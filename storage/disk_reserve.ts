@@ -68,7 +68,7 @@ export class DiskReserve {
     return this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
   }
 
-  /** Measures how many bytes can be added before new data is refused. */
+  /** Free bytes above the level at which refused writes resume; `Infinity` if unknown. */
   spareBytes(): number {
     const status = this.measure();
     if (status === null) return Infinity;

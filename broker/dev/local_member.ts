@@ -15,8 +15,8 @@ export interface LocalMember {
 }
 
 /**
- * Claims a slot; `null` if no control plane runs here.
- * @throws {ConfigError} `bad_file`, `conflict`
+ * Locks the first unused broker id of the local development cluster; `null` if this folder has no
+ * development control plane. @throws {ConfigError} `bad_file`, `conflict`
  */
 export async function claimLocalMember(): Promise<LocalMember | null> {
   const state = resolve(".felix");

@@ -194,7 +194,7 @@ Deno.test("a token can be limited to cache keys by a policy or by the request", 
   assertEquals(permissions, ["cache.read:cache:t1/ns/c/user:*", `cache.write:${policy.object}`]);
 });
 
-Deno.test("narrowing to a stream keeps a restriction to one consumer group", async () => {
+Deno.test("a token narrowed to one stream keeps its consumer-group restriction", async () => {
   const { state, login, exchange } = createLab();
   const limit = { subject: alice, action: "group.consume", object: "group:t1/ns/a/mine" };
   state.rules.policies = [...state.rules.policies, limit];

@@ -40,8 +40,8 @@ export function userPermissions(
 }
 
 /**
- * Adds to `granted` the per-group permissions that restrict `held` on the same streams. Without
- * them, a permission on a stream would cover all of its consumer groups.
+ * Returns a new token's permissions (`granted`) plus the caller's consumer-group restrictions
+ * (`held`) on the same streams. Without them, the new token would cover every group.
  */
 export function withGroupLimits(
   held: readonly Permission[],

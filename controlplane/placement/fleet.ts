@@ -213,7 +213,7 @@ export class Fleet {
     return new Set(set.map((id) => this.domain(id))).size;
   }
 
-  /** How well a broker suits a shard; the greatest wins. */
+  /** The rendezvous hash of a shard and a broker; the greatest wins. */
   score(shard: Shard, id: string): bigint {
     return score(shard.hash, this.#byId.get(id)?.hash ?? nodeHash(id));
   }

@@ -11,7 +11,7 @@ import { run } from "./run.ts";
 
 const PACKAGES = ["wire", "transport", "client"];
 /**
- * The one module that the client build leaves in `@felix/transport`, because it needs npm packages.
+ * The only `@felix/*` import that is not replaced by a bundled copy, because it needs npm packages.
  * Only `./cli` imports it.
  */
 const CERTIFICATES = "@felix/transport/certificates";

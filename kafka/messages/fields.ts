@@ -84,7 +84,7 @@ export const ZERO: Readonly<Primitives> = {
 
 const NOTATION = /^([a-z]\w+)?(\[\])?(?:\?(\d*))? ?(?:(\d+)(?:\+|-(\d+)))? ?(?:=(\S+))?$/;
 
-/** Parses a table. Throws `TypeError` for a mistake in its notation. */
+/** Parses a message's field definitions (syntax above). Throws `TypeError` for a malformed one. */
 export function parseFields(fields: Fields): Field[] {
   return Object.entries(fields).map(([name, field]) => {
     const isStructure = typeof field !== "string";

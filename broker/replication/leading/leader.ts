@@ -131,7 +131,9 @@ export class Leader implements ShardLeader {
     return { generation, isDraining, kept, mark, followers };
   }
 
-  /** Whether any replica that may be elected next would find every acknowledged record. */
+  /**
+   * Whether the next leader, whichever replica is elected, would have every acknowledged record.
+   */
   get isReplicated(): boolean {
     return this.shippers.every((shipper) =>
       this.isQuorum

@@ -154,7 +154,10 @@ export class EventStream implements Deliverer, Feed {
     return isDue && this.probe() !== null;
   }
 
-  /** Writes an empty batch to detect a closed reader; `null` if a write is already in progress. */
+  /**
+   * Writes an empty batch to detect a closed reader; `null` if a write is in progress or the stream
+   * has ended.
+   */
   probe(): Promise<void> | null {
     if (this.#busy || this.#ended) return null;
     this.#busy = true;

@@ -66,7 +66,7 @@ const TEXTS = [
 ];
 const NUMBERS = [0, 1, 2, -1, 0.5, 1024, 1025, 2 ** 53, 1e300];
 
-/** Requests to any route of `description`. */
+/** Generates random requests, valid and invalid, for the routes of an OpenAPI document. */
 export function madeUpRequests(description: Description): fc.Arbitrary<MadeUpRequest> {
   const operations = Object.entries(description.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ path, method, operation }))

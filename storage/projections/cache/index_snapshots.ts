@@ -23,7 +23,7 @@ export class IndexSnapshots implements Snapshots {
   readonly #log: SegmentLog;
   readonly #entries: CacheEntries;
   readonly #floorRecords: number;
-  /** The range of the latest snapshot that was restored or attempted. */
+  /** The log offsets covered by the last snapshot that was loaded or whose save began. */
   #latest = { base: -1, next: 0 };
 
   constructor(log: SegmentLog, entries: CacheEntries, floorRecords = FLOOR_RECORDS) {

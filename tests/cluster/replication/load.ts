@@ -166,7 +166,7 @@ export class Load implements AsyncDisposable {
     return longest;
   }
 
-  /** Stops all clients once the subscriber and the worker have caught up; returns violations. */
+  /** Stops publishing, waits for the subscriber and the worker to catch up; returns violations. */
   async finish(): Promise<Violation[]> {
     this.#isOver = true;
     await Promise.all(this.#publishing);
