@@ -40,7 +40,6 @@ export class Exchange {
   #budgets: readonly Budget[] = [];
   #heldBytes = 0;
   #abort: AbortController | undefined;
-  #abortBody: (() => void) | null = null;
   #isInterrupted = false;
   #hasEnded = false;
 
@@ -52,7 +51,7 @@ export class Exchange {
       const end = (): void => {
         request.socket.off("close", end);
         this.#hasEnded = true;
-        this.#abortBody?.();
+        request.onAbort?.();
         this.interrupt();
         resolve();
       };
@@ -93,9 +92,10 @@ export class Exchange {
         if (chunk === null) resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
         else if (!isTooLarge && this.hold(chunk.length)) return void chunks.push(chunk);
         else reject(isTooLarge ? tooLarge() : overloaded());
-        request.onBody = this.#abortBody = null;
+        request.onBody = request.onAbort = null;
       };
-      this.#abortBody = () => reject(new Problem(400, "invalid_request", "the body ended early"));
+      request.onAbort = () =>
+        reject(new Problem(400, "invalid_request", "the body is malformed or incomplete"));
     });
   }
 

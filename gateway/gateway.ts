@@ -77,6 +77,7 @@ export class Gateway {
       if (this.#isDraining) exchange.interrupt();
       exchange.index = this.#exchanges.push(exchange) - 1;
       void this.#serve(exchange, request, response, link);
+      link.answered = exchange.ended;
     });
     this.#addRoutes();
     this.#sweep = setInterval(() => {
@@ -144,7 +145,7 @@ export class Gateway {
       if (route === undefined) reply = match.reply!();
       else {
         caller = this.#callerOf(exchange, match, link);
-        reply = await this.#handle(exchange, match, caller);
+        reply = await this.#handle(exchange, match, caller, link);
       }
       const bytes = (reply.body as string | Uint8Array | undefined)?.length ?? 0;
       // Count the response towards the memory budget. Only a read may be refused for exceeding it,
@@ -223,12 +224,19 @@ export class Gateway {
     return this.#callers.acquire(authorization, addressOf);
   }
 
-  async #handle(exchange: Exchange, match: Match, caller: Caller): Promise<Reply> {
+  async #handle(exchange: Exchange, match: Match, caller: Caller, link: Link): Promise<Reply> {
     const [route, params] = [match.route!, match.params!];
+    const previous = link.requests > 1 ? link.answered : null;
     const reading = exchange.readBody(this.#options.maxBodyBytes, [caller, this.#budget]);
     if (caller.connected === null) await Promise.all([caller.client, reading]);
     const bytes = await reading;
-    if (exchange.header("content-encoding") !== undefined) {
+    // Pipelined requests are applied in order, and not at all once the connection is closing.
+    if (previous !== null) {
+      await previous;
+      if (!link.writable) throw invalid("the connection was closed after an earlier request");
+    }
+    const coding = exchange.header("transfer-encoding")?.toLowerCase() ?? "chunked";
+    if (exchange.header("content-encoding") !== undefined || coding !== "chunked") {
       throw new Problem(415, "unsupported", "the body must not be compressed");
     }
     if (route.withoutKey !== undefined && exchange.header("idempotency-key") !== undefined) {

@@ -31,6 +31,9 @@ export class HttpRequest extends IncomingMessage {
   /** Receives each chunk of the body, then `null`. Without it, the body is discarded. */
   onBody: ((chunk: Uint8Array | null) => void) | null = null;
 
+  /** Called if the body is malformed or the connection ends before it is complete. */
+  onAbort: (() => void) | null = null;
+
   override push(chunk: Uint8Array | null): boolean {
     if (chunk === null) (this.socket as unknown as Link).onRequestRead();
     this.onBody?.(chunk);
@@ -60,6 +63,12 @@ export class Link extends Duplex {
   isOverLimit = false;
   /** Number of requests that have no complete response yet. */
   requests = 0;
+  /** The newest request that has no complete response yet. */
+  latest: HttpRequest | null = null;
+  /** Resolves when the newest request has been answered, or the connection has ended. */
+  answered: Promise<void> = Promise.resolve();
+  /** Whether the parser has rejected input. The connection ends after the pending responses. */
+  isMalformed = false;
   /** Deadline for the next request, or for the rest of the current one. */
   readDueMs = performance.now() + TRANSFER_MS;
   #writeDueMs = Infinity;
@@ -83,6 +92,19 @@ export class Link extends Duplex {
   /** Cancels the read deadline while the request that has just arrived awaits its response. */
   onRequestRead(): void {
     if (this.requests > 0) this.readDueMs = Infinity;
+  }
+
+  /**
+   * Handles input that cannot be parsed. Earlier requests may have been applied, so they must get
+   * their own responses instead of this error.
+   */
+  onMalformed(code: string | undefined): void {
+    if (this.isMalformed || !this.writable) return;
+    this.isMalformed = true;
+    if (this.latest !== null) return this.latest.onAbort?.();
+    const isTooLarge = code === "HPE_HEADER_OVERFLOW";
+    const status = isTooLarge ? "431 Request Header Fields Too Large" : "400 Bad Request";
+    this.end(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`);
   }
 
   /** Ends this stream but leaves the socket open, so that the caller can take it over. */
@@ -148,7 +170,7 @@ export class Link extends Duplex {
   }
 
   readonly #onData = (bytes: Uint8Array): void => {
-    if (this.writableEnded) {
+    if (this.writableEnded || this.isMalformed) {
       if ((this.#discardedBytes += bytes.length) > LINGER.bytes) this.destroy();
       return;
     }
@@ -217,12 +239,16 @@ function parse(link: Link, onRequest: OnRequest): void {
   server.on("request", (request, response) => {
     if (++link.requests > MAX_PIPELINED) return void link.destroy();
     link.readDueMs = performance.now() + TRANSFER_MS;
+    link.latest = request;
     response.on("close", () => {
-      if (--link.requests > 0 || link.writableEnded) return;
-      link.readDueMs = performance.now() + IDLE_MS;
+      if (--link.requests > 0) return;
+      link.latest = null;
+      if (link.isMalformed) link.end();
+      else if (!link.writableEnded) link.readDueMs = performance.now() + IDLE_MS;
     });
     onRequest(request, response, link);
   });
+  server.on("clientError", ({ code }: NodeJS.ErrnoException) => link.onMalformed(code));
   server.on("upgrade", ({ method, url, httpVersion, headers }, _, rest) => {
     if (link.requests > 0) return void link.destroy();
     link.detach();

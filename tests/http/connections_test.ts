@@ -1,6 +1,10 @@
 // Authentication, origins, limits and shutdown of the HTTP API (spec/http.md §1 to §3, §8).
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { freePorts } from "../support/free_ports.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { apiOf, codeOf, headOf, RawHttp, startBroker } from "./api.ts";
 
@@ -135,6 +139,57 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     await poll(async () => (await api("GET caches/sessions/entries/large")).status === 200);
   });
 
+  const entry = (key: string) => `caches/sessions/entries/${key}`;
+  const put = (key: string, ...headers: string[]) =>
+    `${headOf(broker, `PUT ${entry(key)}`, "Content-Length: 2", ...headers)}v1`;
+  /** Sends `text` in one write, and returns the statuses that arrive until the broker closes. */
+  const statusesOf = async (text: string) => {
+    using raw = await RawHttp.open(broker);
+    await raw.send(text);
+    return Array.from((await raw.until()).matchAll(/HTTP\/1.1 (\d+)/g), (match) => match[1]).join();
+  };
+
+  await test.step("pipelined requests are applied in order", async () => {
+    const pairs = Array.from(
+      { length: 7 },
+      (_, at) => put(`p${at}`) + headOf(broker, `GET ${entry(`p${at}`)}`),
+    );
+    const last = headOf(broker, "GET health", "Connection: close");
+    assertEquals(await statusesOf(pairs.join("") + last), `${"204,200,".repeat(7)}200`);
+  });
+
+  await test.step("an applied request gets its own response, whatever follows it", async () => {
+    const chunked = headOf(broker, `PUT ${entry("never")}`, "Transfer-Encoding: chunked");
+    assertEquals(await statusesOf(`${put("a")}\0`), "204");
+    assertEquals(await statusesOf(`${put("a")}${chunked}1\r\nx\r\nzz\r\n`), "204,400");
+    assertEquals(await statusesOf(put("a", "Connection: close") + put("never")), "204");
+    assertEquals(await statusesOf(`${chunked}zz\r\n`), "400");
+    assertEquals((await api(`GET ${entry("never")}`)).status, 404);
+  });
+
+  await test.step("no request is applied after a response that closes the connection", async () => {
+    const refused = `${headOf(broker, "POST nothing", "Content-Length: 2")}{}`;
+    assertEquals(await statusesOf(refused + put("never")), "404");
+    assertEquals((await api(`GET ${entry("never")}`)).status, 404);
+  });
+
+  await test.step("a later request's malformed or oversized head is refused", async () => {
+    const heads = [["\0", 400], [headOf(broker, "GET health", `X: ${"x".repeat(70_000)}`), 431]];
+    for (const [head, status] of heads) {
+      using raw = await RawHttp.open(broker);
+      await raw.send(headOf(broker, "GET health"));
+      await raw.until(/}\n/);
+      await raw.send(`${head}`);
+      assertMatch(await raw.until(), new RegExp(`^HTTP/1.1 ${status}`));
+    }
+  });
+
+  await test.step("a body with a compressing transfer coding is refused", async () => {
+    const coding = ["Transfer-Encoding: gzip, chunked", "Connection: close"];
+    const head = headOf(broker, `PUT ${entry("never")}`, ...coding);
+    assertEquals(await statusesOf(`${head}1\r\nx\r\n0\r\n\r\n`), "415");
+  });
+
   await test.step("pipelining too many HTTP requests closes the connection", async () => {
     using raw = await RawHttp.open(broker);
     await raw.send(headOf(broker, "POST queues/mail/claims", "Content-Length: 0").repeat(100));
@@ -188,4 +243,24 @@ Deno.test("quotas and connection limits apply to HTTP callers", async () => {
 Deno.test("FELIX_HTTP_API=false leaves only WebSocket", async () => {
   await using broker = await startBroker({ env: { FELIX_HTTP_API: "false" } });
   assertEquals((await apiOf(broker)("GET health")).status, 426);
+});
+
+Deno.test("a port whose upload was reset can connect again at once", async () => {
+  await using broker = await startBroker();
+  const open = async (localPort: number) => {
+    const tcp = connect({ host: "127.0.0.1", port: broker.port, localPort });
+    await once(tcp, "connect");
+    const socket = connectTls({ socket: tcp, servername: "localhost", ca: broker.ca });
+    await once(socket, "secureConnect");
+    return { tcp, socket: socket.on("error", () => {}) };
+  };
+  const head = headOf(broker, "PUT caches/sessions/entries/a", "Content-Length: 1000000");
+  const [port] = await freePorts(1);
+  // Only some resets go unreported, so repeat.
+  for (let round = 0; round < 200; round++) {
+    const { tcp, socket } = await open(port!);
+    await new Promise((done) => socket.write(head + "x".repeat(300_000), done));
+    await once(tcp.resetAndDestroy(), "close");
+    socket.destroy();
+  }
 });

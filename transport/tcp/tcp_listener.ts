@@ -146,7 +146,11 @@ export class TcpListener implements RenewableListener {
 
   #onArrival(socket: Socket): void {
     const key = connectionKey(socket);
-    if (this.#waiting.size >= MAX_WAITING || this.#arrivals.has(key)) return void socket.destroy();
+    // The kernel reuses addresses and ports only after a connection has ended, but the runtime
+    // sometimes fails to report a reset.
+    const stale = this.#arrivals.get(key);
+    if (stale !== undefined) this.#fail(stale, "the connection was replaced");
+    if (this.#waiting.size >= MAX_WAITING) return void socket.destroy();
     const arrival: Arrival = { key, socket, deadline: this.#deadlineOf(key) };
     this.#arrivals.set(key, arrival);
     socket.on("error", (error) => this.#fail(arrival, error.message));
