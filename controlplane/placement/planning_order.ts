@@ -2,8 +2,10 @@
 // leaderless shards, then under-replicated ones, then the rest. Shards whose last move was
 // abandoned go last.
 
+import { leaderCapacity } from "./choose.ts";
 import { isHalted } from "./evidence.ts";
 import { isMoving, type Pass } from "./pass.ts";
+import { isOverShare } from "./rules/balance.ts";
 import type { Shard } from "./shard.ts";
 
 function urgency({ fleet }: Pass, shard: Shard): number {
@@ -13,6 +15,16 @@ function urgency({ fleet }: Pass, shard: Shard): number {
   const isWhole = assignment.replicas.length >= owner.factor - 1 &&
     assignment.replicas.every((id) => fleet.standing(shard, id) === "live" && !isHalted(shard, id));
   return isWhole ? 2 : 1;
+}
+
+/**
+ * How many more shards of this shard's stream its leader has than an even share, if that broker is
+ * to give up leaders. Moving those first spreads each stream while the totals are balanced.
+ */
+function excessOf(pass: Pass, shard: Shard): number {
+  const leader = shard.assignment?.leader;
+  if (leader === undefined || !isOverShare(pass, leader)) return 0;
+  return Math.max(0, -leaderCapacity(pass.fleet, shard, leader).worker);
 }
 
 /** The shards of a pass in the order of their urgency. */
@@ -25,8 +37,11 @@ export function planningOrder(pass: Pass): Shard[] {
       shard,
       rank: urgency(pass, shard) + (wasGivenUp ? 3 : 0),
       started: wasGivenUp ? assignment.move_started_at_millis! : 0,
+      excess: excessOf(pass, shard),
     };
   });
   // The sort is stable, so ties stay in key order.
-  return ranked.sort((a, b) => a.rank - b.rank || a.started - b.started).map(({ shard }) => shard);
+  return ranked.sort((a, b) => a.rank - b.rank || a.started - b.started || b.excess - a.excess).map(
+    ({ shard }) => shard,
+  );
 }

@@ -172,6 +172,21 @@ Deno.test("with one worker each, a rolling restart leaves every stream's leaders
   for (const [name, { length }] of led) assert(length <= 3, `${name} leads ${length} of 6`);
 });
 
+Deno.test("balancing first moves leaders of the stream that is spread least evenly", () => {
+  const cluster = open({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
+  settle(cluster);
+  // `node-3` leads nothing, as after its restart, and each other broker leads all of one stream.
+  for (const [key, assignment] of cluster.assignments) {
+    const { stream, shard } = assignment;
+    const leader = `node-${stream === "s2" ? 1 : stream === "s3" ? 2 : 1 + shard % 2}`;
+    const replicas = members(assignment).filter((id) => id !== leader);
+    cluster.assignments.set(key, { ...assignment, leader, replicas });
+  }
+  settle(cluster);
+  const led = Map.groupBy(cluster.assignments.values(), (one) => `${one.stream} ${one.leader}`);
+  for (const [name, { length }] of led) assert(length <= 3, `${name} leads ${length} of 6`);
+});
+
 Deno.test("workers: a machine can be evicted when all other machines have a replica", () => {
   const cluster = open({ ...THREE, machines: [2, 2, 2] });
   settle(cluster);
