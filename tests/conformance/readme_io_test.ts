@@ -125,7 +125,7 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
     const [script] = await blocksOf("docs/http.md", "sh");
     const [greeted] = /curl -H.*\n.*/.exec(broker.stdout)!;
     const printed = await shell.type(
-      `${script}${greeted}`.replaceAll("127.0.0.1:5000", broker.broker)
+      `${script!.replaceAll("127.0.0.1:5000", broker.broker)}${greeted}`
         .replace(".felix/token", `${broker.state}/token`).replaceAll("mail", "letters-2"),
     );
     assertMatch(printed, /"id":"order-7","data":\{"to":"ada"\}[^]*"key":"ada","text":"hello"/);
