@@ -135,7 +135,7 @@ Deno.test("a child's outcome outlasts its TTL until the parent releases it", asy
   assertEquals(await states(), ["expired", "expired", "expired"]);
 });
 
-Deno.test("a reader of job state changes is told when it has missed some", async () => {
+Deno.test("a read of job state changes reports that some were missed", async () => {
   const world = await GroupWorld.open();
   const read = (after?: string) =>
     world.groups.queries.changes("workers", world.group(), after, 0, new AbortController().signal);
