@@ -51,7 +51,9 @@ export class GroupJobs {
     const progress = this.#progress;
     const open = this.#openStatusOf(offset);
     if (open === null) await progress.commit();
-    const record = await this.#on.history.recordOf(progress.owner, offset);
+    // An open job's state comes from memory, so its errors must not lag behind in the journal.
+    const pending = progress.pendingFailuresOf(offset);
+    const record = await this.#on.history.recordOf(progress.owner, offset, pending);
     if (open !== null) return { ...failuresOf(record), ...open };
     const { outcome } = record;
     if (outcome === undefined) return await this.#oldOutcomeOf(offset);

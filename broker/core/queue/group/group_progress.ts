@@ -130,6 +130,11 @@ export class GroupProgress implements TrackerObserver {
     return outcomes.size > 0 && outcomes.has(outcomeKey(this.#name, this.epochs.epoch, offset));
   }
 
+  /** The job's failed attempts that are not committed yet. */
+  pendingFailuresOf(offset: number): JobEvent[] {
+    return this.#events.filter((each) => each.offset === offset && each.kind === EventKind.failed);
+  }
+
   /**
    * Queues an event for the job's history. The next commit writes it before the entry that finishes
    * or retries the job. `claim` is the delivery that the event ends. Journals before version 4

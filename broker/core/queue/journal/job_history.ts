@@ -87,14 +87,15 @@ export class JobHistory {
     return !this.#writing.has(key);
   }
 
-  /** The committed events of one job. @throws {StorageError} */
-  async recordOf(owner: string, offset: number): Promise<JobRecord> {
+  /** The committed events of one job, followed by `pending`. @throws {StorageError} */
+  async recordOf(owner: string, offset: number, pending: readonly JobEvent[]): Promise<JobRecord> {
     const parts = this.#journal.jobs.history.partsAt(owner, offset)
       .filter(({ from, to }) => from <= offset && offset < to);
     const events = (await this.read(parts)).flatMap((all) =>
       all.filter((event) => event.offset === offset)
-    );
-    // A crash during a merge leaves some events in two entries, so deduplicate them.
+    ).concat(pending);
+    // Deduplicate: a crash during a merge leaves events in two entries, and a pending event may
+    // have just been stored.
     const failures = new Map<string, JobEvent>();
     for (const event of events) {
       if (event.kind === EventKind.failed) {

@@ -63,6 +63,17 @@ Deno.test("a job's times, attempts and last five errors survive a crash", async 
   assertEquals((await texts()).length, 5);
 });
 
+Deno.test("a retrying job shows its error before the nack is committed", async () => {
+  const world = await GroupWorld.open();
+  await addNumbered(world, 1);
+  const { token } = await claim(world, 1);
+  const nacked = world.group().nack(0, 1, 60_000, { token, reason: "failed", detail: "boom" });
+  const early = await statusOf(world, 0);
+  await nacked;
+  assertEquals([early.state, early.errors?.map(({ text }) => text)], ["retrying", ["boom"]]);
+  assertEquals((await statusOf(world, 0)).errors, early.errors);
+});
+
 Deno.test("a delayed job keeps the time at which it was added", async () => {
   const world = await GroupWorld.open();
   const addedMs = world.wallMs;
