@@ -43,7 +43,7 @@ export type Grants = WithOptional<AllGrants, "allowsGroup" | "sees">;
 
 /** Turns a tenant and a token into grants. */
 export interface TokenVerifier {
-  /** @throws {AuthRefused} always this class; the promise rejects with nothing else */
+  /** Verifies a token. @throws {AuthRefused} and never any other error */
   verify(tenant: string, token: string): Promise<Grants>;
 }
 

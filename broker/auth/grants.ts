@@ -73,9 +73,7 @@ export interface Grants {
   readonly expiresAtSeconds: number;
   /** Ids of the credentials that the token was issued for (the `cids` claim), if any. */
   readonly credentialIds?: readonly string[] | undefined;
-  /**
-   * Whether the token allows inspecting every tenant's shards and subscriptions. Default: false.
-   */
+  /** Whether the token may inspect all tenants' shards and subscriptions. Default: false. */
   readonly viewsCluster?: boolean;
   /** Whether the token allows backing up and restoring every tenant's logs. Default: false. */
   readonly managesCluster?: boolean;
@@ -112,8 +110,6 @@ export function mayReadGroup(grants: Grants, stream: string, group: string): boo
 
 /** Turns a tenant and a token into grants. */
 export interface TokenVerifier {
-  /**
-   * @throws {AuthRefused} always this class; the promise rejects with nothing else
-   */
+  /** Verifies a token. @throws {AuthRefused} and never any other error */
   verify(tenant: string, token: string): Promise<Grants>;
 }

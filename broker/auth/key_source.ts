@@ -18,7 +18,10 @@ export interface AuthClock {
 export interface KeySource {
   /** Returns the tenant's cached keys, or `null` if the caller has to call `load`. */
   current(tenant: string): KeySet | null;
-  /** @throws {AuthRefused} `keys_unavailable`, `no_usable_keys`, `unknown_tenant` */
+  /**
+   * Loads the tenant's keys.
+   * @throws {AuthRefused} `keys_unavailable`, `no_usable_keys`, `unknown_tenant`
+   */
   load(tenant: string): Promise<KeySet>;
   /**
    * Fetches newer keys after a token named one that is not in `known`. Resolves with `known` itself

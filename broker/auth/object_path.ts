@@ -4,7 +4,7 @@
 
 const escaped = (text: string): string => text.includes("/") ? text.replaceAll("/", "%2F") : text;
 
-/** The path that follows the kind in a permission's object. */
+/** Builds the path in a permission's object, such as `t1/ns/jobs` in `stream:t1/ns/jobs`. */
 export function objectPath(tenant: string, namespace: string, name: string): string {
   return `${escaped(tenant)}/${escaped(namespace)}/${name}`;
 }

@@ -48,7 +48,7 @@ export function grantsFrom(claims: GrantClaims): ParsedGrants {
   return { grants: new TokenGrants(claims, patterns), unknown };
 }
 
-/** What a token's own permissions allow. */
+/** The grants that follow from the permissions listed in a token. */
 export class TokenGrants implements Grants {
   readonly tenant: string;
   readonly subject: string;

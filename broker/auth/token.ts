@@ -17,7 +17,10 @@ export interface TokenHeader {
   readonly kid: string | null;
 }
 
-/** @throws {AuthRefused} `token_too_large`, `malformed_token`, `bad_algorithm` */
+/**
+ * Parses a token's header.
+ * @throws {AuthRefused} `token_too_large`, `malformed_token`, `bad_algorithm`
+ */
 export function readHeader(token: string): TokenHeader {
   if (token.length > MAX_TOKEN_LENGTH) {
     throw new AuthRefused("token_too_large", "the token is larger than 64 KiB");
@@ -57,7 +60,7 @@ export async function verifySignature(
   return null;
 }
 
-/** @throws {AuthRefused} for the first invalid claim */
+/** Validates a token's claims. @throws {AuthRefused} for the first invalid claim */
 export function checkClaims(
   payload: Record<string, unknown>,
   tenant: string,
@@ -90,7 +93,7 @@ export function checkClaims(
   return { tenant, subject: sub, expiresAtSeconds: exp, permissions: perms, ...origin };
 }
 
-/** @throws {AuthRefused} `bad_tenant_id` (spec/auth.md §9.2) */
+/** Validates a tenant id. @throws {AuthRefused} `bad_tenant_id` (spec/auth.md §9.2) */
 export function checkTenantId(tenant: string): void {
   // deno-lint-ignore no-control-regex -- control characters are what it looks for
   const control = /[\u0000-\u001f\u007f-\u009f]/;

@@ -19,7 +19,7 @@ export type KeySourceConfig =
   | { readonly kind: "file"; readonly path: string }
   /** `{tenant}` in `url` is replaced by the percent-encoded tenant id. */
   | { readonly kind: "url"; readonly url: string; readonly staleMaxSeconds: number }
-  /** Base URL of a control plane. */
+  /** Keys come from the control plane whose base URL is `url`. */
   | { readonly kind: "controlplane"; readonly url: string; readonly staleMaxSeconds: number };
 
 export interface TokenVerifierOptions {

@@ -1,4 +1,4 @@
-// The verdict cache: its limits and invalidation.
+// Tests the limits and invalidation of the cache of verified tokens.
 
 import { assertEquals } from "@std/assert";
 import type { Grants } from "./grants.ts";

@@ -58,9 +58,9 @@ export interface CatalogOptions {
   readonly cacheMemoryBytes: number;
   /** Storage for durable streams and caches. Without it, durable streams are refused. */
   readonly store?: LogStore | null;
-  /** Shared by durable caches; required with `store`. */
+  /** The memory and compaction budgets shared by durable caches; required with `store`. */
   readonly cacheEnvironment?: CacheEnvironment;
-  /** Shared by consumer groups; required with `store`. */
+  /** The settings, counters and timers shared by consumer groups; required with `store`. */
   readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs" | "jobs">;
   /** Memory for delayed jobs, job ids and schedules, in bytes; default 512 MiB. */
   readonly jobMemoryBytes?: number;
@@ -72,9 +72,7 @@ export interface CatalogOptions {
   readonly retention?: RetentionPolicy;
   /** Whether this broker serves a shard; absent: it serves them all. */
   readonly serves?: (shard: CatalogShard) => boolean;
-  /**
-   * Whether replication, rather than the catalog, opens and closes a shard's logs. Default: false.
-   */
+  /** Whether replication, not the catalog, opens and closes a shard's logs. Default: false. */
   readonly isCopied?: (shard: CatalogShard) => boolean;
 }
 

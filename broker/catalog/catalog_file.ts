@@ -17,15 +17,11 @@ export interface CatalogFile {
   readonly tenants: readonly string[];
   readonly streams: readonly ListedStream[];
   readonly caches: readonly CacheDefinition[];
-  /**
-   * For a partial update, the previous entries that this catalog replaces; absent: it replaces all.
-   */
+  /** For a partial update, the previous entries that this one replaces; absent: all of them. */
   readonly replaces?: Pick<CatalogFile, "streams" | "caches">;
   /** The streams and caches deleted since the previous catalog. Their files are removed too. */
   readonly deleted?: readonly (StreamDefinition | CacheDefinition)[];
-  /**
-   * Gives each tenant, in this list and all later ones, the hidden cache that stores Kafka groups.
-   */
+  /** Gives each tenant, in this and all later lists, the hidden cache that stores Kafka groups. */
   readonly enablesKafka?: true;
   /** Set if the catalog file is blank, as opposed to containing an explicit empty list. */
   readonly isBlank?: true;

@@ -14,14 +14,14 @@ function ticks(cron: string, from: string, count: number, time_zone = "Europe/Be
 }
 
 Deno.test("a local time skipped by daylight saving fires once, at the end of the gap", () => {
-  // 02:00 becomes 03:00 at 01:00 UTC.
+  // On 29 March, local time jumps from 02:00 to 03:00 at 01:00 UTC.
   const expected = ["03-28T01:30", "03-29T01:00", "03-30T00:30"];
   assertEquals(ticks("30 2 * * *", "2026-03-28T00:00Z", 3), expected);
   assertEquals(ticks("30 2 * * *", "2026-03-29T01:10Z", 1), ["03-30T00:30"]);
 });
 
 Deno.test("a local time repeated by daylight saving fires once", () => {
-  // 03:00 becomes 02:00 at 01:00 UTC.
+  // On 25 October, local time goes back from 03:00 to 02:00 at 01:00 UTC.
   const expected = ["10-24T00:30", "10-25T00:30", "10-26T01:30"];
   assertEquals(ticks("30 2 * * *", "2026-10-24T00:00Z", 3), expected);
   // Compute the next tick from within the repeated hour, as a new leader might.

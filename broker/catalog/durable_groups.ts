@@ -49,7 +49,7 @@ interface Replicated {
    * For each open log of the journal, a function that pauses writes and returns a resume function.
    */
   pause: Partial<Record<JournalLogName, () => () => void>>;
-  /** Resolves when a log may be written again. */
+  /** For each log of the journal, a promise that resolves when it may be written again. */
   readonly paused: Record<JournalLogName, Promise<void>>;
 }
 
@@ -76,7 +76,7 @@ export class DurableGroups {
     store.onRetained = () => check(this.unlimitedBytes());
   }
 
-  /** Memory and counters of jobs. */
+  /** The memory usage and counters of job queues, shared by all shards. */
   get jobs(): GroupEnvironment["jobs"] {
     return this.#options.groups.jobs;
   }
@@ -126,7 +126,7 @@ export class DurableGroups {
     return opening;
   }
 
-  /** Like `of`, but returns `null` instead of creating a journal. */
+  /** Returns a shard's groups like `of`, but `null` if the shard has no journal yet. */
   existing(shard: StreamShard): ShardGroups | Promise<ShardGroups> | null {
     const known = this.#shards.has(shard) || this.#options.store.has("groups", keyOf(shard));
     return known ? this.of(shard) : null;

@@ -8,9 +8,7 @@ import { identityOf } from "./shard_keys.ts";
 export interface RefusedChange {
   readonly name: string;
   readonly error: string;
-  /**
-   * Whether a storage error caused the refusal, so that the same definition may be accepted later.
-   */
+  /** Whether a storage error caused the refusal, so that a later retry may succeed. */
   readonly isTransient?: boolean;
 }
 
@@ -50,9 +48,7 @@ export function register(
   }
 }
 
-/**
- * The result of `opening`, or `null` if the log is damaged; only that shard is then unavailable.
- */
+/** Awaits `opening`; `null` if the log is damaged, which makes only its shard unavailable. */
 export async function unlessDamaged<Opened>(
   opening: Promise<Opened>,
   name: string,

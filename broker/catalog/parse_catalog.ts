@@ -35,7 +35,7 @@ const Namespace = mapOf({
 const Tenant = mapOf({ id: Name, namespaces: listOf(Namespace, "name") });
 const Catalog = mapOf({ tenants: listOf(Tenant, "id") });
 
-/** @throws {CatalogError} */
+/** Parses the YAML text of a catalog file. @throws {CatalogError} */
 export function parseCatalog(text: string): CatalogFile {
   const document = readYaml(text);
   if (document === null) return { tenants: [], streams: [], caches: [], isBlank: true };

@@ -13,7 +13,10 @@ const FILE = parseCatalog(
   "tenants: [{ id: t, namespaces: [{ name: n, streams: [{ name: jobs, durable: true }] }] }]",
 );
 
-/** A shard is opened when its stream is `listed`, or later when it is `placed` on this broker. */
+/**
+ * Starts a broker. `when` selects whether it opens the shard as soon as the catalog lists the
+ * stream, or later, when the shard is placed on it.
+ */
 async function start(disk = new SimulatedDisk(), when: "listed" | "placed" = "listed") {
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
   let isServed = when === "listed";

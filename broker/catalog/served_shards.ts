@@ -12,7 +12,7 @@ export interface CatalogShard extends ShardKey {
 }
 
 export interface StreamPolicy {
-  /** Includes the broker's defaults; an absent limit is unlimited. */
+  /** The stream's retention, with the broker's defaults applied; an absent limit is unlimited. */
   readonly retention: RetentionPolicy;
   /** Whether the cleanup policy is `compact`, which exempts the stream from retention limits. */
   readonly isCompact: boolean;

@@ -4,7 +4,10 @@ import { assertEquals } from "@std/assert";
 import { awaitCatchUp } from "./catch_up.ts";
 import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 
-/** Returns when the wait ended and the level at which that was logged. The last answer repeats. */
+/**
+ * Runs the catch-up wait with these control plane `answers`, of which the last repeats. Returns the
+ * time at which the wait ended and the log level used to report that.
+ */
 async function outcome(...answers: (number | ControlPlaneError)[]): Promise<[number, string]> {
   let [nowMs, level] = [0, ""];
   const ask = <Answer>(): Promise<Answer> => {

@@ -44,10 +44,7 @@ export class ClusterClock implements BrokerClock {
   #baseMs: number;
   /** The wall-clock time of the last check if the clock was correct then; otherwise `NaN`. */
   #checkedMs: number;
-  /**
-   * Monotonic time since which every heartbeat response has reported a wrong clock; else
-   * `Infinity`.
-   */
+  /** Monotonic time since which all heartbeat responses report a wrong clock, or `Infinity`. */
   #differsSinceMs = Infinity;
   /** Monotonic time at which to stop waiting for the first comparison with the other brokers. */
   #uncheckedUntilMs = Infinity;

@@ -14,7 +14,7 @@ export function elapsedMs(from: Instant, to: Instant): number {
   return Math.max(to.monotonicMs - from.monotonicMs, to.wallMs - from.wallMs);
 }
 
-/** The part of the control plane's expiry timeout for which a broker relies on its lease. */
+/** How long a broker relies on its lease: three quarters of the control plane's expiry timeout. */
 export function usableLeaseMs(expiryTimeoutMs: number): number {
   return expiryTimeoutMs - expiryTimeoutMs / 4;
 }
@@ -55,12 +55,12 @@ export class Lease {
     return this.#usableMs;
   }
 
-  /** Whether the broker is a member at this moment. */
+  /** Whether the broker's lease from the control plane is still valid at `now`. */
   isValid(now: Instant): boolean {
     return this.remainingMs(now) > 0;
   }
 
-  /** Time left without another heartbeat. */
+  /** Milliseconds until the lease expires, unless another heartbeat renews it. */
   remainingMs(now: Instant): number {
     return this.#sent === null ? 0 : Math.max(0, this.#usableMs - elapsedMs(this.#sent, now));
   }

@@ -1,4 +1,4 @@
-// When a broker's lease is valid.
+// Tests when a broker's lease from the control plane is valid.
 
 import { assert, assertEquals } from "@std/assert";
 import { heartbeatDelayMs, heartbeatTimeoutMs } from "./heartbeat_schedule.ts";
@@ -36,7 +36,7 @@ Deno.test("lease: it expires while the host sleeps, and even if the clock is set
   assert(lease.isValid(at(11_249, -3_600_000)));
 });
 
-Deno.test("lease: a broker that is no longer live gives it up at once", () => {
+Deno.test("lease: it ends at once when the control plane reports the broker as not live", () => {
   for (const [lifecycle, next] of [["down", "register"], ["left", "stay_out"], ["?", "register"]]) {
     const lease = new Lease();
     lease.answer(at(0), at(1), LIVE);

@@ -75,9 +75,7 @@ export class LogCollector {
     if (this.#removing?.label === label) await this.#removing.done;
   }
 
-  /**
-   * Does the work that is due at the monotonic time `nowMs`. Failures are retried by a later call.
-   */
+  /** Does the work that is due at the monotonic time `nowMs`. A later call retries failures. */
   async collect(nowMs: number): Promise<void> {
     // Cached metadata may be outdated, so nothing is deleted before the first sync.
     if (this.#options.map.caches.next === null) return;
@@ -105,10 +103,7 @@ export class LogCollector {
     const { store, map, ask, log } = this.#options;
     const unknown = new Set(store.directories());
     const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
-    /**
-     * Returns the shards of `resource` that are on disk, and removes their directories from
-     * `unknown`.
-     */
+    /** Returns the shards of `resource` on disk, and removes their directories from `unknown`. */
     const claim = (resource: Resource): CatalogShard[] =>
       (lives.has(resource.incarnation ?? 0) ? shardsOf(resource) : []).filter((shard) =>
         KINDS[shard.kind].filter((kind) => unknown.delete(store.directoryOf(kind, shard))).length >

@@ -37,8 +37,8 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
   });
   let nowMs = 0;
   /**
-   * Applies an assignment and returns the logs in use and those set aside. `isReported`: whether
-   * the shard's leader has reported its replicas' offsets.
+   * Applies an assignment, runs the collector, and returns how many logs are in use and set aside.
+   * `isReported`: whether the shard's leader has reported its replicas' offsets.
    */
   const after = async (assigned: Partial<Assignment> | null, isReported = true) => {
     const copies = isReported ? { copies: [{ node_id: "b", durable_offset: 0 }] } : {};
@@ -74,7 +74,7 @@ Deno.test("collector: a log is moved aside if the new replicas may lack its reco
   }
 });
 
-Deno.test("collector: logs stay if their data directory is assigned to another id", async () => {
+Deno.test("collector: logs stay if their directory is assigned to another broker id", async () => {
   const { after } = await broker();
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });

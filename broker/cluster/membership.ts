@@ -34,9 +34,7 @@ export interface MembershipOptions {
   readonly registration: Registration;
   readonly counters: MembershipCounters;
   readonly log: Logger;
-  /**
-   * Called after every response with the enabled fleet features and the time the request was sent.
-   */
+  /** Called after each response with the enabled fleet features and the request's send time. */
   readonly onFeatures?: (features: ReadonlySet<string>, sent: Instant) => void;
   /** Receives the cluster's id, with every registration. */
   readonly onClusterId?: (id: string) => void;
@@ -53,7 +51,7 @@ export interface MembershipOptions {
 
 /** Fields of the responses to both registrations and heartbeats. */
 interface Terms {
-  /** Present only in the response to a registration. Earlier releases omit it. */
+  /** The cluster's id; only in the response to a registration. Earlier releases omit it. */
   readonly cluster_id?: string;
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;

@@ -19,7 +19,7 @@ export class NoKeySource extends ConfigError {
   }
 }
 
-/** @throws {ConfigError} `conflict`, `missing` */
+/** Rejects invalid combinations of settings. @throws {ConfigError} `conflict`, `missing` */
 export function checkCombinations(settings: ResolvedSettings): void {
   checkKeySource(settings);
   checkWorkers(settings);
@@ -255,9 +255,7 @@ function checkSizes(settings: ResolvedSettings): void {
   );
 }
 
-/**
- * Clients are redirected between workers, so each worker needs an address that clients can reach.
- */
+/** Checks that clients can reach each worker's address, as they are redirected between workers. */
 function checkWorkers(settings: ResolvedSettings): void {
   const name = "FELIX_BROKER_WORKERS";
   const workers = settings.number(name);

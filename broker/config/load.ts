@@ -44,7 +44,7 @@ export interface LoadedConfig {
   readonly configPath: string | null;
   /** `FELIX_*` environment variables that match no setting. */
   readonly unknown: readonly UnknownVariable[];
-  /** Other warnings for the operator. */
+  /** Warnings about the settings, other than unknown, ignored or unsupported ones. */
   readonly warnings: readonly string[];
   /** Settings that are set but ignored, because the Deno runtime has no such option. */
   readonly notApplied: readonly string[];
@@ -55,7 +55,7 @@ export interface LoadedConfig {
 /** The loaded settings, or a request to print the help or version. */
 export type LoadOutcome = LoadedConfig | { readonly mode: "help" | "version" };
 
-/** @throws {ConfigError} for the first problem found */
+/** Loads and validates the settings. @throws {ConfigError} for the first problem found */
 export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
   const { mode, configPath: flag, sets } = parseArguments(args);
   if (mode === "help" || mode === "version") return { mode };

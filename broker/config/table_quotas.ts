@@ -55,7 +55,7 @@ export type QuotaLimits = Values<typeof LIMITS>;
 
 /** A quota limit that is set for one tenant or principal, in place of the default. */
 interface Override {
-  /** `TENANT` or `TENANT/SUBJECT`. */
+  /** Whom the limit applies to: `TENANT`, or `TENANT/SUBJECT` for one principal. */
   readonly target: string;
   readonly scope: QuotaScope;
   readonly member: string;

@@ -164,7 +164,7 @@ function sorted(entries: readonly { readonly name: string }[]): string[] {
   return entries.map(({ name }) => name).sort();
 }
 
-/** The streams, or the caches, of one namespace during one request. */
+/** Serves one admin request on the streams, or on the caches, of a namespace. */
 class ResourceList {
   readonly #noun: "stream" | "cache";
   readonly #warnings: string[] = [];

@@ -24,7 +24,10 @@ export interface AdminAccess {
   readonly console: string;
 }
 
-/** Writes the operator's token and serves until the process ends. `link` signs in once. */
+/**
+ * Writes the operator's token and serves the admin API until the process ends. The returned `link`
+ * is a one-time sign-in link.
+ */
 export async function serveAdmin(
   { directory, jwksFile, tokenFile, devFile }: DevelopmentState,
   catalog: DevCatalog,

@@ -1,4 +1,4 @@
-// The ALPN port of a development broker is reused only while that cannot fail its start.
+// Tests that a development broker reuses its previous ALPN port only if binding it cannot fail.
 
 import { assertEquals } from "@std/assert";
 import { freeUdpPort } from "../../tests/support/free_ports.ts";

@@ -23,7 +23,6 @@ export interface BrokerPlan {
   readonly file: string;
 }
 
-/** A broker that serves, as `dev.json` lists it. */
 export interface RunningBroker {
   readonly id: string;
   /** Where clients reach it, `host:port`. */

@@ -39,7 +39,7 @@ const CREATED_FILE = "created.json";
 /** Folders of the data directory that hold the logs of each kind (spec/storage.md). */
 const LOG_FOLDERS = { streams: [".", "groups", "dead-letters"], caches: ["caches", "counters"] };
 
-/** The namespace `scope` of a catalog, if it has it. */
+/** Returns the catalog's entry for a tenant's namespace; `undefined` if there is none. */
 export function namespaceIn(
   { tenants }: CatalogDocument,
   { tenant, namespace }: Scope,
@@ -56,7 +56,7 @@ export class DevCatalog {
   readonly isInMemory: boolean;
   readonly #directory: string;
   readonly #extra: string | null;
-  /** Parsing thousands of streams takes about a second, so only a changed file is parsed. */
+  /** The last parsed catalog file, cached because thousands of streams take a second to parse. */
   #parsed: { readonly text: string; readonly document: CatalogDocument } | null = null;
   #last: Promise<unknown> = Promise.resolve();
 

@@ -11,7 +11,7 @@ const JWKS_FILE = "jwks.json";
 
 export interface DevelopmentKey {
   readonly kid: string;
-  /** Private half. Secret. */
+  /** The private key, which signs tokens and must stay secret. */
   readonly privateKey: CryptoKey;
   /** Path of the JWKS file with the public half. */
   readonly jwksFile: string;
@@ -25,7 +25,7 @@ export interface DevelopmentTokenRequest {
   readonly permissions: readonly string[];
   /** Seconds until it expires. */
   readonly ttlSeconds: number;
-  /** Default `felix-broker`. */
+  /** The token's audience; default `felix-broker`. */
   readonly audience?: string;
 }
 

@@ -1,16 +1,16 @@
 // Settings for an unconfigured broker in a folder where `deno task controlplane` is running. The
-// broker takes the first free slot of the development cluster, on loopback addresses.
+// broker takes the first unused broker id of the development cluster, on loopback addresses.
 
 import { ConfigError, readFileOrNull } from "@felix/service";
 import { join, resolve } from "@std/path";
 import { type ControlPlaneFile, planBrokers } from "./cluster.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 
-/** A broker slot in the local cluster. */
+/** A broker id of the local development cluster, locked for this process. */
 export interface LocalMember {
   /** Settings, as environment variables. */
   readonly env: Readonly<Record<string, string>>;
-  /** The slot is held for as long as this file is open. */
+  /** The lock file; this process holds the broker id for as long as it is open. */
   readonly lock: Deno.FsFile;
 }
 

@@ -34,7 +34,6 @@ class Refused extends Error {
   }
 }
 
-/** The SASL exchange of one connection, and its result. */
 export class Authentication {
   /** The authenticated client; `null` until authentication succeeds. */
   caller: Caller | null = null;
@@ -118,7 +117,7 @@ export class Authentication {
     }
   }
 
-  /** Why the connection must close now, or `null`. Renews a credential's token. */
+  /** Returns why the connection must close now, or `null`. Also renews its token when due. */
   check(nowMs: number): string | null {
     const broker = this.#broker;
     if (this.caller === null) {
@@ -132,7 +131,7 @@ export class Authentication {
     return hasExpired(grants, broker.wallMs() / 1000) ? "its token has expired" : null;
   }
 
-  /** Releases the connection's quota after it has closed. */
+  /** Releases the connection's share of the connection quotas. Call it once it has closed. */
   release(): void {
     this.#isReleased = true;
     this.#seats.release();

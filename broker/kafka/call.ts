@@ -59,7 +59,7 @@ export type Handler<Api extends ApiName> = (
 /** An element of a list in a response. */
 export type Item<List> = NonNullable<List> extends readonly (infer Element)[] ? Element : never;
 
-/** Why a request, or a part of it, failed. Responses that have no message omit it. */
+/** Why a request, or a part of it, failed. Responses without a message field send only the code. */
 export interface Failure {
   readonly errorCode: number;
   readonly errorMessage: string;

@@ -16,7 +16,7 @@ const SOURCE = { topic: 1, default: 5 } as const;
 /** The configs that a client can set per topic, which are reported with the source `topic`. */
 const OWN = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
 
-/** Accepted and ignored, because they tune what Felix does differently or not at all. */
+/** Kafka topic settings that are accepted but ignored, because Felix has no direct equivalent. */
 const IGNORED = new Set([
   "compression.type",
   "delete.retention.ms",

@@ -22,7 +22,7 @@ const MAX_UNHANDLED_BYTES = 64 * 1024 * 1024;
 /** Request handling pauses at this many unsent bytes, or this many outstanding responses. */
 const MAX_UNSENT_BYTES = 1024 * 1024;
 const MAX_OWED = 256;
-/** Kafka's `connections.max.idle.ms`; clients close theirs after nine minutes. */
+/** Idle timeout, as Kafka's `connections.max.idle.ms`. Clients close idle ones after 9 minutes. */
 const IDLE_MS = 600_000;
 /** Timeout for the client to read one write. */
 const WRITE_MS = 120_000;
@@ -49,7 +49,7 @@ export class KafkaConnection implements SocketReceiver, Link {
   readonly #frames = new Frames();
   readonly #owed: Owed[] = [];
   readonly #closed = Promise.withResolvers<void>();
-  /** `finishing`: no further request is handled, and it closes after the last response. */
+  /** In `finishing`, the connection handles no new request and closes after its last response. */
   #state: "open" | "finishing" | "closed" = "open";
   #isHandling = false;
   /** The API of the request that is being handled. */
@@ -104,9 +104,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     void this.#handleFrames();
   }
 
-  /**
-   * Closes the connection if a deadline has passed or its token is invalid. Called every second.
-   */
+  /** Closes the connection if a deadline has passed or its token is invalid. Runs each second. */
   sweep(nowMs: number): void {
     this.readAhead.sweep(nowMs);
     const ended = this.#authentication.check(nowMs);
@@ -213,9 +211,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     return await handler(body, { kafka: this.#kafka, link: this, caller, version, clientId });
   }
 
-  /**
-   * Handles an unsupported version. Only ApiVersions can be answered; others close the connection.
-   */
+  /** Handles an unsupported version: answers ApiVersions, and otherwise closes the connection. */
   #unsupported(frame: Uint8Array): void {
     const { apiKey, apiVersion, correlationId } = decodeHeader(frame);
     if (apiKey !== API_VERSIONS_KEY) {

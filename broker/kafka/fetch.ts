@@ -13,9 +13,7 @@ const SMALL_BYTES = 64 * 1024;
 /** From this version on, a request names its topics by id. */
 const BY_ID_VERSION = 13;
 
-/**
- * Handles Fetch; resolves once `minBytes` are read, a partition fails or `maxWaitMs` has passed.
- */
+/** Handles Fetch; resolves once `minBytes` are read, a partition fails or `maxWaitMs` passes. */
 export async function fetch(request: Request<"Fetch">, call: Call): Promise<Response<"Fetch">> {
   // This broker never creates fetch sessions, so any non-zero session id is unknown.
   if (request.sessionId !== 0) return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };

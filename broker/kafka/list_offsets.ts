@@ -21,9 +21,7 @@ interface Found {
 
 const NOTHING: Found = { offset: -1, timestamp: -1 };
 
-/**
- * Handles ListOffsets: a partition's earliest or latest offset, or its first at or after a time.
- */
+/** Handles ListOffsets: a partition's earliest or latest offset, or the offset for a time. */
 export async function listOffsets(
   request: Request<"ListOffsets">,
   call: Call,

@@ -15,7 +15,7 @@ import { Credentials } from "./credentials.ts";
 import { Coordinator } from "./groups/coordinator.ts";
 import { topicAdminOf } from "./topic_admin.ts";
 
-/** What the listener takes from the process. */
+/** The certificates and I/O dependencies that the process gives the Kafka listener. */
 export interface KafkaOptions {
   readonly tls: KeyPair;
   /** CA in PEM whose certificates clients must present; `null`: none are required. */
@@ -24,7 +24,7 @@ export interface KafkaOptions {
   readonly fetch: typeof fetch;
   /** Where credentials are exchanged; `null`: only tokens are accepted. */
   readonly controlPlane: GatewayOptions["controlPlane"];
-  /** Default: real sockets. */
+  /** Opens the listening socket; tests may replace it. Default: a real socket. */
   readonly listen?: typeof listenToSockets | undefined;
 }
 

@@ -42,9 +42,7 @@ export class Partition implements Watchable {
     for (const wake of this.#waiting) wake();
   };
 
-  /**
-   * Shares one wait for replication among all requests, so none pile up while followers are down.
-   */
+  /** Shares one wait for replication among all requests, so none pile up if followers are down. */
   #followReplication(): void {
     const { eventsEnd } = this.shard;
     if (this.#isReplicating || this.log.replicated >= eventsEnd) return;

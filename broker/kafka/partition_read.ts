@@ -15,7 +15,7 @@ type PartitionResponse = NonNullable<TopicResponse["partitions"]>[number];
 
 /** Maximum bytes per read of the log. */
 const PAGE_BYTES = 1024 * 1024;
-/** An upper bound for a batch header and a record's own fields. */
+/** An upper bound on the bytes of a Kafka batch header plus one record's framing. */
 const OVERHEAD_BYTES = 96;
 const NO_RECORDS = new Uint8Array(0);
 

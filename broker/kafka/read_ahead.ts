@@ -11,18 +11,15 @@ const MAX_CONNECTION_BYTES = 4 * 1024 * 1024;
 const MAX_LISTENER_BYTES = 64 * 1024 * 1024;
 const KEEP_MS = 2000;
 
-/**
- * Returns a matching prefetched read, if one fits in `budget`, and deducts its size from `budget`.
- */
+/** Returns a matching prefetched read that fits in `budget`, and deducts its size from `budget`. */
 export type Prepared = (read: PartitionRead, budget: ResponseBudget) => PartitionRead | undefined;
 
-/** What all connections of a listener share. */
+/** The state that all connections of the Kafka listener share. */
 interface Listener {
   readonly broker: BrokerContext;
   responseBytes: number;
 }
 
-/** Prefetches the reads that one connection is expected to request next. */
 export class ReadAhead {
   readonly #listener: Listener;
   #planned: PartitionRead[] = [];

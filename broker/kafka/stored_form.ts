@@ -13,7 +13,7 @@ const RESERVED_BYTES = 6;
 const NULL_VALUE = 1;
 /** Size of the flags and the timestamp in the `felix.kafka` header's value. */
 const VALUE_BYTES = 9;
-/** Size of a block with no key or user headers: length, flags, header count and `felix.kafka`. */
+/** Size of a stored record's key and headers if it has only the `felix.kafka` header. */
 const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + 2 + NAME.length + 4 + VALUE_BYTES;
 const TWO_TO_32 = 2 ** 32;
 
@@ -143,10 +143,7 @@ function isReserved(bytes: Uint8Array, start: number, end: number): boolean {
   return end - start >= RESERVED_BYTES && matches(bytes, start, RESERVED_BYTES);
 }
 
-/**
- * Whether the `length` bytes at `start` equal the first `length` bytes of the header name
- * `felix.kafka`.
- */
+/** Whether the `length` bytes at `start` are a prefix of the header name `felix.kafka`. */
 function matches(bytes: Uint8Array, start: number, length: number): boolean {
   for (let at = 0; at < length; at++) if (bytes[start + at] !== NAME[at]) return false;
   return true;

@@ -1,4 +1,4 @@
-// Kafka records through their stored form and back.
+// Tests that Kafka records round-trip through their stored form.
 
 import { BatchWriter, decodeFetched, KafkaError } from "@felix/kafka";
 import { decodeRecordBlock, encodeRecordBlock } from "@felix/wire";

@@ -21,9 +21,9 @@ export interface TopicName {
 /** A topic to create. A limit is per partition; `null`: unlimited; `undefined`: the default. */
 export interface NewTopic extends TopicName {
   readonly shards: number;
-  /** `null`: the cluster's default. */
+  /** Replicas per partition; `null` for the cluster's default. */
   readonly replicationFactor: number | null;
-  /** Rounded up to whole seconds. */
+  /** The retention time, which is rounded up to whole seconds. */
   readonly maxAgeMs: number | null | undefined;
   readonly maxBytes: number | null | undefined;
   readonly isCompact: boolean;
@@ -56,16 +56,11 @@ interface Answer {
   readonly status: number;
   readonly code: string;
   readonly message: string;
-  /**
-   * Whether this is the reply to a retry, in which case an earlier attempt may have made the
-   * change.
-   */
+  /** Whether this answers a retry, in which case an earlier attempt may have made the change. */
   readonly isRetry: boolean;
 }
 
-/**
- * Timeout of a request to one control plane; longer than a new cluster waits for its first brokers.
- */
+/** Timeout of a request to one control plane; it outlasts a new cluster's wait for brokers. */
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 25_000;
 const DONE: Outcome = { kind: "done", message: "" };

@@ -3,7 +3,7 @@
 
 /** Something that can end a wait early. */
 export interface Watchable {
-  /** Each is called when the state may have changed. */
+  /** The callbacks of waiting requests; each is called when the state may have changed. */
   readonly watchers: { add(wake: () => void): void; delete(wake: () => void): void };
 }
 

@@ -27,7 +27,7 @@ const ADDRESSES = [
   "FELIX_BROKER_METRICS_BIND",
 ];
 
-/** Settings whose port is one higher for each worker, as Kafka's operators expect. */
+/** Settings whose port increases by one for each worker, as is usual for Kafka brokers. */
 const KAFKA_ADDRESSES = ["FELIX_KAFKA_LISTEN", "FELIX_KAFKA_ADVERTISE_ADDR"];
 
 const Port = z.number().int().min(1).max(65_535);
@@ -72,9 +72,7 @@ export interface Machine {
   readonly bind: string;
   /** How many brokers the machine runs, not counting those that are being retired. */
   readonly workers: number;
-  /**
-   * Whether the machine's directory still has `FOUNDING_FILE`, which allows creating the cluster.
-   */
+  /** Whether the machine's directory still has `FOUNDING_FILE`, so it may create the cluster. */
   readonly mayFound: boolean;
   /** Whether the broker reads a configuration file, whose settings a variable would override. */
   readonly hasConfigFile?: boolean;
@@ -82,7 +80,7 @@ export interface Machine {
 
 type Variables = Record<string, string>;
 
-/** Allows the cluster to be created and holds its first tenant; removed after the first start. */
+/** Permits creating the cluster and holds its first tenant; removed after the first start. */
 export const FOUNDING_FILE = "founding.json";
 
 /** Parses `cluster.json`; `text` is `null` if there is none. @throws {ConfigError} `bad_file` */
@@ -200,7 +198,7 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
   };
   for (const name of [...ADDRESSES, ...KAFKA_ADDRESSES].filter((name) => name in variables)) {
     const own = KAFKA_ADDRESSES.includes(name) ? kafkaPortOf : portOf;
-    // Port 0 lets the system choose.
+    // Shift the port for this worker, except port 0, which lets the system choose.
     variables[name] = variables[name]!
       .replace(/(?<=:)[1-9]\d*$/, (port) => `${own(Number(port), worker)}`);
   }

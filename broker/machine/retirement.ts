@@ -26,7 +26,7 @@ export interface Retirement {
   readonly ask: <Answer>(method: "GET" | "POST" | "DELETE", path: string) => Promise<Answer>;
   /** Starts a worker whose exit does not stop the server. */
   readonly start: (worker: number) => SurplusProcess;
-  /** Resolves to false if the server is stopping. */
+  /** Waits `ms` milliseconds; resolves to false if the server is stopping. */
   readonly pause: (ms: number) => Promise<boolean>;
   readonly print: (line: string) => void;
 }

@@ -30,10 +30,7 @@ export function countWorkers(wanted: string | number, resources: () => Resources
   throw new ConfigError("bad_argument", `--workers takes 1 to ${MAX_WORKERS}, or auto`);
 }
 
-/**
- * The numbers of the workers that are beyond the machine's configured count but still have a data
- * directory.
- */
+/** The numbers of the workers beyond the configured count that still have a data directory. */
 export function surplusWorkers({ workers, dataDirectory }: Machine): number[] {
   return Array.from({ length: MAX_WORKERS - workers }, (_, at) => workers + 1 + at)
     .filter((worker) => existsSync(join(dataDirectory, workerDirectory(worker))));

@@ -21,7 +21,7 @@ export interface ClusterMetrics {
   readonly heartbeatAgeMs: () => number;
   /** Number of shards assigned to any broker. */
   readonly assignments: () => number;
-  /** Shards of this broker whose records are in another data directory. */
+  /** Number of shards assigned to this broker whose records are in another data directory. */
   readonly refused: () => number;
   /** How far the wall clock is ahead of the cluster; 0 while within tolerance. */
   readonly clockOffsetMs: () => number;

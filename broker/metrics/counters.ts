@@ -88,7 +88,7 @@ export class PublishMetrics {
 /** Subscriptions and delivery (spec/operations.md §9.2). */
 export interface SubscribeMetrics {
   readonly requests: { ok: number; error: number; refused: number };
-  /** Payload bytes handed to writers. */
+  /** Payload bytes of the events written to subscribers. */
   bytes: number;
   /** Subscriptions ended by a failed write. */
   disconnects: number;
@@ -182,9 +182,9 @@ export interface ProcessMetrics {
   ready: 0 | 1;
   /** Gauge: how long the last drain took. */
   drainDurationMs: number;
-  /** Work cut off at shutdown, by subsystem. */
+  /** By subsystem, how often its work was aborted because it did not drain in time at shutdown. */
   readonly drainForced: Record<string, number>;
-  /** How late a coarse timer ran, in seconds. */
+  /** Event loop lag in seconds, measured as how late a periodic timer fires. */
   readonly eventLoopLag: Histogram;
 }
 
@@ -200,7 +200,7 @@ export interface KafkaGroupView {
   readonly positions: readonly { topic: string; partition: number; offset: number }[];
 }
 
-/** The Kafka listener, which replaces the callbacks when it starts. */
+/** Metrics of the Kafka listener, which sets the callback fields when it starts. */
 export interface KafkaMetrics {
   /** Requests by the name of their type. */
   readonly requests: Map<string, number>;
@@ -212,15 +212,15 @@ export interface KafkaMetrics {
 /** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
-  /** Absent if a program written for an earlier release built these counters itself. */
+  /** HTTP API counters; absent if a program written for an earlier release built this object. */
   readonly http?: GatewayCounters;
-  /** Absent if a program written for an earlier release built these counters itself. */
+  /** Kafka counters; absent if a program written for an earlier release built this object. */
   readonly kafka?: KafkaMetrics;
   readonly publish: PublishMetrics;
   readonly pipeline: PublishCounters;
   /** Subscriber queues. */
   readonly delivery: DeliveryCounters;
-  /** Delivery frames encoded, and deliveries that shared one. */
+  /** Counts of event frames encoded, and of deliveries that reused an encoded frame. */
   readonly encodes: EncodeStats;
   readonly subscribe: SubscribeMetrics;
   readonly cache: CacheMetrics;

@@ -4,7 +4,7 @@ import type { GroupMetrics } from "./counters.ts";
 import { counter, gauge, labelled } from "@felix/service";
 import type { Family } from "@felix/service";
 
-/** Every family of consumer groups; `inFlight` is read at a scrape. */
+/** The metric families of consumer groups; `inFlight` is called on each scrape. */
 export function groupFamilies(
   { polls, settled, records }: GroupMetrics,
   inFlight: () => number = () => 0,

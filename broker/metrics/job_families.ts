@@ -4,9 +4,7 @@ import { counter, type Family, gauge, labelled } from "@felix/service";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { JobEnvironment, ShardGroups } from "../core/mod.ts";
 
-/**
- * Maximum shards reported in each per-shard job metric; those with the highest values are chosen.
- */
+/** Maximum shards in each per-shard job metric; those with the highest values are reported. */
 const MAX_SHARDS = 100;
 
 export function jobFamilies(groups: DurableGroups | null): Family[] {

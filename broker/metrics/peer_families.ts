@@ -25,7 +25,7 @@ export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped"
 
 export interface PeerReadings {
   readonly counters: PeerCounters;
-  /** `null` if the broker holds no replicas. */
+  /** Replication metrics; `null` if the broker holds no replicas. */
   readonly replication: ReplicationReadings | null;
 }
 

@@ -5,15 +5,12 @@ import { type Family, type Sample, samples } from "@felix/service";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { StreamDefinition } from "../core/mod.ts";
 
-/**
- * Maximum queues with their own series. The first in name order are chosen, so that the choice is
- * stable.
- */
+/** Maximum queues with their own series: the first in name order, so that the choice is stable. */
 const MAX_QUEUES = 500;
 /** The `queue` label of all other queues. It cannot collide: real labels contain slashes. */
 const OTHER = "other";
 
-/** A value of one queue on one shard. */
+/** A metric value of one queue on one shard. */
 interface Part {
   readonly queue: string;
   readonly group?: string;

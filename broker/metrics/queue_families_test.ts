@@ -1,4 +1,4 @@
-// The bound on the gauges per queue.
+// Tests the limit on the number of queues that get their own gauges.
 
 import { assertEquals } from "@std/assert";
 import { combineParts } from "./queue_families.ts";

@@ -25,7 +25,7 @@ export class TenantCounters {
   readonly #rows = new Map<string, TenantRow>();
   readonly #overflow: TenantRow = emptyRow();
 
-  /** `maxTenants`: 0 or more. */
+  /** `maxTenants` (0 or more) get their own counters; further tenants share one set. */
   constructor(readonly maxTenants: number) {}
 
   /** The row of `tenant`; look it up once per stream or subscription and keep it. */

@@ -109,7 +109,7 @@ function firstConnected(one: Attempt, other: Attempt): Promise<Connection | null
   ]);
 }
 
-/** One call of `connect`. */
+/** One attempt to connect to a peer over one transport. */
 class Attempt {
   /** `null` after any error, including a malformed address from the cluster map. */
   readonly done: Promise<Connection | null>;

@@ -19,9 +19,7 @@ export class FrameStream {
   #out: ByteWriter | null = null;
   /** Filled buffers that precede `#out`, waiting to be written. */
   #ready: ByteWriter[] = [];
-  /**
-   * An already written buffer. A busy stream reuses it; on an idle stream it is garbage-collected.
-   */
+  /** A written buffer that a busy stream reuses; on an idle stream it is garbage-collected. */
   #spare: WeakRef<ByteWriter> | null = null;
   #waitingBytes = 0;
   #isWriting = false;

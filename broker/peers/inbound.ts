@@ -53,7 +53,7 @@ export class Inbound {
   /** The peer's claimed id and the proof expected from it. */
   #introduced: { readonly node: string; readonly proof: Uint8Array } | null = null;
 
-  /** Does not read from the connection until `serve` is called. */
+  /** Creates the handler, which does not read from the connection until `serve` is called. */
   constructor(setup: InboundSetup, connection: Connection) {
     this.#setup = setup;
     this.#connection = connection;
@@ -134,10 +134,7 @@ export class Inbound {
     return true;
   }
 
-  /**
-   * Accepts the broker id in a hello message if the client certificate matches it; otherwise
-   * disconnects.
-   */
+  /** Accepts a hello's broker id if the client certificate matches it; otherwise disconnects. */
   #identify(message: PeerMessage): boolean {
     const isHello = message.kind === Kind.hello || message.kind === Kind.helloCapable;
     if (!isHello) this.#reject("not proven");
@@ -289,7 +286,7 @@ class Work {
     });
   }
 
-  /** Resolves when fewer than `bytes` are in progress. */
+  /** Resolves when the requests in progress total fewer than `bytes` bytes. */
   async below(bytes: number): Promise<void> {
     while (this.#bytes >= bytes) {
       await new Promise<void>((resolve) => this.#wake = resolve);

@@ -28,9 +28,7 @@ interface Waiter {
 
 /** A connection that this broker dialled. */
 export class Link {
-  /**
-   * Resolves to whether the peer's certificate was verified, so that auth challenges may be sent.
-   */
+  /** Resolves to whether the peer's certificate was verified, so that it may be challenged. */
   readonly reached: Promise<boolean>;
   /** Resolves to whether both ends authenticated, so that any request may be sent. */
   readonly ready: Promise<boolean>;
@@ -168,9 +166,7 @@ export class Link {
     return proven?.kind === Kind.proven;
   }
 
-  /**
-   * Exchanges broker ids and capabilities. Returns whether the peer is the broker that was dialled.
-   */
+  /** Exchanges broker ids and capabilities; returns whether the peer is the dialled broker. */
   async #greet(): Promise<boolean> {
     const { node } = this.#setup;
     const hello = await this.#exchange({ kind: Kind.helloCapable, node, bits: CAPABILITIES });

@@ -147,10 +147,7 @@ export class Peer {
     this.#setup.tcp!.onGone?.(this.#node);
   }
 
-  /**
-   * Periodically probes TCP, and replaces the QUIC connection once TCP works. The switch fails no
-   * request.
-   */
+  /** Probes TCP periodically; once it works, replaces the QUIC connection, failing no request. */
   #retryTcpLater(link: Link, address: string): void {
     const { later, settings } = this.#setup;
     this.#cancelTcpRetry = later(settings.tcpRetryMs, async () => {

@@ -64,10 +64,7 @@ export class Peers {
     };
   }
 
-  /**
-   * Opens the listeners.
-   * @throws {TransportError} `bind_failed`, `bad_certificate`
-   */
+  /** Opens the listeners. @throws {TransportError} `bind_failed`, `bad_certificate` */
   static async open(options: PeersOptions): Promise<Peers> {
     const settings = { ...DEFAULT_PEER_SETTINGS, ...options.settings };
     const { hostname, port, cert, key } = options;

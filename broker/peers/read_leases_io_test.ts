@@ -1,4 +1,5 @@
-// Lease messages reach only brokers that announce them; the others receive a plain fence.
+// Tests that read lease messages are sent only to brokers that announce support for them; other
+// brokers receive a plain fence request.
 
 import { assertEquals } from "@std/assert";
 import { nativeTransport } from "@felix/transport";
@@ -22,7 +23,7 @@ clusterTest("lease requests, grants and releases arrive intact", async (cluster)
   }
 });
 
-clusterTest("a broker without read leases is sent fences without lease fields", async (cluster) => {
+clusterTest("a broker without read lease support gets plain fence requests", async (cluster) => {
   const a = await cluster.start("broker-a");
   const { cert, key } = await issueCertificate(authority, { names: ["older"] });
   const address = { hostname: "127.0.0.1", port: 0 };

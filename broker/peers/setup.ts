@@ -75,7 +75,7 @@ export interface PeerSetup {
   readonly isCutOff: (node: string) => boolean;
   /** The QUIC engine. */
   readonly transport: Transport;
-  /** Absent: this broker uses QUIC only. */
+  /** The options for TCP connections; absent if this broker uses QUIC only. */
   readonly tcp?: TcpSetup | undefined;
   /** The current certificate, presented when dialling over TCP. */
   readonly clientCertificate: () => PeerCertificate;

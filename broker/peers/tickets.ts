@@ -23,9 +23,7 @@ export function newChallenge(): Uint8Array {
 export class Tickets {
   readonly #issued = new Map<string, (challenge: Uint8Array) => void>();
 
-  /**
-   * Issues a ticket. `challenged` is called at most once, when a peer returns it with a challenge.
-   */
+  /** Issues a ticket. `challenged` runs at most once, when a peer returns it with a challenge. */
   issue(challenged: (challenge: Uint8Array) => void): Uint8Array {
     const ticket = crypto.getRandomValues(new Uint8Array(TICKET_BYTES));
     this.#issued.set(ticket.toHex(), challenged);

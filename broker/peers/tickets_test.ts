@@ -1,4 +1,4 @@
-// A ticket is single-use, and a proof is valid for one listener only.
+// Tests peer authentication: a ticket is single-use, and a proof is valid for one listener only.
 
 import { assert, assertEquals } from "@std/assert";
 import { isProof, newChallenge, proofOf, Tickets } from "./tickets.ts";

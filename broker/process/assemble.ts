@@ -37,7 +37,7 @@ import { COMMIT, VERSION } from "./version.ts";
 export interface Parts {
   readonly settings: BrokerSettings;
   readonly catalog: ListedCatalog;
-  /** `null`: everything is in memory. */
+  /** The log storage; `null` if the broker keeps everything in memory. */
   readonly store: LogStore | null;
   /** Shard ownership; `null` if this broker serves every shard. */
   readonly view: ClusterView | null;

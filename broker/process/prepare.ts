@@ -14,7 +14,7 @@ import type { PeerIdentity } from "./certificates.ts";
 import { replaceSecret } from "./files.ts";
 
 export interface Prepared {
-  /** The operator's certificate; `null`: one is to be generated. */
+  /** The configured certificate and key; `null` if the broker must generate them. */
   readonly tls: KeyPair | null;
   /** CA of client certificates, in PEM; absent or `null`: none are required. */
   readonly clientCa?: string | null;

@@ -74,7 +74,7 @@ Deno.test("every file referenced by a setting is read and checked", async () => 
   assertEquals(prepared.keySource, { kind: "file", path: keys });
 });
 
-Deno.test("a member that could not renew its token does not start", async () => {
+Deno.test("a cluster member that has no way to renew its token does not start", async () => {
   const load = (env: Record<string, string>): BrokerSettings => {
     const member = { FELIX_NODE_ID: "b1", FELIX_NODE_ADVERTISE_ADDR: "10.0.0.1:5000" };
     const all = { FELIX_CONTROLPLANE_URL: "http://cp", ...member, ...env };

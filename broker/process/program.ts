@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 const isBundle = import.meta.url.endsWith(".js");
 
-/** A program that is started by another. */
+/** The programs that a broker or its launcher can start. */
 export type Program = "broker" | "controlplane" | "worker";
 
 const SOURCES: Readonly<Record<Program, string>> = {

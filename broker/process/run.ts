@@ -70,9 +70,9 @@ export async function runBroker(
 
 /** The process-wide components, as opposed to the per-worker `Parts`. */
 interface Links {
-  /** `null` for a standalone broker. */
+  /** The connection to the cluster; `null` for a standalone broker. */
   readonly cluster: ClusterLink | null;
-  /** `null` without additional workers. */
+  /** The additional workers; `null` if the broker has only its main thread. */
   readonly workers: Workers | null;
   readonly certificates: CertificateWatch;
   readonly host: BrokerHost;

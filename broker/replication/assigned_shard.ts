@@ -31,7 +31,7 @@ export interface AssignedShard {
   readonly reported?: Readonly<Record<string, number | undefined>>;
 }
 
-/** An assignment of `shard`; `isQuorum`: a majority acknowledges its writes. */
+/** Builds the replica set of `shard` from its assignment. `isQuorum`: writes need a majority. */
 export function assignedShard(
   shard: ShardKey,
   assignment: ShardAssignment,

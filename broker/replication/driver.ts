@@ -23,7 +23,7 @@ const STALL_TICKS = 5;
 const PROBES_PER_TICK = 64;
 /** How long a broker that shuts down waits for its followers to catch up. */
 const QUIESCE_MS = 1000;
-/** How long a broker that shuts down then waits for the control plane to name new leaders. */
+/** At shutdown, once followers have caught up, how long to wait for new leaders to be assigned. */
 const HAND_OVER_MS = 3000;
 const POLL_MS = 20;
 /**
@@ -199,7 +199,7 @@ export class ReplicationDriver {
     return unhealthy;
   }
 
-  /** Lag and halts of the followers of all shards that this broker leads. */
+  /** The largest lag and the number of halted followers, over all shards led by this broker. */
   standing(): FollowerStatus {
     let lagRecords = 0;
     let halted = 0;

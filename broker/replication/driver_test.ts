@@ -41,7 +41,7 @@ Deno.test("driver: a shard's leader reports the offsets of all its replicas", as
   assertEquals(a!.driver.takeReports(), [], "nothing has changed since");
 });
 
-Deno.test("driver: an unreplicated shard, or another broker's, is left alone", async () => {
+Deno.test("driver: it opens no replica of an unreplicated or another broker's shard", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({ replicas: [] });
   await brokers.assign({ replicas: ["c"], generation: 2 }, { ...SHARD, shard: 1 });
@@ -66,7 +66,7 @@ Deno.test("driver: a broker refuses a new leader for a shard that it does not kn
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
 });
 
-Deno.test("driver: a replica lets a leader it voted for fetch before the assignment", async () => {
+Deno.test("driver: a candidate may fetch after a vote, before its assignment arrives", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);

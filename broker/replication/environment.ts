@@ -11,7 +11,7 @@ export type Later = (delayMs: number, run: () => void) => () => void;
 
 /** The clocks of a broker, in milliseconds. */
 export interface Clocks {
-  /** Monotonic; it may stand still while the host is suspended. */
+  /** Monotonic time; it may stand still while the host is suspended. */
   readonly nowMs: () => number;
   /** Unix time; it may be stepped. */
   readonly wallMs: () => number;

@@ -120,7 +120,7 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
   }
 });
 
-Deno.test("faults: a batch racing a vote is refused or counted in its reply [FE8]", async () => {
+Deno.test("faults: a batch racing a vote is refused, or the vote includes it [FE8]", async () => {
   const seen = new Set<string>();
   for (let turns = 0; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
@@ -210,7 +210,7 @@ Deno.test("faults: only Quorum shards retain records until a majority has them [
   }
 });
 
-Deno.test("faults: a leader that cannot sync acknowledges nothing [CD5]", async () => {
+Deno.test("faults: a leader whose fsync fails does not acknowledge the write [CD5]", async () => {
   const { pass, a, b, c } = await three();
   const sync = Promise.withResolvers<void>();
   a.disk.beforeSync = () => sync.promise;
@@ -221,7 +221,7 @@ Deno.test("faults: a leader that cannot sync acknowledges nothing [CD5]", async 
   await refused;
 });
 
-Deno.test("faults: a follower that cannot sync does not count [CD6]", async () => {
+Deno.test("faults: a follower whose fsync fails is not counted in a majority [CD6]", async () => {
   const { pass, a, b } = await three();
   await pass("c");
   b.disk.beforeSync = () => Promise.reject(new StorageError("io", "the device is gone"));
@@ -233,7 +233,7 @@ Deno.test("faults: a follower that cannot sync does not count [CD6]", async () =
   assertEquals(isAcknowledged, true);
 });
 
-Deno.test("faults: a follower whose fsync failed counts only once reopened [CD6]", async () => {
+Deno.test("faults: a follower whose fsync failed refuses the resent batch too [CD6]", async () => {
   const { a, c } = await three();
   await logOf(a).append(recordOf("y"));
   const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
@@ -254,7 +254,7 @@ Deno.test("faults: a follower counts only for records that it has fsynced [CD6]"
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });
 
-Deno.test("faults: after a switch to Quorum, expired records count as committed", async () => {
+Deno.test("faults: on a switch to Quorum, records removed by retention are committed", async () => {
   const { brokers, pass, a } = await three(false);
   await pass("a");
   await write(a, "y");
@@ -294,7 +294,7 @@ Deno.test("faults: a replica is not reported as halted while it is rebuilt", asy
   assertEquals([a.throttle.rebuilding, a.report!.halted], [1, []]);
 });
 
-Deno.test("faults: a replica is not elected if its damaged peer has a longer log", async () => {
+Deno.test("faults: election fails if a replica with damaged history has a longer log", async () => {
   const own = { node: "a", lastGeneration: 1, end: 5, commit: 0 };
   const failsBeside = async (end: number) => {
     const answer = { kind: "fenced", lastGeneration: null, end, commit: 0 } as const;

@@ -18,10 +18,7 @@ export interface Fenced extends LogEnd {
  */
 const STRAGGLER_MS = 100;
 
-/**
- * Makes an election that has its majority wait briefly for the remaining voters, other than
- * `except`.
- */
+/** Makes an election with a majority wait briefly for the remaining voters, other than `except`. */
 export interface Stragglers {
   readonly later: Later;
   readonly except: string | null;

@@ -1,5 +1,5 @@
-// The logs of consumer groups follow their shard: they are fenced, taken from the best replica and
-// committed at its consistency (spec/replication.md §14).
+// Tests that a shard's group logs are replicated like its main log: fenced, taken from the most
+// advanced replica and committed at the shard's consistency (spec/replication.md §14).
 
 import { assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
@@ -99,7 +99,7 @@ Deno.test("group logs: a cursor is replicated only after the dead letters before
   assertEquals([await cursorsOf(b), b.driver.logOf(SHARD, LETTERS)!.tail], ["!x", 2]);
 });
 
-Deno.test("group logs: a follower that missed compacted dead letters gets cursors", async () => {
+Deno.test("group logs: cursors reach a follower that missed compacted dead letters", async () => {
   const { pass, a, b } = await three(false);
   await pass("b");
   await a.write(record("dead, and discarded"), LETTERS);

@@ -16,7 +16,7 @@ const record = (text: string) => [{ payload: new TextEncoder().encode(text) }];
 const filesOf = (disk: SimulatedDisk, pattern: RegExp) =>
   disk.paths().filter((path) => pattern.test(path));
 
-/** The records that clients wrote, as a broker holds them. */
+/** Returns the concatenated payloads of a broker's log, without generation-start records. */
 async function held({ driver }: TestDriver, name?: ShardLogName): Promise<string> {
   const log = driver.logOf(SHARD, name)!;
   return (await log.read(log.base)).records
@@ -96,7 +96,7 @@ Deno.test("health: replicas that were all restored from backup can elect a leade
   assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
 });
 
-Deno.test("health: after a restore, a leader serves only in an unused generation", async () => {
+Deno.test("health: after a metadata restore, a leader waits for an unused generation", async () => {
   const { brokers, pass, restart } = await three();
   brokers.stop("a");
   const { disk } = await restart("b", brokers.of("b").disk);
@@ -115,7 +115,7 @@ Deno.test("health: after a restore, a leader serves only in an unused generation
   assertEquals([await held(brokers.of("a")), brokers.of("a").report?.caughtUp], ["x", ["b", "c"]]);
 });
 
-Deno.test("health: an idle leader refills a follower that has lost its log", async () => {
+Deno.test("health: an idle leader resends its log to a follower that lost it", async () => {
   const { brokers, pass, restart, b } = await three();
   const again = await restart("b", LOSSES["a deleted directory"]!(b.disk, b.disk));
   await brokers.assign({});

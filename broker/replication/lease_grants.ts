@@ -12,7 +12,7 @@ import type { ReplicatedShard } from "./replica_setup.ts";
 export class LeaseGrants {
   readonly #nowMs: Clocks["nowMs"];
   readonly #later: Later;
-  /** When the grants of this broker's previous process have certainly expired. */
+  /** The time by which all read leases granted before this broker's restart have expired. */
   readonly #unknownUntilMs: number;
   readonly #grants = new Map<string, { readonly holder: Leadership; readonly untilMs: number }>();
   /** Functions that each wake one pending `waitOut`. */
@@ -26,8 +26,8 @@ export class LeaseGrants {
   }
 
   /**
-   * Records a read lease granted to `holder`. It replaces any earlier grant: `holder` is serving,
-   * so its predecessors' leases are over.
+   * Records a read lease granted to `holder`. It replaces any earlier grant, because `holder`
+   * serves only after its predecessors' leases have ended.
    */
   grant(shard: ReplicatedShard, holder: Leadership): void {
     this.#grants.set(labelOf(shard), { holder, untilMs: this.#nowMs() + GRANT_MS });

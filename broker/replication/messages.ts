@@ -32,11 +32,11 @@ export interface ReplicationBatch {
 
 /** A leader's request to a replica. */
 export type LogRequest =
-  /** Store these records. */
+  /** Tells the follower to store these records. */
   | { readonly kind: "records"; readonly batch: ReplicationBatch }
   /** The leader's log begins at `base`; reset or trim the follower's log to match. */
   | { readonly kind: "bootstrap"; readonly base: number }
-  /** Rebuild from `base`, without dropping committed records. */
+  /** Tells the follower to rebuild its log from offset `base`, keeping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
   /**
    * Reject older leaders from now on, and report where your log ends. With `lease`, a cache's
@@ -63,7 +63,7 @@ export type RefusalCode =
 export interface ReplicationRefusal {
   readonly kind: "refused";
   readonly code: RefusalCode;
-  /** The offset to continue from after `log_gap`, otherwise 0. */
+  /** With the code `log_gap`, the offset from which the leader must resend; otherwise 0. */
   readonly expected: number;
   readonly detail: string;
 }
@@ -86,7 +86,7 @@ export type LogAnswer =
   | { readonly kind: "fetched"; readonly batch: ReplicationBatch }
   | ReplicationRefusal;
 
-/** The answer to a fence for a log that holds nothing. */
+/** A replica's response to an election (fence) request if its log is empty. */
 export const EMPTY_LOG = { kind: "fenced", end: 0, commit: 0, lastGeneration: 0 } as const;
 
 /** How the detail of `storage_failed` begins if the replica's disk is full. */

@@ -20,7 +20,7 @@ export type TakenLead =
   | { readonly kind: "leads"; readonly start: number }
   /** A newer leader has been accepted: wait for the next assignment. */
   | { readonly kind: "superseded" }
-  /** Too few answered, or a log could not be read: try again. */
+  /** Too few replicas answered, or a log could not be read; the election is retried. */
   | { readonly kind: "failed"; readonly reason: string };
 
 export interface TakeOptions {

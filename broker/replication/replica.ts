@@ -35,9 +35,7 @@ const RETRY_MS = 200;
 const MAX_RETRY_MS = 2000;
 /** Ticks after a storage error during which a replica does not offer to lead again. */
 const FAULT_TICKS = 3;
-/**
- * Ticks for which a deposed leader delays a moving stream's writers, until it can redirect them.
- */
+/** Ticks for which a deposed leader blocks a moving stream's writers, until it can redirect. */
 const HOLD_TICKS = 3;
 
 type State =
@@ -47,10 +45,10 @@ type State =
   | { readonly kind: "failed"; readonly fault: LogFault }
   /** Stores what its leader sends. A deposed leader waits here for its next assignment. */
   | { readonly kind: "follower"; readonly logs: ShardLogs }
-  /** Named leader: fences a majority and fetches the furthest logs. */
+  /** Assigned as leader, and electing: fences a majority and fetches the most advanced logs. */
   | { readonly kind: "candidate"; readonly logs: ShardLogs }
   | { readonly kind: "leader"; readonly logs: ShardLogs; readonly leader: Leader }
-  /** Named leader at a generation that it must not lead; asks the control plane for a new one. */
+  /** Assigned as leader at a generation that it must not lead; it requests a new generation. */
   | { readonly kind: "resigned"; readonly logs: ShardLogs }
   /** The broker is shutting down, or the shard was deleted. Final. */
   | { readonly kind: "stopped"; readonly logs: ShardLogs | null };
@@ -68,7 +66,7 @@ const TRANSITIONS: Readonly<Record<State["kind"], readonly State["kind"][]>> = {
 /** The phase of a shard that this broker is assigned to lead. */
 export type LeadPhase = "opening" | "fencing" | "active" | "draining" | "failed";
 
-/** A replica as an operator sees it. */
+/** A replica's status, as reported to operators. */
 export interface ReplicaStatus {
   readonly phase: LeadPhase | null;
   /** Why the replica's logs cannot be used. */
@@ -176,7 +174,7 @@ export class Replica {
     };
   }
 
-  /** The report for the control plane; `null`: this broker has none. */
+  /** The shard's report for the control plane; `null` if this broker has nothing to report. */
   get report(): ShardReport | null {
     const state = this.#state;
     if (!this.#isNamedLeader) return null;
@@ -412,7 +410,7 @@ export class Replica {
     return step.then();
   }
 
-  /** Opens, closes or elects, as the newest assignment requires. */
+  /** Opens or closes the logs, or starts an election, as the newest assignment requires. */
   #reconcile(): void {
     this.#cancelRetry?.();
     void this.#step(async () => {
@@ -485,7 +483,7 @@ export class Replica {
     this.#cancelRetry = this.#setup.later(delayMs, () => this.#reconcile());
   }
 
-  /** Takes up leadership of `set`, or resigns if it must not lead; `false` means retry later. */
+  /** Starts leading `set`, or resigns if this replica must not lead. `false` means retry later. */
   async #lead(logs: ShardLogs, set: ReplicaSet): Promise<boolean> {
     const before = this.leader?.set;
     if (before?.generation === set.generation) {
@@ -560,8 +558,8 @@ export class Replica {
 }
 
 /**
- * Answers a request for a secondary log if the main log accepts its sender as leader. A missing log
- * counts as empty.
+ * Answers a request about one of a shard's other logs, if the vote stored in its main log accepts
+ * the sender as leader. A missing log counts as empty.
  */
 async function answerUnderMainBallot(
   logs: ShardLogs,

@@ -32,7 +32,7 @@ interface Compared {
 export class ReplicaLog {
   readonly log: SegmentLog;
   #compared: Compared | null = null;
-  /** The newest leader that contradicted a committed record, and where. */
+  /** The generation of the last leader that contradicted a committed record, and the offset. */
   #contradicted: { readonly generation: number; readonly offset: number } | null = null;
   #working: Promise<unknown> = Promise.resolve();
   readonly #isCompacted: boolean;
@@ -53,7 +53,7 @@ export class ReplicaLog {
     return { lastGeneration, end: tail, commit: known };
   }
 
-  /** Why the log cannot follow without giving up committed records; `null`: it can. */
+  /** The corruption error if a leader has contradicted a committed record; otherwise `null`. */
   get divergence(): StorageError | null {
     if (this.#contradicted === null) return null;
     const { generation, offset } = this.#contradicted;
@@ -108,7 +108,7 @@ export class ReplicaLog {
     return this.batchOf(from, records, isWhole);
   }
 
-  /** Like `read`, for records of this log that are already in memory. */
+  /** Builds a replication batch like `read`, from records of this log that are in memory. */
   batchOf(from: number, records: RecordRun, isWhole: boolean): ReplicationBatch {
     const { history, commit } = this.log.generations;
     const next = from + records.length;

@@ -1,4 +1,4 @@
-// What the replicas of a broker need from the process around them.
+// The interfaces through which a broker's replicas use the rest of the process.
 
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
 import type { ReplicationThrottle } from "./replication_throttle.ts";
@@ -26,7 +26,7 @@ export class NotLeadingError extends Error {
   }
 }
 
-/** A leadership as writers and readers use it. Its promises reject with `NotLeadingError`. */
+/** A shard's leader, as seen by writers and readers. Promises reject with `NotLeadingError`. */
 export interface ShardLeader {
   /** Whether clients may use the shard. */
   readonly isServing: boolean;
@@ -56,9 +56,7 @@ export interface ShardServer {
   serve(shard: ReplicatedShard, leader: ShardLeader): void;
   /** Stops serving a shard; resolves when the requests already accepted are answered. */
   leave(shard: ReplicatedShard): Promise<void>;
-  /**
-   * Delays a stream's writers and workers during a handover. Returns a function that releases them.
-   */
+  /** Blocks a stream's writers and workers during a handover; returns an unblock function. */
   hold(shard: ReplicatedShard): () => void;
   /** Pauses appends to one log. Returns a function that resumes them. */
   pause(shard: ReplicatedShard, log: ShardLogName): () => void;
@@ -71,7 +69,6 @@ type LogLine = (message: string, fields: Record<string, string | number>) => voi
 
 /** Shared by all replicas of a broker. */
 export interface ReplicaSetup {
-  /** Node id of this broker. */
   readonly self: string;
   /** Id of this broker's data directory. */
   readonly storeId: string;

@@ -24,7 +24,7 @@ export const DEFAULT_REPLICATION_LIMITS: ReplicationLimits = {
 /** Maximum concurrent log openings, and concurrent elections. */
 const AT_ONCE = 4;
 
-/** Shared by all replicas of a broker. */
+/** Limits on replication work, shared by all replicas of a broker. */
 export class ReplicationThrottle {
   /** Limits concurrent log openings. */
   readonly opening: Semaphore = new Semaphore(AT_ONCE);

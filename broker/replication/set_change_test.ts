@@ -4,7 +4,10 @@ import { assertEquals } from "@std/assert";
 import { assignedShard } from "./assigned_shard.ts";
 import { assignmentOf, SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 
-/** The committed offset after one write, when only `informed` knows that `joining` is a learner. */
+/**
+ * The committed offset after one write, if only broker `informed` has received the assignment that
+ * adds `joining` as a learner.
+ */
 async function committedWhenOnly(informed: "a" | "b", joining = "c"): Promise<number> {
   const brokers = new TestDrivers();
   const started = { a: await brokers.start("a"), b: await brokers.start("b") };

@@ -43,7 +43,7 @@ export class ShardLogs {
   #openFault: LogFault | null = null;
   #isClosed = false;
 
-  /** Opens nothing yet. */
+  /** Creates the object without opening any log. */
   constructor(setup: ReplicaSetup, shard: ReplicatedShard) {
     this.#setup = setup;
     this.#shard = shard;

@@ -21,7 +21,7 @@ export interface ShardReport {
   readonly offsets: Readonly<Record<string, number>>;
   /** `null`: this broker is assigned to lead but cannot. */
   readonly leaderOffset: number | null;
-  /** Writes have stopped, and the successor has every record. */
+  /** Whether writes have stopped and the destination of a move, if any, has every record. */
   readonly isDrained: boolean;
   readonly halted: readonly HaltedReplica[];
 }

@@ -5,7 +5,7 @@
 import { RecordKind, RecordRun } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 
-/** Limits that fit a frame between brokers (spec/replication.md §2). */
+/** Maximum records in one batch, so that it fits an inter-broker frame (spec/replication.md §2). */
 export const MAX_RECORDS = 65_536;
 const MAX_BYTES = 32 * 1024 * 1024;
 

@@ -23,7 +23,7 @@ export interface KafkaBroker {
   readonly nodeId: string;
   /** The Kafka broker id, from 1. It is stable for as long as the node is registered. */
   readonly id: number;
-  /** A name or an IP literal, without brackets. */
+  /** The broker's host name or IP address, without brackets. */
   readonly host: string;
   readonly port: number;
   /** The broker's zone. */
@@ -46,10 +46,7 @@ export interface ClusterView {
    * resources. Absent if there is no control plane.
    */
   readonly isStale?: boolean | undefined;
-  /**
-   * The cluster's id; unknown until the first registration. Only `felix cluster recover` changes
-   * it.
-   */
+  /** The cluster's id; unknown before registration. Only `felix cluster recover` changes it. */
   readonly clusterId?: string | undefined;
   /** This broker's node id. */
   readonly nodeId?: string;

@@ -28,9 +28,7 @@ import { within } from "./within.ts";
 
 /** Application close codes (spec/wire.md §1.6). */
 export const CLOSE_SHUTDOWN = 0;
-/**
- * Close code: no stream authenticated in time, or the limits before authentication were exceeded.
- */
+/** Close code: authentication timed out, or a limit for unauthenticated clients was exceeded. */
 const CLOSE_UNAUTHENTICATED = 1;
 
 const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
@@ -41,9 +39,7 @@ const REVOKED: Refusal = { code: "revoked", message: CREDENTIAL_DELETED };
  */
 const REVOKED_AT_AUTH: Refusal = { code: "unauthenticated", message: CREDENTIAL_DELETED };
 
-/**
- * Delay before closing after too many refused tokens, so that the last error reaches the client.
- */
+/** Delay before closing after too many refused tokens, so that the client gets the last error. */
 const REFUSED_MS = 200;
 
 /**
@@ -52,16 +48,14 @@ const REFUSED_MS = 200;
  */
 const REVOKED_MS = 2000;
 
-/** How long a client may take to grant the credit for an event stream. */
+/** How long to wait for the client's flow control to allow opening an event stream. */
 const OPEN_STREAM_MS = 5_000;
 
-/**
- * Maximum idle event streams of a connection that one sweep writes to, to detect closed readers.
- */
+/** Maximum idle event streams of a connection that one sweep probes for a closed reader. */
 const MAX_PROBES = 1000;
 /**
- * The timeout for writing to all of a connection's event streams to detect closed readers, and the
- * minimum interval between such rounds.
+ * Timeout of a probe, which writes to each of a connection's event streams to detect closed
+ * readers. Also the minimum interval between probes.
  */
 const PROBE_MS = 1_000;
 /** How long to wait after a probe for clients to signal that they have stopped reading. */
@@ -161,7 +155,7 @@ export class ClientConnection {
     }
   }
 
-  /** Peer address, for logs. */
+  /** The client's address, for logs. */
   get remoteAddress(): string {
     return this.#connection.remoteAddress;
   }

@@ -62,9 +62,7 @@ export class LogIdentity {
     return id === this.id || offset < (this.#commonEnd(id) ?? 0);
   }
 
-  /**
-   * The error for a reader of the log `id` that cannot resume at offset `next`; `null` if it can.
-   */
+  /** The error for a reader that cannot resume log `id` at offset `next`; `null` if it can. */
   refusal(id: string, next: bigint | undefined, readsCodes: boolean): Message | null {
     const end = this.#commonEnd(id);
     if (end === null) return errorMessage(RECREATED, readsCodes);

@@ -67,7 +67,7 @@ export interface AdvertiseSettings {
   readonly workers: number;
 }
 
-/** The client behind one authenticated stream, shared by its streams that made the same offer. */
+/** An authenticated client, shared by its streams that offered the same capabilities. */
 export interface ClientInfo {
   readonly tenant: string;
   readonly grants: Grants;
@@ -95,9 +95,7 @@ export interface ClientInfo {
   readonly principal: string | null;
 }
 
-/**
- * Reads the capabilities that a client offers in `auth` (spec/wire.md §3.1); absent fields are 0.
- */
+/** Reads the capabilities that a client offers in `auth` (spec/wire.md §3.1); absent ones are 0. */
 export function clientInfoOf(
   auth: AuthMessage,
   grants: Grants,
@@ -129,7 +127,7 @@ export function clientInfoOf(
   };
 }
 
-/** Whether `error` answers to this `auth` may carry codes. */
+/** Whether the client that sent `auth` supports error codes in `error` responses. */
 export function offersCodes(auth: AuthMessage): boolean {
   return ((auth.client_features ?? 0) & wire.FEATURE_ERROR_CODES) !== 0;
 }

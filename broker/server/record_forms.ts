@@ -39,7 +39,7 @@ export function writes({ settings, cluster }: FormContext, form: RecordForm): bo
   return form !== "record_headers" || settings.recordHeaders;
 }
 
-/** The refusal of a request that needs a disabled format. */
+/** The refusal of a request that needs a record format whose feature is not enabled. */
 export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal {
   if (cluster?.awaitsFeatures) return REFUSAL.featuresUnknown;
   const cure = cluster?.features === undefined

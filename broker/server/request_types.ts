@@ -22,9 +22,7 @@ export interface LogCall extends Call {
   readonly budget: ConnectionBudget;
 }
 
-/**
- * The context of an authorized request to the groups and jobs of a shard that this broker leads.
- */
+/** The context of an authorized group or job request to a shard that this broker leads. */
 export interface JournalCall extends Call {
   readonly shard: StreamShard;
   readonly groups: ShardGroups;
@@ -42,7 +40,7 @@ interface Row {
    * for clients that offer the 0.8 feature set.
    */
   readonly inMemory?: "always" | "baseline";
-  /** The fleet feature that must be enabled. */
+  /** The fleet feature that must be enabled for this request to be served. */
   readonly feature?: RecordForm;
 }
 
@@ -58,13 +56,13 @@ export interface KeyRow extends Row {
   readonly permission: "cache.read" | "cache.write";
 }
 
-/** Served by the leader of a stream's shard; other brokers redirect. */
+/** A request to a shard's log. The shard's leader serves it; other brokers redirect. */
 export interface LogRow<Request> extends HandledRow<Request, LogCall> {
   readonly owner: "log";
   readonly permission: "stream.read" | "stream.append" | "stream.publish" | "stream.trim";
 }
 
-/** Served by the leader of a stream's shard, once a majority has confirmed that it still leads. */
+/** A group or job request, served by the shard's leader once a majority confirms that it leads. */
 export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   readonly owner: "journal";
   /** The caller must have all of these permissions. */

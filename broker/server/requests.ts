@@ -35,10 +35,7 @@ export class Requests {
     return this.#answers?.owed ?? 0;
   }
 
-  /**
-   * Returns a promise that resolves when another request may be read, or `null` if one may be read
-   * now.
-   */
+  /** Resolves when another request may be read; `null` if one may be read now. */
   capacity(): Promise<void> | null {
     return this.#answers?.full ? this.#answers.capacity() : null;
   }

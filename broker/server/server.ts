@@ -50,9 +50,7 @@ export interface BrokerOptions extends ListenerOptions {
   readonly startKafka?: ((host: KafkaHost) => Promise<RunningKafka>) | undefined;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
-  /**
-   * The wall clock, and whether it is trusted enough to expire entries. Default: the system clock.
-   */
+  /** The wall clock, and whether it is trusted to expire entries. Default: the system clock. */
   readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };
 }
 
@@ -271,7 +269,7 @@ class BrokerServer implements RunningBroker {
     if (this.#deadline === undefined && this.#pipeline.nextDeadline() !== null) this.#armDeadline();
   }
 
-  /** The timer runs only while publishes are waiting, so it costs the hot path nothing. */
+  /** Sets the timer that times out publishes. It runs only while some are waiting. */
   #armDeadline(): void {
     this.#deadline = setTimeout(() => {
       this.#deadline = undefined;

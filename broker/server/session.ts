@@ -77,9 +77,7 @@ export class Session implements SessionControl {
     return (this.#publisher?.unanswered ?? 0) > 0 || this.#requests.owed > 0;
   }
 
-  /**
-   * Stops claiming records for a disconnected client. Requests that it already sent are still read.
-   */
+  /** Stops claiming records for a disconnected client. Requests already sent are still read. */
   abandon(): void {
     this.#requests.abandon();
   }
@@ -112,9 +110,7 @@ export class Session implements SessionControl {
     await this.#finish();
   }
 
-  /**
-   * Handles the buffered frames. If it returns a promise, the remaining frames must wait for it.
-   */
+  /** Handles the buffered frames. The remaining frames must wait for a returned promise. */
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;
     if (this.#publisher !== null) this.#publisher.inTurn = true;
@@ -146,9 +142,7 @@ export class Session implements SessionControl {
     return tooMuch ? this.#unlessSlow(this.#outbox.drained()) : null;
   }
 
-  /**
-   * Waits for `ready`, and ends the stream if the client leaves its responses unread for too long.
-   */
+  /** Waits for `ready`; ends the stream if the client leaves responses unread for too long. */
   async #unlessSlow(ready: Promise<void>): Promise<void> {
     if (!await within(ready, SLOW_READER_MS)) this.#ended = true;
   }

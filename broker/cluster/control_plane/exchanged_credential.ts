@@ -18,7 +18,7 @@ export interface CredentialSecret {
 export interface ExchangedCredentialOptions {
   /** Reads the file; called for each exchange, so a rotated secret needs no restart. */
   readonly read: () => CredentialSecret;
-  /** A client that sends no token. */
+  /** The control plane client; it must not send a token of its own. */
   readonly controlPlane: Pick<ControlPlane, "ask">;
   readonly counters: Pick<CredentialCounters, "refreshes">;
   readonly log: Pick<Logger, "error">;
@@ -74,8 +74,8 @@ export class ExchangedCredential {
   }
 
   /**
-   * Forces a new exchange. Call it when the control plane refuses the token, as it may after a
-   * restore.
+   * Forces a new token exchange. Call it when the control plane refuses the token, as it may after
+   * a restore.
    */
   refused(): void {
     this.#dueMs = 0;

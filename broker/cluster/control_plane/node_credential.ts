@@ -19,7 +19,7 @@ export interface TokenClaims {
 
 /** A file that is replaced atomically. */
 export interface RefreshTokenFile {
-  /** @throws the file system's error */
+  /** Returns the file's text. @throws the file system's error */
   read(): string;
   /** Resolves when the text is fsynced. */
   write(text: string): Promise<void>;
@@ -28,18 +28,16 @@ export interface RefreshTokenFile {
 export interface CredentialCounters {
   /** Renewals with the refresh token. */
   readonly refreshes: { ok: number; rejected: number; unavailable: number };
-  /**
-   * Counts of changes to the configured token, as when its file is rewritten: adopted and rejected.
-   */
+  /** How often a changed token, as in a rewritten token file, was adopted and rejected. */
   readonly rotations: { ok: number; rejected: number };
 }
 
 export interface NodeCredentialOptions {
   /** Reads the configured token. @throws the file system's error */
   readonly given: () => string;
-  /** `null`: the token is renewed externally. */
+  /** The file with the refresh token; `null` if the token is renewed externally. */
   readonly refreshFile: RefreshTokenFile | null;
-  /** A client that sends no token. */
+  /** The control plane client; it must not send a token of its own. */
   readonly controlPlane: ControlPlane;
   readonly counters: CredentialCounters;
   readonly log: Logger;

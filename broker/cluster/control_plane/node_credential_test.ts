@@ -15,9 +15,7 @@ function tokenUntil(exp: number, suffix = ""): string {
 
 type Answer = "ok" | "refused" | "away";
 
-/**
- * A fake control plane that redeems the refresh tokens `r0`, `r1`, … for tokens valid for 900 s.
- */
+/** A fake control plane that redeems refresh tokens `r0`, `r1`, … for tokens valid for 900 s. */
 function world(given = tokenUntil(900)) {
   const state = {
     nowMs: 0,

@@ -35,7 +35,7 @@ export interface AssignmentChange {
   readonly seq: number;
   readonly op: "assigned" | "updated" | "unassigned";
   readonly key: AssignmentKey;
-  /** `null` if the shard has been unassigned. */
+  /** The shard's new assignment; `null` if it has been unassigned. */
   readonly assignment: Assignment | null;
 }
 

@@ -1,4 +1,4 @@
-// The kinds of record in the control plane's catalog.
+// A broker's copy of one table of the control plane's catalog, updated from its change feed.
 
 import { checkPage } from "./feed_page.ts";
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
@@ -7,13 +7,10 @@ import type { FollowedTable } from "./follow_feed.ts";
 type Kind = "tenant" | "stream" | "cache" | "revocation";
 type Names = Readonly<Record<string, string>>;
 
-/**
- * A change in a feed. The member named after the table holds the record, or `null` if it was
- * deleted.
- */
+/** A feed change. The field named after the table holds the record, or `null` for a deletion. */
 export interface CatalogChange {
   readonly seq: number;
-  /** The record's key. A tenant's key is in the change itself. */
+  /** The changed record's key. For a tenant, the key's fields are on the change itself. */
   readonly key?: Names;
 }
 
@@ -105,7 +102,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     this.#items.delete(name);
   }
 
-  /** Names contain no `/`. */
+  /** Builds a record's map key by joining its names with `/`, which no name contains. */
   #nameOf(names: object): string {
     if (this.#kind === "revocation") return (names as Names)["id"]!;
     const { tenant_id, namespace, [this.#kind]: name } = names as Names;

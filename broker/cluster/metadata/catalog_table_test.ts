@@ -1,4 +1,5 @@
-// A record counts as deleted only if the feed says so, because a deletion removes files.
+// Tests that a stream counts as deleted only if the change feed says so, because a deletion removes
+// files.
 
 import { assertEquals } from "@std/assert";
 import { CatalogTable } from "./catalog_table.ts";

@@ -83,9 +83,9 @@ export interface SavedMap {
   readonly caches: readonly ControlPlaneCache[];
   readonly assignments: readonly Assignment[];
   readonly brokers: readonly KnownBroker[];
-  /** Absent in the files of earlier releases. */
+  /** The enabled fleet features; absent in maps saved by earlier releases. */
   readonly features?: readonly string[];
-  /** Absent in the files of earlier releases. */
+  /** The cluster's id; absent in maps saved by earlier releases. */
   readonly clusterId?: string;
   /** Ids of deleted credentials; absent in the files of earlier releases. */
   readonly revocations?: readonly string[];
@@ -120,9 +120,7 @@ export class ClusterMap implements ClusterView {
   leaseMs: () => number = () => 0;
   #brokers = new Map<string, KnownBroker>();
   readonly #storeId: string | null;
-  /**
-   * The id of this node's data directory at its previous registration; `undefined`: not known yet.
-   */
+  /** The id of this broker's data directory at its previous registration; `undefined`: unknown. */
   #storeBefore: string | null | undefined;
 
   /**
@@ -288,10 +286,7 @@ export class ClusterMap implements ClusterView {
     return { node_id: leader, addr: broker.addr, generation };
   }
 
-  /**
-   * The streams and caches that changed since the last call, as a partial update for
-   * `Catalog.apply`.
-   */
+  /** The streams and caches changed since the last call, as an update for `Catalog.apply`. */
   takeCatalog(): CatalogFile {
     const streams = this.streams.takeChanged();
     const caches = this.caches.takeChanged();

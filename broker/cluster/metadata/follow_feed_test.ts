@@ -78,8 +78,8 @@ Deno.test("a table that follows a change feed ends up with the feed's state", as
           } else if (kind === "evict") server.evicted = Math.max(0, server.next - id);
           else if (kind === "follow") await followFeed(server.ask, "tenants", table, 0);
           else if (server.next > (table.next ?? 0) || server.next === 0) {
-            // Skip a feed reset that the table could not detect, which requires the new sequence
-            // numbers to stay below the table's position.
+            // Do not reset the feed now: the table detects a reset only if the new sequence numbers
+            // stay below its position.
             continue;
           } else {
             server.changes = [];

@@ -33,9 +33,7 @@ export interface MetadataSyncOptions {
 
 /** Minimum interval between two saves of the map. */
 const SAVE_MS = 5000;
-/**
- * Pause between two syncs with the control plane, so that a burst of changes is applied together.
- */
+/** Pause between syncs with the control plane, so that a burst of changes is applied together. */
 const PAUSE_MS = 25;
 /** Request timeout, on top of the long-poll wait. */
 const TIMEOUT_MS = 5000;
@@ -54,7 +52,7 @@ interface NodePage {
       readonly status?: { readonly store_id?: string; readonly kafka_id?: number };
     };
     readonly placement: { readonly routable: boolean };
-    /** Absent in the answers of earlier releases. */
+    /** Regions that may forward requests to this broker's region; older releases omit it. */
     readonly bridged_from?: readonly string[];
   }[];
   readonly next_cursor?: string;
@@ -65,10 +63,7 @@ export class MetadataSync {
   #isUnsaved = false;
   #savedMs = -Infinity;
   #isUnreachable = false;
-  /**
-   * The number of shards last logged as unserved because their records are in another data
-   * directory.
-   */
+  /** The last logged count of shards unserved because their data is in another data directory. */
   #refused = 0;
   /** Keys of shards that could not be opened. */
   readonly #unopened = new Set<string>();
@@ -174,7 +169,7 @@ export class MetadataSync {
       this.#isUnsaved = true;
       try {
         await place({ kind, tenant, namespace, name, shard });
-        // A later change of the same shard is applied in the next round.
+        // Clear the change only if no newer one has arrived; that one is applied in the next round.
         if (assignments.changed.get(key) === assignment) assignments.changed.delete(key);
         if (this.#unopened.delete(key)) {
           log.info("shard opened after an earlier failure", { shard: key });

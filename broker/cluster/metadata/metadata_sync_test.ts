@@ -28,7 +28,7 @@ const node = (id: string, routable = true) => ({
 const shard = (index: number) =>
   ({ kind: "stream", tenant: "t1", namespace: "ns", name: "s", shard: index }) as const;
 
-/** A broker `me` and a control plane with one stream, led by `me` and `other`. */
+/** Sets up broker `me` and a control plane with a stream whose shards `me` and `other` lead. */
 function world() {
   const answers: Record<string, unknown[]> = {
     "shard-assignments": [

@@ -15,9 +15,7 @@ export interface CacheDefinition {
   readonly cache: string;
   /** Shard count, 1 to 1024. */
   readonly shards: number;
-  /**
-   * Distinguishes it from earlier caches of the same name; absent if it comes from a catalog file.
-   */
+  /** Distinguishes the cache from earlier ones of its name; absent for catalog file entries. */
   readonly incarnation?: number;
 }
 
@@ -82,9 +80,7 @@ export class CacheRegistry {
   /** The memory that all in-memory caches share. */
   readonly memory: CacheMemory;
   readonly #caches = new Map<string, Cache>();
-  /**
-   * The cache and shard at which the next expiry sweep starts, as indexes in registration order.
-   */
+  /** Indexes, in registration order, of the cache and shard where the next sweep starts. */
   #sweepCache = 0;
   #sweepShard = 0;
 

@@ -9,10 +9,7 @@ import { CacheLimitError, invariant } from "../core_error.ts";
 /** Bytes charged per entry beyond its key and value: its row, hash slots and unused capacity. */
 export const ENTRY_OVERHEAD_BYTES = 160;
 
-/**
- * The numeric fields of an entry's table row. `EXPIRY`: milliseconds since the Unix epoch; 0 =
- * never.
- */
+/** An entry's numeric table columns. `EXPIRY` is Unix time in milliseconds; 0 means never. */
 const [EXPIRY, VERSION, COST] = [0, 1, 2];
 const COLUMNS = 3;
 
@@ -22,7 +19,7 @@ export class CacheMemory {
   /** The values of all in-memory caches, in LRU order. Only `CacheStore` uses this. */
   readonly held: HeldValues = new HeldValues();
 
-  /** `budgetBytes`: 0 or more. */
+  /** `budgetBytes` (0 or more) limits the memory of all in-memory caches together. */
   constructor(readonly budgetBytes: number) {}
 
   /** Bytes of all entries. */
@@ -46,7 +43,7 @@ export class CacheMemory {
   }
 }
 
-/** One shard of one cache. */
+/** The entries of one shard of an in-memory cache. */
 export class CacheStore {
   readonly #memory: CacheMemory;
   readonly #table: KeyTable;
@@ -72,9 +69,7 @@ export class CacheStore {
     return this.#table.size;
   }
 
-  /**
-   * The entries whose keys are in `range`, expired or not. Do not change the store while iterating.
-   */
+  /** The entries in the key `range`, expired or not. Do not change the store while iterating. */
   *entries(range?: KeyRange): Generator<{ readonly key: string; readonly expiresAtMs: number }> {
     const table = this.#table;
     for (let row = 0; row < table.size; row++) {

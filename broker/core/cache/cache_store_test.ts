@@ -11,7 +11,7 @@ function valueOf(...bytes: number[]): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-Deno.test("a put copies its value, also over one of the same length", () => {
+Deno.test("a put copies its value, also when it overwrites a value of the same length", () => {
   const store = new CacheStore(new CacheMemory(10_000));
   const value = valueOf(1, 2);
   store.put("k", value, null, T0);
@@ -144,7 +144,7 @@ Deno.test("B11: two stores that share a memory budget behave as one LRU map", ()
       } else if (each.kind === "sweep") {
         const removed = stores[each.store]!.sweep(nowMs, each.entries);
         assert(removed <= each.entries);
-        // The store may remove any expired entry; the model retains those that are left.
+        // A partial sweep may remove any of the expired entries, so check only how many it removed.
         const { entries } = model;
         const expired = entries.filter(({ store, expiresAtMs }) =>
           store === each.store && expiresAtMs !== 0 && expiresAtMs <= nowMs

@@ -77,7 +77,7 @@ export class Admission {
     invariant(budget.used >= 0 && this.usedBytes >= 0, "B9: a budget is given back once");
   }
 
-  /** Makes `publish` wait for the exhausted budget. */
+  /** Makes `publish` wait until the exhausted budget, which `missing` names, has capacity. */
   wait(publish: QueuedPublish, missing: AdmissionResult): void {
     publish.state = WAITING;
     this.#waiters.push(publish);

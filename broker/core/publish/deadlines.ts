@@ -10,10 +10,7 @@ import type { QueuedPublish } from "./queued_publish.ts";
  */
 const SLACK = 64;
 
-/**
- * Deadlines of publishes that expect an ack and were not answered in the event-loop turn in which
- * they arrived.
- */
+/** Deadlines of publishes that still await their ack after the event-loop turn they arrived in. */
 export class Deadlines {
   #timed: QueuedPublish[] = [];
   #sweepAt = SLACK;

@@ -40,10 +40,7 @@ export class TenantQueue<Job extends QueuedJob> {
   deficit = 0;
   /** Whether the tenant has received its credit (`QUANTUM`) for the current round-robin turn. */
   granted = false;
-  /**
-   * Number of the tenant's publishes that are waiting to enter the queue; maintained by
-   * `Admission`.
-   */
+  /** How many of the tenant's publishes wait to enter the queue; maintained by `Admission`. */
   waiting = 0;
 
   /** Made by `FairQueue.lane`. */

@@ -75,7 +75,7 @@ Deno.test("a paused shard queue is skipped, keeps its order, and gains no extra 
   assertEquals(order, [20, 0, 21, 1, 22, 2, 23, 3]);
 });
 
-Deno.test("a tenant that took more than its share of one turn skips later turns", () => {
+Deno.test("a tenant that exceeds its credit in one round-robin turn skips later turns", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [greedy, modest] = [queue.lane("greedy"), queue.lane("modest")];
   for (let id = 0; id < 5; id++) queue.push(greedy, { id, cost: QUANTUM });
@@ -164,7 +164,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("unpark" as const), lane: fc.nat(7) }) },
 );
 
-Deno.test("B8: a shard queue is FIFO, has one user at a time, and runs each job once", () => {
+Deno.test("B8: a shard queue is FIFO, has one executor at a time, and runs each job once", () => {
   fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
     const queue = new FairQueue<TestJob>({ share: 4, executors: 3 });
     const lanes = Array.from({ length: 8 }, (_, at) => queue.lane(`tenant ${at >> 1}`));

@@ -12,7 +12,7 @@ import {
   worldOf,
 } from "./testing/idempotent_fixture.ts";
 
-/** Registers a scenario twice: for a durable stream and for an in-memory one. */
+/** Registers a test twice: for a durable stream and for an in-memory one. */
 function both(name: string, body: (world: World) => Promise<void>): void {
   Deno.test(`${name}, durable`, async () => await body(await durable()));
   Deno.test(`${name}, in memory`, async () => await body(worldOf(new SimulatedDisk(), null)));

@@ -1,4 +1,5 @@
-// Batches that are written at one offset or not at all (spec/semantics.md §5.2).
+// Tests conditional publishes, which are written at the expected offset or not at all
+// (spec/semantics.md §5.2).
 
 import { assertEquals } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";

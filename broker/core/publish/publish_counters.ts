@@ -31,9 +31,7 @@ export class PublishCounters {
   backpressureCancelled = 0;
   /** Number of appends or callbacks that threw without stopping the shard's publishes. */
   workerRestarts = 0;
-  /**
-   * Histogram of appends by how many publishes they combined; the index is that number, 1 to 64.
-   */
+  /** Histogram of appends, indexed by the number of publishes that each combined (1 to 64). */
   readonly claimJobs: Float64Array = new Float64Array(MAX_APPEND_JOBS + 1);
   /** `felix_tenant_publish_queue_full_total` by tenant. */
   readonly tenantQueueFull: Map<string, QueueFullRow> = new Map();

@@ -55,7 +55,7 @@ export class PublishPipeline {
   #pumping = false;
   #fault: { readonly error: unknown } | null = null;
 
-  /** `counters` are incremented in place. */
+  /** The pipeline increments the given `counters` object in place. */
   constructor(settings: PipelineSettings, counters: PublishCounters) {
     const { inflightBytes, connectionInflightBytes } = settings;
     invariant(
@@ -99,9 +99,7 @@ export class PublishPipeline {
     this.#raiseFault();
   }
 
-  /**
-   * Submits a publish, which runs by the next `pump` if it can. `nowMs`: monotonic milliseconds.
-   */
+  /** Submits a publish, which runs by the next `pump` if it can. `nowMs` is monotonic. */
   submit(job: PublishJob, nowMs: number): Submitted {
     const { shard, budget } = job;
     this.#backpressure.nowMs = nowMs;
@@ -162,9 +160,7 @@ export class PublishPipeline {
     return this.#deadlines.nextMs();
   }
 
-  /**
-   * Times out the publishes that expect an ack and were not admitted or finished by their deadline.
-   */
+  /** Times out the publishes that expect an ack and are unfinished at their deadline. */
   expire(nowMs: number): void {
     this.#deadlines.expire(nowMs, this.#expired);
     if (this.#backpressure.release(nowMs) || this.admission.freed) this.pump();
@@ -281,10 +277,7 @@ export class PublishPipeline {
     this.#release(lane, held);
   }
 
-  /**
-   * Runs a conditional publish. The shard's next publish waits until this one is appended or
-   * refused.
-   */
+  /** Runs a conditional publish. The shard's next publish waits until it is appended or refused. */
   #runUnder(lane: Lane<QueuedPublish>, shard: StreamShard, publish: QueuedPublish): void {
     const { tail } = shard;
     let held: Promise<void> | null = null;
@@ -341,9 +334,7 @@ export class PublishPipeline {
     }
   }
 
-  /**
-   * Takes the first publish of a shard's queue, and the following ones that fit the same append.
-   */
+  /** Takes the first publish of a shard's queue, and the next ones that fit the same append. */
   #gather(lane: Lane<QueuedPublish>): void {
     const taken = this.#taken;
     const queue = this.#queue;

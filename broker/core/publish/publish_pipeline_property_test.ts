@@ -73,9 +73,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/**
- * A publish with its originating client stream. Each of its records contains the publish's number.
- */
+/** A publish and its client stream. Each of its records contains the publish's number. */
 interface Sent {
   readonly job: TestPublish;
   readonly number: number;

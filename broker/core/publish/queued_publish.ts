@@ -71,9 +71,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
       (this.blocks === null) === (first.blocks === null);
   }
 
-  /**
-   * Whether the publish waits for its shard to move to another broker, unwritten and unanswered.
-   */
+  /** Whether the publish waits, unwritten and unanswered, for its shard to finish moving. */
   get isHeldByMove(): boolean {
     const { shard: { log }, settled } = this.job;
     return log !== null && log.moveHoldMs !== null && !settled && this.body !== NO_BYTES;

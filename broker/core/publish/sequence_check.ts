@@ -12,9 +12,7 @@ export type SequenceRefusal =
     readonly reason: "sequence_gap";
     readonly expected: bigint;
   }
-  /**
-   * The batch's sequence number was used for other, committed payloads, which begin at `offset`.
-   */
+  /** The batch's sequence number was already used for other records, committed at `offset`. */
   | {
     readonly kind: "sequence_refused";
     readonly reason: "sequence_reused";
@@ -27,7 +25,7 @@ export type SequenceRefusal =
     readonly reason: "sequence_expired" | "unknown_producer";
   };
 
-/** A batch was not appended because the shard's tail is not at the expected offset. */
+/** A conditional publish was refused because the shard does not end at the expected offset. */
 export interface OffsetRefusal {
   readonly kind: "offset_refused";
   /** The shard's actual tail offset. */

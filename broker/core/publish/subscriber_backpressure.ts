@@ -30,9 +30,7 @@ export class SubscriberBackpressure {
     return true;
   }
 
-  /**
-   * Resumes the shard queues whose publish has waited long enough; returns whether there were any.
-   */
+  /** Resumes the shard queues whose publish has waited long enough; true if there were any. */
   release(nowMs: number): boolean {
     this.nowMs = nowMs;
     let released = false;

@@ -40,9 +40,7 @@ export interface QueueReading {
     "waiting" | "active" | "retrying" | "parked" | "delayed" | "dead",
     number
   >;
-  /**
-   * Age of the queue's oldest waiting job, refreshed each second; 0 if it has none or is paused.
-   */
+  /** Age of the queue's oldest waiting job, refreshed each second; 0 if empty or paused. */
   readonly oldestWaitingMs: number;
 }
 
@@ -130,9 +128,7 @@ export class ShardGroups {
     return Math.max(0, ...names.map((name) => this.#waitedMs(name)));
   }
 
-  /**
-   * Estimated bytes of finished jobs that stay in the stream because a queue has no `retention_ms`.
-   */
+  /** Estimated bytes of finished jobs retained because their queue has no `retention_ms`. */
   get unlimitedBytes(): number {
     const { journal, log: { base, tail, bytes } } = this.#on;
     const keeping = [...journal.jobs.settings.values()].filter(({ keep }) => keep);
@@ -165,10 +161,7 @@ export class ShardGroups {
     return names;
   }
 
-  /**
-   * Names of the shard's job queues. Once the shard is used for jobs, every group counts as a
-   * queue.
-   */
+  /** Names of the shard's job queues. Once the shard is used for jobs, every group is one. */
   queueNames(): string[] {
     return this.#on.journal.jobs.checkpoint === null ? [] : [...this.names()];
   }

@@ -46,10 +46,7 @@ export class GroupCensus {
     this.use(id, -Infinity);
   }
 
-  /**
-   * Updates the group counts from `stored`, which maps the id of every group with stored state to
-   * its tenant.
-   */
+  /** Updates the group counts from `stored`, the tenant of each stored group by group id. */
   reconcile(stored: ReadonlyMap<string, string>, nowMs: number): void {
     for (const [id, entry] of this.#entries) {
       if (stored.has(id) || nowMs - entry.usedMs < GROUP_LINGER_MS) continue;

@@ -1,4 +1,4 @@
-// Token buckets against what a rate limit promises, for any sequence of writes.
+// Property tests: token buckets enforce their rate limit for any sequence of writes.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";

@@ -162,7 +162,7 @@ Deno.test("ST16: records that overflow the queue during replay are read from the
   assertEquals(seen, Array.from({ length: published }, (_, at) => text(at)));
 });
 
-Deno.test("ST16: a replaying subscriber drops records only from its ninth overflow", async () => {
+Deno.test("ST16: a subscriber's first 8 overflows are replayed; the 9th drops data", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b"]) await publish(text);
   const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 1 });

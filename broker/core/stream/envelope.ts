@@ -14,7 +14,7 @@ import type { Slab } from "../slab.ts";
  */
 export const HEADROOM_BYTES: number = BODY_HEADROOM_BYTES;
 
-/** Which frame of an envelope: with or without the offset of its first record. */
+/** The two encodings of a batch's event frame: without or with its first record's offset. */
 export type FrameShape = "plain" | "offsets";
 
 /**
@@ -69,12 +69,12 @@ export class Envelope implements Delivery {
     readonly publisher: string | null = null,
   ) {}
 
-  /** The envelope itself: a whole envelope is its own delivery. */
+  /** Returns `this`, so that a whole batch can be used as a `Delivery`. */
   get envelope(): Envelope {
     return this;
   }
 
-  /** 0: a whole envelope begins at its first record. */
+  /** The index of the first record to deliver: always 0, because this is a whole batch. */
   get from(): number {
     return 0;
   }
@@ -114,7 +114,7 @@ export class Envelope implements Delivery {
     return (shape === "plain" ? this.plainFrame : this.offsetsFrame) !== null;
   }
 
-  /** The frame of `shape`, encoded at the first call for it and shared ever after. */
+  /** Returns this batch's event frame in the given `shape`; each is encoded once and cached. */
   frame(shape: FrameShape, encoder: FrameEncoder): Uint8Array {
     const known = shape === "plain" ? this.plainFrame : this.offsetsFrame;
     if (known !== null) {
@@ -129,9 +129,7 @@ export class Envelope implements Delivery {
   }
 }
 
-/**
- * A view of a batch without its first records, for a replay that starts in the middle of the batch.
- */
+/** A view of a batch without its first records, for a replay that starts inside the batch. */
 export class EnvelopeTail implements Delivery {
   readonly bodyStart: number;
   readonly base: number;
@@ -139,7 +137,7 @@ export class EnvelopeTail implements Delivery {
   readonly payloadBytes: number;
   readonly blocks: Uint8Array | null;
 
-  /** The records of `envelope` from index `from` (1 or more) on. */
+  /** Creates a view of the batch `envelope` that skips its first `from` records (1 or more). */
   constructor(readonly envelope: Envelope, readonly from: number) {
     const { storage } = envelope;
     this.bodyStart = skipRecords(storage, HEADROOM_BYTES, from);

@@ -1,4 +1,5 @@
-// Frames of an envelope are encoded once per shape; a tail begins at its record.
+// Tests that a batch's event frame is encoded once per format, and that a partial view of a batch
+// starts at the right record.
 
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { batchOf, newShard, streamIn, textsOf } from "../testing/core_fixture.ts";

@@ -25,7 +25,7 @@ export function eventOf({ kind, payload, offset }: LogRecord, label: string): Ui
   );
 }
 
-/** Where a record came from. */
+/** The publisher and append time of a record. */
 export interface RecordOrigin {
   /** When it was appended, microseconds since 1970. */
   readonly timestampMicros: number;

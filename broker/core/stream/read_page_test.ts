@@ -12,7 +12,10 @@ import type { PageRequest } from "./read_page.ts";
 const ALL = { from: 0, end: Infinity, maxRecords: Infinity, maxBytes: 1 << 20 };
 const decoder = new TextDecoder();
 
-/** `offset:text@time` of every record of a page and where the next begins, or what was refused. */
+/**
+ * Reads a page and formats it as `offset:text@time` per record, then the next offset. A refusal is
+ * formatted as its kind and the nearest available offset.
+ */
 async function read({ shard }: DurableWorld, request: Partial<PageRequest> = {}) {
   const result = await readPage(shard, { ...ALL, ...request });
   if (result.kind !== "page") return `${result.kind} ${result.available}`;

@@ -56,7 +56,7 @@ export class RecentEnvelopes {
     }
   }
 
-  /** The records of the envelope with `offset`, which must be at least `oldest`; `null` if none. */
+  /** The records of the batch that contains `offset` (at least `oldest`); `null` if none does. */
   at(offset: number): RecentRecords | null {
     let low = 0;
     for (let high = this.#ring.length - 1; low < high;) {

@@ -25,9 +25,7 @@ export function markedRecords(
 /** How an append is stored: as part of an idempotent batch, or as one atomic commit record. */
 export type StoredForm = BatchPart | { readonly commit: Uint8Array };
 
-/**
- * The record kinds, producer tag and extensions to store with a batch; `undefined` if it has none.
- */
+/** The record kinds, producer tag and extensions to store with a batch; `undefined` if none. */
 export function columnsOf(envelope: Envelope, part: BatchPart | null): RecordColumns | undefined {
   const extensions = extensionsOf(envelope);
   if (part === null) return extensions === null ? undefined : { kinds: null, tags: [], extensions };

@@ -9,15 +9,13 @@ export interface StreamDefinition {
   readonly shards: number;
   /** How a key picks its shard. */
   readonly routing: "modulo" | "jump_hash";
-  /** Whether it is stored on disk; needs durable storage. */
+  /** Whether the stream is stored on disk, which needs a broker with durable storage. */
   readonly durable: boolean;
-  /**
-   * Distinguishes it from earlier streams of the same name; absent if it comes from a catalog file.
-   */
+  /** Distinguishes the stream from earlier ones of its name; absent for catalog file entries. */
   readonly incarnation?: number;
 }
 
-/** A stream as its shards know it. */
+/** The part of a stream's state that its shards can see. */
 export interface RegisteredStream {
   readonly definition: StreamDefinition;
   /** `false` once removed: nothing is appended any more. */

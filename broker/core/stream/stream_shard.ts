@@ -20,7 +20,7 @@ import type { RegisteredStream } from "./stream_definition.ts";
 import { Subscriber } from "./subscriber.ts";
 import type { DeliveryCounters, SubscribedShard, SubscriberOptions } from "./subscriber.ts";
 
-/** Where a subscription begins; `offset` = first record the client has not seen. */
+/** Where a subscription begins; `offset` is that of the first record to deliver. */
 export type SubscribeStart = "latest" | "earliest" | { readonly offset: number };
 
 export type SubscribeResult =
@@ -29,9 +29,7 @@ export type SubscribeResult =
     readonly subscriber: Subscriber;
     /** Offset of the first record that the subscriber will receive. */
     readonly start: number;
-    /**
-     * The offset after the newest event at the time of subscribing: records from here on are live.
-     */
+    /** The offset after the newest event at subscription time; records from here on are live. */
     readonly live: number;
   }
   | {
@@ -64,7 +62,7 @@ export class StreamShard implements SubscribedShard {
   onJobCapacity: (() => void) | null = null;
   /** Called when new records become visible. Set by the consumer groups. */
   onPublished: (() => void) | null = null;
-  /** Called after `onPublished`. Set by the Kafka listener. */
+  /** Called when new records become visible, after `onPublished`. Set by the Kafka listener. */
   onFetchable: (() => void) | null = null;
   /** Called once, in order of addition, when the shard is not served here any more. */
   readonly onGone: Set<() => void> = new Set();
@@ -131,9 +129,7 @@ export class StreamShard implements SubscribedShard {
     return this.#recent.oldest(this.tail);
   }
 
-  /**
-   * The end offset to report to readers: `tail`, extended past trailing records that hold no event.
-   */
+  /** The end offset reported to readers: `tail`, extended past trailing records without events. */
   get end(): number {
     return this.log?.endAfter(this.tail) ?? this.tail;
   }
@@ -163,7 +159,7 @@ export class StreamShard implements SubscribedShard {
     return this.served && this.stream.active;
   }
 
-  /** Whether a `block` subscriber lags, so that publishes which can wait should do so. */
+  /** Whether a subscriber with the `block` policy lags, so publishes should wait if they can. */
   get heldUp(): boolean {
     return this.#behind > 0 && !this.#stalled;
   }
@@ -293,9 +289,7 @@ export class StreamShard implements SubscribedShard {
     else this.#forget(subscriber);
   }
 
-  /**
-   * Stops serving the shard: frees its recent records, and wakes blocked publishes to refuse them.
-   */
+  /** Stops serving the shard: frees its recent records and refuses blocked publishes. */
   drop(): void {
     this.#recent.clear();
     if (this.onCapacity !== null) this.onCapacity();

@@ -91,7 +91,7 @@ export class Subscriber {
   onReady: (() => void) | null = null;
   /** Records offered so far, backlog included. */
   offered = 0;
-  /** Records taken so far. */
+  /** Number of records dequeued for delivery so far. */
   taken = 0;
   /** Records dropped so far. */
   dropped = 0;
@@ -110,7 +110,7 @@ export class Subscriber {
   isComplete = false;
   /** Whether it is ending: queued records can still be taken, but none are added. */
   isSealed = false;
-  /** Its index in the shard's list of subscribers. Set by the shard. */
+  /** This subscriber's index in its shard's list of subscribers. Set by the shard. */
   slot = -1;
 
   readonly policy: QueuePolicy;

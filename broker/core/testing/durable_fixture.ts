@@ -17,7 +17,7 @@ export interface DurableWorld {
   readonly shard: StreamShard;
   readonly pipeline: PublishPipeline;
   publish(...texts: string[]): Promise<PublishOutcome>;
-  /** Publishes one batch at this offset, or not at all. */
+  /** Publishes one batch on condition that it starts at the offset `expected`. */
   publishAt(expected: number, ...texts: string[]): Promise<PublishOutcome>;
   /** Simulates a disconnect of the publishing client. */
   disconnect(): void;

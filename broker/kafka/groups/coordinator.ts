@@ -71,9 +71,7 @@ export class Coordinator {
     }
   }
 
-  /**
-   * Loads newly led shards, so that member sessions can time out, and drops those no longer led.
-   */
+  /** Loads newly led shards, so that sessions can time out, and drops those no longer led. */
   sweep(isClockTrusted: boolean): void {
     const { catalog, nowMs } = this.#broker;
     for (const [key, { tenant }] of this.#shards) this.#open(tenant, parseInt(key));

@@ -96,9 +96,7 @@ export class GroupShard {
     return group;
   }
 
-  /**
-   * Updates the group's size and timer. Call it after every request to the group's state machine.
-   */
+  /** Updates the group's size and timer. Call it after each request to its state machine. */
   changed(group: Group): void {
     if (this.isClosed || this.find(group.namespace, group.name) !== group) return;
     const { sizeBytes, nextDeadlineMs } = group.machine;
@@ -141,14 +139,12 @@ export class GroupShard {
     return Math.max(...new Set(await Promise.all(writes)));
   }
 
-  /** Resolves to 0 once all earlier writes are committed and the leadership is confirmed. */
+  /** Resolves to an error code: 0 once earlier writes are committed and leadership is confirmed. */
   confirm(): Promise<number> {
     return this.#settle(this.cache.getInOrder("", this.#broker.wallMs()));
   }
 
-  /**
-   * Answers waiting members with `NOT_COORDINATOR`, so that they look for the coordinator again.
-   */
+  /** Answers waiting members with `NOT_COORDINATOR`, so that they find the new coordinator. */
   close(): void {
     this.isClosed = true;
     for (const { machine, timer } of this.#groups.values()) {
@@ -160,8 +156,8 @@ export class GroupShard {
   async #load(): Promise<void> {
     const { cache } = this;
     const log = cache instanceof ReplicatedCache ? cache.log : cache;
-    // This read waits for the pending writes, because those whose outcome was unknown may have been
-    // committed.
+    // Read a dummy key to wait for the pending writes, because those whose outcome was unknown may
+    // have been committed.
     await cache.getInOrder("", this.#broker.wallMs());
     const entries = [...log.entries()];
     const values = await log.valuesAt(entries);
@@ -193,8 +189,8 @@ export class GroupShard {
   }
 
   /**
-   * Stores a group's membership. An empty group's entry has a TTL, which also records when it
-   * became empty.
+   * Stores a group's membership. An empty group's entry has a TTL, whose expiry time also reveals
+   * when the group became empty.
    */
   async #store(
     group: Group,

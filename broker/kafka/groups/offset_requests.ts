@@ -11,7 +11,7 @@ import type { Group, GroupShard } from "./group_shard.ts";
 type Commit = Request<"OffsetCommit">["topics"][number]["partitions"][number];
 type Wanted = Request<"OffsetFetch">["topics"];
 
-/** Kafka's `offset.metadata.max.bytes`. */
+/** Maximum length of a committed offset's metadata, as Kafka's `offset.metadata.max.bytes`. */
 const MAX_METADATA_LENGTH = 4096;
 /** The first OffsetFetch version that can ask for several groups. */
 const BATCH_VERSION = 8;

@@ -4,7 +4,7 @@
 import type { PeerMessage } from "./frames.ts";
 import { Kind } from "./kinds.ts";
 
-/** The peer grants read leases. */
+/** The capability bit by which a peer announces that it grants read leases. */
 export const READ_LEASE: bigint = 1n << 33n;
 
 /**

@@ -29,7 +29,7 @@ export type AckMode = typeof ACK_MODES[number];
 /** An operation on a cache key or counter. */
 export type CacheOperation = typeof CACHE_OPERATIONS[number];
 
-/** Records to append. */
+/** A publish that is forwarded to the shard's leader. */
 export interface ForwardPublish {
   readonly kind:
     | typeof Kind.forwardPublish
@@ -40,10 +40,7 @@ export interface ForwardPublish {
   readonly payloads: PayloadRun;
   /** The client's own token; `null` if and only if the kind is the legacy `forwardPublish`. */
   readonly credential: string | null;
-  /**
-   * The key and headers of each record, encoded like the payloads. Only in
-   * `extendedForwardPublish`.
-   */
+  /** Each record's key and headers, encoded like the payloads; only in `extendedForwardPublish`. */
   readonly blocks?: readonly Uint8Array[];
 }
 
@@ -90,7 +87,7 @@ export interface ForwardCacheOp {
   readonly value: Uint8Array;
   /** The client's own token; `null` if the request carries none. */
   readonly credential: string | null;
-  /** Always `none`, except in the conditional kind. */
+  /** The write's precondition; always `none` unless the message is a conditional operation. */
   readonly condition: ForwardCondition;
 }
 
@@ -100,7 +97,7 @@ export interface ForwardCacheOk {
   readonly value: Uint8Array | null;
 }
 
-/** The result of a conditional operation. */
+/** The leader's response to a forwarded conditional cache operation. */
 export interface ConditionalForwardCacheOk {
   readonly kind: typeof Kind.conditionalForwardCacheOk;
   readonly applied: boolean;

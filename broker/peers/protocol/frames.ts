@@ -31,7 +31,7 @@ export interface PeerFrame {
 /** A frame whose body has not been decoded. */
 export interface RawFrame {
   readonly kind: number;
-  /** A view of the read buffer. */
+  /** The frame's body, as a view of the read buffer. */
   readonly body: Uint8Array;
 }
 

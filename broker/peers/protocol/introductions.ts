@@ -34,11 +34,9 @@ export interface HelloCapableOk {
   readonly kind: typeof Kind.helloCapableOk;
   readonly node: string;
   readonly bits: bigint;
-  /** Present if and only if capability bit 10 is set. */
+  /** The broker's storage identity; present if and only if capability bit 10 is set. */
   readonly storageIdentity?: Uint8Array;
-  /**
-   * Present if and only if capability bit 11 is set; `null` if the broker has not registered yet.
-   */
+  /** Present exactly if capability bit 11 is set; `null` if the broker has not registered yet. */
   readonly nodeIncarnation?: bigint | null;
 }
 

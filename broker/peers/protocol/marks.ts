@@ -15,7 +15,7 @@ export interface Marks extends Pick<RecordRun, "kinds" | "tags"> {
   readonly publishers: Publishers;
 }
 
-/** The mark (wire code of a record's kind, an index into `KINDS`) that starts a producer batch. */
+/** The wire code, an index into `KINDS`, of the record kind that starts a producer's batch. */
 const OPENS = 1;
 const HAS_PUBLISHER = 0x80;
 const KINDS = [
@@ -30,10 +30,7 @@ const KINDS = [
 const NO_PUBLISHERS: Publishers = new Map();
 const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NO_PUBLISHERS };
 
-/**
- * Reads the kinds of `count` records. If all are plain, `kinds` is `null` and `publishers` is
- * empty.
- */
+/** Reads the kinds of `count` records; if all are plain, `kinds` is `null`, `publishers` empty. */
 export function readMarks(body: BodyReader, count: number): Marks {
   const { at, bytes } = body;
   let zeros = 0;

@@ -127,10 +127,7 @@ const MEMBERS:
     [[1005], { shard, log, first: safe, records: extendedRecords, commit: safe, epochs }],
   ];
 
-/**
- * Message kinds for record batches that this broker never sends; tested only against the spec's
- * vectors.
- */
+/** Kinds of record batch that this broker never sends; only the spec's vectors test them. */
 const OTHER_RECORDS = [7, 14, 16, 18, 20, 25, 26, 32];
 
 Deno.test("the property test's generators cover every message kind", () => {

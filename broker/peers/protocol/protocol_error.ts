@@ -22,7 +22,6 @@ export class ProtocolError extends Error {
   }
 }
 
-/** A body that does not decode. */
 export function malformed(what: string): ProtocolError {
   return new ProtocolError("malformed", what);
 }

@@ -15,7 +15,7 @@ const BOOTSTRAPPED = {
   [Kind.replicateCounterBootstrap]: "counters",
 } as const satisfies Readonly<Record<number, LogName>>;
 
-/** Tells a replica that the log starts at `base`. Each log has its own kind. */
+/** Tells a replica that the leader's log starts at `base`. Each log has its own message kind. */
 export interface ReplicateBootstrap {
   readonly kind: keyof typeof BOOTSTRAPPED;
   readonly shard: ShardRef;

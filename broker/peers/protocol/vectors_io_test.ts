@@ -25,7 +25,7 @@ const timed = plain.map((record, at) => ({ ...record, timestampMicros: micros + 
 const header = Uint8Array.fromHex("00000000010001610000000131");
 const generation = { payload: Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 7) };
 
-/** In the order of the table. */
+/** The expected message of each test vector, in the order of the specification's table. */
 const MESSAGES: readonly PeerMessage[] = [
   { kind: 5, node: "broker-a" },
   { kind: 27, node: "broker-a", bits: 0xffn },

@@ -19,7 +19,6 @@ export type Asked = Parameters<AnswerReplica>;
 
 export type BrokerOptions = Partial<PeersOptions>;
 
-/** A test broker and the requests it received. */
 export interface TestBroker {
   readonly node: string;
   readonly peers: Peers;
@@ -58,7 +57,7 @@ export class TestCluster implements AsyncDisposable {
       answerForward: (message) =>
         Promise.resolve(forwardError(message, "unavailable", "not served")),
       ...options,
-      // A long timeout, because tests share the machine.
+      // Use a long handshake timeout, because other tests may keep the machine busy.
       settings: { handshakeTimeoutMs: 10_000, ...options.settings },
     });
     const broker: TestBroker = {

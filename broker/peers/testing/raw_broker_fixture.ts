@@ -43,7 +43,7 @@ export class RawBroker implements AsyncDisposable {
     return new RawStream(this.connection);
   }
 
-  /** Introduces itself and sends the proof for `listener`; returns the response. */
+  /** Authenticates as `node`, with a proof made for broker `listener`; returns the response. */
   async prove(node: string, listener: string): Promise<PeerMessage | null> {
     const stream = this.open();
     stream.send({ kind: Kind.introduce, node, ticket: new Uint8Array(16).fill(9) });

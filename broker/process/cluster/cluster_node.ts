@@ -68,10 +68,7 @@ export class ClusterLink {
     isClockWrong: () => this.#clock.state === "wrong",
     peers: () => this.#peers,
   };
-  /**
-   * Whether readiness is still waiting for the replicas to catch up
-   * (`FELIX_READINESS_CATCH_UP_MS`).
-   */
+  /** Whether readiness still waits for the replicas to catch up (`FELIX_READINESS_CATCH_UP_MS`). */
   isCatchingUp: boolean;
   readonly #settings: BrokerSettings;
   readonly #host: BrokerHost;
@@ -89,7 +86,7 @@ export class ClusterLink {
   #firstShardMs = Infinity;
   /** `null` without a peer listener. */
   #peers: PeerLink | null = null;
-  /** `null`: everything is in memory. */
+  /** Deletes logs that are no longer needed; `null` if the broker has no storage. */
   #collector: LogCollector | null = null;
   #membering: Promise<unknown> = Promise.resolve();
   #running: Promise<unknown> = Promise.resolve();

@@ -8,7 +8,7 @@ import { makeParts } from "../assemble.ts";
 import { ClusterLink } from "./cluster_node.ts";
 import { realHost } from "../host.ts";
 
-/** The level and the hint of each line that a member without certificates writes. */
+/** Returns the level and hint of each line logged by a broker without peer certificates. */
 async function linesOf(storeId: string | null): Promise<[level: string, hint: string][]> {
   const lines: string[] = [];
   const write = (line: string) => void lines.push(line);

@@ -35,7 +35,7 @@ export interface ForwardingOptions {
 /** This broker's status for a shard that the sender believes it leads. */
 type ShardStatus =
   | "serving"
-  /** The sender has a newer assignment. */
+  /** The forwarding broker has a newer assignment than this one. */
   | "behind"
   /** This broker leads the shard but is not ready. */
   | "opening"

@@ -19,7 +19,7 @@ import type {
   ForwardRequest,
 } from "../../server/forwarding/types.ts";
 
-/** The message for a request, with the client's own token. */
+/** Builds the inter-broker message that forwards `request`, with the client's own token. */
 export function forwardMessage(
   { tenant, namespace, name, shard }: NamedShard,
   generation: number,
@@ -98,7 +98,7 @@ export function answerMessage(
   if (answer.kind === "published") {
     const { first } = answer;
     const count = "payloads" in to ? to.payloads.count : 0;
-    // Without a log, or if nothing was written, report an empty offset range.
+    // For an in-memory stream, or if nothing was written, report an empty offset range.
     if (first === null || count === 0) return { kind: Kind.forwardPublishOk, first: 1, last: 0 };
     return { kind: Kind.forwardPublishOk, first, last: first + count - 1 };
   }

@@ -33,9 +33,7 @@ async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation:
   await poll(() => map.serves(ORDERS) && map.serves(KV), { what: `${node} as the leader` });
 }
 
-/**
- * Blocks `a`'s requests to a follower from offset `from` on. Returns a function that unblocks them.
- */
+/** Blocks `a`'s requests to a follower from offset `from` on; returns an unblock function. */
 function holdUp(follower: LinkedBroker, from = 0): () => void {
   const { promise, resolve } = Promise.withResolvers<void>();
   const consistency = replicasOf(follower);

@@ -38,7 +38,7 @@ const MAX_CHECK_MS = 1000;
 export interface PeerLinkOptions {
   readonly settings: BrokerSettings;
   readonly identity: PeerIdentity;
-  /** Default: the engine built into Deno. */
+  /** The QUIC engine. Default: the one built into Deno. */
   readonly transport?: Transport;
   /** Engine for `FELIX_INTERNAL_TRANSPORT=tcp`; absent: QUIC only. */
   readonly tcpTransport?: Transport | undefined;

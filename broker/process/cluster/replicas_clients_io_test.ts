@@ -33,9 +33,7 @@ const GRANTS = {
   sees: () => true,
 };
 
-/**
- * Starts three brokers; `a` serves clients. Requests wait `holdMs` for a shard that is not ready.
- */
+/** Starts three brokers; `a` serves clients. Requests wait `holdMs` for an unready shard. */
 async function three(holdMs: number) {
   const brokers = new Brokers();
   const a = (await Promise.all(NODES.map((node) => brokers.start(node))))[0]!;

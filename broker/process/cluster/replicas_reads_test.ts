@@ -13,7 +13,7 @@ import type { Broker } from "./testing/replicas_fixture.ts";
 const ALL = { from: 0, end: Infinity, maxRecords: Infinity, maxBytes: 1 << 20 };
 const shardOf = ({ catalog }: Broker) => catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
 
-/** Publishes one record if the shard ends at `expected`. */
+/** Returns a function that publishes one record if the shard ends at the offset `expected`. */
 function publisher() {
   const { pipeline, budget } = newPipeline();
   pipeline.onRunnable = () => queueMicrotask(() => pipeline.pump());

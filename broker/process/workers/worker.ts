@@ -56,10 +56,7 @@ async function run({ number, settings: all, prepared, tls }: WorkerStart): Promi
   end(closed ? EXIT.clean : EXIT.failed, forced);
 }
 
-/**
- * Handles the main thread's messages until stopped; returns the subsystems that did not drain in
- * time.
- */
+/** Serves the main thread's messages until stopped; returns the subsystems that did not drain. */
 function serve(
   parts: Parts,
   { broker, renewCertificate }: Serving,

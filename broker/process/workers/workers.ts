@@ -77,7 +77,7 @@ export interface WorkersOptions {
 
 /** The additional workers of a broker. The main thread is worker 0 and is not among them. */
 export class Workers {
-  /** Worker 0's view of the shard assignment. */
+  /** Which worker serves which shard, as seen by worker 0. */
   readonly map: WorkerMap;
   readonly #options: WorkersOptions;
   #links: readonly Link[] = [];

@@ -37,7 +37,7 @@ export function logCommitter(leader: ShardLeader, name: ShardLogName): LogCommit
   };
 }
 
-/** A leadership as the consumer groups of its shard use it. */
+/** Adapts a shard's leader to the interface through which its consumer groups write. */
 export function journalLeader(leader: ShardLeader): JournalLeader {
   return {
     open: (name) => leader.open(name).catch(throwAsStorageError),

@@ -35,7 +35,7 @@ export interface StartedLog {
 export interface LeadState {
   readonly generation: number;
   readonly isDraining: boolean;
-  /** One past the last local record that is durable under the fsync mode. */
+  /** The offset after the leader's last record that is durable under the fsync mode. */
   readonly kept: number;
   /** High watermark: one past the last record that a majority holds; 0: none. */
   readonly mark: number;
@@ -61,7 +61,7 @@ export interface LeaderEvents {
   onProgress(): void;
   /** A follower has accepted a newer leader. */
   onDeposed(): void;
-  /** Starts the generation in a group log and passes it to `add`. */
+  /** Starts this generation in a group log, and passes that log to `Leader.add`. */
   start(name: ShardLogName): Promise<void>;
 }
 
@@ -83,9 +83,7 @@ export class Leader implements ShardLeader {
   /** Followers with a probe in flight. */
   readonly #probed = new Set<string>();
   #set: ReplicaSet;
-  /**
-   * `settling`: no majority holds the logs yet. `suspended`: another broker may have taken over.
-   */
+  /** In `settling` no majority has the logs yet; in `suspended` another broker may be leading. */
   #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
   /**
    * Set while the broker's control plane lease is lapsed: when the last successful leadership
@@ -131,9 +129,7 @@ export class Leader implements ShardLeader {
     return { generation, isDraining, kept, mark, followers };
   }
 
-  /**
-   * Whether the next leader, whichever replica is elected, would have every acknowledged record.
-   */
+  /** Whether any replica that is elected next would have every acknowledged record. */
   get isReplicated(): boolean {
     return this.shippers.every((shipper) =>
       this.isQuorum
@@ -277,7 +273,7 @@ export class Leader implements ShardLeader {
     for (const node of this.#set.followers) void this.#probe(node);
   }
 
-  /** Called once a second. */
+  /** Does the periodic replication work, such as probing followers. Call it once a second. */
   tick(): void {
     for (const shipper of this.shippers) shipper.tick();
     this.#probeUnverified();

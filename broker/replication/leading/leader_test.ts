@@ -1,4 +1,5 @@
-// A replica that leads, and what suspends or ends that (spec/replication.md §9.1, §9.3, §9.4).
+// Tests a shard's leader, and what suspends or ends its leadership (spec/replication.md §9.1, §9.3,
+// §9.4).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SHARD, TestDrivers } from "../testing/driver_fixture.ts";
@@ -13,7 +14,7 @@ async function open({ isQuorum = true, cutOff = [] as string[] } = {}) {
   const a = await brokers.start("a");
   for (const id of ["b", "c"]) await brokers.start(id);
   await brokers.assign({});
-  /** Whether `a` serves after a check of its lease. */
+  /** Makes `a` check its lease at `nowMs`, and returns whether it still serves. */
   const serves = async (nowMs: number, isValid = false, isStrict = false) => {
     a.driver.checkLease({ isValid, usableMs: 11_250 }, nowMs, isStrict);
     await brokers.elapse();
@@ -54,7 +55,7 @@ Deno.test("pending writes survive a change of the replica set", async () => {
   assertEquals([a.leader!.set.generation, log.tail], [2, 2], "its generation began with a record");
 });
 
-Deno.test("a leadership check fails if followers reject it, and waits if cut off", async () => {
+Deno.test("confirming leadership fails if followers refuse, and waits if partitioned", async () => {
   const { brokers, a } = await open();
   const leader = a.leader!;
   await leader.confirm();
@@ -102,7 +103,7 @@ for (const isQuorum of [true, false]) {
   });
 }
 
-Deno.test("lease: a suspended shard resumes only when all of its log is committed", async () => {
+Deno.test("lease: a suspended leader resumes only once its whole log is committed", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   const waiting = a.write(RECORD);

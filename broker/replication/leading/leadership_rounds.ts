@@ -2,9 +2,7 @@
 // spec/replication.md §9.2). Rule: a caller is answered only by a round that began after its call;
 // calls made during a round share the next one.
 
-/**
- * Batches the leadership confirmations (rounds) of one replica: at most one runs, and one waits.
- */
+/** Batches a replica's leadership confirmations (rounds): at most one runs, and one waits. */
 export class LeadershipRounds<Outcome> {
   readonly #ask: () => Promise<Outcome>;
   #running: Promise<unknown> = Promise.resolve();

@@ -44,9 +44,7 @@ export interface ShipperSetup {
   readonly mayShip?: (node: string) => boolean;
   /** Limits rebuilds and transfers to learners. */
   readonly pace: ReplicationThrottle;
-  /**
-   * Whether a shard move is waiting for this replication to finish, so that it is not throttled.
-   */
+  /** Whether a shard move is waiting for this replication, which is then not throttled. */
   readonly isUrgent?: boolean;
   /** Called after each response or failure: a follower's position may have changed. */
   readonly onAnswer: () => void;
@@ -59,17 +57,13 @@ export interface ShipperSetup {
 interface Follower extends FollowerName {
   cursor: Cursor;
   isShipping: boolean;
-  /**
-   * Whether the follower stored the last batch. A move to an unreached follower does not finish.
-   */
+  /** Whether the follower stored the last batch. A shard move to it cannot finish otherwise. */
   isReached: boolean;
   /** Whether the follower's last response was a storage error. */
   isFailing: boolean;
   /** Whether the follower refused the last records for lack of disk space; they are retried. */
   isFull: boolean;
-  /**
-   * Whether the follower may have lost records it confirmed. True for a learner until it is probed.
-   */
+  /** Whether the follower may have lost acknowledged records; true for an unprobed learner. */
   isUnverified: boolean;
   /** The log start offset that the leader last told this follower to trim or reset its log to. */
   base: number;
@@ -77,7 +71,7 @@ interface Follower extends FollowerName {
   endRebuild: (() => void) | null;
   /** Whether the follower waits for a rebuild slot. */
   isQueued: boolean;
-  /** Consecutive retries with the short back-off. */
+  /** Consecutive retries, other than of rebuilds; it determines their back-off. */
   failures: number;
   /** Consecutive failed rebuilds. Other retries must not lengthen their much longer back-off. */
   failedRebuilds: number;
@@ -98,7 +92,7 @@ export type FollowerState =
 
 /** Ships a log at one generation. It must be ended before the replica accepts another leader. */
 export class LogShipper {
-  /** The log's end offset just after the generation started. */
+  /** The log's end offset just after this leader's generation started. */
   readonly inherited: number;
   readonly #setup: ShipperSetup;
   readonly #followers: readonly Follower[];
@@ -109,9 +103,7 @@ export class LogShipper {
   #ended = false;
   /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
-  /**
-   * The log's first offset after the last compaction, and the end of the records that it rewrote.
-   */
+  /** The log's first offset after the last compaction, and the end of the rewritten records. */
   #trimmed = { base: 0, until: 0 };
 
   /** Creates the shipper, which sends nothing until the first `wake`. */
@@ -159,7 +151,7 @@ export class LogShipper {
     return this.#tails[0];
   }
 
-  /** Called once a second. */
+  /** Samples the log's end offset for `recentTail`. Call it once a second. */
   tick(): void {
     this.#tails = [this.#tails[1], this.#setup.copy.log.tail];
   }

@@ -6,9 +6,9 @@ import type { AskReplica, Clocks } from "../environment.ts";
 
 /** How long a follower honours a grant after the request arrives. Part of the protocol. */
 export const GRANT_MS = 500;
-/** How long the leader relies on a grant: safe while every clock is within 10 % of real time. */
+/** How long the leader uses a read lease; safe while every clock is within 10 % of real time. */
 export const LEASE_MS = 400;
-/** Age from which a read renews the lease. */
+/** A read renews the lease in the background once the lease is this old. */
 export const RENEW_MS = 150;
 
 /** The read lease of one leadership. Only reads request and renew it, so it has no timer. */
@@ -26,7 +26,7 @@ export class ReadLease {
   #isRenewing = false;
   #isReleased = false;
 
-  /** `runRound` asks the followers to confirm the leadership, sending through `requesting`. */
+  /** `runRound` asks the followers to confirm the leadership; it must send via `requesting`. */
   constructor(clocks: Clocks, runRound: () => Promise<void>) {
     this.#clocks = clocks;
     this.#runRound = runRound;

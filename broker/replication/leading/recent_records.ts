@@ -21,7 +21,7 @@ interface Append {
   readonly bytes: number;
 }
 
-/** Consecutive appends of one log, up to its tail. */
+/** An in-memory cache of a log's latest consecutive appends, for shipping to followers. */
 export class RecentRecords {
   readonly #total: RecentTotal;
   readonly #appends: Append[] = [];
@@ -47,9 +47,7 @@ export class RecentRecords {
     this.#dropWhile(() => this.#bytes > MAX_LOG_BYTES || this.#total.bytes > MAX_BROKER_BYTES);
   }
 
-  /**
-   * Reads whole appends, about `maxBytes`, from offset `from`; `null` if no append begins there.
-   */
+  /** Reads about `maxBytes` of whole appends from offset `from`; `null` if none begins there. */
   read(from: number, maxBytes: number): RecordRun | null {
     const appends = this.#appends;
     const runs: RecordRun[] = [];

@@ -6,16 +6,15 @@ import { majorityOf } from "./high_watermark.ts";
 
 /** The end of one replica's log, as compared in an election. */
 export interface LogEnd {
-  /**
-   * The generation of the log's last record; 0 for an empty log, `null` if its history is damaged.
-   */
+  /** The last record's generation; 0 for an empty log, `null` if the history is damaged. */
   readonly lastGeneration: number | null;
-  /** Offset of the next record. */
+  /** The offset after the last record in the replica's log. */
   readonly end: number;
   /** One past the last record that the replica knows to be committed. */
   readonly commit: number;
   /**
-   * Whether the replica may have lost confirmed records. Its log can win, but counts for no quorum.
+   * Whether the replica may have lost records that it acknowledged. Its log can still be chosen in
+   * an election, but it does not count towards the majority.
    */
   readonly isUnverified?: boolean;
 }

@@ -3,9 +3,9 @@
 // appended after them, and only those may be truncated.
 
 export interface HeldLog {
-  /** The oldest offset that is held. */
+  /** The offset of the oldest record in the follower's log. */
   readonly base: number;
-  /** Offset of the next record. */
+  /** The offset after the last record in the follower's log. */
   readonly tail: number;
   /** One past the last record known to be committed. */
   readonly commit: number;
@@ -18,10 +18,10 @@ export interface HeldLog {
 export type BatchVerdict =
   /** The batch does not connect to the log: the leader must continue at `expected`. */
   | { readonly kind: "gap"; readonly expected: number }
-  /** The records from `from` to before `to` are held: compare them, then append the rest. */
+  /** The follower already has the offsets [from, to): compare those, then append the rest. */
   | { readonly kind: "compare"; readonly from: number; readonly to: number };
 
-/** Checks a non-empty batch of the records in [first, end). */
+/** Decides what a follower does with a non-empty batch of the offsets [first, end). */
 export function checkBatch(
   held: HeldLog,
   generation: number,
@@ -56,10 +56,7 @@ export function checkDifference(held: HeldLog, generation: number, offset: numbe
 export type RebuildVerdict =
   /** The log has no committed record at or after `base`, so it is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
-  /**
-   * Keep the committed records, truncate the log at `cut`, and compare with the leader's from
-   * `next` on.
-   */
+  /** Keep committed records, truncate at `cut`, and compare with the leader's from `next` on. */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
 /** Decides how to rebuild when the leader's log begins at `base` (spec/replication.md §7.3). */

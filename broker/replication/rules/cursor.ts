@@ -12,7 +12,7 @@ export type Halt =
   /** The follower has accepted a newer leader. */
   | "fenced";
 
-/** A follower as its leader sees it. */
+/** A follower's replication position, as tracked by its leader. */
 export interface Cursor {
   readonly next: number;
   /** The offset below which the follower has confirmed the leader's log. */
@@ -52,8 +52,8 @@ export function afterRefusal(
     case "log_gap":
       return { ...cursor, next: expected, confirmed: Math.min(cursor.confirmed, expected) };
     case "log_conflict":
-      // A refused bootstrap asks for a rebuild. Any other conflict, including a refused rebuild,
-      // means that the follower has diverged.
+      // A follower that refuses to reset its log (`bootstrap`) needs a rebuild. Any other conflict,
+      // including a refused rebuild, means that the follower has diverged.
       if (cursor.halted === "diverged") return cursor;
       return { ...cursor, halted: asked === "bootstrap" ? "needs_bootstrap" : "diverged" };
     case "fenced_epoch":

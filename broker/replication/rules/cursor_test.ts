@@ -1,4 +1,4 @@
-// How refusals halt a follower.
+// Tests which refusals by a follower make the leader halt replication to it.
 
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { refusal } from "../messages.ts";

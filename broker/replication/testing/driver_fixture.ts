@@ -41,13 +41,13 @@ export interface TestDriver {
   write(records: readonly NewRecord[], log?: ShardLogName): Promise<StagedAppend>;
 }
 
-/** Brokers by their id, each with the data directory `disk of ID`. */
+/** In-memory test brokers by id. Broker `x` has the data directory id `disk of x`. */
 export class TestDrivers {
   /** Whether later assignments use `Quorum` consistency. */
   isQuorum = true;
   /** Brokers that are partitioned from all others, in both directions. */
   cutOff: readonly string[] = [];
-  /** Answers in place of `node`, unless the result is `undefined`; `null`: the request is lost. */
+  /** Overrides the response of `node`: `null` loses the request, `undefined` lets it through. */
   intercept?: (node: string, log: string, request: LogRequest) => LogAnswer | null | undefined;
   /** If set, brokers that start from now on grant and use read leases. */
   clocks?: Clocks;

@@ -10,7 +10,7 @@ import { takeLead } from "../reconcile_logs.ts";
 const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 const decoder = new TextDecoder();
 
-/** Replicas by name. */
+/** The named replicas of one test scenario, which is executed line by line. */
 export class Scenario {
   readonly #replicas = new Map<string, ReplicaLog>();
 

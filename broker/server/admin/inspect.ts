@@ -27,11 +27,11 @@ interface Listed {
   readonly shards: number;
   /** The log's offsets and size; `null` if the shard is not served. */
   readonly ends: Pick<ShardView, "tail" | "committed" | "oldest" | "stored_bytes"> | null;
-  /** The error that stopped writes to its log. */
+  /** The error that stopped writes to the shard's log; `null` if none. */
   readonly failure: Error | null;
 }
 
-/** Answers or refuses one request. */
+/** Handles a request for broker statistics, a shard's status or the list of subscriptions. */
 export function inspect(
   context: BrokerContext,
   client: ClientInfo,

@@ -35,10 +35,7 @@ const SAFE_ID_DIGITS = 15;
 /** The operations that the fast path handles. */
 export type QuickOperation = "get" | "put" | "delete";
 
-/**
- * A request parsed by the fast path. All streams share one instance, because it is used
- * synchronously.
- */
+/** A request parsed by the fast path. It is used synchronously, so all streams share one. */
 export class QuickRequest {
   /** Holds the decoded value of a put; the store copies it. */
   #scratch: Uint8Array = new Uint8Array(4096);
@@ -176,9 +173,7 @@ function answerRaw(
   endFrame(out, start);
 }
 
-/**
- * Parses a key up to its closing quote. Returns `false` unless it is plain ASCII without escapes.
- */
+/** Parses a key up to its closing quote; `false` unless it is plain ASCII without escapes. */
 function readKey(payload: Uint8Array, into: QuickRequest): boolean {
   let key = "";
   const { keyStart } = into;

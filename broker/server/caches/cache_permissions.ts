@@ -15,9 +15,7 @@ export type KeyPermissions = true | readonly string[];
 
 type NamedCache = Pick<NamedShard, "tenant" | "namespace" | "name">;
 
-/**
- * The keys of a cache on which `action` is allowed. Kafka's hidden group cache is never accessible.
- */
+/** The keys of a cache on which `action` is allowed; none for Kafka's hidden group cache. */
 export function keyPermissions(
   context: BrokerContext,
   grants: Grants,

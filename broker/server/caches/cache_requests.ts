@@ -42,7 +42,7 @@ export class CacheRequests {
   #writable: KeyPermissions = [];
   #quick: QuickCache | null = null;
   readonly #logs: LogCacheRequests;
-  /** Created by the first forwarded request. */
+  /** Forwards requests to other brokers; created when the first one must be forwarded. */
   #forwards: CacheForwards | null = null;
 
   /** `answers` orders the responses of the stream. */
@@ -55,9 +55,7 @@ export class CacheRequests {
     this.#logs = new LogCacheRequests(context, client, outbox, answers);
   }
 
-  /**
-   * Serves a request on the fast path. If it returns `false`, decode the request and call `serve`.
-   */
+  /** Serves a request on the fast path. On `false`, decode the request and call `serve`. */
   serveQuick(payload: Uint8Array): boolean {
     const quick = this.#quick;
     const request = this.#context.quickRequest;
@@ -126,9 +124,7 @@ export class CacheRequests {
     return request.request_id !== undefined;
   }
 
-  /**
-   * Counts a write against the quotas. A redirected write is counted by the broker it is sent to.
-   */
+  /** Counts a write against the quotas. A redirected write is counted by its final broker. */
   #charge(request: CacheRequest, cache: Cache, shard: number): Refusal | null {
     if (this.#quota === null || isTooLarge(request)) return null;
     const isHere = !cache.elsewhere.has(shard);

@@ -51,7 +51,7 @@ export type LogCacheRequest =
 /** A value that is available without waiting. */
 export interface QuickValue {
   readonly value: Uint8Array | null;
-  /** Set for clients that support versions. */
+  /** The value's version; set only for clients that support versions. */
   readonly version: number | null;
 }
 
@@ -62,7 +62,7 @@ export class LogCacheRequests {
   readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
-  /** Whether responses include versions. */
+  /** Whether responses include the version of the key's value. */
   readonly #versions: boolean;
 
   constructor(
@@ -102,9 +102,7 @@ export class LogCacheRequests {
     this.#put(log, key, value, null, requestId);
   }
 
-  /**
-   * Serves one request to the shard `log`. Without `mayRead`, the response to a write has no value.
-   */
+  /** Serves a request to the shard `log`. Without `mayRead`, a write's response has no value. */
   serve(
     request: LogCacheRequest,
     log: ServedCache,

@@ -36,11 +36,9 @@ export interface WatchStreamOptions {
   readonly client: ClientInfo;
   /** Whether the client asked to distinguish expiries from deletions. */
   readonly sendsExpiry: boolean;
-  /**
-   * The final message when the cache leaves this broker; `restart` is the resume offset, if known.
-   */
+  /** The last message when the cache leaves this broker; `restart` is the resume offset, if any. */
   readonly lastMessage: (restart: number | null) => Message;
-  /** Present if the client asked for `log_id`. */
+  /** The identity of the shard's log; present only if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;
 }
 
@@ -60,7 +58,7 @@ export class WatchStream implements Deliverer, Feed {
   #active = false;
   /** A final message that overrides anything still queued. */
   #last: Message | null = null;
-  /** Bytes of the next frame's header that were already sent as probes. */
+  /** Bytes of the next frame's header that were already sent, to probe an idle reader. */
   #ahead = 0;
 
   /** `onEnd` is called once, when nothing more will be sent. */

@@ -22,7 +22,7 @@ export type ForwardStep =
   | {
     readonly kind: "refuse";
     readonly outcome: Exclude<ForwardOutcome, "ok">;
-    /** `null`: redirect the client to the leader. */
+    /** The error for the client; `null` to redirect it to the leader instead. */
     readonly refusal: Refusal | null;
   };
 

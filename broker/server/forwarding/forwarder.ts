@@ -70,10 +70,7 @@ export class Forwards {
     return { kind: "refusal", refusal: this.#noLeader(shard) };
   }
 
-  /**
-   * Waits for the next leader of a shard that this broker led. Returns `null` if none appears in
-   * time.
-   */
+  /** Waits for the next leader of a shard that this broker led; `null` on timeout. */
   async #hold(shard: NamedShard): Promise<ForwardTarget | null> {
     const { links, cluster, nowMs, sleep, settings: { internal } } = this.#options;
     if (this.#held >= internal.moveHoldMax) return null;

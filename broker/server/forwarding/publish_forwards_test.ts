@@ -13,9 +13,7 @@ import { PublishRequest } from "../streams/publish_request.ts";
 const MIB = 1024 * 1024;
 const by = { node: "b", generation: 1 };
 
-/**
- * One client stream whose publishes are forwarded to a fake broker that the test answers manually.
- */
+/** A client stream whose publishes are forwarded to a fake broker, answered by the test. */
 function newForwards() {
   const { pipeline, budget } = newPipeline({ connectionInflightBytes: 4 * MIB });
   const sent: PublishForward[] = [];

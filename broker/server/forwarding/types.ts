@@ -84,7 +84,7 @@ export type ForwardDone =
     readonly value: Uint8Array | null;
   };
 
-/** The outcome of one attempt. */
+/** The outcome of one attempt to forward a request. */
 export type ForwardAnswer =
   | ForwardDone
   | ForwardRefused
@@ -109,14 +109,14 @@ export interface ForwardCounters {
 
 export type ForwardOutcome = "ok" | "refused" | "exhausted" | "indeterminate";
 
-/** The part of the peer links that carries forwarded requests. */
+/** The operations on connections to other brokers that request forwarding needs. */
 export interface ForwardLinks {
   readonly counters: ForwardCounters;
   /** Registers the handler of incoming forwarded requests. Called once. */
   serveWith(serve: ServeForward): void;
   /** The shard's leader; `null` if there is none or it is this broker. */
   leaderOf(shard: NamedShard): ForwardTarget | null;
-  /** Whether regions and bridges allow forwarding to `node`; absent: they do. */
+  /** Whether this broker's region may forward requests to that of `node`. Default: true. */
   mayForwardTo?(node: string): boolean;
   /** Makes one attempt. Never rejects. */
   ask(

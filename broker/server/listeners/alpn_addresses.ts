@@ -3,9 +3,7 @@
 
 import type { BrokerContext } from "../context.ts";
 
-/**
- * Returns a copy of `context` in which the port of every broker address is raised by `distance`.
- */
+/** Returns a copy of `context` that adds `distance` to the port of every broker address. */
 export function atDistance(context: BrokerContext, distance: number): BrokerContext {
   const { cluster, advertisedAddress } = context;
   const shifted = <Told extends { readonly addr?: string | undefined }>(entry: Told): Told =>

@@ -27,7 +27,7 @@ Deno.test("on the ALPN port, all advertised broker ports are shifted by the same
   assertEquals(context.cluster!.replicasOf, undefined);
 });
 
-Deno.test("the ALPN port leaves a shard owner that has no address unchanged", () => {
+Deno.test("on the ALPN port, a shard owner without an address is reported unchanged", () => {
   const owner = { generation: 0n, unavailable: "not_assigned" };
   const context = atDistance(contextOf({ ownerOf: () => owner }), 1);
   assertEquals(context.cluster!.ownerOf(SHARD), owner);

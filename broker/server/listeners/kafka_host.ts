@@ -13,7 +13,6 @@ export interface KafkaHost {
   admit(host: string): (() => void) | null;
 }
 
-/** A listener that is accepting clients. */
 export interface RunningKafka {
   /** Called every second. Stored state expires only while the wall clock is trusted. */
   sweep(isClockTrusted: boolean): void;

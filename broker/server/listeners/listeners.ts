@@ -29,7 +29,7 @@ export interface ClientListeners {
   alpn?: Listener;
 }
 
-/** With port 0: how many UDP ports are tried to find one that is free for TCP too. */
+/** If the configured port is 0, how many UDP ports to try to find one also free for TCP. */
 const PORT_ATTEMPTS = 10;
 const MAX_LOGGED_ORIGIN = 300;
 

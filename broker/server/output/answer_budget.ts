@@ -9,7 +9,7 @@ export class AnswerBudget {
   #owed = 0;
   #waiters: (() => void)[] = [];
 
-  /** `limitBytes`: 1 or more. */
+  /** `limitBytes` (1 or more) is the size of pending responses at which reading stops. */
   constructor(private readonly limitBytes: number = MAX_OWED_BYTES) {}
 
   /** Bytes pending now. */

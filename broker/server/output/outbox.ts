@@ -13,7 +13,7 @@ const KEEP_WRITERS = 64;
 export class WriterPool {
   readonly #free: ByteWriter[] = [];
 
-  /** An empty writer. */
+  /** Takes an empty writer from the pool, or creates one. */
   borrow(): ByteWriter {
     return this.#free.pop() ?? new ByteWriter(4096);
   }

@@ -12,13 +12,13 @@ const LATER_MS = 30_000;
 export class QuietReader {
   #waitMs = FIRST_MS;
   #nextMs = -1;
-  /** Whether the first write of a probe has been made. */
+  /** Whether the first of a probe's two writes has been made. */
   #halfway = false;
 
   /** Each wait is `growth` times the one before, `maxMs` at most. */
   constructor(private readonly growth: number, private readonly maxMs: number) {}
 
-  /** Whether a write is due. `active`: events were written since the last call. */
+  /** Whether to probe the reader now. `active`: events were written since the last call. */
   due(nowMs: number, active: boolean): boolean {
     if (active || this.#nextMs < 0) {
       if (this.#nextMs >= 0) this.#waitMs = Math.min(this.#waitMs, LATER_MS);

@@ -17,7 +17,6 @@ export class TurnQueue {
   #scheduled = false;
   readonly #runPump: () => void;
 
-  /** `pump` runs the publish pipeline. */
   constructor(pump: () => void) {
     this.#runPump = pump;
   }
@@ -34,9 +33,7 @@ export class TurnQueue {
     this.#schedule();
   }
 
-  /**
-   * Runs the publish pipeline at the end of the event-loop turn, because capacity has been freed.
-   */
+  /** Runs the publish pipeline at the end of the event-loop turn, to use freed capacity. */
   pumpLater(): void {
     this.#pump = true;
     this.#schedule();

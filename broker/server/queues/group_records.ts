@@ -26,7 +26,7 @@ export function withOrigins(
   });
 }
 
-/** One record of `group_records`. */
+/** Converts a claimed record to its entry in a `group_records` response. */
 export function recordMessage(record: GroupRecord, sendsSkipped: boolean): GroupRecordMessage {
   const { offset, payload, attempts, skippedBefore } = record;
   return {
@@ -37,7 +37,7 @@ export function recordMessage(record: GroupRecord, sendsSkipped: boolean): Group
   };
 }
 
-/** One record of `group_records`, with its key, headers and id. */
+/** Converts a claimed record to a `group_records` entry that includes its key, headers and id. */
 export function jobMessage(record: GroupRecord, sendsSkipped: boolean): GroupRecordMessage {
   const message = recordMessage(record, sendsSkipped);
   const block = withoutStamp(record.block);

@@ -41,16 +41,13 @@ const DONE = Promise.resolve();
 
 type Refuse = (error: unknown) => void;
 
-/** A group as one client sees it. */
+/** The group that a request names, with the client's permissions on it. */
 interface Target {
   readonly namespace: string;
   readonly stream: string;
   readonly index: number;
   readonly group: string | undefined;
-  /**
-   * Whether the client has `group.read` on the group; the next three fields hold its other
-   * permissions.
-   */
+  /** Whether the client has `group.read` on the group. The next three fields are similar. */
   readonly "group.read": boolean;
   readonly "group.consume": boolean;
   readonly "group.manage": boolean;

@@ -30,8 +30,8 @@ export interface QuotaLedger extends Readonly<Record<Held, ByScope<Tally>>> {
 const SCOPES = ["principal", "tenant"] as const;
 
 /**
- * Cap on the minimum retry delay given to a throttled client. That minimum is a tenth of the burst
- * duration, so that the client is refused less often.
+ * A throttled client is told to wait at least a tenth of the burst duration, so that it is refused
+ * less often. This caps that minimum.
  */
 const PAUSE_MS = 100;
 
@@ -46,7 +46,7 @@ const UNITS: Readonly<Record<Limit, string>> = {
 
 /** The quotas of one principal. A check returns `null` when it admits the request. */
 export class ClientQuota {
-  /** The keys under which the tenant and the principal are counted. */
+  /** The keys of this tenant and this principal in the quota usage tables. */
   readonly keys: ByScope<string>;
   readonly #ledger: QuotaLedger;
   readonly #subject: string;
@@ -95,14 +95,12 @@ export class ClientQuota {
     this.#row.throttled.delayed++;
   }
 
-  /** Whether `take` would refuse. */
+  /** Whether the quota of connections or subscriptions (`held`) is used up. */
   isFull(held: Held): boolean {
     return this.#fullScope(this.#ledger[held], held, SCOPES) !== undefined;
   }
 
-  /**
-   * Counts a connection or subscription against the quotas of `scopes`, until `release` is called.
-   */
+  /** Counts a connection or subscription against the quotas of `scopes`, until `release`. */
   take(held: Held, scopes: readonly QuotaScope[] = SCOPES): Refusal | null {
     const tallies = this.#ledger[held];
     const full = this.#fullScope(tallies, held, scopes);

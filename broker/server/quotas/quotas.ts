@@ -41,9 +41,7 @@ export class Quotas {
   readonly #sleepers = new Set<() => void>();
   #isClosed = false;
 
-  /**
-   * Creates the quotas that the settings define; `null` if they define none. `nowMs` is monotonic.
-   */
+  /** Creates the quotas that the settings define; `null` if none. `nowMs` is monotonic. */
   static create(host: QuotaHost, nowMs: () => number): Quotas | null {
     const policy = new QuotaPolicy(host.settings.quotas);
     return policy.limitsAnyone() ? new Quotas(host, policy, nowMs) : null;

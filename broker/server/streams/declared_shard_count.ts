@@ -8,7 +8,7 @@ import type { PublishScope } from "./publish_scopes.ts";
 export class DeclaredShardCount {
   #declared: PublishWidthMessage | null = null;
 
-  /** Replaces the previous declaration. */
+  /** Sets the shard count that the client says it routes by, replacing its earlier declaration. */
   declare(message: PublishWidthMessage): void {
     this.#declared = message;
   }

@@ -44,13 +44,13 @@ function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
 
 /** The optional fields of event frames. */
 export interface FrameContent {
-  /** The offset of the first event. */
+  /** Whether frames include the offset of their first event. */
   readonly offsets: boolean;
-  /** The append time of each event. */
+  /** Whether frames include each event's append time. */
   readonly times: boolean;
-  /** The publisher, if known. */
+  /** Whether frames include the publisher, if it is known. */
   readonly publishers: boolean;
-  /** The key and headers of each event, if any. */
+  /** Whether frames include each event's key and headers, if it has any. */
   readonly headers: boolean;
 }
 

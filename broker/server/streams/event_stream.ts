@@ -41,7 +41,7 @@ export interface EventStreamOptions extends EventStreamContent {
   /** The offset at which the subscription starts. */
   readonly start: number;
   readonly client: ClientInfo;
-  /** Present if the client asked for `log_id`. */
+  /** The identity of the shard's log; present only if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;
 }
 
@@ -68,7 +68,7 @@ export class EventStream implements Deliverer, Feed {
   #dropLog: LogGate | null = null;
   /** The offset after the last event written, or the start offset. */
   #next: number;
-  /** Whether deliveries had queued up at the last write; the next may wait for a fuller batch. */
+  /** Whether events were backed up at the last write. If so, the next may wait to fill a batch. */
   #behind = false;
   #delay: ReturnType<typeof setTimeout> | undefined;
   #ending = false;
@@ -101,9 +101,7 @@ export class EventStream implements Deliverer, Feed {
     return !this.#ended && (this.#busy || this.#subscriber.queuedEnvelopes > 0);
   }
 
-  /**
-   * The subscriber's queue, the next offset to write, and the time at which the subscription began.
-   */
+  /** The subscriber's queue, the next offset to write, and when the subscription began. */
   get status(): { subscriber: Subscriber; next: number; sinceMs: number } {
     return { subscriber: this.#subscriber, next: this.#next, sinceMs: this.#sinceMs };
   }
@@ -126,10 +124,7 @@ export class EventStream implements Deliverer, Feed {
     this.deliver();
   }
 
-  /**
-   * Ends the stream cleanly after all queued events, with `last` as the final frame (spec/wire.md
-   * §1.5).
-   */
+  /** Ends the stream after all queued events, with `last` as its last frame (spec/wire.md §1.5). */
   endWith(last: Message | null): void {
     if (this.#ending) return;
     this.#ending = true;
@@ -154,10 +149,7 @@ export class EventStream implements Deliverer, Feed {
     return isDue && this.probe() !== null;
   }
 
-  /**
-   * Writes an empty batch to detect a closed reader; `null` if a write is in progress or the stream
-   * has ended.
-   */
+  /** Writes an empty batch to detect a closed reader; `null` during a write or once ended. */
   probe(): Promise<void> | null {
     if (this.#busy || this.#ended) return null;
     this.#busy = true;
@@ -190,9 +182,7 @@ export class EventStream implements Deliverer, Feed {
     this.#stream.write(bytes).then(this.#onWritten, this.#onStopped);
   }
 
-  /**
-   * Handles an empty queue: ends the stream if it is complete or has lagged, and otherwise waits.
-   */
+  /** Handles an empty queue: ends the stream if it is complete or has lagged, else waits. */
   #idle(): void {
     const { historyFrom, firstDroppedAt, end } = this.#subscriber;
     if (this.#isOver) {

@@ -14,7 +14,7 @@ export interface ShardNames {
   readonly tenant_id: string;
   readonly namespace: string;
   readonly stream: string;
-  /** Default: the shard of `key`. */
+  /** The shard's index. Default: the shard that `key` maps to. */
   readonly shard?: number;
   /** Without a shard or a key, shard 0 is used. */
   readonly key?: Uint8Array;

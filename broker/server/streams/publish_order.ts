@@ -25,9 +25,7 @@ export class PublishOrder {
     if (this.#isOrdered(answer)) this.#answers.push(answer);
   }
 
-  /**
-   * Sends a completed answer as soon as the order allows, followed by any that were waiting for it.
-   */
+  /** Sends a completed answer once the order allows, then any that were waiting for it. */
   ready(answer: Answer): void {
     if (!this.#isOrdered(answer)) return this.#write(answer);
     const answers = this.#answers;

@@ -27,7 +27,7 @@ export interface RequestOwner {
   admitted(): void;
 }
 
-/** How a publish is to be answered. */
+/** The fields of a publish request that determine how it is answered. */
 export interface PublishHead {
   readonly requestId: bigint;
   /** Whether the answer is a binary frame instead of JSON. */
@@ -77,9 +77,7 @@ export class PublishRequest implements PublishJob, Answer {
   }
 }
 
-/**
- * Submits and runs one publish that does not come from a client stream; resolves with its outcome.
- */
+/** Submits and runs a publish that no client stream sent, and resolves to its outcome. */
 export function submitAlone(
   context: BrokerContext,
   job: Omit<PublishJob, "tenant" | "settle">,

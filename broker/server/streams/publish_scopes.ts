@@ -12,7 +12,7 @@ import type { Refusal } from "../refusal.ts";
 /** Scopes remembered per client stream. */
 const MAX_SCOPES = 256;
 
-/** One (tenant, namespace, stream) as seen by one client. */
+/** A stream that one client publishes to, with the result of the permission check. */
 export class PublishScope {
   #stream: Stream | undefined;
 
@@ -33,7 +33,7 @@ export class PublishScope {
   }
 }
 
-/** The scopes that one client stream publishes to. */
+/** The Felix streams that one transport stream publishes to, with their permission checks. */
 export class PublishScopes {
   readonly #streams: StreamRegistry;
   readonly #client: ClientInfo;

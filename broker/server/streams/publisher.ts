@@ -49,7 +49,7 @@ const HELD_UP_BYTES = 512 * 1024;
 /** How often a throttled publish checks whether its connection has closed. */
 const THROTTLE_CHECK_MS = 250;
 
-/** The result of handling a publish frame. The session sends a refusal itself. */
+/** The result of handling a publish frame. If it is a refusal, the caller must send it. */
 export type PublishVerdict =
   | "taken"
   | "end"
@@ -71,7 +71,7 @@ export class Publisher {
   #unanswered = 0;
   /** Bytes of publishes that await their outcome and count towards backpressure. */
   #pendingBytes = 0;
-  /** Created by the first forwarded publish. */
+  /** Forwards publishes to other brokers; created when the first one must be forwarded. */
   #forwards: PublishForwards | null = null;
   #lastShard: StreamShard | null = null;
   readonly #shardCount = new DeclaredShardCount();
@@ -139,7 +139,7 @@ export class Publisher {
     if (this.#context.cluster !== null) this.#shardCount.declare(message);
   }
 
-  /** Takes one binary publish frame. */
+  /** Handles one binary publish frame. */
   frame(flags: number, payload: Uint8Array): PublishVerdict {
     let publish: PublishFrame;
     try {
@@ -316,9 +316,7 @@ export class Publisher {
     return isStorable ? batchRefusal(shard, batch) : notEnabled(this.#context, "record_headers");
   }
 
-  /**
-   * Forwards a publish to its shard's leader. Returns false if it is local or cannot be forwarded.
-   */
+  /** Forwards a publish to its shard's leader; false if it is local or cannot be forwarded. */
   #forward(request: PublishRequest): boolean {
     const { shard } = request;
     if (!this.#canForward(request)) return false;
@@ -406,10 +404,7 @@ export class Publisher {
     this.#tenant.publishedBytes += batch.payloadBytes;
   }
 
-  /**
-   * The publish was acked on enqueue, so a later failure can only be counted (spec/semantics.md
-   * §2.1).
-   */
+  /** Counts a failure of a publish that was already acked on enqueue (spec/semantics.md §2.1). */
   #afterEnqueueAck(outcome: PublishOutcome): void {
     if (outcome.kind !== "written") {
       const reason = outcome.kind === "refused" ? "not_found" : "internal";

@@ -129,7 +129,7 @@ function shardFor(
   return contentFor(client, shard, request).offsets ? shard : REFUSAL.endWithoutOffsets;
 }
 
-/** The optional fields that the client supports. Most need a durable stream. */
+/** Selects the optional event fields that the client supports. Most need a durable stream. */
 function contentFor(
   client: ClientInfo,
   { log }: StreamShard,
@@ -159,10 +159,7 @@ function refuse(
   encodeRedirect(refusal, client, outbox.writer);
 }
 
-/**
- * The final message of a subscription whose shard left this broker: the reason, and where to
- * resume.
- */
+/** The last message of a subscription whose shard left this broker: why, and where to resume. */
 function lastMessage(
   { cluster }: BrokerContext,
   client: ClientInfo,

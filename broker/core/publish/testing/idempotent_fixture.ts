@@ -13,7 +13,7 @@ import type { StreamShard } from "../../stream/stream_shard.ts";
 /** A stream, its pipeline, and the disk under it. */
 export interface World {
   readonly disk: SimulatedDisk;
-  /** `null`: the stream is in memory. */
+  /** The stream's log; `null` if the stream is in memory. */
   readonly log: SegmentLog | null;
   readonly shard: StreamShard;
   readonly counters: PublishCounters;

@@ -41,9 +41,7 @@ export class Group {
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
-  /**
-   * The group's claims and progress, loaded on first use. A seek or a group deletion replaces it.
-   */
+  /** The group's claims and progress, loaded on first use and replaced by a seek or deletion. */
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
   #operations = 0;
@@ -76,9 +74,7 @@ export class Group {
     return this.#state?.tracker.inFlight ?? 0;
   }
 
-  /**
-   * Whether the group can be evicted from memory, because the journal can restore all its state.
-   */
+  /** Whether the group can be evicted from memory, because the journal has all its state. */
   get idle(): boolean {
     if (this.#on.journal.jobs.settings.has(this.#name)) return false;
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
@@ -553,9 +549,7 @@ export class Group {
       state.isJournaled(offset));
   }
 
-  /**
-   * Whether an ack must write the job's outcome (that it completed, and its result) to the journal.
-   */
+  /** Whether an ack must journal the job's outcome: that it completed, and its result. */
   #needsOutcome(
     state: GroupProgress,
     offset: number,
@@ -726,9 +720,7 @@ export class Group {
     return [];
   }
 
-  /**
-   * Journals the claims and the rate limit's state, if the group or the worker uses durable claims.
-   */
+  /** Journals the claims and rate limiter state, if the group or worker uses durable claims. */
   #storeClaims(
     state: GroupProgress,
     claims: readonly Claim[],
@@ -781,9 +773,7 @@ export class Group {
     this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => this.#waiting.changed());
   }
 
-  /**
-   * Writes dead letters for records in the tracker's `buried` state, then marks them as finished.
-   */
+  /** Writes dead letters for records in the tracker's `buried` state, then finishes them. */
   async #writeDeadLetters(
     state: GroupProgress,
     offsets: readonly number[],

@@ -48,9 +48,7 @@ export class GroupPolicy {
     return hasDurableClaims(this.settings);
   }
 
-  /**
-   * Whether the group has priorities or delivery limits, which a prefetching worker could violate.
-   */
+  /** Whether the group has priorities or delivery limits, which prefetching could violate. */
   get isLimited(): boolean {
     return this.#isRanked || hasLimits(this.settings) || this.#applied?.needsKeys === true;
   }

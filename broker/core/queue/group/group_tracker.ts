@@ -24,13 +24,9 @@ interface Held {
   /** When the record becomes due for redelivery. */
   untilMs: number;
   readonly holder: Holder | null;
-  /**
-   * If the consumer has reconnected, the new connection that takes over this claim; otherwise -1.
-   */
+  /** The new connection of a reconnected consumer, which takes over this claim; -1 if none. */
   reservedFor: number;
-  /**
-   * The token of the worker's claim, retained after expiry; 0 if the consumer is not a job worker.
-   */
+  /** The worker's claim token, retained after expiry; 0 if the consumer is not a job worker. */
   readonly token: number;
   /**
    * Whether the claim counts as an attempt. A worker's claim counts only once its handler starts.
@@ -68,9 +64,7 @@ export const ANY_TOKEN = -1;
 
 const ALL_WAKES = 2 ** 30;
 
-/**
- * Maximum size of `#reclaims`, which remembers the newest connection of each named group member.
- */
+/** Maximum size of `#reclaims`, which holds each named group member's newest connection. */
 const MAX_RECLAIMS = 1024;
 /** The interval between scans for expired claims grows by 1 ms per this many records in flight. */
 const HELD_PER_MS = 1000;
@@ -128,9 +122,7 @@ export class GroupTracker {
   readonly #attempts = new Map<number, number>();
   /** Finished offsets at or above the cursor. */
   readonly #finished = new OffsetSet();
-  /**
-   * For each offset, the number of internal or removed records that were skipped just before it.
-   */
+  /** By offset, the number of internal or removed records that were skipped just before it. */
   readonly #skippedBefore = new Map<number, number>();
   /** For each named group member, the newest connection that has asked to take over its claims. */
   readonly #reclaims = new Map<string, number>();
@@ -302,16 +294,12 @@ export class GroupTracker {
     return this.#held;
   }
 
-  /**
-   * The first unfinished offset at or after `from`. Offsets below the cursor are not considered.
-   */
+  /** The first unfinished offset at or after `from`, ignoring offsets below the cursor. */
   unfinishedFrom(from: number): number {
     return this.#finished.gapFrom(Math.max(from, this.committed));
   }
 
-  /**
-   * The first offset at or after the cursor whose job is neither finished nor suspended (parked).
-   */
+  /** The first offset from the cursor on whose job is neither finished nor suspended (parked). */
   get firstUnparked(): number {
     let offset = this.unfinishedFrom(this.#parkedBelow);
     while (this.#held.get(offset)?.state === "parked") offset = this.unfinishedFrom(offset + 1);
@@ -323,9 +311,7 @@ export class GroupTracker {
     return this.#blocking.has(offset);
   }
 
-  /**
-   * The ranges of finished offsets in [from, to). Redriven records below the cursor are included.
-   */
+  /** The ranges of finished offsets in [from, to), including redriven ones below the cursor. */
   finishedRuns(from: number, to: number): [from: number, to: number][] {
     const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
     return runs.map(([start, end]) => [Math.max(start, from), Math.min(end, to)]);
@@ -506,17 +492,13 @@ export class GroupTracker {
     return true;
   }
 
-  /**
-   * Whether the record is now claimed by a different delivery than `attempts` and `token` identify.
-   */
+  /** Whether the record is now claimed by a delivery other than `attempts` and `token`. */
   isClaimedByOther(offset: number, attempts: number, token: number): boolean {
     const held = this.#held.get(offset);
     return held?.state === "claimed" && !isClaim(held, attempts, token);
   }
 
-  /**
-   * Records that a worker has started the job's handler, which makes the claim count as an attempt.
-   */
+  /** Records that a worker has started the job's handler, so the claim counts as an attempt. */
   start(offset: number, nowMs: number): void {
     const held = this.#held.get(offset);
     if (held?.state !== "claimed" || held.started) return;
@@ -566,10 +548,7 @@ export class GroupTracker {
     return true;
   }
 
-  /**
-   * Classifies an offset that a client has sent, for example in an ack. `tail` is the end of the
-   * log.
-   */
+  /** Classifies an offset that a client sent, as in an ack. `tail` is the end of the log. */
   whereIs(offset: number, tail: number): "finished" | "open" | "not_handed_out" | "outside" {
     if (offset >= tail) return "outside";
     if (this.#held.has(offset) || this.#owed.has(offset)) return "open";
@@ -601,9 +580,7 @@ export class GroupTracker {
     this.#observer?.finished(offset, offset >= this.committed);
   }
 
-  /**
-   * Finishes an internal record without delivering it. The next offset's `skippedBefore` counts it.
-   */
+  /** Finishes an internal record undelivered; the next offset's `skippedBefore` counts it. */
   skip(offset: number): void {
     const before = this.#skippedBefore.get(offset) ?? 0;
     this.finish(offset);
@@ -878,7 +855,7 @@ function isCurrentClaim(
   return token !== 0 || held.untilMs > nowMs;
 }
 
-/** Whether the claim of `token` has lapsed, and the record was not delivered since. */
+/** Whether the worker's claim `token` has expired and the record is not yet redelivered. */
 function wasLostBy(held: Held | undefined, token: number): boolean {
   return held?.state === "lost" && token !== 0 && held.token === token;
 }

@@ -36,10 +36,7 @@ export class KeyRate {
     return MAX_DELIVERIES - this.#keys.length;
   }
 
-  /**
-   * The earliest time at which a throttled key may be allowed again; `Infinity` if none is
-   * throttled.
-   */
+  /** The earliest time at which a throttled key may be allowed again; `Infinity` if none. */
   get opensMs(): number {
     return this.#spent > 0 || this.allowance <= 0 ? this.#times.front! + this.perMs : Infinity;
   }
@@ -48,10 +45,7 @@ export class KeyRate {
     return (this.#counts.get(key) ?? 0) >= this.max;
   }
 
-  /**
-   * Slides the window forward to `nowMs`. Calls `reopened` for each key that is no longer
-   * throttled.
-   */
+  /** Slides the window to `nowMs`. Calls `reopened` for each key that is no longer throttled. */
   advance(nowMs: number, reopened: (key: number) => void): void {
     this.#nowMs = nowMs;
     while (this.#times.length > 0 && this.#times.front! + this.perMs <= nowMs) {
@@ -82,9 +76,7 @@ export class KeyRate {
     return out.written;
   }
 
-  /**
-   * Restores the window from journal entries, which may be in any order. Call it before `spend`.
-   */
+  /** Restores the window from journal entries, given in any order. Call it before `spend`. */
   restore(entries: readonly Uint8Array[], nowMs: number, wallMs: number): void {
     const timeOf = (entry: Uint8Array): number => new FieldReader(entry).uint(TIME_BYTES);
     const sorted = entries.toSorted((one, other) => timeOf(one) - timeOf(other));

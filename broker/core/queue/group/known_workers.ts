@@ -8,10 +8,7 @@ const MAX_WORKERS = 16_384;
 export class KnownWorkers {
   readonly #isRemoved = new Map<number, boolean>();
 
-  /**
-   * Registers a polling worker. Returns false if the group was deleted after the worker's first
-   * poll.
-   */
+  /** Registers a polling worker; false if the group was deleted after the worker's first poll. */
   admit(id: number): boolean {
     const isRemoved = this.#isRemoved.get(id);
     if (isRemoved !== undefined) return !isRemoved;

@@ -68,9 +68,7 @@ export class Lookahead {
    * reaches it.
    */
   readonly #entries = new Map<number, Entry>();
-  /**
-   * Jobs that are held back until an `OrderCheck` has looked for earlier jobs with the same key.
-   */
+  /** Jobs held back until an `OrderCheck` has looked for earlier jobs with the same key. */
   readonly #unchecked = new Set<Entry>();
   /** Maps a job's offset to the next job with the same key, which must not be queued before it. */
   readonly #successors = new Map<number, Entry>();
@@ -178,9 +176,7 @@ export class Lookahead {
     if (this.#lanes.scanned() >= this.#front) this.#filter = null;
   }
 
-  /**
-   * Reports that a job has left its queue, so that the lookahead may load another of its priority.
-   */
+  /** Reports that a job has left its queue, so that another of its priority may be loaded. */
   taken(offset: number): void {
     const entry = this.#entries.get(offset);
     if (entry?.state === "placed") this.#release(entry);

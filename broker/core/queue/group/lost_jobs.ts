@@ -17,10 +17,7 @@ const LAST_GAP_MS = 60_000;
  * is at most this divided by the number of such jobs. `last` applies if a last attempt is involved.
  */
 const SHARED_MS = { usual: 60_000, last: 600_000 };
-/**
- * A redelivered job is assumed to start this long after delivery, until its worker reports the
- * start.
- */
+/** Assumed delay from a job's redelivery to its start, until its worker reports the start. */
 const START_MS = 1000;
 
 interface Delivery {

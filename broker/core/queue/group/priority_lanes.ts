@@ -95,7 +95,7 @@ export class Lanes {
     return this.#ready.some(({ length }) => length > 0);
   }
 
-  /** Whether the log has records that must be read and put into their lanes. */
+  /** Whether the log has jobs that must still be read and queued by key and priority. */
   needsScan(tail: number): boolean {
     if (this.unplaced.size > 0) return true;
     if (this.scanned >= tail) return false;

@@ -21,9 +21,7 @@ import { allEnded } from "./key_locks.ts";
 export interface NewJob extends JobBody {
   readonly id: string | null;
   readonly dedupeMs: number;
-  /**
-   * Unix time at which a delayed job is due; `null` for no delay. A delayed job must have an id.
-   */
+  /** Unix time at which the job is due; `null` for no delay. A delayed job must have an id. */
   readonly dueMs: number | null;
   /**
    * Whether to add the job even if its id is in use. A delayed job with that id is replaced.

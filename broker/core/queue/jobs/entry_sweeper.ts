@@ -12,9 +12,7 @@ import { allEnded } from "./key_locks.ts";
  * unchanged.
  */
 export const PASS_MS = 60_000;
-/**
- * Maximum job outcomes that a version 3 journal stores. Those closest to expiry are evicted first.
- */
+/** Maximum job outcomes in a version 3 journal. Those closest to expiry are evicted first. */
 export const MAX_OUTCOMES = 100_000;
 /** Maximum entries examined per `step` call. They are processed `TURN_ENTRIES` at a time. */
 const STEP_ENTRIES = 32_768;

@@ -13,9 +13,7 @@ import { allEnded } from "./key_locks.ts";
 
 /** Limits for one `step` call: offset ranges examined, bytes read, and history entries deleted. */
 const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
-/**
- * An offset range that still receives events is merged once it has this many small history entries.
- */
+/** Number of small history entries at which an offset range that still gets events is merged. */
 const CROWDED_PARTS = 64;
 /** After this long without a new event, the history entries of an offset range are merged. */
 const QUIET_MS = 10_000;

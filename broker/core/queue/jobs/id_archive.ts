@@ -14,9 +14,7 @@ import {
 import { PREFIX } from "../journal/job_format.ts";
 
 const BLOCK_IDS = 1024;
-/**
- * New ids are merged into the last block if it has fewer ids than this, to avoid many tiny blocks.
- */
+/** A last block with fewer ids than this absorbs new ones, to avoid many tiny blocks. */
 const SMALL_BLOCK_IDS = 64;
 /**
  * Maximum ids waiting to be written. Further ids are dropped, for example while writes are failing.

@@ -31,9 +31,7 @@ export class JobActions {
     this.#queries = queries;
   }
 
-  /**
-   * Cancels a job, and resolves to whether it ends up cancelled. A running job requires `force`.
-   */
+  /** Cancels a job; resolves to whether it ends up cancelled. A running job requires `force`. */
   async cancel(group: Group, job: JobReference, force = false): Promise<boolean> {
     if (typeof job !== "number") await this.#jobs.cancelTimer(job.id, job.request);
     const place = await this.#queries.locate(job);

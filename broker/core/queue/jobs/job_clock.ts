@@ -16,10 +16,7 @@ import { nextTickOf } from "./next_tick.ts";
  * because computing a next tick takes a fraction of a millisecond.
  */
 const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
-/**
- * Maximum sleep between checks of the wall clock, which may jump. Also the retry delay after a
- * failure.
- */
+/** Maximum sleep between checks of the wall clock, which may jump; also the retry delay. */
 const MAX_WAIT_MS = 1000;
 /** With `missed: "none"`, a schedule skips a tick that is overdue by more than this. */
 const GRACE_MS = 60_000;

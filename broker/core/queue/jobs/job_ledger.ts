@@ -107,10 +107,7 @@ export class JobLedger {
     return this.#timerAt(key) !== undefined;
   }
 
-  /**
-   * The journal entry of a delayed job; `undefined` if the job has fired or was replaced or
-   * cancelled.
-   */
+  /** The journal entry of a delayed job; `undefined` if it fired or was replaced or cancelled. */
   entryOf({ hash, version }: TimerSlot): CacheEntry | undefined {
     const entry = this.#on.journal.cache.versions!.withVersion(hash, version);
     return entry === undefined || this.#stored.entries.has(entry.key) ? undefined : entry;

@@ -58,9 +58,7 @@ export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 const MAX_EXAMINED = 1024;
 const FINAL = ["dead", "finished"];
 
-/**
- * The result of a job lookup: the offset, or for a job outside the stream its state and identity.
- */
+/** Where a job was found: its offset, or for a job not in the stream, its state and identity. */
 type Found = { readonly place: number } | {
   readonly place: "delayed" | "cancelled";
   readonly id: string;
@@ -159,9 +157,7 @@ export class JobQueries {
     return { items, next: null };
   }
 
-  /**
-   * Returns the state changes of a group's jobs after the cursor `after`; see `JobChanges.read`.
-   */
+  /** Returns a group's job state changes after the cursor `after`; see `JobChanges.read`. */
   async changes(
     name: string,
     group: Group,
@@ -271,9 +267,7 @@ export class JobQueries {
     });
   }
 
-  /**
-   * Reads the job at `offset`; `null` if the record is not a job or is not in the `wanted` state.
-   */
+  /** Reads the job at `offset`; `null` if the record is not a job in the `wanted` state. */
   async #inStream(group: Group, offset: number, wanted?: JobState): Promise<JobView | null> {
     const job = { ...await group.jobs.statusOf(offset), offset };
     if (job.state !== (wanted ?? job.state)) return null;

@@ -10,16 +10,11 @@ import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 
-/**
- * Bytes counted against the job memory budget: per job with steps, and per step or progress entry.
- */
+/** Bytes charged to the job memory budget per job with steps, and per step or progress entry. */
 const CHARGE = { job: 800, slot: 50 };
 /** Maximum finished jobs per shard whose steps stay readable. */
 const MAX_FINISHED = 1000;
-/**
- * `checks`: jobs that one sweep checks for having finished. `deletes`: jobs whose steps are deleted
- * in one batch.
- */
+/** Maximum jobs checked for having finished per sweep, and whose steps are deleted per batch. */
 const SWEEP = { checks: 64, deletes: 1024 };
 
 /** The saved steps and the latest progress report of one job. */

@@ -1,7 +1,6 @@
 // Serializes operations that share a key, first come first served. An operation queues for all its
 // keys at once, so there is no deadlock.
 
-/** A set of mutexes, one per string key. */
 export class KeyLocks {
   /** For each key, a promise that resolves when the last operation in its queue has ended. */
   readonly #last = new Map<string, Promise<void>>();

@@ -21,10 +21,7 @@ import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 /** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
-/**
- * Maximum consecutive checkpoints to skip while many delayed jobs are firing. Checkpoints would
- * double the cost of such a burst.
- */
+/** Maximum consecutive checkpoints skipped in a burst of due jobs, whose cost they would double. */
 const MAX_SKIPPED_UPKEEPS = 3;
 /**
  * Maximum total size of uncommitted requests. Each job counts `JOB_BYTES` on top of its own size.
@@ -71,17 +68,12 @@ export class ShardJobs {
     return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.mayRecord);
   }
 
-  /**
-   * Whether the journal stores job history (format version 4), or `enable` can upgrade it to do so.
-   */
+  /** Whether the journal stores job history (format version 4), or can do so after `enable`. */
   get mayRecord(): boolean {
     return this.#on.journal.mayRecord;
   }
 
-  /**
-   * Restores the shard's job state on opening. Drops any state for offsets past the end of the
-   * stream.
-   */
+  /** Restores the shard's job state on opening, except for offsets past the stream's end. */
   async recover(): Promise<void> {
     const { journal, log: { tail } } = this.#on;
     const { moved, idBlocks } = journal.jobs;
@@ -100,9 +92,7 @@ export class ShardJobs {
     return this.#isStarted ? Math.max(0, this.#on.environment.wallMs() - this.#clock.nextMs) : 0;
   }
 
-  /**
-   * Starts firing due jobs and running maintenance, if the shard has jobs. Call after `recover`.
-   */
+  /** Starts firing due jobs and maintenance, if the shard has jobs. Call it after `recover`. */
   start(): void {
     if (this.#isStarted || this.#on.journal.jobs.checkpoint === null) return;
     this.#isStarted = true;
@@ -311,9 +301,7 @@ export class ShardJobs {
     return true;
   }
 
-  /**
-   * Journals the lowest offset that retention must spare. Call after a change that can lower it.
-   */
+  /** Journals the lowest offset that retention must spare. Call it when that may have dropped. */
   async protect(): Promise<void> {
     if (this.#isStarted) await this.ledger.writeCheckpoint();
   }

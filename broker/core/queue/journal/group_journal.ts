@@ -32,10 +32,7 @@ export type JournalLogName = "group_cursors" | "group_dead_letters";
 export interface JournalLeader {
   /** Opens a log, creating it on every replica if necessary. @throws {StorageError} */
   open(name: JournalLogName): Promise<SegmentLog>;
-  /**
-   * Returns the object that commits writes to one of the shard's logs, at the shard's consistency
-   * level.
-   */
+  /** Returns the committer of one of the shard's logs, at the shard's consistency level. */
   committer(name: JournalLogName | "stream"): LogCommitter;
 }
 
@@ -139,10 +136,7 @@ export class GroupJournal {
     return this.#state.version >= Version.records;
   }
 
-  /**
-   * Whether the journal stores job history (format version 4), or `enableJobs` can upgrade it to do
-   * so.
-   */
+  /** Whether the journal stores job history (format version 4), or can after `enableJobs`. */
   get mayRecord(): boolean {
     return this.hasRecords || (this.#storage.mayRecord?.() ?? true);
   }
@@ -152,9 +146,7 @@ export class GroupJournal {
     return this.#state.groups;
   }
 
-  /**
-   * The key-value store that underlies the journal. Use it to read values that are not in memory.
-   */
+  /** The key-value store under the journal. Use it to read values that are not in memory. */
   get cache(): CacheLog {
     return this.#main.cache;
   }
@@ -250,10 +242,7 @@ export class GroupJournal {
     return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
 
-  /**
-   * Allocates a group's version numbers (epochs) for a seek, or for a new group if `previous` is
-   * `null`.
-   */
+  /** Allocates a group's epochs (versions) for a seek, or a new group if `previous` is `null`. */
   nextEpochs(previous: Epochs | null): Epochs {
     if (!this.isUnified) return LEGACY_EPOCHS;
     const epoch = ++this.#state.lastEpoch;
@@ -376,10 +365,7 @@ export class GroupJournal {
     });
   }
 
-  /**
-   * Writes a key, or deletes it if `value` is `null`. A legacy journal is first converted, if
-   * allowed.
-   */
+  /** Writes a key, or deletes it for `null`. A legacy journal is first converted, if allowed. */
   write(key: string, value: Uint8Array | null): Promise<WriteResult> {
     if (this.#queued === null) {
       if (this.#state.version >= Version.unified || !this.isUnified) {

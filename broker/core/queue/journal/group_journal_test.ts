@@ -174,9 +174,7 @@ Deno.test("acks spanning several bitmap pages survive compaction, seeks and cras
   );
 });
 
-/**
- * Builds a group in which offsets 0 and 1 await a retry, 2 is acked, 3 is dead and 4 is redriven.
- */
+/** Builds a group in which offsets 0 and 1 await a retry, 2 is acked, 3 dead and 4 redriven. */
 async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
   const world = await GroupWorld.open(5, options);
   const group = world.group();

@@ -6,7 +6,7 @@ import type { IdEntry } from "./job_format.ts";
 /** An archived job id, with the offset of its job and the hash of the request that added it. */
 export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & { readonly id: string };
 
-/** The in-memory summary of a block. */
+/** The in-memory summary of a block of archived job ids. */
 export interface IdBlock {
   readonly writtenMs: number;
   /** One past the highest offset that the block refers to. */
@@ -24,7 +24,7 @@ export function describeBlock(value: Uint8Array): IdBlock {
   return { writtenMs, end, filter: filter.slice() };
 }
 
-/** FNV-1a of an id's UTF-16 code units. Filters are stored, so it is the same in every process. */
+/** FNV-1a of a job id's UTF-16 code units. It must not change: stored Bloom filters use it. */
 export function idHash(id: string): number {
   let hash = 0x811c9dc5 | 0;
   for (let at = 0; at < id.length; at++) hash = Math.imul(hash ^ id.charCodeAt(at), 0x01000193);
@@ -37,9 +37,7 @@ function bitOf({ length }: Uint8Array, hash: number, probe: number): number {
   return ((mixed ^ mixed >>> 16) >>> 0) % (8 * length);
 }
 
-/**
- * Tests a block's Bloom filter for an id's `idHash`. False means that the id is not in the block.
- */
+/** Tests a block's Bloom filter for an id's `idHash`; false means that the id is absent. */
 export function mayHold(filter: Uint8Array, hash: number): boolean {
   for (let probe = 0; probe < FILTER_PROBES; probe++) {
     const bit = bitOf(filter, hash, probe);

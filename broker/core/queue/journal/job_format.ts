@@ -4,7 +4,7 @@
 import { SEPARATOR } from "./journal_format.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
 
-/** Key prefixes, by the kind of entry. */
+/** Prefixes of journal keys, by the kind of entry. */
 export const PREFIX = {
   id: `${SEPARATOR}id${SEPARATOR}`,
   producer: `${SEPARATOR}producer${SEPARATOR}`,
@@ -33,7 +33,6 @@ export interface JobBody {
   readonly attempts: number;
 }
 
-/** A delayed job. */
 export interface Timer {
   readonly dueMs: number;
   /** Hash of the request that added the job. */
@@ -128,9 +127,7 @@ export interface MovedJob {
   readonly timestampMicros: number;
 }
 
-/**
- * Records how much of the stream has been applied to the journal, and what retention may remove.
- */
+/** How much of the stream has been applied to the journal, and what retention may remove. */
 export interface Checkpoint {
   /** Job records below this offset have been applied to the journal. Recovery replays from here. */
   readonly applied: number;
@@ -203,9 +200,7 @@ export function encodeMoved({ payload, block, publisher, timestampMicros }: Move
   return writeBody(out, body);
 }
 
-/**
- * Decodes a job that was copied from the stream into the journal. Its fields are views of `value`.
- */
+/** Decodes a job copied from the stream into the journal. Its fields are views of `value`. */
 export function decodeMoved(value: Uint8Array): MovedJob {
   const fields = new FieldReader(value, 1);
   const timestampMicros = 1000 * fields.uint(6) + fields.uint(2);
@@ -245,9 +240,7 @@ export function encodeTimer({ dueMs, request, dedupeMs, addedMs, body }: Timer):
   return writeBody(addedMs === undefined ? out : out.uint(6, addedMs), body);
 }
 
-/**
- * Reads the due time from the journal value of a job id; `null` if the value is not a delayed job.
- */
+/** Reads the due time from a job id's journal value; `null` if it is not a delayed job. */
 export function dueIn(value: Uint8Array): number | null {
   const isTimer = (value[0] === Tag.timer || value[0] === Tag.datedTimer) &&
     value.length > HEAD_BYTES;
@@ -296,7 +289,7 @@ export function decodeEntry(key: string, value: Uint8Array): Entry {
   return { type, offset: fields.uint(6), request: fields.uint(4), takenUntilMs: fields.uint(6) };
 }
 
-/** An upper bound for the stored size of a body. */
+/** An upper bound on the encoded size of a `JobBody`. */
 export function bodyBytes({ publisher, block, payload }: JobBody): number {
   return 11 + 3 * (publisher?.length ?? 0) + block.length + payload.length;
 }

@@ -45,9 +45,7 @@ const FIXED_BYTES = 20;
 /** A flag in the header's `kind` byte. If set, six bytes of `addedMs` precede the name. */
 const DATED = 0x80;
 
-/**
- * Returns the key from a record's encoded key and headers (spec/wire.md §5.7), without copying it.
- */
+/** Returns a view of the key in a record's encoded key and headers (spec/wire.md §5.7). */
 export function keyIn(block: Uint8Array): Uint8Array | null {
   return block[0] === 1 ? block.subarray(5, countAt(block)) : null;
 }
@@ -57,9 +55,7 @@ export function stampedBytes(block: Uint8Array, { name }: Stamp): number {
   return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + 3 * name.length;
 }
 
-/**
- * Writes a record's key and headers (`block`), length-prefixed, with `stamp` as the first header.
- */
+/** Writes a record's key and headers (`block`), length-prefixed, with `stamp` as first header. */
 export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp): void {
   const at = countAt(block);
   const whole = out.open();
@@ -102,9 +98,7 @@ export function priorityIn(block: Uint8Array): number {
   return fieldsOf(block)?.skip(5).uint(1) ?? 0;
 }
 
-/**
- * Reads only the attempt limit from a record's job metadata header; 0 if there is no such header.
- */
+/** Reads only the attempt limit from a record's job metadata header; 0 if it has none. */
 export function attemptsIn(block: Uint8Array): number {
   return fieldsOf(block)?.skip(6).uint(2) ?? 0;
 }

@@ -39,10 +39,7 @@ export interface Position extends Epochs {
 /** A bitmap of finished offsets above the cursor, for one range of `PAGE_OFFSETS` offsets. */
 export interface Page {
   readonly epoch: number;
-  /**
-   * Extends the bitmap backwards: all offsets from `from` up to the start of the bitmap are
-   * finished.
-   */
+  /** All offsets from this one up to the start of the bitmap are finished too. */
   readonly from: number;
   readonly bitmap: Uint8Array;
 }
@@ -53,9 +50,7 @@ export interface Retry {
   readonly attempts: number;
   /** Unix time in milliseconds at which the record may be redelivered; 0 means immediately. */
   readonly dueMs: number;
-  /**
-   * Maximum attempts for this job, if it overrides the group's limit. Requires journal version 3.
-   */
+  /** This job's attempt limit, if it overrides the group's. Requires journal version 3. */
   readonly limit?: number;
   /**
    * If the record is claimed, the claim's duration. A new leader waits this long before it

@@ -8,7 +8,6 @@ import { type Letter, SEPARATOR } from "./journal_format.ts";
 const DEAD = new Uint8Array(0);
 const REDRIVEN = new TextEncoder().encode("redriven");
 
-/** Reads and writes the legacy dead-letter log. */
 export class LegacyDeadLetters {
   readonly #states = new Map<string, Letter["state"]>();
   /**

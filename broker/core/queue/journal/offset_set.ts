@@ -68,9 +68,7 @@ export class OffsetSet {
     return runs;
   }
 
-  /**
-   * Iterates over the members, starting at `from`. The set must not change during the iteration.
-   */
+  /** Iterates over the members from `from` on. The set must not change meanwhile. */
   *members(from: number, isDescending = false): Generator<number> {
     if (!isDescending) {
       for (const [start, end] of this.runs(from)) {

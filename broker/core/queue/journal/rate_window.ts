@@ -4,12 +4,12 @@
 
 /** The state of a rate limiter, as stored in the journal. */
 export interface StoredRate {
-  /** Unix time of the write. */
+  /** Unix time at which this state was written to the journal. */
   readonly at: number;
   readonly buckets: readonly (readonly [ageMs: number, count: number])[];
 }
 
-/** Counts the deliveries between two monotonic times. Decrease `count` to undo deliveries. */
+/** A count of deliveries between two monotonic times. Decrease `count` to undo deliveries. */
 export interface RateBucket {
   readonly firstMs: number;
   lastMs: number;
@@ -34,10 +34,7 @@ export class RateWindow {
     this.#perMs = perMs;
   }
 
-  /**
-   * When the limit next allows a delivery; `Infinity` if it is not exhausted. Call `allowance`
-   * first.
-   */
+  /** When the limit next allows a delivery; `Infinity` if not exhausted. Call `allowance` first. */
   get opensMs(): number {
     return this.#used < this.#max ? Infinity : this.#buckets[0]!.lastMs + this.#perMs;
   }

@@ -52,9 +52,7 @@ export class StoredJobs {
     return this.checkpoint?.recorded ?? Infinity;
   }
 
-  /**
-   * Makes finished jobs below `offset` report `expired`, not `completed`, if they have no outcome.
-   */
+  /** Makes finished jobs below `offset` that have no outcome report `expired`, not `completed`. */
   expireBelow(offset: number): void {
     this.expiredBelow = Math.max(this.expiredBelow, Math.min(offset, this.recordedFrom));
   }
@@ -119,7 +117,7 @@ export class StoredJobs {
   }
 }
 
-/** The number that a key ends with. @throws {SyntaxError} */
+/** The number at the end of a journal key. @throws {SyntaxError} */
 export function numberIn(key: string): number {
   const number = Number(key.slice(key.lastIndexOf(SEPARATOR) + 1));
   if (!Number.isSafeInteger(number)) throw new SyntaxError("the key does not end with a number");

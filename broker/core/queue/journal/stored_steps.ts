@@ -71,10 +71,7 @@ export class StoredSteps {
     else this.owners.delete(owner);
   }
 
-  /**
-   * Returns a shared array equal to `sizes`. This saves memory, as similar jobs have equal step
-   * sizes.
-   */
+  /** Returns a shared array equal to `sizes`, to save memory: similar jobs have equal steps. */
   #shared(sizes: readonly number[]): readonly number[] {
     if (sizes.length > SHARED.slots) return sizes;
     if (this.#recent.size >= SHARED.arrays) this.#recent.clear();

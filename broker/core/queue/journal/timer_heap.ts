@@ -6,9 +6,7 @@
 export interface TimerSlot {
   readonly dueMs: number;
   readonly version: number;
-  /**
-   * The `keyHash` of the timer's journal key. Storing the key itself would take far more memory.
-   */
+  /** The `keyHash` of the timer's journal key, which takes far less memory than the key. */
   readonly hash: number;
 }
 

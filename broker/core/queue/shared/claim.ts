@@ -27,7 +27,7 @@ export interface ClaimRequest {
   readonly reclaim: boolean;
   /** Set if the consumer is a job worker. It identifies the claims of this poll. */
   readonly token?: number | undefined;
-  /** Number of idle handlers that the worker has. Claims beyond this number count as prefetched. */
+  /** Number of the worker's idle handlers. Claims beyond this number count as prefetched. */
   readonly free?: number | undefined;
 }
 

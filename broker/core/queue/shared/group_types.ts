@@ -37,9 +37,7 @@ export interface WorkerPoll {
   readonly id: number;
   /** Identifies the claims of this poll. It comes from `Group.nextToken`. */
   readonly token: number;
-  /**
-   * Number of idle handlers that the worker has. Records beyond this number count as prefetched.
-   */
+  /** Number of the worker's idle handlers. Records beyond this number count as prefetched. */
   readonly free: number;
   /** Whether to journal the worker's claims, if the journal's version supports it. */
   readonly isDurable: boolean;
@@ -154,6 +152,6 @@ export interface GroupShard {
   readonly changes: JobChanges;
   /** Notified of each job that is completed or cancelled, whose steps can then be deleted. */
   readonly steps: { ended(owner: string, offset: number): void };
-  /** Resolves when all of `log` is fsynced and on a majority. @throws {StorageError} */
+  /** Resolves once a majority holds the stream's whole log, fsynced here. @throws {StorageError} */
   secureStream(): Promise<unknown>;
 }

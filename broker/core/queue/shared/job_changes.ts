@@ -71,7 +71,7 @@ export class JobChanges {
     this.#push({ group, state, job, atMs: this.#environment.wallMs() });
   }
 
-  /** Records the stream's new records as waiting jobs. */
+  /** Records a change to the state `waiting` for each job that was appended to the stream. */
   appended(): void {
     const recording = this.#recording;
     if (recording === null) return;

@@ -15,9 +15,7 @@ export interface ClaimedRecord extends Claim {
 
 export interface ReadClaims {
   readonly records: readonly ClaimedRecord[];
-  /**
-   * Claimed offsets that hold internal records, such as generation starts, and are not delivered.
-   */
+  /** Claimed offsets of internal records, such as generation starts, which are not delivered. */
   readonly empty: readonly number[];
   /** Claims that did not fit in the response. */
   readonly left: readonly Claim[];

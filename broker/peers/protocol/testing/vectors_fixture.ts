@@ -32,7 +32,7 @@ export const VECTORS: readonly Vector[] = [...spec.matchAll(ROW)]
   }))
   .filter(({ what }) => !what.endsWith("*(0.7 preview)*"));
 
-/** The frame of the row that is called `what`. */
+/** Returns the frame of the test vector named `what`. */
 export function vector(what: string): Uint8Array<ArrayBuffer> {
   const found = VECTORS.filter((vector) => vector.what === what);
   if (found.length !== 1) throw new TypeError(`${found.length} vectors are called ${what}`);

@@ -153,7 +153,7 @@ export class LinkedBrokers implements AsyncDisposable {
     return { all: new LinkedBrokers(brokers, options), brokers };
   }
 
-  /** Sets, for each broker, who it believes leads both shards: `b` (generation 1) or `b 2`. */
+  /** Tells each broker who leads both shards: `"b"` is `b` at generation 1, `"b 2"` at 2. */
   async assignLeaders(leaders: Readonly<Record<string, string>>): Promise<void> {
     const replicated = this.#options.consistency;
     const consistency = replicated ?? "Leader";
