@@ -45,7 +45,7 @@ const CALLS: Record<string, (client: FelixClient, options: CallOptions) => Promi
   refreshTopology: (client, options) => client.refreshTopology(options),
 };
 
-/** A fault that stalls the second connection and its calls. */
+/** A fault that stalls the client's second connection, injected by script, transport or token. */
 interface Phase {
   readonly script?: Script;
   readonly transport?: Transport;

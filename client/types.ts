@@ -72,7 +72,7 @@ export interface StreamRouting {
 export interface AckDurability {
   /** When the ack is sent: once the records are queued, or once they are written. */
   readonly ackAt: "enqueue" | "write";
-  /** Which replicas have the records at that point. */
+  /** Which replicas have the records when the ack is sent. */
   readonly copies: "leader" | "quorum";
   /** The log's fsync policy; `null` if the stream has no log. */
   readonly fsync: "none" | "periodic" | "onCommit" | null;

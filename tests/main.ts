@@ -16,7 +16,7 @@ const SERIAL = "transport/";
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"]
   .map((name) => `--allow-${name}`);
 const IGNORE = "--ignore=";
-/** Many tests mostly wait, so run one more file than there are cores. */
+/** Test files run in parallel: one more than there are cores, because many tests mostly wait. */
 const JOBS = Deno.env.get("DENO_JOBS") ?? String(navigator.hardwareConcurrency + 1);
 
 const isFlag = (arg: string, at: number) => arg.startsWith("-") || Deno.args[at - 1] === "--filter";

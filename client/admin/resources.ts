@@ -15,7 +15,7 @@ export function createQuery(
   return consistency === undefined && replicationFactor >= 3 ? { consistency: "auto" } : {};
 }
 
-/** Makes `incarnation` non-enumerable, so that `JSON.stringify` works on the result. */
+/** Makes the bigint `incarnation` non-enumerable, so that `JSON.stringify` accepts `info`. */
 export function serializable<Info extends { readonly incarnation?: bigint }>(info: Info): Info {
   if (info.incarnation === undefined) return info;
   return Object.defineProperty(info, "incarnation", { enumerable: false });

@@ -31,7 +31,7 @@ export function operationOf(kind: CacheKind): string {
 export interface CacheScope {
   readonly namespace: string;
   readonly cache: string;
-  /** `namespace/cache`. */
+  /** The cache's qualified name, as `namespace/cache`. */
   readonly resource: string;
   readonly pieces: CachePieces;
   readonly route: Route;

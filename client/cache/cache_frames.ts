@@ -78,7 +78,7 @@ export function fitsFrame(
   max: number,
 ): boolean {
   const left = max - AROUND_BYTES - pieces.put.length - (value?.length ?? 0) * 4 / 3;
-  // No character takes more than six bytes in JSON.
+  // Encode the key only if it might not fit: a character takes at most six bytes in JSON.
   return key.length * 6 <= left || encoder.encode(JSON.stringify(key)).length <= left;
 }
 

@@ -241,7 +241,7 @@ Deno.test("an unknown cache fails with a typed error", async () => {
   await assertRejects(() => client.cache("none").shards(), NotFoundError);
 });
 
-Deno.test("of errors without a code, only `Forbidden` stops a get from retrying", async () => {
+Deno.test("a get retries after an error without a code, unless it says `Forbidden`", async () => {
   const script = first(1, (stream) => stream.refuse(undefined, undefined, "Forbidden"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -294,8 +294,8 @@ Deno.test("after a timeout, a read fails and a write has an unknown outcome", as
   assertEquals(swept.timeoutMs, 100);
   const write = await assertRejects(() => sessions.put("k", "v"), OutcomeUnknownError);
   assertInstanceOf(write.cause, TimeoutError);
-  // Count the timed-out get as seen even if it was never sent, so that the broker serves all
-  // further requests.
+  // The script ignores the first requests. Mark them all as seen, so that it serves the next get
+  // even if the timed-out get was never sent.
   await until(() => broker.of("cache_put").length === 1);
   script.seen = 3;
   assertEquals(await sessions.get("k", { timeoutMs: 20_000 }), null);

@@ -17,7 +17,7 @@ class TestClock implements MirrorClock {
   nowMs = 1000;
   #timers: { atMs: number; run: () => void }[] = [];
 
-  /** Offset of the wall clock. */
+  /** How far the wall clock is ahead of the monotonic clock. */
   wallMs = 0;
 
   now(): number {

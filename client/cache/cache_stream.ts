@@ -27,7 +27,7 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
 export interface CacheStreamHost {
   /** A request was rejected, or its outcome is unknown. */
   failed(call: CacheCall, error: FelixError): void;
-  /** The broker ended the stream because of an earlier request and never read this one. */
+  /** Called for a request that the broker never read, because an earlier one ended the stream. */
   unread(call: CacheCall): void;
   ended(stream: CacheStream): void;
   /** Milliseconds after which an unanswered request means that the stream is stuck. */

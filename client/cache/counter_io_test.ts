@@ -17,7 +17,7 @@ import type { Script } from "../testing/scripted_broker.ts";
 
 type CounterMessage = Extract<Message, { type: "counter_add" | "counter_get" }>;
 
-/** Runs `act` for the first counter request instead of serving it. */
+/** A broker script that calls `act` for the first counter request instead of serving it. */
 function first(act: (stream: BrokerStream, message: CounterMessage) => void): Script {
   let seen = 0;
   return {

@@ -15,7 +15,7 @@ export class ExpiryQueue {
   readonly #counts: (expiry: Expiry) => boolean;
   #heap: Expiry[] = [];
 
-  /** `counts` returns whether an entry is still current. */
+  /** `counts` returns whether a heap entry is still its key's current expiry. */
   constructor(counts: (expiry: Expiry) => boolean) {
     this.#counts = counts;
   }
@@ -25,7 +25,7 @@ export class ExpiryQueue {
     return this.#heap.length;
   }
 
-  /** Adds a key; `live` is the number of keys that currently have an expiry. */
+  /** Adds a key's expiry. `live` counts the keys with an expiry, to decide when to rebuild. */
   add(expiry: Expiry, live: number): void {
     if (this.#heap.length >= 2 * live + SPARE) this.#rebuild();
     this.#heap.push(expiry);
@@ -49,7 +49,7 @@ export class ExpiryQueue {
   #rebuild(): void {
     const live = new Map<string, Expiry>();
     for (const expiry of this.#heap) if (this.#counts(expiry)) live.set(expiry.key, expiry);
-    // A sorted array is a valid heap.
+    // Rebuild the heap by sorting: a sorted array is a valid heap.
     this.#heap = [...live.values()].sort((a, b) => a.atMs - b.atMs);
   }
 

@@ -7,7 +7,7 @@ import type { CallOptions, Offset } from "../types.ts";
 import type { ShardWatch } from "./shard_watch.ts";
 import type { FeedItem } from "./watch_types.ts";
 
-/** How shards are merged. */
+/** The per-shard watches to merge into one, and the settings of the merged watch. */
 export interface MergeSetup<I extends FeedItem> {
   readonly shards: readonly ShardWatch[];
   readonly retained: boolean;
@@ -103,7 +103,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
   ): Promise<I | null> {
     const guard = new CallGuard("next", options, Infinity);
     this.#waiters.push(waiter);
-    // Taking an item and resolving are atomic, so a cancelled waiter consumes nothing.
+    // A waiter is given an item and resolved in one step, so cancelling it loses no item.
     const given = guard.wait(waiting);
     guard.signal.addEventListener("abort", () => this.#waiters.remove(waiter), { once: true });
     try {

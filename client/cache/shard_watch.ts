@@ -226,7 +226,7 @@ export class ShardWatch implements FrameReceiver {
     const guard = new CallGuard(WATCH_OPERATION, {}, this.#setup.resumeDeadlineMs);
     this.#resuming = guard;
     try {
-      // Retry at once the first time; back off if the broker keeps accepting and disconnecting.
+      // Reopen at once the first time; back off if reopened watches keep ending without a change.
       const rests = this.#failedResumes++;
       if (rests > 0) await guard.delay(backoffDelayMs(policy, rests - 1, core.random()));
       const { asked, open } = await this.#askAgain(hint, guard, policy);
@@ -242,7 +242,7 @@ export class ShardWatch implements FrameReceiver {
     }
   }
 
-  /** Reopens the watch. A retained watch that cannot resume requests a new snapshot. */
+  /** Reopens the watch. One that began with a snapshot and cannot resume asks for a new one. */
   async #askAgain(
     hint: BrokerAddress | null,
     guard: CallGuard,
@@ -253,8 +253,8 @@ export class ShardWatch implements FrameReceiver {
     const restarts = this.#setup.start.kind === "retained" && asked.kind === "from";
     try {
       const open = await this.#ask(asked, hint, guard, policy);
-      // An unrequested snapshot carries no entry count, so the client could not detect its end.
-      // Discard it and request a snapshot explicitly.
+      // A snapshot that the broker sends unasked has no entry count, so the client could not detect
+      // its end. Discard it and request a snapshot explicitly.
       if (!restarts || !open.started.resnapshot) return { asked, open };
       discardWatch(open);
     } catch (error) {

@@ -324,7 +324,7 @@ Deno.test("a full buffer pauses reading until it drains [bounded in bytes]", asy
   await using client = await connectTo(broker, { subscribe: { buffer: { maxBytes: 64 * 1024 } } });
   await using watched = await watch(client);
   assertEquals((await items(watched, 1))[0]!.endsWith("@0"), true);
-  // The transport's buffers fill up, and then the transport stops accepting data.
+  // Wait until the broker can send no more, because the unread transport buffers are full.
   let [before, still] = [0, 0];
   await until(() => {
     still = sent === before && sent > 0 ? still + 1 : 0;

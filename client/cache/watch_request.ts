@@ -1,5 +1,5 @@
-// The `cache_watch` request of one shard and its response (spec/wire.md §4.6). It is built once per
-// start and reused by every retry and redirect.
+// The `cache_watch` request of one shard and its response (spec/wire.md §4.6). The request is built
+// once each time the watch is opened, and reused by every retry and redirect.
 
 import type { CacheWatchMessage } from "@felix/wire";
 import type { BrokerAddress } from "../internal/address.ts";
@@ -33,7 +33,7 @@ export interface WatchAttempt {
   readonly start: WatchStart;
   /** Id of the log that the offset in `start` belongs to; empty if unknown. */
   readonly logId: string;
-  /** The shard's reported new address; tried first. */
+  /** The address that the shard was reported to have moved to; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
   /** Retry policy; defaults to the client's. */

@@ -53,9 +53,7 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
  * (spec/client.md §23, trap 6).
  */
 export const NOT_FOUND_RETRY_MS = 5000;
-/**
- * A call is retried after `not_found` only if at least this much time remains before its timeout.
- */
+/** Minimum time left before a call's timeout for the call to be retried after `not_found`. */
 const ANSWER_MARGIN_MS = 250;
 
 /**

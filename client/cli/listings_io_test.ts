@@ -16,7 +16,7 @@ const SHOWN = "a\\nforged\\t1\\x1b[2J\\u202eb";
 
 /** Matches the commands that print a table or a sequence of named resources. */
 const LISTS = /(?:^| )(?:list|keys|plan|moves|replication|topology|watch|get|show)$/;
-/** Commands that are exempt because they print only numbers or a requested value. */
+/** Commands not tested for escaping names, as they print only numbers or a requested value. */
 const NAMELESS = [
   "backup list",
   "group dead-letters list",

@@ -205,8 +205,8 @@ function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): b
 }
 
 /**
- * Marks a stream as superseded if its token has expired and a new one exists, before the broker's
- * grace period ends and the broker closes the stream.
+ * If a stream's token has expired and a newer one exists, marks the stream as superseded, so that
+ * new requests move to another stream before the broker closes this one.
  */
 export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number): void {
   const { credential } = channel;

@@ -39,9 +39,7 @@ export class Broker {
   suspect = false;
   /** When the broker was lost or announced its shutdown, on the monotonic clock. */
   lostMs = -Infinity;
-  /**
-   * When the client last learned that a shard moved away from this broker, on the monotonic clock.
-   */
+  /** Monotonic time at which the client last learned that a shard moved off this broker. */
   replacedMs = -Infinity;
   /** Why the last connection attempt failed; `null` after a success or before the first attempt. */
   lastError: string | null = null;

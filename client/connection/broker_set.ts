@@ -79,7 +79,7 @@ export class BrokerSet {
     return broker;
   }
 
-  /** Whether the address is not a seed, and the client has never reached any non-seed address. */
+  /** Whether `address` is an advertised one (not a seed) and no such address has worked yet. */
   #isUnproven(address: BrokerAddress): boolean {
     const isSeed = ({ text }: BrokerAddress) => this.#seeds.some((seed) => seed.text === text);
     return !isSeed(address) &&
@@ -147,7 +147,7 @@ export class BrokerSet {
     return others;
   }
 
-  /** Makes a connected broker the entry. */
+  /** Makes a connected broker the entry broker, which gets the requests not tied to a shard. */
   useAsEntry(broker: Broker): void {
     broker.suspect = false;
     this.#entry = broker;

@@ -159,7 +159,7 @@ export class Channel {
     if (!this.#ended) await this.#stream.finish().catch((error) => this.#end(error));
   }
 
-  /** Aborts both directions and reports `cause` to the user. */
+  /** Aborts the stream in both directions and passes `cause` to `ChannelUser.onEnd`. */
   abandon(cause: unknown): void {
     if (this.#ended) return;
     this.#stream.cancel();

@@ -47,7 +47,7 @@ export class Link {
   /** Address of the broker, canonical. */
   readonly broker: string;
   readonly role: ConnectionRole;
-  /** Matches subscriptions and event streams. */
+  /** Pairs each subscription with the event stream that the broker opens for it. */
   readonly router: EventRouter;
   /** Number of subscriptions on this connection. */
   subscriptions = 0;
@@ -133,7 +133,7 @@ export class Link {
     }
   }
 
-  /** Authenticates the first stream and keeps it for the first user. */
+  /** Authenticates the connection's first stream, and holds it for the first `openChannel`. */
   async begin(): Promise<Negotiated> {
     const channel = await authenticate(this.#core, () => this.#openStream());
     this.#spare = channel;

@@ -61,7 +61,7 @@ export class LinkPool {
     try {
       return await this.#dial();
     } catch (error) {
-      // If the connection quota is exceeded, writers share the open ones.
+      // If a connection quota is reached, share a connection that is already open.
       const usable = error instanceof OverloadedError ? this.anyOpen : undefined;
       if (usable === undefined) throw error;
       return usable;

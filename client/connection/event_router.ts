@@ -48,7 +48,7 @@ export class EventRouter {
     this.#dropped = options.dropped;
   }
 
-  /** Number of unpaired entries. */
+  /** Event streams that wait for their subscription, plus subscriptions that wait for a stream. */
   get pending(): number {
     return this.#unmatched.size + this.#waiting.size + this.#greeting.size;
   }

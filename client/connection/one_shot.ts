@@ -91,8 +91,8 @@ export async function exchange(
   } catch (error) {
     channel.abandon(error);
     if (givenUp?.aborted) throw error;
-    // Retire the connection if the broker is draining or sent no error code, since only a code
-    // proves that it is alive (spec/client.md §12.5).
+    // Retire the connection if the broker is draining or gave no error code: only a coded error
+    // proves that the broker is alive (spec/client.md §12.5).
     if (!(error instanceof FelixError) || error.brokerCode === undefined) channel.distrust();
     else if (error.brokerCode === "draining") channel.distrust();
     throw error;

@@ -12,7 +12,7 @@ import type { CallOptions } from "../types.ts";
 export interface CallWork {
   /** Operation name in errors and hooks. */
   readonly operation: string;
-  /** `namespace/name`, with the shard where that matters. */
+  /** The stream or cache of the call as `namespace/name`, with the shard where that matters. */
   readonly resource: string;
   /** The request is read-only. */
   readonly reads: boolean;

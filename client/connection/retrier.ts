@@ -100,10 +100,7 @@ export function asFelixError(error: unknown, operation: string): FelixError {
   });
 }
 
-/**
- * Runs a call until it succeeds or the policy gives up.
- * @throws {FelixError} the last failure
- */
+/** Runs a call until it succeeds or the policy gives up. @throws {FelixError} the last failure */
 export async function withRetries<T>(
   core: ClientCore,
   call: {

@@ -36,7 +36,7 @@ export class Unanswered<C extends PipelinedCall> {
    */
   #wasForbidden = false;
 
-  /** `what` names the kind of requests in error messages. */
+  /** Tracks the pending requests of `channel`; `what` names their kind in error messages. */
   constructor(link: Link, channel: Channel, what: string) {
     this.#link = link;
     this.#channel = channel;
@@ -75,7 +75,7 @@ export class Unanswered<C extends PipelinedCall> {
     return call;
   }
 
-  /** Takes the request that an `error` applies to, and builds its error. */
+  /** Removes the oldest pending request, which the `error` frame answers, and builds its error. */
   refused(message: ErrorMessage): { call: C; error: FelixError } {
     const call = this.takeOldest("error");
     this.#refusedLast = true;
@@ -116,7 +116,7 @@ export class Unanswered<C extends PipelinedCall> {
     }
   }
 
-  /** Takes the requests pending at the stream's end; `untouched`: the broker processed none. */
+  /** At the stream's end, takes the pending requests; `untouched` if none was processed. */
   ended(cause: unknown): { owed: C[]; untouched: boolean } {
     const owed = this.#calls.takeAll();
     const untouched = cause === null && this.#refusedLast;

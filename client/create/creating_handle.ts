@@ -9,7 +9,7 @@ type Method = (...args: unknown[]) => unknown;
 
 /** Methods that return another handle. */
 const HANDLES = new Set(["group", "job", "claimed"]);
-/** Methods that return synchronously; the work they start awaits `route.ensure` itself. */
+/** Methods that return at once; the work they start waits for the stream's creation itself. */
 const IMMEDIATE = new Set(["batcher", "writable", "work", "workBatch", "consume"]);
 /** Methods that return an async generator. */
 const GENERATORS = new Set(["jobs", "follow", "readDeadLetters"]);
@@ -22,8 +22,8 @@ export function creatingHandle<Handle extends object>(handle: Handle, route: Cre
   if (route.isEnsured) return handle;
   let waiting = 0;
   const later = async (name: string, method: Method, args: unknown[]): Promise<unknown> => {
-    // The method's options are its first parameter with a default value, whose index is
-    // `method.length`.
+    // Find the call's options: they are the method's first parameter with a default value, so their
+    // index is `method.length`.
     const guard = new CallGuard(name, (args[method.length] ?? {}) as CallOptions, Infinity);
     waiting++;
     try {

@@ -26,7 +26,7 @@ export class Creator {
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   readonly #running = new Map<Promise<void>, CallGuard>();
 
-  /** Without `access`, only existing streams and caches can be used. */
+  /** Creates resources through the control plane at `access`; without it, nothing is created. */
   constructor(core: ClientCore, queries: Queries, access: ControlPlaneAccess | undefined) {
     this.#core = core;
     this.#queries = queries;
@@ -34,8 +34,8 @@ export class Creator {
   }
 
   /**
-   * Sets `route.ensure`. Concurrent calls share one attempt; after a failure, the next call
-   * retries.
+   * Makes calls on `route` first create its stream or cache if that is missing. Concurrent calls
+   * share one attempt; after a failure, the next call retries.
    */
   enable(route: Route): void {
     this.#once(route, (guard) => this.#ensure(route, guard));
@@ -54,17 +54,14 @@ export class Creator {
     return creation;
   }
 
-  /**
-   * Resolves once the calls that wait for a creation have been released; `null` if no creation is
-   * in progress.
-   */
+  /** Resolves once pending creations have ended and their waiting calls resumed; `null` if none. */
   settled(): Promise<unknown> | null {
     if (this.#running.size === 0) return null;
     return Promise.allSettled(this.#running.keys())
       .then(() => new Promise((resolve) => setTimeout(resolve)));
   }
 
-  /** Fails the creations in progress. */
+  /** Fails the pending attempts to create a missing stream or cache. */
   close(): void {
     for (const guard of this.#running.values()) guard.cancel(closed());
   }

@@ -44,9 +44,7 @@ interface Polled {
   readonly token?: number | undefined;
 }
 
-/**
- * Whether a retried request was rejected with `code` because its earlier attempt had been applied.
- */
+/** Whether a retry was rejected with `code` because its earlier attempt had been applied. */
 export function wasDoneBefore(error: unknown, code: string | null): boolean {
   return error instanceof FelixError && error.code === code && error.attempts > 1;
 }
@@ -66,7 +64,7 @@ export class FelixClaim implements HeldClaim {
   #settling: Promise<void> | null = null;
   #settled = false;
 
-  /** `lapsesMs` is when the claim expires, on the monotonic clock. */
+  /** Wraps a polled record, whose claim expires at `lapsesMs` on the monotonic clock. */
   constructor(
     parts: ClaimParts,
     shard: number,
@@ -236,8 +234,8 @@ export class FelixClaim implements HeldClaim {
   }
 
   async #deadLetter(why: Why | undefined, options: CallOptions): Promise<void> {
-    // Reject an expired claim here if it has no fencing token: the broker would dead-letter the
-    // record even if another consumer now holds it.
+    // Refuse to dead-letter under an expired claim that has no fencing token: the broker would do
+    // it even if another consumer now holds the record.
     if (this.token === undefined && !this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
       throw new StaleClaimError({

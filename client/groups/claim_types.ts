@@ -81,7 +81,7 @@ export interface HeldClaim extends Claim {
   complete(outcome: AckOutcome | undefined): Promise<void>;
   /** Nacks the record with a delay; `null` dead-letters it. */
   fail(delayMs: number | null, failure: ErrorText | undefined): Promise<void>;
-  /** Extends a claim whose handler has not started. */
+  /** Extends the claim of a record whose handler has not started yet. */
   hold(extendMs: number): Promise<number>;
   /** Returns the record to the group without counting a delivery attempt. */
   release(): Promise<void>;

@@ -105,10 +105,7 @@ export class FelixGroup implements GroupHandle {
     return this.pollAs(undefined, options);
   }
 
-  /**
-   * Polls for records; if `worker` is set, the broker applies the rules for workers (spec/jobs.md
-   * §4).
-   */
+  /** Polls for records; with `worker` set, as a queue's worker does (spec/jobs.md §4). */
   async pollAs(worker: PollRequest["worker"], options: PollOptions): Promise<HeldClaim[]> {
     this.#claims.optionNames.check("group.poll", options, known.POLL);
     const operation = "group.poll";
@@ -160,7 +157,7 @@ export class FelixGroup implements GroupHandle {
     return this.claimOf({ shard, offset, attempts });
   }
 
-  /** Builds a claim object from a delivery's identifiers; another client may have claimed it. */
+  /** Builds a claim from a delivery's identifiers; another client may have polled the record. */
   claimOf({ shard, offset, attempts, logId, token }: Delivery): FelixClaim {
     // Never expire the claim locally: only the broker knows whether it is still valid.
     const lapsesMs = Infinity;

@@ -280,7 +280,8 @@ Deno.test("records that arrive for an abandoned poll are released at once", asyn
   await until(() => broker.of("group_poll").length === 1);
   abort.abort(reason);
   assertEquals(await assertRejects(() => polled), reason);
-  // The in-memory broker still serves the poll, like a real one that has just claimed a record.
+  // The broker still answers the aborted poll with this record, as a real one does if it has just
+  // claimed it.
   broker.memory.fill("orders", ["a"]);
   await until(() => broker.of("group_nack").length === 1);
   const [claim] = await group.poll();
@@ -367,7 +368,7 @@ Deno.test("group calls throw NotFoundError, or OutcomeUnknownError if unanswered
   await assertRejects(() => client.group("none", "g").poll(), NotFoundError);
   const group = client.group("orders", "g");
   const [claim] = await group.poll();
-  // The timeout is long enough for the ack to be sent; an unsent ack would not be outcome unknown.
+  // Leave enough time to send the ack: only one that was sent fails with `OutcomeUnknownError`.
   const ack = () => claim!.ack({ timeoutMs: 2000 });
   const unanswered = await assertRejects(ack, OutcomeUnknownError);
   assertEquals(unanswered.operation, "group.ack");

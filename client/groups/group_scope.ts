@@ -16,10 +16,7 @@ export interface GroupScope {
   readonly group: string;
   /** Routing of the group's stream. */
   readonly route: Route;
-  /**
-   * For a queue with the `create` option: the step that creates its stream and applies its
-   * settings.
-   */
+  /** With the `create` option: the step that creates the queue's stream and configures it. */
   readonly creation?: Creation;
 }
 

@@ -16,9 +16,7 @@ import type { SentAs, StreamRequest } from "./group_stream.ts";
  */
 const STALL_MS = { trusted: 10_000, suspect: 500 };
 
-/**
- * Maximum streams per broker; further shards share them, because a connection allows only 1,024.
- */
+/** Group streams per broker, then shared between shards: a connection allows only 1,024. */
 const MAX_LANES = 128;
 
 interface BrokerStream {
@@ -28,13 +26,11 @@ interface BrokerStream {
 
 type Target = Pick<StreamRequest, "scope" | "shard">;
 
-/**
- * A client's streams for group requests: one per broker and shard, up to `MAX_LANES` per broker.
- */
+/** A client's streams for group requests: one per shard, up to `MAX_LANES` per broker. */
 export class GroupStreams {
   readonly #context: LeaderContext;
   readonly #streams = new Map<Broker, BrokerStream[]>();
-  /** For each route, the index (lane) of the broker stream that each shard uses. */
+  /** Per route and shard, the index of the transport stream that carries its group requests. */
   readonly #lanes = new WeakMap<Route, number[]>();
   #shards = 0;
   /** All open streams, including those that have been replaced. */

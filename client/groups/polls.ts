@@ -42,7 +42,7 @@ export interface PollRequest {
   readonly reclaim: boolean;
   /** Maximum deliveries per record; if absent or infinite, the broker's own limit applies. */
   readonly maxAttempts?: number;
-  /** Set by a worker, which reports when its handlers start (spec/jobs.md §4). */
+  /** Set if a worker polls; the broker then expects reports of handler starts (spec/jobs.md §4). */
   readonly worker?:
     | { readonly id: number; readonly free: number; readonly isQueue: boolean }
     | undefined;
@@ -189,8 +189,8 @@ export class Polls {
   }
 
   /**
-   * Builds a poll's result. `claimedAtMs` assumes that no response is in flight for longer than the
-   * connection's idle timeout.
+   * Builds a poll's result. `claimedAtMs` is the earliest time at which the broker can have made
+   * the claims: not before the poll was sent, nor more than an idle timeout ago.
    */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
     const { records, visible_ms, log_id: logId, limited: isLimited, token } = answer;

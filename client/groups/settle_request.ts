@@ -46,7 +46,7 @@ export function ackRequest(
     feature: "consumerGroup",
     answer: "cache_ok",
     doneBefore: null,
-    // Avoid object spreads, which would cost as much as encoding the message.
+    // List the fields one by one: an object spread would cost as much as encoding the message.
     message: (request_id) =>
       ({
         type: "group_ack",

@@ -68,8 +68,8 @@ export class Settles {
   }
 
   /**
-   * Rejects further requests. Until then a closing client can still settle claims, so that workers
-   * can finish.
+   * Rejects further acks, nacks and adds. Until this call, a closing client can still send them, so
+   * that its workers can finish.
    */
   close(): void {
     this.#closed = true;

@@ -3,9 +3,9 @@
 
 /** A request waiting for budget. */
 export interface BudgetWaiter {
-  /** Bytes wanted. */
+  /** Number of bytes to reserve from the budget. */
   readonly budgetBytes: number;
-  /** Called once when the bytes are granted. */
+  /** Called once, when the budget has reserved `budgetBytes` for this waiter. */
   admitted(): void;
 }
 

@@ -8,7 +8,7 @@ type Step = { readonly push: true } | { readonly take: number } | { readonly all
 
 const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 600, arbitrary: fc.constant<Step>({ push: true }) },
-  // Like real responses, most takes are near the front of the queue; some are far from it.
+  // Take mostly near the front of the queue, where real responses match, and sometimes far off.
   { weight: 500, arbitrary: fc.nat(3).map((take): Step => ({ take })) },
   { weight: 100, arbitrary: fc.integer({ min: -2, max: 3000 }).map((take): Step => ({ take })) },
   { weight: 1, arbitrary: fc.constant<Step>({ all: true }) },

@@ -8,9 +8,7 @@ export type Known<Options> = {
   readonly [Name in keyof Options]-?: true | Known<NonNullable<Options[Name]>>;
 };
 
-/**
- * Maximum warnings per client; bounds memory and output if a program passes its data as options.
- */
+/** Maximum warnings per client; bounds memory and output if a program passes data as options. */
 const MAX_WARNINGS = 100;
 
 /** Checks the options passed to one client. */

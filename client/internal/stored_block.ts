@@ -30,7 +30,7 @@ export function storedBlock(bytes: Uint8Array | undefined): StoredBlock {
   if (name === JOB_STAMP_HEADER || value.length < KAFKA_STAMP_BYTES) return visible;
   const timeMs = Number(new DataView(value.buffer, value.byteOffset).getBigInt64(1));
   const producerTime = new Date(timeMs);
-  // In Kafka, -1 means no timestamp. Kafka also allows times that a `Date` cannot hold.
+  // Omit the time if it is -1 (Kafka's "no timestamp") or beyond the range of a `Date`.
   const time = timeMs === -1 || Number.isNaN(producerTime.getTime()) ? {} : { producerTime };
   return { ...visible, ...time, isNull: (value[0]! & NULL_VALUE) !== 0 };
 }

@@ -36,7 +36,7 @@ export const MAX_CHILDREN = 100_000;
 
 /** The methods that a parent job needs from its children's queue handle. */
 export interface ChildQueue<Input> {
-  /** Asynchronous, so that a handle with `create` creates its queue first. */
+  /** Resolves to the queue's request sender, after creating the queue if `create` is set. */
   link(): Promise<QueueLink>;
   /** Encodes and validates children. @throws {InvalidArgumentError} */
   childJobs(
@@ -85,8 +85,8 @@ export async function runChildren(call: ChildrenCall): Promise<ChildrenState> {
 
   if (last("results") === undefined) {
     const { kind, failure } = last("failed", "uncaught", "retried") ?? {};
-    // Return the stored child failure: the handler may have acted on it, so every later run must
-    // see the same failure.
+    // If an earlier run stored a child's failure, return it again: the handler may have acted on
+    // it, so every later run must see the same failure.
     if (failure !== undefined) return { failure, set };
     const results = await store.retrying(() => readResults(call, set, kind === "uncaught"));
     if (!(results instanceof Map)) {
@@ -175,7 +175,7 @@ async function readResults(
   const failed = new Map<number, JobEntry | undefined>();
   let bytes = 0;
   await childBatches(set, JOB_LIMITS.waitBatch, async (shard, indexes) => {
-    // A response limits the total size of its results, so request the remaining ones again.
+    // The broker cuts off a response whose job results are too large, so ask again for the rest.
     for (let open = indexes, isCut = true; isCut && open.length > 0;) {
       const body = { offsets: [], ids: open.map((index) => childId(set, index)), wait_ms: 0 };
       const { ended, jobs, unknown } = await link.ask(shard, "deno.job_wait", body, {});

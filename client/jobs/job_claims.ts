@@ -79,7 +79,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
   readonly #held: Receipt;
   readonly #claim: FelixClaim;
 
-  /** @throws {InvalidArgumentError} */
+  /** Decodes the claim from its receipt. @throws {InvalidArgumentError} the receipt is malformed */
   constructor(link: QueueLink, readonly receipt: string) {
     this.#link = link;
     this.#held = fromReceipt(receipt);
@@ -115,7 +115,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     }
     const waitMs = retry ? delayMs ?? await this.#backoffMs(call) : null;
     await this.#claim.fail(waitMs, describeError(error), call).catch((refusal) => {
-      // Ignore the error for a job that has already finished, as the other ways to settle it do.
+      // Ignore the refusal to dead-letter a job that has already finished, like other settle calls.
       if (retry || refusal.code !== "invalid_request") throw refusal;
     });
     const { shard, offset, meta } = this.#held;

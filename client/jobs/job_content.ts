@@ -17,7 +17,7 @@ export const JSON_CODEC: JobCodec = {
   decode: (bytes) => bytes.length === 0 ? undefined : JSON.parse(fromUtf8(bytes)),
 };
 
-/** @throws {InvalidArgumentError} unless `problem` is `null` */
+/** Throws `problem` as an `InvalidArgumentError`, unless it is `null`. */
 export function refuse(problem: string | null, operation: string): void {
   if (problem !== null) throw new InvalidArgumentError({ message: problem, operation });
 }
@@ -49,13 +49,13 @@ export function textOf(
   return requireText(value as string, name, operation);
 }
 
-/** Milliseconds, rounded up. @throws {InvalidArgumentError} */
+/** Validates a duration and rounds it up to whole milliseconds. @throws {InvalidArgumentError} */
 export function milliseconds(value: number, name: string, operation: string): bigint {
   const rounded = typeof value === "number" ? Math.ceil(value) : NaN;
   return BigInt(whole(rounded, name, 0, JOB_LIMITS.timeMs, operation));
 }
 
-/** @throws {InvalidArgumentError} */
+/** Encodes a job's data or result with `codec`. @throws {InvalidArgumentError} */
 export function encode(codec: JobCodec, value: unknown, operation: string): Uint8Array {
   try {
     const encoded = codec.encode(value);
@@ -71,7 +71,7 @@ export function encode(codec: JobCodec, value: unknown, operation: string): Uint
   }
 }
 
-/** `{ [name]: value }`, or nothing if there are no bytes or they cannot be decoded. */
+/** Decodes `bytes` to `{ [name]: value }`; `{}` if they are empty or cannot be decoded. */
 export function decoded(codec: JobCodec, name: string, bytes: Uint8Array | undefined): object {
   try {
     return bytes?.length ? { [name]: codec.decode(bytes) } : {};

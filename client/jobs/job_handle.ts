@@ -21,9 +21,7 @@ import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from
 
 /** Pause before a failed request for a job's state is retried. */
 const RETRY_MS = 250;
-/**
- * `follow` sees progress and the job's end immediately, and other state changes within this time.
- */
+/** `follow` sees progress and a job's end at once, and other state changes within this time. */
 const FOLLOW_MS = 1000;
 /** Matches the `ref` of a delayed job, which has no offset yet: `SHARD@~NONCE~ID`. */
 const TIMER_REF = /^(\d{1,4})@~([0-9a-f]{8})~(.+)$/s;
@@ -39,7 +37,7 @@ export function positionId(shard: number, offset: bigint): string {
   return `${shard}@${offset}`;
 }
 
-/** A job as the application sees it. */
+/** Converts a broker's entry for a job to the `JobInfo` that the application sees. */
 export function infoOf<Data, Result>(
   codec: JobCodec,
   shard: number,

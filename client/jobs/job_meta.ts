@@ -25,7 +25,7 @@ export interface JobMeta {
 
 const NO_META: JobMeta = {};
 
-/** Encodes the header's value; `null` if the job needs no header. @throws {InvalidArgumentError} */
+/** Encodes a job's metadata header; `null` if it needs none. @throws {InvalidArgumentError} */
 export function metaText(
   { name, attemptTimeoutMs: timeoutMs, backoff }: JobFields<JobName>,
   parent: ParentPlace | undefined,

@@ -342,7 +342,8 @@ export class FelixQueue<Data, Result, Input = Data>
       const { jobs, next } = page;
       if (order && !page.descending) throw tooOld("newestFirst", "job.list");
       for (const job of jobs) {
-        // Filter here: an older broker that is asked for parked jobs lists the retrying ones.
+        // Filter parked jobs in the client: asked for them, an older broker lists all retrying
+        // jobs.
         if (state !== "parked" || job.parked) yield infoOf(this.#link.codec, shard, job);
       }
       from = next === undefined ? null : { after: next };

@@ -60,8 +60,8 @@ interface ShardWaits {
   /** Waiters that are not part of any request in flight. */
   unsent: Waiter[];
   /**
-   * Aborts the long poll of the one batched request that still has capacity, so that it can be
-   * resent with more waiters.
+   * Aborts the batched long poll that has room for more jobs, so that it can be resent with the
+   * jobs that callers have since begun to wait for.
    */
   partial: AbortController | null;
   requests: number;
@@ -166,7 +166,7 @@ export class ResultWaits {
     this.#send(waits);
   }
 
-  /** Runs `ask` once a stream is free for it. */
+  /** Runs `ask` once fewer than `MAX_REQUESTS` of these long polls are in flight. */
   async #inTurn<Answer>(
     ask: (waitMs: number, timeoutMs: number) => Promise<Answer>,
   ): Promise<Answer> {

@@ -23,16 +23,14 @@ import type * as types from "./queue_types.ts";
 import type { ProgressEntry, StepEntry } from "./step_format.ts";
 import { stepLimit, StepStore } from "./step_store.ts";
 
-/**
- * Delay after which the worker starts watching for cancellation, if the handler uses its signal.
- */
+/** Delay until a worker starts watching for cancellation, if the handler uses its signal. */
 const WATCH_AFTER_MS = 250;
 const MAX_PROGRESS_LENGTH = 4096;
 const MAX_LINE_LENGTH = 1000;
 
 interface Wait {
   readonly untilMs: number;
-  /** Number of finished children (wake-ups) that ends the wait; absent for a `retryAfter`. */
+  /** How many child jobs must finish to end the wait; absent for a `retryAfter`. */
   readonly wakes?: number;
   readonly wholeKey?: boolean;
 }
@@ -214,8 +212,8 @@ export class RunningJob<Data> implements types.Job<Data> {
   }
 
   /**
-   * Ends the run, so that no further step starts. Resolves when the running steps have ended, so
-   * that a retry does not overlap them; `null`: none is running.
+   * Ends this run of the handler, so that no further step starts. Resolves when the running steps
+   * have ended, so that a retry does not overlap them; returns `null` if none is running.
    */
   end(): Promise<void> | null {
     if (this.#end !== undefined) return null;
@@ -245,7 +243,7 @@ export class RunningJob<Data> implements types.Job<Data> {
     ]).then(() => store.idle);
   }
 
-  /** The name of the `children` call whose failure is `error`, or its `cause`. */
+  /** The name of the failed `job.children` call that threw `error` or its `cause`, if any. */
   #failedChildren(error: unknown): string | undefined {
     const failures = this.#steps?.childFailures;
     return (failures?.get(error) ?? failures?.get((error as Error | undefined)?.cause))?.name;
@@ -295,8 +293,8 @@ export class RunningJob<Data> implements types.Job<Data> {
         const state = await run(steps, stored, call);
         if (!("value" in state)) {
           steps.waits.push(state);
-          // This call has to wait, so stop counting the steps that enclose it as running: they
-          // cannot finish in this run of the handler.
+          // This step, sleep or `children` call has to wait, so stop counting the steps that
+          // enclose it as running: they cannot finish in this run of the handler.
           for (let { outer } = call; outer !== undefined; { outer } = outer) {
             steps.busy.delete(outer);
           }
@@ -304,8 +302,7 @@ export class RunningJob<Data> implements types.Job<Data> {
       }
     } catch (error) {
       if (name !== null && kind === "step") steps.names.delete(name);
-      // Once this run of the handler has ended, throw the error only into a step that is still
-      // running.
+      // If the handler's run has already ended, rethrow only for a call nested in a running step.
       if (this.#end === undefined || call.outer !== undefined) throw error;
     } finally {
       steps.busy.delete(call);
@@ -365,7 +362,7 @@ export class RunningJob<Data> implements types.Job<Data> {
   }
 }
 
-/** @throws {InvalidArgumentError} with the reason `step_result` */
+/** Encodes a step's result. @throws {InvalidArgumentError} with the reason `step_result` */
 function encodeResult(codec: types.JobCodec, name: string, value: unknown): Uint8Array {
   try {
     return encode(codec, value, "job.step");

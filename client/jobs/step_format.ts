@@ -13,7 +13,7 @@ export interface ChildSet {
   /** A random string that, with a child's index, forms the child's id. */
   readonly nonce: string;
   readonly count: number;
-  /** The shard of each child; absent: 0. */
+  /** The shard of each child job, by index; absent if all are on shard 0. */
   readonly shards?: readonly number[];
 }
 
@@ -37,7 +37,7 @@ export interface StepEntry {
     | "results"
     | "released";
   readonly name: string;
-  /** Unix time by the broker's clock. */
+  /** When the entry was stored, in Unix milliseconds by the broker's clock. */
   readonly at: number;
   readonly until?: number;
   readonly children?: ChildSet;

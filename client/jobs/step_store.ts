@@ -75,10 +75,7 @@ export class StepStore {
     return this.#entries.get(name) ?? [];
   }
 
-  /**
-   * Resolves once this worker holds the job's claim and has loaded all its steps. @throws
-   * {FelixError}
-   */
+  /** Renews the job's claim if it has expired, and loads its stored steps. @throws {FelixError} */
   async load(): Promise<void> {
     await this.retrying(() => this.#job.renewIfLapsed());
     // Reload if the job's claim has changed: another worker may have stored steps in between.

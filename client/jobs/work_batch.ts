@@ -13,7 +13,7 @@ interface Queued<Data> {
   reject(error: unknown): void;
 }
 
-/** The arguments of `queue.work` that run `handler` on batches. @throws {InvalidArgumentError} */
+/** Adapts a batch handler to the arguments of `queue.work`. @throws {InvalidArgumentError} */
 export function batching<Data, Result>(
   handler: BatchHandler<Data, Result>,
   { size = 100, lingerMs = 20, concurrency = 1, ...options }: BatchOptions<Data>,
@@ -66,9 +66,7 @@ export function batching<Data, Result>(
   return [collect, { ...options, concurrency: size * concurrency }];
 }
 
-/**
- * Removes the step and wait methods from a job, because one job's wait would block the whole batch.
- */
+/** Removes a job's step and wait methods, because one job's wait would block the whole batch. */
 function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
   const { id, ref, data, key, name, attempts, schedule, signal } = job;
   return {

@@ -20,7 +20,7 @@ export interface StateOptions extends CallOptions, ShardChoice {}
  * Settings of `StreamHandle.commit`; `key` is the routing key of the entity that owns the state.
  */
 export interface CommitOptions extends StateOptions {
-  /** New values by name; `null` removes one. */
+  /** The state to change: new values by state key; `null` removes a key. */
   readonly changes?:
     | Readonly<Record<string, BytesLike | null>>
     | ReadonlyMap<string, BytesLike | null>;
@@ -42,7 +42,7 @@ export interface CommitResult {
 export interface StateValue {
   /** The value's bytes; `null` if there is no value. */
   readonly value: Uint8Array | null;
-  /** Offset of the commit that wrote it. */
+  /** Offset of the commit that wrote the value. */
   readonly version: Offset | null;
   /** Offset of the last commit that the response reflects; `null` if the shard has no commits. */
   readonly asOf: Offset | null;
@@ -52,7 +52,7 @@ export interface StateValue {
 
 type Context = LeaderContext & { readonly queries: Queries };
 
-/** Resolves an entity's shard, the request fields that select it and the features they need. */
+/** Resolves `key` or `shard` to a shard, the request fields for it and the features they need. */
 async function placeOf(context: Context, route: Route, options: StateOptions, operation: string) {
   const named = namedShard(options, operation);
   const key = routingKey(options.key, operation);
@@ -64,7 +64,10 @@ async function placeOf(context: Context, route: Route, options: StateOptions, op
   return { shard, needs, members: { entity_key: key } };
 }
 
-/** @throws {OffsetMismatchError} the shard's next offset differs from `expectedOffset` */
+/**
+ * Writes an event and state changes as one record.
+ * @throws {OffsetMismatchError} the shard's next offset differs from `expectedOffset`
+ */
 export async function commit(
   context: Context,
   route: Route,
@@ -104,7 +107,7 @@ export async function commit(
   throw conditionError(answer, { operation, resource: `${route.resource}/${shard}`, ...by });
 }
 
-/** Reads one value. */
+/** Reads the value that commits have stored under one state key. */
 export async function readState(
   context: Context,
   route: Route,

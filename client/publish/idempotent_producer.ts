@@ -42,7 +42,7 @@ export interface ProducerParts {
   readonly fleet: BrokerSet;
   readonly routes: Routes;
   readonly queries: Queries;
-  /** Shared with all other publishes. */
+  /** The in-flight byte budget, which producers share with all other publishes. */
   readonly budget: ByteBudget;
   readonly stallMs: number;
 }

@@ -24,7 +24,7 @@ export class ProducerBatch implements BudgetWaiter {
   /** The batch's request id on the current stream. */
   requestId = 0;
   attempts = 0;
-  /** Whether the outcome of any attempt is unknown. */
+  /** Whether an attempt to send this batch had an unknown outcome, so it may have been written. */
   ambiguous = false;
   /** Whether the caller's promise is settled. */
   settled = false;
@@ -62,12 +62,12 @@ export class ProducerBatch implements BudgetWaiter {
     );
   }
 
-  /** Bytes of the budget that the batch holds until it is known to be written. */
+  /** Bytes of the in-flight byte budget that the batch holds until it is known to be written. */
   get budgetBytes(): number {
     return this.content.budgetBytes;
   }
 
-  /** Called when the budget grants its bytes. */
+  /** Called when the in-flight byte budget has reserved this batch's bytes. */
   admitted(): void {
     this.#onAdmitted(this);
   }

@@ -76,7 +76,6 @@ export class ProducerShard implements RetryState {
   #ended = false;
   #idle: { resolve: () => void; reject: (error: unknown) => void }[] = [];
 
-  /** Starts at sequence number 0. */
   constructor(host: ShardHost, scope: PublishScope, shard: number, producerId: bigint) {
     this.#host = host;
     this.#scope = scope;
@@ -85,7 +84,7 @@ export class ProducerShard implements RetryState {
     this.resource = `${scope.resource}/${shard}`;
   }
 
-  /** Whether a batch whose outcome was reported as unknown is still retained. */
+  /** Whether a batch is held for resending although its caller was told "outcome unknown". */
   get inDoubt(): boolean {
     return this.#numbered.some((batch) => batch.settled);
   }
@@ -96,7 +95,7 @@ export class ProducerShard implements RetryState {
     this.#pump();
   }
 
-  /** Handles a batch whose call timed out or was aborted. */
+  /** Drops a batch whose call timed out or was aborted, unless it has a sequence number already. */
   givenUp(batch: ProducerBatch): void {
     if (batch.sequence !== null) return;
     if (this.#waiting.remove(batch)) this.#host.budget.release(batch.budgetBytes);
@@ -266,8 +265,8 @@ export class ProducerShard implements RetryState {
   }
 
   /**
-   * Fails the callers but retains all batches that have a sequence number, to resend them first:
-   * the oldest one may have been written.
+   * Rejects the pending calls, but retains the batches that have a sequence number, because the
+   * oldest may have been written. They are resent before any new batch.
    */
   #keep(error: FelixError): void {
     const { counters } = this.#host.core;
@@ -288,8 +287,9 @@ export class ProducerShard implements RetryState {
   }
 
   /**
-   * Drops the pending batches, except those already reported as possibly written. The oldest was
-   * not written, so neither was any later one: a shard accepts sequence numbers only in order.
+   * Fails the pending batches after the broker refused the oldest; those already reported as
+   * possibly written are retained. No later batch was written either: a shard accepts sequence
+   * numbers only in order.
    */
   #drop(error: FelixError): void {
     const batches = this.#numbered.splice(0);
@@ -332,8 +332,8 @@ export class ProducerShard implements RetryState {
       }
       const batch = this.#numbered[at]!;
       const error = stream.unserved(batch);
-      // Fail a batch that the broker does not support only after all earlier batches are answered,
-      // as a broker would.
+      // If the broker lacks a feature that this batch needs, fail the batch only once all earlier
+      // ones are answered, so that outcomes stay in order.
       if (error !== null) return at === 0 ? this.#giveUp(error) : undefined;
       stream.send(batch, this.#producerId);
     }

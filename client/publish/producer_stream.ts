@@ -17,7 +17,7 @@ import { blocksMember } from "./record_blocks.ts";
 /** Batches per producer that a shard remembers for deduplication. */
 export const MAX_WINDOW = 64;
 
-/** Receives a producer stream's events. */
+/** Callbacks through which a producer's transport stream reports responses and its own end. */
 export interface ProducerStreamUser {
   /** The oldest pending batch got its response. */
   answered(batch: ProducerBatch, answer: PublishAnswer, stream: ProducerStream): void;
@@ -124,7 +124,7 @@ export class ProducerStream implements ChannelUser {
     await this.#channel.whenEnded;
   }
 
-  /** Aborts the stream without notifying its user. */
+  /** Aborts the stream without calling the `lost` callback. */
   leave(): void {
     this.#left = true;
     this.#stopStallTimer?.();

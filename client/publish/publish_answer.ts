@@ -17,7 +17,7 @@ export interface PublishAnswer {
   readonly refusal?: BrokerRefusal;
   /** Why a producer's batch was refused; `refusal` holds the message. */
   readonly refused?: RefusedReason;
-  /** The owner that the batch was forwarded to. */
+  /** The shard's leader, if the broker forwarded the batch to it. */
   readonly owner?: {
     readonly nodeId: string;
     readonly addr: string | null;

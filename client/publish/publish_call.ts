@@ -12,7 +12,7 @@ const HEADER_BYTES = 12;
 
 /** An ordered queue of the publishes to one shard; implemented by `PublishLane`. */
 export interface CallLane {
-  /** The last quota rejection, and the monotonic time until which nothing is sent. */
+  /** The last quota rejection, and the monotonic time until which publishes fail unsent. */
   overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
@@ -63,7 +63,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
   holdsBytes = false;
   readonly #admitted: (work: PublishWork) => void;
 
-  /** `admitted` is called when the publish is granted byte budget after waiting. */
+  /** Describes one publish; `admitted` is called when its wait for byte budget is over. */
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],
@@ -87,13 +87,13 @@ export class PublishWork implements CallWork, BudgetWaiter {
     return HEADER_BYTES + this.frameBytes;
   }
 
-  /** `namespace/stream`, with the shard when known. */
+  /** The publish's target as `namespace/stream`, with the shard when known. */
   get resource(): string {
     const { scope: { resource }, lane } = this;
     return lane === null || lane.shard === null ? resource : `${resource}/${lane.shard}`;
   }
 
-  /** Called when the budget grants its bytes. */
+  /** Called when the in-flight byte budget has reserved this publish's bytes. */
   admitted(): void {
     this.holdsBytes = true;
     this.#admitted(this);

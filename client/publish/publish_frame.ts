@@ -65,8 +65,8 @@ export function blocksFor(
   channel: Channel,
 ): readonly Uint8Array[] | undefined {
   if (blocks === null || !blocks.isTraceOnly) return blocks?.each;
-  // Omit the trace headers from an unacked publish: a broker that cannot store headers would
-  // silently drop it.
+  // Omit the trace headers unless that is safe: a broker that cannot store headers would silently
+  // drop a publish that has no ack.
   const isSafe = ack !== 0 && !scope.refusedHeaders && serves(channel.negotiated!, "recordHeaders");
   return isSafe ? blocks.each : undefined;
 }

@@ -68,8 +68,8 @@ export class PublishLane implements CallLane {
     const later = this.#queue.takeAll();
     for (const call of [...calls, ...later]) this.#queue.push(call);
     this.outstanding -= calls.length;
-    // If this queue is closed, fail the returned calls: publish streams return their unsent calls
-    // when the client closes.
+    // If this queue is closed, fail the requeued calls: when the client closes, its publish streams
+    // hand their unsent calls back to this queue.
     if (this.#closedWith !== null) this.#failQueued(this.#closedWith);
     else this.#advance();
   }

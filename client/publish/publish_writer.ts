@@ -22,21 +22,18 @@ const HIGH_WATER_BYTES = 128 * 1024;
 export interface Window {
   used: number;
   readonly limit: number;
-  /** Callbacks that wake the streams that share the window when it has space. */
+  /** One callback per stream that shares this publish window; called when the window has space. */
   readonly pumps: Set<() => void>;
 }
 
 export interface WriterHost {
-  /**
-   * Called when a publish got its response, or when one with ack `none` was sent (`answer` is
-   * `null`).
-   */
+  /** Called when a publish is answered or, with ack `none`, sent (`answer` is then `null`). */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
   /** A frame was not sent because the broker lacks a feature that it needs. */
   unsent(call: PublishCall, error: FelixError): void;
   /** The outcome of a frame is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
-  /** The transport has accepted frames with ack mode `none`. */
+  /** Called when the transport has accepted `bytes` of frames with ack mode `none`. */
   unackedTaken(bytes: number): void;
   /** The stream ended before the transport accepted frames with ack mode `none`. */
   unackedLost(broker: string, frames: number, bytes: number): void;
@@ -105,8 +102,8 @@ export class PublishWriter implements ChannelUser {
   }
 
   /**
-   * If this idle stream's token was replaced, closes it and waits until the broker has read
-   * everything, so that its replacement cannot overtake publishes with ack `none`.
+   * Closes this stream if it is idle and its token was replaced. Waits until the broker has read
+   * everything, so that publishes on the next stream cannot overtake those with ack `none`.
    */
   async handOver(): Promise<void> {
     if (this.#channel.isSuperseded && this.#link.open && this.#isIdle) await this.finish();

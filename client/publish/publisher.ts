@@ -72,7 +72,7 @@ export class Publisher implements LaneHost, WriterHost {
     return this.#core.settings.tracing;
   }
 
-  /** The state that a stream's publishes share. */
+  /** Returns the state shared by all publishes to a stream, creating it on first use. */
   scope(namespace: string, stream: string): PublishScope {
     const key = JSON.stringify([namespace, stream]);
     let scope = this.#scopes.get(key);

@@ -32,9 +32,9 @@ export type KeyedRecord =
 
 /** The encoded keys and headers of a batch. */
 export interface RecordBlocks {
-  /** One encoded block per payload. */
+  /** For each record, its encoded key and headers. */
   readonly each: readonly Uint8Array[];
-  /** Whether the blocks hold nothing but the trace context. */
+  /** Whether the records have no key and no header other than the trace context. */
   readonly isTraceOnly: boolean;
 }
 

@@ -260,7 +260,7 @@ Deno.test("publishes with ack none still unsent at a disconnect count as lost", 
   const { publish } = client.metrics();
   assertEquals(publish.unackedLost, BigInt(losses.reduce((sum, { frames }) => sum + frames, 0)));
   await client.close({ drainMs: 10 });
-  // Calls that were waiting for a writer when the client closed are settled too.
+  // Publishes that were still waiting for a stream when the client closed are settled too.
   assertEquals((await settled).length, 30);
 });
 

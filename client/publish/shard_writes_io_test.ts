@@ -11,7 +11,7 @@ import type { Script } from "../testing/scripted_broker.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
-/** A standalone broker that replies with `answers` to requests that it does not implement. */
+/** A scripted broker that replies to requests, except `stream_shards`, with `answers` in turn. */
 function answering(answers: (object | "lost")[], featuresHigh = 0x19f, script: Script = {}) {
   const features = DEFAULT_FEATURES | wire.FEATURE_ATOMIC_COMMIT | wire.FEATURE_SHARD_OWNERS |
     wire.FEATURE_PUBLISH_CONDITIONAL | wire.FEATURE_IDEMPOTENT_PRODUCER;

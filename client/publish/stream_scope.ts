@@ -10,18 +10,17 @@ export class StreamScope<Call, Lane> {
   readonly tenant: string;
   readonly namespace: string;
   readonly stream: string;
-  /** `namespace/stream`. */
+  /** The stream's qualified name, as `namespace/stream`. */
   readonly resource: string;
   /** The tenant, namespace and stream names, encoded for binary frames. */
   readonly bytes: Uint8Array;
   readonly route: Route;
   /** Calls that wait for the route. */
   readonly starting: Deque<Call> = new Deque();
-  /** Whether a broker could not store headers; the trace context is then no longer added. */
+  /** Set once a broker could not store this stream's headers; stops the trace context header. */
   refusedHeaders = false;
   readonly #lanes = new Map<number, Lane>();
 
-  /** Encodes the stream's names. */
   constructor(tenant: string, route: Route) {
     this.tenant = tenant;
     this.namespace = route.namespace;
@@ -34,8 +33,8 @@ export class StreamScope<Call, Lane> {
   }
 
   /**
-   * The publish queue (lane) for a shard, which is `null` if unknown. `turn` is the round-robin
-   * index, or 0 without round robin.
+   * Returns the publish queue (lane) for `shard`, which is `null` if the shard is unknown. With
+   * round robin, each `turn` (stream index) has its own queue; otherwise `turn` is 0.
    */
   lane(shard: number | null, turn: number, make: () => Lane): Lane {
     const key = turn * 2 ** 32 + (shard ?? -1) + 1;

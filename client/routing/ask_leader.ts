@@ -39,7 +39,7 @@ export interface LeaderRequest<T> {
   readonly resource: string;
   readonly route: Route;
   readonly shard: number;
-  /** The shard's reported new address; tried first. */
+  /** The address that the shard was reported to have moved to; tried first. */
   readonly hint?: BrokerAddress | null;
   ask(broker: Broker): Promise<T | Redirect>;
 }
@@ -58,7 +58,7 @@ export async function askLeader<T>(
   }
 }
 
-/** One attempt: the hops from the first broker to the one that serves the shard. */
+/** One attempt of a request: follows redirects from the first broker to the shard's leader. */
 class Search<T> {
   readonly #context: LeaderContext;
   readonly #request: LeaderRequest<T>;

@@ -14,7 +14,7 @@ const OTHER_BROKERS = 2;
 /** Minimum time between two searches for one route. */
 const INTERVAL_MS = 200;
 
-/** The searches for one route. */
+/** Asks several brokers for the shard leaders of one stream or cache. */
 export class LeaderSearch {
   /** Brokers with a query in flight; they are not queried again until they respond. */
   readonly #pending = new Set<Broker>();
@@ -26,7 +26,7 @@ export class LeaderSearch {
     readonly onOwner: (owner: ShardOwner) => void,
   ) {}
 
-  /** Starts a search in the background, unless one has just started. */
+  /** Asks brokers for the shard leaders in the background, unless a search has just started. */
   start(): void {
     const { core, fleet } = this.context;
     if (core.closed || monotonicMs() - this.#startedMs < INTERVAL_MS) return;

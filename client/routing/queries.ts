@@ -42,13 +42,12 @@ export class Queries {
   readonly #core: ClientCore;
   readonly #fleet: BrokerSet;
 
-  /** Asks the entry broker of `fleet`. */
   constructor(core: ClientCore, fleet: BrokerSet) {
     this.#core = core;
     this.#fleet = fleet;
   }
 
-  /** Whether the entry broker supports a query; false before the first connection. */
+  /** Whether the entry (bootstrap) broker supports `feature`; false before the first connection. */
   canAsk(feature: FeatureName): boolean {
     const with_ = this.#fleet.entry.negotiated;
     return with_ !== null && serves(with_, feature);
@@ -176,7 +175,7 @@ export class Queries {
     return message.brokers.map(({ node_id, addr }) => ({ nodeId: node_id, addr }));
   }
 
-  /** The fields common to all queries, with a new request id. */
+  /** The tenant, the namespace and a new request id, which every query carries. */
   #names(namespace: string): { tenant_id: string; namespace: string; request_id: bigint } {
     const request_id = BigInt(this.#core.nextRequestId());
     return { tenant_id: this.#core.settings.tenant, namespace, request_id };

@@ -28,7 +28,7 @@ export class Route {
   shardCount: number | null = null;
   /** How keys pick a shard. */
   mapping: StreamRouting["mapping"] = "modulo";
-  /** Whether the owners were requested, even if no response arrived. */
+  /** Whether the shard leaders have been requested, even if no response arrived. */
   ownersLoaded = false;
   /** When owners were last asked for, on the monotonic clock. */
   ownersAskedMs = -Infinity;
@@ -36,9 +36,7 @@ export class Route {
   shardCountAskedMs = -Infinity;
   /** The lookup in flight. */
   loading: Promise<void> | null = null;
-  /**
-   * Creates the stream or cache if it is missing; set by the first handle with `{ create: true }`.
-   */
+  /** Creates the stream or cache if missing; set by the first handle with `{ create: true }`. */
   ensure: (() => Promise<void>) | null = null;
   /** Whether `ensure` has succeeded. */
   isEnsured = false;
@@ -50,7 +48,7 @@ export class Route {
     this.name = name;
   }
 
-  /** `namespace/name`. */
+  /** The stream's or cache's qualified name, as `namespace/name`. */
   get resource(): string {
     return `${this.namespace}/${this.name}`;
   }
@@ -134,5 +132,5 @@ export class Route {
   }
 }
 
-/** A one-time creation step; calls wait until it has succeeded. */
+/** The step that creates a missing stream or cache; calls wait until it has succeeded. */
 export type Creation = Pick<Route, "ensure" | "isEnsured">;

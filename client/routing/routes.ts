@@ -126,7 +126,7 @@ export class Routes {
     return route.learn(shard, { address, generation: told.generation, reportedMs });
   }
 
-  /** Looks up the leaders on other brokers if a leader change could explain the failure. */
+  /** Handles a failed request: asks other brokers for the leaders if they may have changed. */
   failed(route: Route, error: unknown): void {
     if (!(error instanceof FelixError)) return;
     if (error.code === "not_found" && !error.retryable) route.reset();

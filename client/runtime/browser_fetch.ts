@@ -9,12 +9,12 @@ function unsupported(feature: string): UnsupportedError {
   return new UnsupportedError({ message, operation: "connect", feature }, "runtime_unsupported");
 }
 
-/** @throws {UnsupportedError} `runtime_unsupported` */
+/** Always throws: browsers have no files. @throws {UnsupportedError} `runtime_unsupported` */
 export function readLocalFile(_path: string | URL): string {
   throw unsupported("files");
 }
 
-/** @throws {UnsupportedError} `runtime_unsupported` */
+/** Always throws: browsers take no custom CAs. @throws {UnsupportedError} `runtime_unsupported` */
 export function fetchTrusting(_caCerts: readonly string[]): TrustingFetch {
   throw unsupported("custom root certificates");
 }

@@ -21,12 +21,12 @@ export function dialerFor(name: TransportName): Dialer {
   throw unsupported(`transport "${name}"`, 'use "websocket" or "auto"');
 }
 
-/** Rejects with an {@link UnsupportedError}. */
+/** Always rejects with an {@link UnsupportedError}: browsers have no files. */
 export function readTextFile(path: string | URL): Promise<string> {
   return Promise.resolve(path).then(readTextFileSync);
 }
 
-/** @throws {UnsupportedError} `runtime_unsupported` */
+/** Always throws: browsers have no files. @throws {UnsupportedError} `runtime_unsupported` */
 export function readTextFileSync(_path: string | URL): string {
   throw unsupported("files", "pass the token as a string or a function, and leave out tls.caFile");
 }

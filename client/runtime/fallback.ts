@@ -34,8 +34,8 @@ export function quicFirst(
   const tcpOnlyUntilMs = new Map<string, number>();
   const addressOf = ({ hostname, port }: ConnectOptions) => `${hostname}:${port}`;
 
-  // Dials TCP, then tries QUIC once more: QUIC is also silent while a broker restarts, which is no
-  // reason to switch to TCP.
+  // Dials TCP after QUIC got no answer, then tries QUIC once more: the broker may only have been
+  // restarting, which is no reason to switch to TCP.
   async function fallBack(options: ConnectOptions): Promise<Connection> {
     const dialling = tcp.connect(options);
     const overTcp = await dialling.catch((error) => isRejection(error) ? null : dialling);

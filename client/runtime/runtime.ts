@@ -23,14 +23,10 @@ import { decodeFile } from "./decode_file.ts";
 /** How a client reaches brokers: over QUIC, TLS and TCP, WebSocket, or whichever works. */
 export type TransportName = "auto" | "quic" | "tcp" | "websocket";
 
-/**
- * Whether the client runs in a browser, which may be offline for long and should open few sockets.
- */
+/** Whether this is a browser, which may be offline for long and should open few sockets. */
 export const IS_BROWSER: boolean = false;
 
-/**
- * Whether the runtime is Deno, where the `Deno` APIs are used because they respect its permissions.
- */
+/** Whether this is Deno; its own APIs are then used, because they respect its permissions. */
 const isDeno: boolean = "Deno" in globalThis;
 
 /**
@@ -89,9 +85,7 @@ export function monotonicMs(): number {
   return performance.now();
 }
 
-/**
- * Calls `run` once after `delayMs` without keeping the process alive; returns a cancel function.
- */
+/** Calls `run` after `delayMs` without keeping the process alive; returns a cancel function. */
 export function backgroundTimeout(run: () => void, delayMs: number): () => void {
   return startTimeout(run, delayMs, unref);
 }

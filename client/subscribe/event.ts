@@ -72,7 +72,7 @@ export interface QueuedBatch {
   readonly skippedBefore: bigint;
   readonly droppedBefore: bigint;
   readonly publisher: string | undefined;
-  /** Index of the next event. */
+  /** Index in the batch of the next event to deliver. */
   next: number;
   /** Byte offset of the next event in the batch's buffer. */
   at: number;

@@ -69,7 +69,7 @@ export class EventFeed implements EventSink {
   #lastBase: bigint | null = null;
   /** Records dropped from the buffer and not yet reported in `droppedBefore`. */
   #unreportedDrops = 0n;
-  /** Set when reading stopped at a gap. */
+  /** Set when the feed stopped reading its stream because records were missing. */
   #gapped = false;
 
   /** Creates an unopened feed; `onEnded` is called once when it ends. */
@@ -92,7 +92,7 @@ export class EventFeed implements EventSink {
     this.queue = new EventQueue(this.origin, options.maxEvents, options.maxBytes);
   }
 
-  /** `namespace/stream/shard`. */
+  /** The shard's qualified name, as `namespace/stream/shard`. */
   get resource(): string {
     return `${this.#route.resource}/${this.#options.shard}`;
   }
@@ -265,10 +265,7 @@ export class EventFeed implements EventSink {
     open.link.subscriptionEnded();
   }
 
-  /**
-   * Resubscribes after an event stream has ended; returns the new one, or `null` if the feed is
-   * over.
-   */
+  /** Resubscribes after an event stream has ended; returns `null` if the feed is over. */
   async #after(end: StreamEnd, was: OpenSubscription): Promise<OpenSubscription | null> {
     if (this.#ended) return null;
     switch (end.kind) {

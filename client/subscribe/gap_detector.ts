@@ -21,7 +21,8 @@ export class GapDetector {
   }
 
   /**
-   * Checks a batch of `count` events that starts at `base`, after `skipped` offsets without events.
+   * Detects gaps and duplicates in a batch of `count` events from offset `base` on. The `skipped`
+   * offsets before it hold no events.
    */
   see(base: bigint, count: number, skipped: bigint): BatchVerdict {
     const expected = this.next ?? 0n;
@@ -57,7 +58,7 @@ export class GapDetector {
     return passed;
   }
 
-  /** Resumes at an unknown position. */
+  /** Forgets the expected offset, so that the next batch is not checked for a gap. */
   reset(): void {
     this.#expected = null;
     this.#floor = null;

@@ -44,7 +44,7 @@ export interface EventStreamRequest<T extends StartedType> {
   readonly accepted: T;
   readonly route: Route;
   readonly shard: number;
-  /** The shard's reported new address; tried first. */
+  /** The address that the shard was reported to have moved to; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
   /** Retry policy; defaults to the client's. */

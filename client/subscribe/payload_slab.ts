@@ -11,7 +11,7 @@ export class PayloadSlab {
   /** A copy of `bytes` that is never overwritten. */
   copy(bytes: Uint8Array): Uint8Array {
     const { length } = bytes;
-    // Unlike `slice`, the constructor does not zero the memory first.
+    // Give a large payload its own buffer. Unlike `slice`, the constructor does not zero it first.
     if (length * 4 > SLAB_BYTES) return new Uint8Array(bytes);
     if (this.#used + length > this.#slab.length) {
       // The first slabs are small, so that a low-traffic subscription holds little memory.

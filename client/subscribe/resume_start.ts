@@ -17,7 +17,7 @@ export interface ResumePoint {
   readonly receivedAny: boolean;
 }
 
-/** The start position to ask for. */
+/** The start position to request when an interrupted subscription resumes. */
 export function resumeStart(point: ResumePoint): StartPosition {
   const { next, movedFrom } = point;
   if (next !== null) return movedFrom !== undefined && movedFrom > next ? movedFrom : next;

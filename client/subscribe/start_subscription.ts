@@ -21,7 +21,7 @@ export interface StartRequest {
   readonly start: StartPosition;
   /** Id of the log that the offset in `start` belongs to; empty if unknown. */
   readonly logId: string;
-  /** The shard's reported new address; tried first. */
+  /** The address that the shard was reported to have moved to; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
   /** Retry policy; defaults to the client's. */

@@ -24,7 +24,7 @@ function filled(texts: readonly string[]): MemoryBroker {
   return memory;
 }
 
-/** Accepts every subscribe and leaves the events to the test. */
+/** A broker script that accepts every `subscribe`; the test then sends the events itself. */
 function manual(offsets: { start_offset?: bigint; live_offset?: bigint } = {}) {
   const opened: EventSender[] = [];
   let id = 1n;

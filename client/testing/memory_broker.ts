@@ -126,7 +126,7 @@ export class MemoryBroker {
 
   /** Called when the client has ended a stream. */
   streamEnded(_stream: BrokerStream): void {
-    // Event streams are independent of the request stream, so there is nothing to clean up.
+    // Nothing to clean up: a subscription's events travel on a stream of their own.
   }
 
   #cache(

@@ -31,7 +31,7 @@ export class MemoryGroup {
   readonly attempts: Map<number, number> = new Map();
   /** Claims and delayed nacks by offset. */
   readonly states: Map<number, RecordState> = new Map();
-  /** Finished records at or above `committed`. */
+  /** Offsets of finished records at or above `committed`. */
   readonly ahead: Set<number> = new Set();
   /** Dead-lettered records. */
   readonly dead: Set<number> = new Set();
@@ -55,7 +55,7 @@ export class MemoryGroup {
     while (this.ahead.delete(this.committed)) this.committed++;
   }
 
-  /** Offsets that can be handed out, lowest first. */
+  /** Yields the offsets that a poll can claim, lowest first. */
   *available(tail: number): Iterable<number> {
     const nowMs = performance.now();
     const offsets = [...this.redriven].sort((a, b) => a - b);

@@ -13,7 +13,7 @@ import { ScriptedBroker } from "./scripted_broker.ts";
 /** The script for one `subscribe`. */
 export type Turn = (events: EventSender, stream: BrokerStream, message: SubscribeMessage) => void;
 
-/** Starts a broker that plays one turn per subscribe, then serves from memory. */
+/** Starts a broker that answers each `subscribe` with the next script, then from memory. */
 export async function scripted(
   ...turns: Turn[]
 ): Promise<{ broker: ScriptedBroker; starts: unknown[] }> {

@@ -11,9 +11,7 @@ const DEADLINE_MS = 60_000;
 /** Text that would run a script, and show no brackets, if it were parsed as markup. */
 export const MARKUP = `<img src=x onerror="document.title='ran'"><b>bold</b>`;
 
-/**
- * Matches the overview page of a healthy broker, even if the test machine's disk is nearly full.
- */
+/** Matches a healthy broker's overview page, even if the test machine's disk is nearly full. */
 export const HEALTHY = /All clear|Disk nearly full/;
 
 export function launchChromium(): Promise<Browser> {

@@ -58,8 +58,8 @@ Deno.test("running, dead and never-started machines are removed under load", asy
 
     await machines.kill(4);
     using admin = new AdminClient(machines.admin);
-    // Request the removal right after the kill, to check that the killed member's earlier responses
-    // do not count towards the quorum.
+    // Ask to remove another member right after the kill. That must be refused: the killed member's
+    // earlier responses must not count towards the quorum.
     const verdict = () =>
       admin.members.remove(2, { dryRun: true })
         .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");
@@ -67,7 +67,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
     await assertRejects(() => machines.felix("cluster remove node-2 --yes"), Error, "quorum");
     await machines.felix("cluster remove node-4 --yes");
     await expectMembers(machines, [1, 2]);
-    // The leader removes itself, from a group of two.
+    // Remove the Raft leader itself, from a control plane of two members.
     const { leader } = await admin.consensus();
     await machines.felix(`cluster remove node-${leader} --yes`);
     await expectMembers(machines, [3 - leader]);

@@ -29,9 +29,7 @@ class Load {
     await this.#writers;
   }
 
-  /**
-   * Writes until stopped, each key only once, so that an unknown outcome affects no other write.
-   */
+  /** Writes until stopped, each key only once, so that unknown outcomes affect no other write. */
   async #write(writer: number): Promise<void> {
     for (let at = 0; !this.stopped; at++) {
       const key = `${writer}.${at}`;

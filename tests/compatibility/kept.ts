@@ -12,9 +12,7 @@ export type Named<_Now, Then> = Then;
 /** Checks that a union type still exists, and allows it to have gained alternatives. */
 export type Grown<Now, Then> = Then | Exclude<Now, Like<Then>>;
 
-/**
- * Matches any type with the same `type` or `op` tag as `Then`; other types match only themselves.
- */
+/** Matches any type with the same `type` or `op` tag as `Then`; without a tag, only `Then`. */
 type Like<Then> = Then extends { readonly type: infer Tag } ? { readonly type: Tag }
   : Then extends { readonly op: infer Tag } ? { readonly op: Tag }
   : Then;

@@ -69,7 +69,7 @@ async function helpOf(program: string): Promise<string> {
   return new TextDecoder().decode(stdout);
 }
 
-/** Flags at the start of a line of help, or of a row of a table. */
+/** The command-line flags that begin a line of help text or a row of a Markdown table. */
 function flagsIn(text: string): string[] {
   return [...text.matchAll(/^(?: {2}|\| `)(?:-\w, )?(--[a-z-]+)/gm)].map(([, flag]) => flag!);
 }

@@ -1,7 +1,7 @@
 // The files in `released/`. A release records only what is new or changed since the releases before
 // it, whose files are checked as well. A declaration counts as changed if a type that it uses has.
 
-/** Declarations on one line each, by name. The name of a value ends with a colon. */
+/** Each declaration's one-line text, by name. Names of values (not types) end with a colon. */
 export type Declarations = ReadonlyMap<string, string>;
 
 const RELEASED = new URL("released/", import.meta.url);

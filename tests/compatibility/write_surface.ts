@@ -45,7 +45,7 @@ async function symbolsOf(file: string): Promise<Described[]> {
 
 class EntryPoint {
   readonly #symbols: readonly Described[];
-  /** Names that exist at run time. */
+  /** The entry point's exported names that exist at run time, as opposed to types. */
   readonly #values: ReadonlySet<string>;
   readonly #classes: ReadonlySet<string>;
   readonly #text: TypeText;

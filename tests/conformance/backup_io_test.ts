@@ -63,8 +63,8 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   assertEquals((await client.queue("mail").job("timer").info())?.state, "delayed");
 
   await reader.stream("orders").publishBatch(["lost", "lost"]);
-  // Offset 2 holds the marker of a new generation, by which readers of the old log detect the
-  // restore.
+  // The restore wrote a new generation's marker at offset 2, by which readers of the old log detect
+  // it. So the next record gets offset 3.
   assertEquals((await client.stream("orders").publish("new")).offset, 3n);
 
   // Back up the old and the restored broker into the same folder. Their logs have diverged, so the

@@ -81,7 +81,7 @@ async function groups(felix: Felix): Promise<void> {
   await fails(felix, 5, "group ls nowhere");
 }
 
-/** A worker that is waiting in a poll counts as active. */
+/** Checks that `felix` counts a worker that is waiting in a poll as active. */
 async function waitingWorker(felix: Felix, broker: DevBroker): Promise<void> {
   await using client = await connectTo(broker);
   const group = client.group("events", "idle");
@@ -93,7 +93,8 @@ async function waitingWorker(felix: Felix, broker: DevBroker): Promise<void> {
   });
   assertStringIncludes(await fails(felix, 2, "group rm events idle"), "polls wait for records");
   await done(felix, "group rm events idle --yes");
-  // A pending poll continues after its group is deleted, from offset 0; a worker would exit.
+  // The poll that was waiting when its group was deleted continues from offset 0. (A worker would
+  // exit instead.)
   assertEquals((await waiting)[0]?.offset, 0n);
 }
 
@@ -176,7 +177,7 @@ async function cutShort(directory: string): Promise<string> {
     clearEnv: true,
     env: shellEnvironment(),
   }).output();
-  // `sub` notices the closed pipe only when it prints the next record.
+  // Keep publishing: `felix sub` notices the closed pipe only when it prints the next record.
   const over = shell.finally(() => feeding.abort());
   await poll(async () => {
     if (!feeding.signal.aborted) await done(felix, "pub events more");

@@ -26,7 +26,8 @@ testWithPermissions(
     await test.step("calls wait until the resource is created, and keep their order", async () => {
       const orders = client.stream("orders", create);
       const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
-      // A flush waits for creation and sending; only the acks guarantee that reads see the records.
+      // `flush` waits until the stream is created and the records are sent. Reads are guaranteed to
+      // see the records only after their acks.
       await client.flush();
       assertEquals((await admin.streams.get("orders")).name, "orders");
       await Promise.all(sent);

@@ -15,7 +15,7 @@ type Message = Record<string, unknown>;
 const scope = { tenant_id: "t1", namespace: "default", cache: "sessions" };
 const wide = { ...scope, cache: "wide" };
 
-/** Wraps a test so that `scope` refers to its own namespace while it runs. */
+/** Wraps a test so that the shared `scope` object names the test's namespace while it runs. */
 function own(body: (broker: DevBroker) => Promise<void>): SharedTest {
   return async (broker, namespace) => {
     scope.namespace = namespace;
@@ -75,7 +75,7 @@ async function changes(events: FrameStream, count: number): Promise<string[]> {
   while (seen.length < count) {
     const { type, key, value, offset, expires_at_millis } = await events.message();
     assertEquals([type, typeof expires_at_millis], ["cache_event", "number"]);
-    // Only a watch that opted in gets the expiry time of a removed value.
+    // The event for a removed value has expiry time 0, because this watch did not ask for it.
     if (value === undefined) assertEquals(expires_at_millis, 0);
     const held = value === undefined ? " gone" : `=${atob(value as string)}`;
     seen.push(`${offset} ${key}${held}`);

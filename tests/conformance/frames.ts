@@ -61,7 +61,7 @@ export interface Publish {
   readonly producer?: { readonly id: bigint; readonly sequence: bigint };
 }
 
-/** Payload of §5.1: scope, count, records. */
+/** Encodes a publish frame's payload (spec/wire.md §5.1): names, record count and records. */
 export function publishBody(publish: Publish): Uint8Array {
   const { tenant = "t1", namespace = "default", stream = "events", payloads } = publish;
   const short = (value: Uint8Array): Uint8Array => concat(uint(value.length, 2), value);

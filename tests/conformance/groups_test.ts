@@ -21,7 +21,7 @@ function test(name: string, body: (broker: DevBroker) => Promise<void>, durable 
   });
 }
 
-/** Wraps a test so that `scope` refers to its own namespace while it runs. */
+/** Wraps a test so that the shared `scope` object names the test's namespace while it runs. */
 function own(body: (broker: DevBroker) => Promise<void>): SharedTest {
   return async (broker, namespace) => {
     scope.namespace = namespace;
@@ -43,7 +43,7 @@ async function publish(stream: RawStream, ...payloads: string[]): Promise<void> 
   assertEquals(answer["type"], "publish_ok", JSON.stringify(answer));
 }
 
-/** Sends a request; returns the response without its id, and without its type if `cache_ok`. */
+/** Sends a group request; returns a summary of the response, such as `ok` for `cache_ok`. */
 async function ask(stream: RawStream, type: string, more: Message = {}): Promise<unknown> {
   const request: Message = { type: `group_${type}`, ...scope, request_id: 7, ...more };
   if (type === "poll") Object.assign(request, { max_records: 10, wait_ms: 0, ...more });

@@ -16,7 +16,7 @@ const IDEMPOTENT_PRODUCER = 0x0200;
 const SEQUENCE_REUSED = 0x4000;
 const BINARY_IDEMPOTENT = 0x0100;
 
-/** A test with a connection of its own. */
+/** Wraps a test so that it runs with a new connection to the shared broker. */
 function connected(body: (world: World) => Promise<void>): SharedTest {
   return async (broker, namespace) => {
     await using connection = await RawConnection.connect(broker);

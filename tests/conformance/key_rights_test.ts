@@ -11,8 +11,8 @@ const GET = { request_id: 1 };
 const PUT = { value: btoa("v"), request_id: 1, ttl_ms: null };
 
 /**
- * Returns a function that sends a request with a token that has per-key permissions. Each request
- * uses a new stream, and follows one that makes the broker switch to its in-place JSON parser.
+ * Returns a function that sends a cache request with a token limited to certain keys. Each request
+ * uses a new stream, after a first request that switches the broker to its in-place JSON parser.
  */
 async function holder(connection: RawConnection, namespace: string) {
   const cache = `cache:t1/${namespace}/sessions`;

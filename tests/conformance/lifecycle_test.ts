@@ -26,7 +26,7 @@ Deno.test("a connection without an authenticated stream is closed with code 1", 
   const announcement = await announced.oneWay();
   await announcement.write(json(announced.auth(NO_OFFER)));
   await announcement.finish();
-  // Once a later connection has timed out, the earlier ones' timeouts have passed too.
+  // When this newer connection has hit the `auth` timeout, the two above have outlived it too.
   await closesWithoutAuth(broker);
   await authenticated.assertServes();
   await announced.assertServes();

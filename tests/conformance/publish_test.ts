@@ -13,7 +13,7 @@ function requestIdOf(frame: RawFrame): number {
   return frame.flags === 0 ? Number(readJson(frame)["request_id"]) : readAck(frame).requestId;
 }
 
-/** Publishes of every kind: binary, JSON, batches, and some that are refused at once. */
+/** Builds a publish frame whose kind depends on `requestId`: binary, JSON, batch or refused. */
 function mixed(requestId: number): Uint8Array {
   switch (requestId % 5) {
     case 0:

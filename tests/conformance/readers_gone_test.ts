@@ -23,7 +23,7 @@ async function watch(connection: RawConnection): Promise<FrameStream> {
   return events;
 }
 
-/** Cancels the stream while a read is pending, as clients do. */
+/** Cancels an event stream while a read is pending, as a client does when it unsubscribes. */
 function stop(events: FrameStream): void {
   events.next().catch(() => {});
   events.cancel();

@@ -20,7 +20,7 @@ interface Vector {
 const SECRET = btoa("what is stored");
 const SUM = 7_654_321;
 
-/** One request per type and `kind`, with numbers that JSON can represent. */
+/** One sample request per type and `kind` from the test vectors, without oversized numbers. */
 function requests(): Message[] {
   const found = new Map<string, Message>();
   for (const { direction, flags, message } of vectors<Vector>("wire_v1.json")) {

@@ -69,7 +69,8 @@ Deno.test({
     const until = performance.now() + SECONDS * 1000;
     while (performance.now() < until || published * RECORD_BYTES < MIN_BYTES) {
       await publishBatch(payloads);
-      // Never overflow the healthy reader's queue, so that any loss is due to the slow one.
+      // Wait for the healthy reader, so that its queue never overflows and any drop is the slow
+      // one's.
       await poll(() => published - read < 64 * RECORDS_PER_BATCH, { everyMs: 1 });
       peak = Math.max(peak, await broker.residentBytes());
     }
@@ -98,7 +99,7 @@ Deno.test({
   },
 });
 
-/** Starts a broker with the `block` policy, a stalled subscriber, and a stream to publish on. */
+/** Passes `run` a broker with the `block` policy, a publish stream and an unread subscription. */
 async function besideSlowReader(
   env: Readonly<Record<string, string>>,
   run: (broker: DevBroker, publisher: RawStream, events: FrameStream) => Promise<void>,
@@ -149,7 +150,8 @@ Deno.test({
       const acks = await publishUntilRefused(publisher);
       const refused = acks.filter((ack) => !ack.ok);
       assert(refused.length > 0);
-      // `overloaded`: nothing was written. `unacknowledged`: it may have been.
+      // Two error codes are allowed: `overloaded` (nothing was written) and `unacknowledged` (the
+      // publish may have been written).
       const codes = new Set(refused.map((ack) => ack.code));
       assert(codes.isSubsetOf(new Set([9, 10])), `codes ${[...codes]}`);
       assert(await broker.residentBytes() - before < ALLOWANCE);

@@ -83,7 +83,7 @@ const fromDisk = connected(async ({ subscribe, publish }) => {
   assertEquals([seen.length, seen[3332], seen[3333]], [3334, `3332:${record}`, ended(3333)]);
 });
 
-/** A client awaiting an end gets `subscription_lagged` even without negotiating it. */
+/** A slow subscriber with an end offset gets `subscription_lagged` without negotiating it. */
 const tooSlow = connected(async ({ subscribe, publish }) => {
   const { client_features = 0, ...rest } = FULL_OFFER;
   const offer = { ...rest, client_features: (client_features & ~SUBSCRIPTION_LAGGED) >>> 0 };

@@ -115,9 +115,7 @@ async function shardOutOfRange(connection: RawConnection): Promise<void> {
   assertEquals([answer["type"], answer["code"]], ["error", "invalid_request"]);
 }
 
-/**
- * The broker notices STOP_SENDING on a later write, and then frees the subscriber and its queue.
- */
+/** Checks that the broker frees a subscriber that cancelled its stream, at a later write. */
 async function cancelledSubscriptions(connection: RawConnection): Promise<void> {
   const { events } = await connection.subscribe();
   events.cancel();
@@ -171,7 +169,7 @@ Deno.test("subscriptions of one connection are limited", async () => {
 interface RoutingVector {
   /** The routing key in hex; `null` for a publish without a key. */
   readonly key_hex: string | null;
-  /** The expected shard, by shard count. */
+  /** The shard that the key must map to under modulo mapping, for each shard count. */
   readonly modulo: Readonly<Record<string, number>>;
 }
 

@@ -8,7 +8,7 @@ import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { expected, moveMembers, type StoredCluster, unpack } from "./archive.ts";
 
-/** Whether `found` contains everything in `stored`; new members are allowed. */
+/** Whether `found` contains everything in `stored`; it may have more properties and items. */
 function holds(found: unknown, stored: unknown): boolean {
   if (Array.isArray(stored)) {
     const all: unknown[] = Array.isArray(found) ? found : [];

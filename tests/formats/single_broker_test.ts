@@ -77,7 +77,7 @@ async function groups(client: FelixClient, stored: SingleBroker): Promise<void> 
   }
 }
 
-/** Resends each producer's last batch, then sends the next one. */
+/** Checks that each producer's last batch is still deduplicated, and its next one appended. */
 async function producers(broker: DevBroker, { producers, streams }: SingleBroker): Promise<void> {
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();

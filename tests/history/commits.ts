@@ -11,7 +11,7 @@ interface Known {
   readonly atMs: number;
   readonly offset: number;
   readonly commit: Append;
-  /** Evidence of the event: the read that saw it or, for an acked commit, its final log record. */
+  /** Proof of the commit's event: a read of it or, if it was acked, its final log record. */
   readonly shown: Observation | FinalRecord;
 }
 
@@ -53,7 +53,7 @@ function* withoutEvent(
   yield { rule: "R8", what, piece: pieceOf(commit, state, log.facts, record) };
 }
 
-/** The times at which each commit was acknowledged or read. */
+/** Yields each commit with the times at which a client got its ack or read its event. */
 function* eventsKnown(
   { appends, observations, places }: Stream,
   { writers }: Streams,

@@ -28,7 +28,7 @@ export interface SeenRecord {
 export interface Append extends Call {
   readonly kind: "append";
   readonly value: string;
-  /** The acknowledged position; absent if the client does not know it. */
+  /** The shard (and `offset`) that the ack named; absent if the client does not know it. */
   readonly shard?: number;
   readonly offset?: number;
   /** The sequence number on this shard, if an idempotent producer sent the record. */
@@ -84,7 +84,7 @@ export interface Get extends Call {
 export interface Add extends Call {
   readonly kind: "add";
   readonly key: string;
-  /** The returned sum. */
+  /** The counter's value that the add returned. */
   readonly sum?: number;
 }
 

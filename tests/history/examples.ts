@@ -33,7 +33,7 @@ const call = (object: string, invokedMs: number): Call => ({
   outcome: "ok",
 });
 
-/** An append that is acknowledged without an offset. */
+/** Builds a history entry: an append that is acknowledged without an offset. */
 export const append = (value: string, atMs: number, more: Partial<Append> = {}): Append => ({
   ...call("s", atMs),
   kind: "append",
@@ -45,7 +45,7 @@ export const append = (value: string, atMs: number, more: Partial<Append> = {}):
 export const seen = (values: string, first = 0): SeenRecord[] =>
   [...values].map((value, at) => ({ offset: first + at, value }));
 
-/** A read of `values` from offset `first` on. */
+/** Builds a history entry: a stream read that returned `values`, from offset `first` on. */
 export const read = (
   values: string,
   first: number,
@@ -59,7 +59,7 @@ export const read = (
   ...more,
 });
 
-/** A delivery to a subscriber. */
+/** Builds a history entry: a subscriber received `values`, from offset `first` on. */
 export const handed = (
   values: string,
   first: number,
@@ -82,7 +82,7 @@ export function log(values: string, base = 0): (FinalLog | FinalRecord)[] {
   ];
 }
 
-/** A value written to the key `k`. */
+/** Builds a history entry: a cache put of `value` to the key `k`. */
 export const put = (value: string, atMs: number, more: Partial<Put> = {}): Put => ({
   ...call("c", atMs),
   kind: "put",
@@ -91,7 +91,7 @@ export const put = (value: string, atMs: number, more: Partial<Put> = {}): Put =
   ...more,
 });
 
-/** A read of the key `k`. */
+/** Builds a history entry: a cache get of the key `k` that returned `value`. */
 export const get = (value: string | null, atMs: number, more: Partial<Get> = {}): Get => ({
   ...call("c", atMs),
   kind: "get",
@@ -100,7 +100,7 @@ export const get = (value: string | null, atMs: number, more: Partial<Get> = {})
   ...more,
 });
 
-/** An increment of the counter `n`. */
+/** Builds a history entry: an increment of the counter `n`. */
 export const add = (atMs: number, more: Partial<Add> = {}): Add => ({
   ...call("c", atMs),
   kind: "add",
@@ -108,7 +108,7 @@ export const add = (atMs: number, more: Partial<Add> = {}): Add => ({
   ...more,
 });
 
-/** A read of the counter `n`. */
+/** Builds a history entry: a read of the counter `n` that returned `sum`. */
 export const count = (sum: number | null, atMs: number, more: Partial<Count> = {}): Count => ({
   ...call("c", atMs),
   kind: "count",
@@ -119,9 +119,7 @@ export const count = (sum: number | null, atMs: number, more: Partial<Count> = {
 
 const ofGroup = { shard: 0, group: "g" };
 
-/**
- * Group settings: claims expire after 100 ms, and a record is dead-lettered after three attempts.
- */
+/** Group settings: claims expire after 100 ms, and three attempts make a dead letter. */
 export const group = (more: Partial<GroupSettings> = {}): GroupSettings => ({
   kind: "group",
   object: "s",
@@ -133,7 +131,7 @@ export const group = (more: Partial<GroupSettings> = {}): GroupSettings => ({
   ...more,
 });
 
-/** A poll that returned these `[offset, attempt]` pairs. */
+/** Builds a history entry: a poll that returned these `[offset, attempt]` pairs. */
 export const poll = (
   claims: readonly (readonly [number, number])[],
   atMs: number,
@@ -146,7 +144,7 @@ export const poll = (
   ...more,
 });
 
-/** The settlement of a claim. */
+/** Builds a history entry: a consumer settled the record at `offset` in the way `how`. */
 export const settle = (
   how: Settle["how"],
   offset: number,

@@ -35,7 +35,7 @@ export interface Group {
   readonly describes: readonly Describe[];
   readonly deadLetters: readonly DeadLetters[];
   readonly repositions: readonly Reposition[];
-  /** Sorted by generation. */
+  /** The shard's leaders over time, sorted by generation. */
   readonly leaderships: readonly Leadership[];
   /** Deliveries by offset, sorted by start time. */
   readonly deliveries: ReadonlyMap<number, readonly Delivery[]>;
@@ -43,7 +43,7 @@ export interface Group {
   readonly epochs: Epochs;
   /** The final log, by offset. */
   readonly records: readonly FinalRecord[];
-  /** The append of each value. */
+  /** For each record value, the call that appended it. */
   readonly writers: ReadonlyMap<string, Append>;
 }
 

@@ -7,7 +7,10 @@ import { type Delivery, type Group, pollOf } from "./groups.ts";
 import { Epochs, groupBy, inversions, whenInEffect } from "./real_time.ts";
 import { pieceOf, type Violation } from "./violation.ts";
 
-/** Q1: one consumer at a time. Overlapping polls conflict only if their attempts are equal. */
+/**
+ * Checks Q1: a record is held by one consumer at a time. Polls that overlap in time conflict only
+ * if they deliver the record with the same attempt number.
+ */
 export function* sharedClaims(group: Group): Generator<Violation> {
   const { name, settings, epochs } = group;
   const releases = groupBy(

@@ -19,7 +19,7 @@ function lastAttempt(deliveries: readonly Delivery[]): Delivery | null {
 const isExhausted = (delivery: Delivery | null, { settings }: Group): boolean =>
   settings.maxAttempts !== null && (delivery?.attempt ?? 0) >= settings.maxAttempts;
 
-/** The first acknowledgement of each record that may have reached the broker. */
+/** For each record, its earliest ack, leaving out those that are known to have failed. */
 function acknowledgements({ settles }: Group): Map<number, Settle> {
   const acks = new Map<number, Settle>();
   for (const settle of settles) {
@@ -117,7 +117,7 @@ export function* wrongCursors(group: Group): Generator<Violation> {
   yield* passedRecords(group, describes.filter(({ completedMs }) => completedMs < movedMs));
 }
 
-/** The earliest time at which a record may have been finished. */
+/** A record, and the earliest time at which its consumer group may have finished it. */
 interface End {
   readonly record: FinalRecord;
   readonly atMs: number;
@@ -127,7 +127,7 @@ function* passedRecords(group: Group, describes: readonly Describe[]): Generator
   if (describes.length === 0) return;
   const { name, settings, records } = group;
   const offsets = records.map(({ offset }) => offset);
-  /** For each record, the last to finish among it and all records at lower offsets. */
+  /** Element i is whichever of the log's first i + 1 records was finished last. */
   const latest: End[] = [];
   for (const end of endsOf(group)) {
     const before = latest.at(-1);

@@ -56,7 +56,7 @@ export class Epochs {
   readonly #begun: readonly number[];
   readonly #done: readonly number[];
 
-  /** `changes` holds the interval within which each change took effect. */
+  /** Divides time into periods at `changes`, each known only to lie within an interval. */
   constructor(changes: readonly Interval[]) {
     this.#begun = changes.map(({ invokedMs }) => invokedMs).sort((a, b) => a - b);
     this.#done = changes.map(({ completedMs }) => completedMs).sort((a, b) => a - b);
@@ -68,7 +68,7 @@ export class Epochs {
     return before === countUpTo(this.#begun, completedMs) ? before : null;
   }
 
-  /** Whether no change occurred between the start of `first` and the end of `second`. */
+  /** Whether the time from the start of `first` to the end of `second` lies in one epoch. */
   joins(first: Interval, second: Interval): boolean {
     const { invokedMs } = first;
     return this.of({ invokedMs, completedMs: second.completedMs }) !== null;

@@ -61,7 +61,7 @@ export class Recorder {
     this.#characters = 0;
   }
 
-  /** The text so far, in chunks of whole lines; calls in flight come last. */
+  /** Yields the history so far as text, in chunks of whole lines; calls in flight come last. */
   *text(): Generator<string> {
     const decoder = new TextDecoder();
     for (const block of this.#blocks) yield decoder.decode(inflateRawSync(block));

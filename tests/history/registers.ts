@@ -9,12 +9,12 @@ import { pieceOf, type Violation } from "./violation.ts";
 /** A write and all reads that saw it. No other write of the key may take effect between them. */
 interface Cluster {
   readonly value: string | null;
-  /** `null`: the key was absent from the start. */
+  /** The put that wrote `value`; `null` for the key's initial, absent state. */
   readonly put: Put | null;
-  /** The earliest end among these calls; the value was written by then. */
+  /** The earliest end of a call that wrote or read this value, which was written by then. */
   firstEndMs: number;
   firstEnded: Put | Get | null;
-  /** The latest start among these calls; the value was still current then. */
+  /** The latest start of a call that wrote or read this value, which was still current then. */
   lastBeginMs: number;
   lastBegun: Put | Get | null;
 }
@@ -39,7 +39,7 @@ export function* brokenRegisters(history: History): Generator<Violation> {
   }
 }
 
-/** Groups a key's calls into clusters; a read that fits none is a violation. */
+/** Groups a key's puts and gets by value in `clusters`; yields the gets that fit no put. */
 function* fill(
   clusters: Map<string | null, Cluster>,
   calls: readonly (Put | Get)[],
@@ -89,9 +89,10 @@ function* fill(
 }
 
 /**
- * Two clusters conflict if each has a call that ended before a call of the other began. At least
- * one of them then has `firstEndMs < lastBeginMs`, which makes it a span. In a valid history spans
- * are disjoint, so each cluster needs to be compared with only one span.
+ * Checks a key's linearizability by comparing clusters (a put and the gets that saw its value). Two
+ * clusters conflict if each has a call that ended before a call of the other began. At least one of
+ * them then has `firstEndMs < lastBeginMs`, which makes it a span. In a valid history spans are
+ * disjoint, so each cluster needs to be compared with only one span.
  */
 function* overlaps(clusters: readonly Cluster[], { object, key }: Put | Get): Generator<Violation> {
   const report = (one: Cluster, other: Cluster): Violation => ({

@@ -25,8 +25,8 @@ export class Retention {
   }
 
   /**
-   * Whether retention may have removed this append. One that began after a retained append was
-   * acknowledged must be retained too.
+   * Whether retention may have removed this append's record. It cannot have if the append began
+   * after another one was acknowledged whose record is still in the log.
    */
   mayHaveRemoved({ shard, offset, invokedMs }: Append): boolean {
     return [...this.#stream.logs.values()].some((log) => {

@@ -15,7 +15,7 @@ interface Landed {
   readonly completedMs: number;
 }
 
-/** A log's appends by offset; for a duplicated value, its first record. */
+/** Pairs each record of a log with the call that appended it; skips repeats of a value. */
 function landedIn(log: ShardLog, stream: Stream, { writers }: Streams): Landed[] {
   return log.records.flatMap((record) => {
     const append = writers.get(record.value);

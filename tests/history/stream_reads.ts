@@ -47,7 +47,10 @@ function* misplacedAppends({ object, appends, places, logs }: Stream): Generator
   }
 }
 
-/** Compares reads with the final log or, below its base, with the first read of each offset. */
+/**
+ * Checks each record that was read against the final log. A record that retention has since removed
+ * is checked against the first read of its offset.
+ */
 function* differences(
   observations: readonly Observation[],
   log: ShardLog | undefined,

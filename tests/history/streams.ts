@@ -15,7 +15,7 @@ import type { Observation } from "./violation.ts";
 
 export class ShardLog {
   readonly facts: FinalLog;
-  /** Sorted by offset. */
+  /** The log's records, sorted by offset. */
   readonly records: readonly FinalRecord[];
   readonly #at: ReadonlyMap<number, FinalRecord>;
   /** The periods between the shard's leader changes. */
@@ -43,17 +43,17 @@ export interface Stream {
   readonly appends: readonly Append[];
   readonly observations: readonly Observation[];
   readonly states: readonly StateRead[];
-  /** The first place of each value in the final logs. */
+  /** For each value, the first record that holds it in the final logs. */
   readonly places: ReadonlyMap<string, FinalRecord>;
 }
 
 export interface Streams {
   readonly all: readonly Stream[];
-  /** The append of each value, across all streams. */
+  /** For each record value, the call that appended it, across all streams. */
   readonly writers: ReadonlyMap<string, Append>;
 }
 
-/** The entries that the stream rules use. */
+/** A history's entries that the stream rules check, grouped by kind. */
 interface Sorted {
   readonly appends: Append[];
   readonly observations: Observation[];

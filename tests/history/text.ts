@@ -25,7 +25,7 @@ const listOf = (check: Check): Check => (value) => Array.isArray(value) && value
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null;
 
-/** The first member that is missing or wrong. */
+/** The name of the first property of `value` that is missing or fails its check. */
 function wrongMember(value: Readonly<Record<string, unknown>>, members: Members): string | null {
   for (const name in members) if (!members[name]!(value[name])) return name;
   return null;

@@ -21,9 +21,7 @@ export function startBroker(options: DevBrokerOptions = {}): Promise<DevBroker> 
   return DevBroker.start({ durable: true, catalog, ...options, env });
 }
 
-/**
- * Returns a function that sends `"METHOD path"` with a token. Non-string bodies are sent as JSON.
- */
+/** Returns a function that sends `"METHOD path"` with a token; non-string bodies go as JSON. */
 export function apiOf({ broker, token: own }: DevBroker, token = own) {
   return async (line: string, body?: unknown, headers: object = {}): Promise<Answer> => {
     const [method, path] = line.split(" ");

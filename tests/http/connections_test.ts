@@ -245,7 +245,7 @@ Deno.test("FELIX_HTTP_API=false leaves only WebSocket", async () => {
   assertEquals((await apiOf(broker)("GET health")).status, 426);
 });
 
-Deno.test("a port whose upload was reset can connect again at once", async () => {
+Deno.test("a client can reconnect at once from a port whose upload it reset", async () => {
   await using broker = await startBroker();
   const open = async (localPort: number) => {
     const tcp = connect({ host: "127.0.0.1", port: broker.port, localPort });
@@ -256,7 +256,7 @@ Deno.test("a port whose upload was reset can connect again at once", async () =>
   };
   const head = headOf(broker, "PUT caches/sessions/entries/a", "Content-Length: 1000000");
   const [port] = await freePorts(1);
-  // Only some resets go unreported, so repeat.
+  // Repeat many times, because only some connection resets go unreported.
   for (let round = 0; round < 200; round++) {
     const { tcp, socket } = await open(port!);
     await new Promise((done) => socket.write(head + "x".repeat(300_000), done));

@@ -94,7 +94,7 @@ async function keepsAllOfIt(world: World): Promise<void> {
   assertEquals((await watch.next(5))[4], "5 u:2 gone");
 }
 
-/** The same client continues after its broker restarts at the same address. */
+/** Checks that one client's at-least-once publishes continue across a broker restart. */
 async function publishesAtLeastOnce(world: World): Promise<void> {
   const client = await world.connectPython();
   const publish = (text: string) =>

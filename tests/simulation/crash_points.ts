@@ -25,12 +25,15 @@ export interface Visited {
   readonly states: number;
 }
 
-/** Set by `deno task sim --crashes`: test every double crash instead of a sample. */
+/** Set by `deno task sim --crashes`: try all crashes during recovery, not just a sample. */
 export const everyWay: boolean = testVariable("FELIX_EVERY_CRASH") === "1";
 
 const NO_LOSS: CrashShape = { names: "kept", data: "kept" };
 
-/** Interrupts `life` at every point. Acknowledged states are compared by `JSON.stringify`. */
+/**
+ * Runs the scenario `life` with a crash after each disk operation in turn, and checks every
+ * recovery. Acknowledged states are compared by `JSON.stringify`.
+ */
 export async function everyCrash<Promised>(life: Life<Promised>): Promise<Visited> {
   const whole = new SimulatedDisk();
   await life.live(whole);

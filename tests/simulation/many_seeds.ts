@@ -8,7 +8,7 @@ export interface Batch extends Omit<Task, "seed"> {
   readonly count: number;
 }
 
-/** The seed that failed and why, or every report. */
+/** The result of simulating many seeds: the one that failed and why, or else all reports. */
 export type BatchResult =
   | { readonly failed: number; readonly failure: string }
   | { readonly failed: null; readonly reports: readonly Report[] };

@@ -4,7 +4,7 @@
 export interface Mutant {
   /** The failure that the safeguard prevents. */
   readonly name: string;
-  /** Path relative to the subject's folder. */
+  /** The file to change, relative to the source folder of the simulation being tested. */
   readonly file: string;
   /** Text to replace; must occur exactly once in the file. */
   readonly from: string;

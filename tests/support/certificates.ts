@@ -43,9 +43,7 @@ async function make(): Promise<TestCertificates> {
   return { ca, cert, key };
 }
 
-/**
- * Writes the shared certificates to `folder`, with the file names that a development broker uses.
- */
+/** Writes the shared certificates to `folder`, under a development broker's file names. */
 export async function provideCertificates(folder: string) {
   const { ca, cert, key } = await testCertificates();
   const files = {

@@ -15,7 +15,7 @@ function check(rule: TidyRule, path: string, text: string): string[] {
   return rule({ path, text });
 }
 
-/** The faults that the lint plugin reports. */
+/** Runs the lint plugin on a file, and returns its findings as `path:line: message`. */
 const lint: TidyRule = ({ path, text }) =>
   Deno.lint.runPlugin(plugin, fileURLToPath(new URL(path, REPOSITORY_ROOT)), text)
     .map(({ range, message }) => `${path}:${lineOf(text, range[0])}: ${message}`);

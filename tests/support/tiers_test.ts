@@ -26,7 +26,8 @@ Deno.test("every test file runs once, and a conformance test also against real b
 });
 
 Deno.test("only the conformance suite skips tests for lack of permissions", async () => {
-  // Other files run only once, so a test that they skip without permissions might never run.
+  // Only the conformance tests run both with and without permissions, so any other test that is
+  // skipped without permissions might never run.
   const skipping = (await repositoryFiles())
     .filter(({ path }) => isForTests(path) && !path.startsWith(CONFORMANCE))
     .filter(({ text }) => /\btestWithPermissions\(|\bignore: IN_MEMORY\b/.test(text));

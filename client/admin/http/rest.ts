@@ -59,7 +59,7 @@ export class Rest {
   /** Index in `urls` of the member that receives the next request. */
   #at = 0;
 
-  /** @throws {InvalidArgumentError} the URLs are missing or invalid */
+  /** Checks the control plane's URLs. @throws {InvalidArgumentError} they are missing or invalid */
   constructor(options: RestOptions) {
     const urls = options.urls.map((url) => url.replace(/\/+$/, ""));
     const wrong = urls.find((url) => !/^https?:$/.test(URL.parse(url)?.protocol ?? ""));

@@ -38,7 +38,7 @@ const addCa: Step = async (_call, { clusterId }, now) => {
   // Verifiers look a CA up by its name, so two that are trusted together need different ones.
   const name = `${clusterId} ${new Date().toISOString()}`;
   const next = now.next ?? await createCertificateAuthority(name);
-  // No client can connect with an expired CA, so it is replaced in one step.
+  // If the current CA has expired, switch to the new one at once: no client can connect anyway.
   return hasExpired(now) ? { signing: next, next: null, previous: [] } : { ...now, next };
 };
 

@@ -11,9 +11,7 @@ const TIMEOUT_MS = 3000;
 export interface Expected {
   /** The CA that must have signed the certificate, in PEM. */
   readonly ca: string;
-  /**
-   * The earliest acceptable start of the certificate's validity, in milliseconds since the epoch.
-   */
+  /** The certificate's validity must not start before this time, in Unix milliseconds. */
   readonly startMs: number;
 }
 

@@ -38,9 +38,7 @@ export interface Verdict {
   readonly summary: string;
 }
 
-/**
- * If a notice has one of these codes, the verdict does not say that it is safe to stop a machine.
- */
+/** Codes of notices that keep `felix cluster status` from saying that a machine may be stopped. */
 const LIMITS = ["few_machines", "few_replicas", "checks_incomplete"];
 
 /** Evaluates a cluster's health. `felix` is the command prefix, with flags, to use in advice. */

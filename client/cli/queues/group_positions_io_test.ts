@@ -1,4 +1,4 @@
-// Removing a group asks for confirmation, and requires `--yes` if it has active consumers.
+// Deleting a group asks for confirmation, and requires `--yes` if it has active consumers.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { connectTo } from "../../testing/fixture.ts";

@@ -72,7 +72,7 @@ export class AckBatches {
   }
 }
 
-/** Resolves within this tick, once `acks` stops growing. A timer would delay a lone ack. */
+/** Resolves once `acks` stops growing, using only microtasks: a timer would delay a lone ack. */
 async function whileGrowing(acks: readonly JobAck[]): Promise<void> {
   for (let count = -1; acks.length > count;) {
     count = acks.length;

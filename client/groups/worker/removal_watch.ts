@@ -15,13 +15,13 @@ const POLL_MS = 1000;
 
 /** A group's position, as reported by a broker. */
 export interface ReportedPosition {
-  /** `null` if the group has not started or was deleted. */
+  /** The group's offset in the shard; `null` if the group has not started or was deleted. */
   readonly position: Offset | null;
   readonly broker: string;
 }
 
 interface SeenShard {
-  /** A position that the group was seen to have; `null` if none was seen yet. */
+  /** The group's position in this shard as a broker reported it; `null` until one has. */
   position: Offset | null;
   /** The broker that reported `position`. */
   broker: string;
@@ -68,7 +68,7 @@ export class RemovalWatch {
     return claims;
   }
 
-  /** Checks in the background whether the group has a position yet. */
+  /** Asks the broker in the background whether the new group has a position in the shard yet. */
   #lookLater(shard: number, seen: SeenShard): void {
     const nowMs = monotonicMs();
     if (seen.newest < 0n || nowMs - seen.lookedMs < POLL_MS) return;
@@ -110,7 +110,7 @@ export class RemovalWatch {
  */
 function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
   const { offset, attempts, isLimited } = claim;
-  // Out-of-order delivery is no sign of a restart in a group with keys or priorities, where it is
-  // normal.
+  // In a group with keys or priorities, out-of-order delivery is normal, and does not suggest that
+  // the group was deleted and started again.
   return offset < position || (attempts === 1 && offset <= newest && !isLimited);
 }

@@ -125,7 +125,7 @@ export class ClaimWorker implements GroupWorker {
     return this.stop();
   }
 
-  /** Stops waiting for handlers. */
+  /** Makes a stopping worker stop waiting for its running handlers. */
   hurry(): void {
     this.#hurried = true;
     this.#quiet?.();
@@ -161,7 +161,7 @@ export class ClaimWorker implements GroupWorker {
     return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > RESERVE_MS;
   }
 
-  /** Starts the handlers and polls that the plan allows. */
+  /** Starts handlers for waiting records and sends polls, as far as the worker has capacity. */
   #pump(nowMs = monotonicMs()): void {
     if (this.#open === 0) this.#quiet?.();
     if (this.#stopping !== null) return;
@@ -241,8 +241,8 @@ export class ClaimWorker implements GroupWorker {
   #receive(claim: HeldClaim, nowMs: number): boolean {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
-    // Compare payloads: after a lossy failover or in a recreated stream, the same offset may hold
-    // another record.
+    // Compare payloads to recognize a redelivery: after a failover that lost records, or in a
+    // recreated stream, the same offset may hold another record.
     const isSame = known !== undefined && hasSamePayload(known.claim, claim);
     if (isSame && known.state !== "returning" && !known.isAborted) {
       known.adopt(claim, nowMs);

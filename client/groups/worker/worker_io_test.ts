@@ -267,7 +267,7 @@ Deno.test("a worker does not reprocess a group that is deleted while it runs", a
   await until(() => group.committed === 20 && broker.of("group_describe").length === 1);
   await client.stream("orders").publish("more");
   await until(() => group.committed === 21);
-  // A rewind is not a deletion: it is how records are reprocessed.
+  // Seeking back must not look like a deleted group to the worker: it just reprocesses records.
   await orders.seek(18n);
   await until(() => group.committed === 21 && runs === 19);
   const ended = assertRejects(() => worker.done, FelixError, "was deleted");

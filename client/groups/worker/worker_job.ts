@@ -11,7 +11,7 @@ import type { AckWith, Settlement } from "./worker_verdict.ts";
 
 /** Delay between attempts to settle a record. */
 const SETTLE_AGAIN_MS = 250;
-/** A handler is not started with less than this fraction of the claim's duration left. */
+/** A handler starts only if at least this fraction of its claim's duration is left. */
 const WORTH_BEGINNING = 0.2;
 /** A handler's abort signal fires this long before its claim expires: two ticks of the worker. */
 const LAPSE_MARGIN_MS = 200;
@@ -52,7 +52,7 @@ export class WorkerJob {
   #lifeMs = 0;
   #extendAtMs = 0;
   #extending = false;
-  /** The broker knows that the handler has started. */
+  /** Whether the broker has been told that the handler has started. */
   #isConfirmed = false;
 
   /** A record that was just received, at `nowMs` on the monotonic clock. */
@@ -108,7 +108,7 @@ export class WorkerJob {
     if (this.isFenced) this.#extendAtMs = Math.min(this.#extendAtMs, nowMs + FIRST_EXTEND_MS);
   }
 
-  /** Fires the handler's signal. */
+  /** Aborts the `AbortSignal` that the handler was given. */
   abort(reason: unknown): void {
     this.#reason ??= reason;
     this.#abort?.abort(reason);
@@ -140,8 +140,8 @@ export class WorkerJob {
       this.#isConfirmed ||= hasStarted;
       const hasStartedSince = this.isFenced && !hasStarted && this.state === "running";
       this.#extendAtMs = nowMs + (hasStartedSince ? 0 : this.#lifeMs / 3);
-      // Undo a pending abort: the claim survived a broker outage, and the handler has not seen its
-      // signal fire.
+      // The claim survived a broker outage, so forget an abort that the handler has not seen: it
+      // has not read its signal yet.
       if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
       return "extended";
     } catch (error) {
@@ -157,8 +157,8 @@ export class WorkerJob {
   }
 
   /**
-   * Settles the record and returns the outcome. Retries until `hasEnded`; without a fencing token,
-   * only until the claim expires.
+   * Sends the record's ack, nack or release, and returns the outcome. Retries until `hasEnded()`;
+   * if the claim has no fencing token, only until the claim expires.
    */
   async settle(
     settlement: Settlement,

@@ -33,7 +33,7 @@ const BACKOFF: ResolvedPolicy = {
 export interface PollOrder {
   readonly shard: number;
   readonly maxRecords: number;
-  /** How many of the `maxRecords` records could start immediately. */
+  /** How many of the poll's `maxRecords` records would find a free handler immediately. */
   readonly free: number;
   /**
    * Whether this may be a long poll; false if waiting would tie up capacity that other shards could
@@ -79,7 +79,7 @@ export class WorkerPlan {
    */
   #streak = 0;
 
-  /** A `prefetch` of `null` adapts to the speed of the handlers. */
+  /** Plans the polls of `shards`. With `prefetch` `null`, it adapts to the handlers' speed. */
   constructor(concurrency: number, prefetch: number | null, shards: readonly number[]) {
     this.#concurrency = concurrency;
     this.#fixedPrefetch = prefetch;
@@ -113,9 +113,7 @@ export class WorkerPlan {
     this.#meanMs += MEAN_WEIGHT * (tookMs - this.#meanMs);
   }
 
-  /**
-   * Resets the adaptive prefetch; call it when a record is released because no handler became free.
-   */
+  /** Resets the adaptive prefetch; call it when a record is released for lack of a handler. */
   overestimated(): void {
     this.#streak = 0;
   }
@@ -141,8 +139,8 @@ export class WorkerPlan {
     const orders: PollOrder[] = [];
     for (const [shard, plan] of this.#shards) {
       if (plan.asked > 0 || nowMs < plan.dueMs) continue;
-      // Shards with a backlog divide the free capacity among them. An idle shard's poll is usually
-      // empty, so its share is not deducted from theirs.
+      // Shards with a backlog divide the worker's free capacity among them. An idle shard's poll is
+      // usually empty, so what it requests is not deducted from that capacity.
       const share = plan.busy ? (capacity - promised) / busy-- : capacity / size;
       if (share <= 0) continue;
       const maxRecords = plan.asked = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
@@ -210,8 +208,8 @@ export class WorkerPlan {
   get #prefetch(): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
     if (this.isLimited || this.#meanMs === null || this.#meanMs >= AHEAD_MS) return 0;
-    // A few fast handlers prove little, so also cap the prefetch at the number of handlers that
-    // finished since the last overestimate (`#streak`).
+    // A few fast handlers prove little, so also cap the prefetch at `#streak`: the number of
+    // handlers that finished since a prefetched record last had to be released unstarted.
     const fitting = Math.floor(this.#concurrency * AHEAD_MS / this.#meanMs);
     return Math.min(fitting, this.#streak, MAX_PREFETCH);
   }

@@ -25,7 +25,7 @@ export class Park {
   constructor(readonly send: (claim: HeldClaim) => Promise<unknown>) {}
 }
 
-/** Returned by a job's handler to ack with a result, or with the error from encoding it. */
+/** A handler's return value: ack the job with `result`, or with why it could not be encoded. */
 export class AckWith {
   constructor(readonly result: Uint8Array | undefined, readonly resultError?: string) {}
 }

@@ -55,8 +55,8 @@ class Log {
       this.#isBusy = false;
       busyLogs--;
     };
-    // Use the thread pool unless this is a lone job without followers, for which a synchronous
-    // fsync is faster.
+    // Fsync on the thread pool, except for a single job with no followers and no other busy log:
+    // then a synchronous fsync is faster.
     if (jobs.length > 1 || busyLogs > 1 || followers.length > 0) return fdatasync(this.#file, done);
     fdatasyncSync(this.#file);
     done(null);

@@ -22,7 +22,7 @@ interface Server {
   readonly pid: number;
 }
 
-/** Adds jobs for `ms`. Each response is small, and arrives in one read. */
+/** Sends the add request repeatedly on every socket for `ms`; each read is one small response. */
 async function run(
   { pid }: Server,
   sockets: readonly TLSSocket[],

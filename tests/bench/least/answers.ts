@@ -8,9 +8,7 @@ const FLAG_ACKED = 0x0008;
 const FLAG_ACK = 0x0010;
 const ACK_BODY_BYTES = 11;
 
-/**
- * The minimal broker's `auth` response: the flags and features that a publish or cache get needs.
- */
+/** The minimal broker's `auth` response: only the capabilities that publishes and gets need. */
 const AUTH_OK = {
   type: "auth_ok",
   server_flags: 0x7fff,
@@ -40,7 +38,7 @@ export class LeastBroker {
   readonly #putHead = encoder.encode('{"type":"cache_ok","request_id":');
   readonly #authOk = encoder.encode(JSON.stringify(AUTH_OK));
 
-  /** `valueBytes`: length of the value that every cache get finds. */
+  /** Encodes the value, `valueBytes` long, that every cache get returns. */
   constructor(valueBytes: number) {
     const value = new Uint8Array(valueBytes).fill(0x61).toBase64();
     this.#value = encoder.encode(`,"value":"${value}"`);
@@ -83,10 +81,7 @@ export class LeastBroker {
     else this.#answerSlowly(body, out);
   }
 
-  /**
-   * Builds the response from the request: replaces its type, and inserts the value before
-   * `,"request_id":`.
-   */
+  /** Answers a `cache_get` by copying it with another type and a value before `,"request_id":`. */
   #cacheValue(body: Uint8Array, out: Answers): void {
     const scopeAt = '{"type":"cache_get"'.length;
     const idAt = requestIdAt(body);

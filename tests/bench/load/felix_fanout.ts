@@ -167,9 +167,7 @@ class FelixFanout {
   }
 }
 
-/**
- * Subscribes `cell.fanout` times with `subscriber`, and warms up by publishing with `publisher`.
- */
+/** Subscribes `cell.fanout` times with `subscriber`, and warms up through `publisher`. */
 export async function prepareFelixFanout(
   publisher: FelixClient,
   subscriber: FelixClient,

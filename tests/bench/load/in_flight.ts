@@ -33,9 +33,7 @@ export function runPeer(
   return keepInFlight(recordsInFlight(cell), (now) => inTime(now) && left(), add);
 }
 
-/**
- * Measures acknowledged publishes for `durationMs`. Each `publish` call counts as `batch` records.
- */
+/** Measures acked publishes for `durationMs`; each `publish` call counts as `batch` records. */
 export async function runAcked(
   { inFlight, batch = 1, ratePerSecond }: AckedCell,
   durationMs: number,

@@ -27,8 +27,8 @@ async function timeWorker(
 }
 
 /**
- * Returns a consumer loop that runs until its `enough` is true. It calls `see` with each job before
- * the ack, and `take` after it.
+ * Returns a consumer loop with three callbacks: it runs until `enough()` is true, and calls `see`
+ * with each job before the ack and `take` after the ack.
  */
 function consumerOf(group: GroupHandle, maxRecords: number, overlaps = false) {
   const poll = () => group.poll({ maxRecords, waitMs: WAIT_MS });

@@ -17,9 +17,7 @@ const [CHILDREN = 10_000, PARKED = 100_000] = Deno.args.map(Number);
 const TRIALS = 5;
 const CONCURRENCY = 64;
 const DAY_MS = 86_400_000;
-/**
- * Idle time before a measurement, long enough for the broker's cleanup and compaction to finish.
- */
+/** Idle time before a measurement, so that the broker finishes cleanup and compaction. */
 const REST_MS = 15_000;
 const ITEMS = Array.from({ length: CHILDREN }, (_, at) => at);
 

@@ -31,9 +31,7 @@ export function* bulks(first: number, count: number): Generator<Job[]> {
   }
 }
 
-/**
- * Tracks which jobs of a backlog are acknowledged, and the times of the first fetch and last ack.
- */
+/** Tracks which jobs of a backlog are acked, and the times of the first fetch and last ack. */
 export class Tally {
   readonly #first: number;
   readonly #seen: Uint8Array;
@@ -52,9 +50,7 @@ export class Tally {
     this.#left = count;
   }
 
-  /**
-   * Starts the clock. Each worker calls this before its first fetch; only the first call counts.
-   */
+  /** Starts the clock at the first call. Each worker calls this before its first fetch. */
   begin(): void {
     this.#beganMs ||= performance.now();
   }
@@ -94,7 +90,7 @@ export class Tally {
     return this.#left;
   }
 
-  /** Number of duplicate acks, which are jobs that were processed again. */
+  /** Number of duplicate acks, each of which means that a job was processed again. */
   get repeated(): number {
     return this.#repeated;
   }

@@ -16,12 +16,10 @@ const WARM_UP = 0.1;
 /** Time limit for draining a backlog. */
 const DEADLINE_MS = 120_000;
 const HOUR_MS = 3_600_000;
-/** Number of consumers of delayed jobs, and the gap between due times when measuring lateness. */
+/** Number of concurrent consumers of delayed jobs. */
 const CONSUMERS = 64;
 const TIMER_GAP_MS = 2;
-/**
- * Settings of the `handlers` row. Each worker has its own connection; a handler sleeps `waitMs`.
- */
+/** The `handlers` workload: each worker has its own connection; a handler sleeps `waitMs`. */
 const HANDLERS = { workers: 4, concurrency: 8, waitMs: 5 };
 const NONE: QueueFigures = { rate: null, p50Ms: null, p99Ms: null, repeated: 0 };
 
@@ -99,7 +97,8 @@ async function fire(
 
 async function measure(load: QueueLoad, task: QueueTask): Promise<QueueFigures> {
   const { measure, measure: { kind, jobs } } = task;
-  // JIT compilation takes tens of thousands of jobs, so `fire` and `work` get a full-size warm-up.
+  // JIT compilation takes tens of thousands of jobs, so the measurements `fire` and `work` warm up
+  // with as many jobs as they measure.
   const warmUp = kind === "fire" || kind === "work" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);

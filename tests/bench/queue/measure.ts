@@ -44,7 +44,7 @@ async function measureOnce(
   }
 }
 
-/** A queue to measure, and the workload that it runs. */
+/** A job queue system to benchmark, and the workload that it runs. */
 export interface Asked {
   readonly contender: Contender;
   readonly measure: QueueMeasure;

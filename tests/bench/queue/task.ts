@@ -7,7 +7,7 @@ export interface QueueUse {
   readonly queue: "felix" | "bullmq" | "pg-boss";
   /** Number of jobs per fetch; BullMQ's workers always fetch one. */
   readonly batch: number;
-  /** The server notifies waiting consumers of new jobs; otherwise they poll. */
+  /** Whether the server notifies waiting consumers of new jobs; otherwise they poll. */
   readonly notify: boolean;
   /** Felix only: send the next poll with the ack, as BullMQ does, instead of awaiting the ack. */
   readonly overlaps?: boolean;

@@ -60,7 +60,7 @@ export class ClosedLoop {
   }
 }
 
-/** One stream of a closed loop. */
+/** One stream on which the benchmark keeps a fixed number of requests in flight. */
 class Lane {
   readonly #plan: LoopPlan;
   readonly #writer: Writer;

@@ -6,11 +6,11 @@
 export const RawMode = {
   /** Respond with `answerBytes` bytes to every `requestBytes` bytes received. */
   echo: 1,
-  /** Open `count` one-way streams back and relay publishes on them. */
+  /** The server opens `count` one-way streams to the client, and relays publishes on them. */
   subscribe: 2,
-  /** Relay everything to the subscribers; answer every `requestBytes` with `answerBytes`. */
+  /** The server relays all bytes to the subscribers, and sends `answerBytes` per `requestBytes`. */
   publish: 3,
-  /** Send `count` times `requestBytes` on the stream and end it. */
+  /** The server sends `count` frames of `requestBytes` each, then ends the stream. */
   send: 4,
 } as const;
 

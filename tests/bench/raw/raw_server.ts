@@ -69,7 +69,7 @@ async function openSubscribers(connection: Deno.QuicConn, count: number): Promis
   return writers;
 }
 
-/** Responds to all complete requests of each read with one write. */
+/** For each read, answers all complete requests in it with a single write. */
 async function echo(
   readable: ReadableStream<Uint8Array<ArrayBuffer>>,
   writer: Writer,
@@ -101,7 +101,7 @@ async function send(writer: Writer, { requestBytes, count }: Preamble): Promise<
   await writer.close();
 }
 
-/** Relays reads to every subscriber, a few at a time, and acknowledges complete frames. */
+/** Relays what a publisher sends to every subscriber, and acknowledges each complete frame. */
 async function relay(
   readable: ReadableStream<Uint8Array<ArrayBuffer>>,
   writer: Writer,

@@ -14,9 +14,7 @@ export function sendCount(socket: TLSSocket, bytes: number): void {
   socket.write(new Uint8Array(Float64Array.of(bytes).buffer));
 }
 
-/**
- * Connects to a replica, and calls `onCount` with the latest durable byte count that it reports.
- */
+/** Connects to a replica, and passes its latest reported durable byte count to `onCount`. */
 export function connectCounting(
   port: number,
   caFile: string,

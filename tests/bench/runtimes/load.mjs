@@ -26,9 +26,7 @@ const options = {
 const [publisher, reader] = [await connect(options), await connect(options)];
 const stream = publisher.stream("events");
 
-/**
- * Runs `step`, which returns a count, in `loops` concurrent loops. Returns the count per second.
- */
+/** Runs `step` in `loops` concurrent loops; returns the sum of its results per second. */
 async function rateOf(loops, step) {
   const startMs = performance.now();
   let count = 0;

@@ -47,8 +47,9 @@ export class Elections {
   }
 
   /**
-   * Notes that the broker at `address` acknowledged a record sent at `invokedMs`. If that broker is
-   * the new leader and the record was sent after it was seen, the leader change is complete.
+   * Notes that the broker at `address` acknowledged a record sent at `invokedMs`. That completes a
+   * pending leader change if the broker is the new leader and the record was sent after the change
+   * was observed.
    */
   acknowledged(address: string | null, invokedMs: number): void {
     const last = this.#changes.at(-1);
@@ -81,8 +82,8 @@ export class Elections {
       if (this.#seen !== null) this.#changes.push({ ...change, seenMs: performance.now() });
       this.#seen = seen;
     }
-    // Advance the time of the last poll only if the broker responded or has exited: one that is too
-    // busy to respond may have reopened the shard meanwhile.
+    // Count this poll as having seen the current leader only if that broker responded or has
+    // exited: one that is too busy to respond may have reopened the shard meanwhile.
     if (reported !== null || !isRunning) this.#lastLookMs = lookMs;
   }
 }

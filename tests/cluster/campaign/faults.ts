@@ -72,8 +72,8 @@ async function partition(scene: Scene): Promise<void> {
   const others = othersOf(scene);
   const before = await target.metric(PEER_CONNECTIONS);
   await target.cutOffFrom(...others.map(({ id }) => id));
-  // Detect the partition by the target's peer connection count: it rejects incoming connections,
-  // while its outgoing ones stay open but unused.
+  // Wait until the target's peer connection count shows the partition: it rejects incoming
+  // connections, while its outgoing ones stay open but unused.
   const hasEffect = async () => {
     const connections = await target.metric(PEER_CONNECTIONS);
     return connections < before || connections <= others.length;
@@ -98,7 +98,7 @@ async function dropControlPlaneReplies({ target }: Scene): Promise<void> {
   await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `a lost answer to ${target.id}` });
 }
 
-/** Calls `strike` with a stream that the target broker leads, and waits for it to fail over. */
+/** Calls `strike` with a stream that the target broker leads; waits for the stream's failover. */
 async function loseList(
   { cluster, target }: Scene,
   strike: (list: string) => Promise<void>,

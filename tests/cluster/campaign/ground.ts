@@ -30,7 +30,7 @@ export interface Caller {
   readonly lostPolls: { count: number };
 }
 
-/** A random pause between two calls. */
+/** Sleeps for a random time between two calls of a client. */
 export function think(random: Random): Promise<void> {
   return sleep(random.between(40, 80));
 }

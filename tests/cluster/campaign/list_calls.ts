@@ -110,7 +110,7 @@ export class Follower {
   next = 0;
   readonly #end: () => number;
 
-  /** `end` returns the offset after the stream's last acknowledged record. */
+  /** Subscribes to `list`; `end` returns the offset after its last acknowledged record. */
   constructor(list: string, end: () => number) {
     this.list = list;
     this.#end = end;
@@ -125,7 +125,7 @@ export class Follower {
       const events = await subscription.readBatch(100, { signal, timeoutMs: TIMEOUT_MS })
         .catch((error) => {
           // Ignore a timeout if every acknowledged record has arrived: the stream may be idle for
-          // long, for example while poison jobs use up their attempts.
+          // long, for example while jobs that crash their workers use up their attempts.
           if (error instanceof TimeoutError && this.next >= this.#end()) return null;
           throw error;
         });

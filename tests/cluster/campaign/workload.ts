@@ -164,9 +164,7 @@ export class Workload implements AsyncDisposable {
     }
   }
 
-  /**
-   * Half of the calls append to a stream; the others read a stream, or use a cache key or counter.
-   */
+  /** Runs a client: half its calls append, the rest read a stream or use a cache key or counter. */
   async #use(caller: Caller, appendTo: (list: string, value: string) => Promise<unknown>) {
     const { name, random } = caller;
     for (let count = 0; this.#isWriting; count++) {

@@ -1,4 +1,4 @@
-// Alternatives to the short failure-detection timeouts of test clusters.
+// Longer timeouts to use in place of the short ones with which test clusters detect failures.
 
 import type { ClusterSettings } from "./replicated_cluster.ts";
 

@@ -160,7 +160,6 @@ Deno.test("a cluster of one broker behaves as specified", async (test) => {
 
 Deno.test("a cluster of three brokers behaves like a single broker", async (test) => {
   await using cluster = await ReplicatedCluster.start({ settings: SETTINGS });
-  // Pause automatic moves.
   await cluster.ask("POST", "/v1/placement/pause");
   await cluster.createStream("orders", SHARDS);
   const other = (await cluster.followersOf("orders"))[0]!;

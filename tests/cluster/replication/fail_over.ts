@@ -9,7 +9,7 @@ import { poll, sleep } from "../../support/poll.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Makes calls sequentially and measures the pauses. */
+/** Makes calls one after another, and measures the longest gaps between successful ones. */
 class Caller {
   succeeded = 0;
   failed = 0;

@@ -38,7 +38,6 @@ const UNNOTICED: Readonly<Record<string, Fault>> = {
   },
   "MO1 a shard moves": async (scene) => {
     const { cluster, stream, load } = scene;
-    // Pause automatic moves.
     await cluster.ask("POST", "/v1/placement/pause");
     await cluster.settled();
     const leader = await cluster.leaderOf(stream);

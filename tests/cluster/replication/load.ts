@@ -187,9 +187,7 @@ export class Load implements AsyncDisposable {
     await Promise.all([...this.#publishing, this.#reading]);
   }
 
-  /**
-   * Awaits a client's loop and stores the first error of any client, for other methods to rethrow.
-   */
+  /** Awaits a client's loop; stores the first error of any client for other methods to throw. */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;

@@ -1,5 +1,5 @@
-// The published Python client as an extra publisher beside a load. After several failures it is
-// recreated with a fresh token, as an application would do.
+// Publishes with the published Python client, alongside a test's main load. After several failures
+// the client is recreated with a fresh token, as an application would do.
 
 import { base64, PublishedClientError, PythonDriver } from "../../interop/python_driver.ts";
 import { within } from "../../support/poll.ts";

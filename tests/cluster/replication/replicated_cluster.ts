@@ -55,7 +55,7 @@ const TIMING_OF_CLIENTS = {
   reconnect: { attempts: 1000, maxBackoffMs: 200 },
 };
 
-/** Production timeouts. The node expiry is reset here because `LocalControlPlane` overrides it. */
+/** Production timeouts; restores the node expiry, which `LocalControlPlane` overrides. */
 const NO_TIMING = { controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000" }, brokers: {} };
 
 /** Three control planes and two brokers on default settings, for faults of the control plane. */

@@ -20,7 +20,7 @@ export class SlowLink implements Disposable {
   /** Timers of delayed datagrams. */
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
 
-  /** `port` is the broker's real peer port. */
+  /** Starts a proxy to `port`, the broker's real peer port. */
   constructor(port: number) {
     this.#target = { transport: "udp", hostname: "127.0.0.1", port };
     void receive(this.#front, (bytes, sender) => this.#forward(bytes, sender));

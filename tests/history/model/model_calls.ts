@@ -22,15 +22,15 @@ export class ModelCalls {
     return this.random.chance(0.8) ? "ok" : this.random.pick(others);
   }
 
-  /** Whether a call with this outcome takes effect. */
+  /** Whether a call with this outcome takes effect; a coin toss if the outcome is `unknown`. */
   lands(outcome: Outcome): boolean {
     return outcome === "ok" || outcome === "unknown" && this.random.chance(0.5);
   }
 
   call(client: string, object: string, outcome: Outcome = "ok"): Call {
     const invokedMs = this.nowMs - this.random.between(0, SLOWEST_MS);
-    // Let a call with an unknown outcome end early, so it can take effect after its caller timed
-    // out.
+    // A call with an unknown outcome may end before now, which models one that takes effect after
+    // its caller has timed out.
     const from = outcome === "unknown" ? invokedMs : this.nowMs;
     return { client, object, invokedMs, completedMs: from + this.random.next(), outcome };
   }

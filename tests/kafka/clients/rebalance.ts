@@ -16,7 +16,7 @@ export interface Driver {
   consume(topic: string, group: string, member: string): string;
 }
 
-/** Wraps a driver program that takes the arguments described in the file header. */
+/** Builds the produce and consume command lines of the test driver program `command`. */
 export function driverOf(command: string): Driver {
   return {
     produce: (...args) => `${command} produce ${args.join(" ")}`,

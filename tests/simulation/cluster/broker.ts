@@ -46,7 +46,7 @@ export class SimulatedBroker {
   #stopRequest = new AbortController();
 
   constructor(
-    /** The numbers of its machine, and of this worker on it; both start at 1. */
+    /** Number of the broker's machine; `worker` is its number on that machine. Both are 1-based. */
     readonly machine: number,
     readonly worker: number,
     plane: SimulatedControlPlane,

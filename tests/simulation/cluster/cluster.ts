@@ -22,7 +22,7 @@ export const SCRATCH = "scratch";
 /** The stream with several shards, retention and trims. */
 export const SHARDED = "sharded";
 export const SHARDS = 2;
-/** `TIMED` is the queue with timers, ids and schedules; `LIMITED` has limits and retention. */
+/** The queue for delayed jobs, ids and schedules; `LIMITED` is for limits and retention. */
 export const TIMED = "timed";
 export const LIMITED = "limited";
 /** The queue whose workers crash, stop and stall. */
@@ -160,9 +160,7 @@ export class SimulatedCluster {
     return live.map(({ node }) => node.node_id);
   }
 
-  /**
-   * Requests a move of shard 0, retrying until the leader has reported and the move is accepted.
-   */
+  /** Requests a move of shard 0, retrying until the leader's report lets it be accepted. */
   async beginMove(name: string, { id }: SimulatedBroker): Promise<void> {
     const { tenant_id, namespace, stream, shard, kind } = await this.assignment(name);
     const move = { tenant_id, namespace, stream, shard, kind, destination: id };

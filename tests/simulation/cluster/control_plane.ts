@@ -38,9 +38,7 @@ export class SimulatedControlPlane {
     this.process = new SimulatedProcess(scheduler, "controlplane", "192.0.2.100");
   }
 
-  /**
-   * Starts the control plane with the variables in `env`, and creates the tenant and its tokens.
-   */
+  /** Starts the control plane with the variables `env`, and creates the tenant and its tokens. */
   async start(env: Readonly<Record<string, string>> = {}): Promise<void> {
     this.process.after(0, () => {
       const log = traceLog(this.process);

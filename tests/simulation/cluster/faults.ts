@@ -185,8 +185,8 @@ const TABLE = {
       note(`failure rate ${target.volume.failureRate}`);
       return async () => {
         target.volume.failureRate = 0;
-        // Restart a broker without replicas: after a failed fsync, its log is only guaranteed to
-        // recover on a restart.
+        // If shards have only one replica, restart the broker: after a failed fsync, its log is
+        // only guaranteed to recover on a restart.
         if (cluster.profile.replicas === 1) await target.stop().then(() => target.start());
       };
     }),
@@ -364,8 +364,8 @@ function whileDown(damage: (scene: Scene) => void): Fault {
  * segment files, since most files are metadata.
  */
 function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene) {
-  // Spare the scratch stream: its replicas are not compared, so damage to it could accumulate
-  // unnoticed.
+  // Do not damage the stream that is deleted and recreated: its replicas are not compared, so
+  // damage to it could accumulate unnoticed.
   const files = disk.paths().filter((path) => disk.fileSize(path)! > 0 && !path.includes(SCRATCH))
     .filter((path) => !path.endsWith("/store-id") || mayLoseVolume(cluster));
   const segments = files.filter((path) => path.endsWith(".log"));
@@ -377,8 +377,8 @@ function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene
 }
 
 /**
- * Whether a fault may destroy a volume: only if the profile replaces its replicas within the
- * recovery deadline, which the default settings do not.
+ * Whether a fault may destroy a volume: only if the run's settings replace its lost replicas before
+ * the recovery deadline. The default settings do not.
  */
 function mayLoseVolume({ profile }: Scene["cluster"]): boolean {
   return profile.restoreAfterMs < LIVENESS_MS;

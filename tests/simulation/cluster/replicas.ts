@@ -25,7 +25,7 @@ const CATCH_UP_MS = 500;
 interface Contents {
   readonly base: number;
   readonly tail: number;
-  /** Kind and checksum by offset. */
+  /** Each record's kind and checksum, by offset. */
   readonly records: ReadonlyMap<number, string>;
 }
 

@@ -13,7 +13,7 @@ export interface Setup {
   readonly startMs?: number;
 }
 
-/** A script; it starts with live brokers and no streams, and fails by throwing. */
+/** A test script for a simulated cluster that has live brokers and no streams; throws to fail. */
 export interface Scenario extends Setup {
   run(cluster: SimulatedCluster): Promise<void>;
 }

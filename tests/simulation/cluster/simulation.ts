@@ -21,7 +21,7 @@ export interface Task {
   /** Virtual seconds during which new faults begin. */
   readonly seconds: number;
   readonly faults: readonly FaultName[];
-  /** Overrides the seed's choices. */
+  /** Overrides of the configuration that the seed selects. */
   readonly profile: Partial<Profile>;
   /** Output: nothing, the processes' logs, or also every client call. */
   readonly output: "none" | "logs" | "history";
@@ -70,8 +70,8 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   const losses = lossPeriods(profile, nemesis.rounds);
   violations.push(...checkHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
   if (losses.length === 0) violations.push(...workload.signsOfLoss);
-  // Judge Kafka clients as if consistency were `Quorum`: they see only majority-replicated records
-  // at any level.
+  // Check Kafka clients against the `Quorum` guarantees at every consistency level, because they
+  // see only records that a majority has.
   if (lossPeriods({ ...profile, consistency: "Quorum" }, nemesis.rounds).length === 0) {
     violations.push(...workload.kafka?.problems.slice(0, 3) ?? []);
   }

@@ -8,7 +8,7 @@ import v8 from "node:v8";
 const MAX_PROMISES = 200_000;
 
 export interface SpinWatch {
-  /** Shared with the caller; its only element is the number of the current event. */
+  /** Shared with the calling thread; its only element is the current simulated event's number. */
   readonly progress: Int32Array;
   /** In a replay, the number of the event that is suspected of looping forever. */
   readonly suspect?: number;

@@ -64,8 +64,9 @@ export function checkHistory(
       ...only(DURABLE_GROUP_RULES, [...ofQueue, group]),
     ]);
   }
-  // Offsets may have been reused, so skip the rules that identify a record by its offset. Records
-  // acknowledged outside the loss periods must still be in the log and be delivered.
+  // After a possible loss of writes, offsets may have been reused, so skip the rules that identify
+  // a record by its offset. Records acknowledged outside the loss periods must still be in the log
+  // and be delivered.
   const weak = OBJECTS.map((object): Entry => ({ kind: "leader only", object }));
   const unsubscribed = history.filter(({ kind }) => kind !== "handed");
   const promised = history.filter((entry) =>

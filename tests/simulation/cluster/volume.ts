@@ -10,13 +10,13 @@ import { currentProcess } from "./scheduler.ts";
 export const DATA_DIRECTORY = "/data";
 
 export class Volume {
-  /** Replace it only while the broker is down. */
+  /** The volume's contents; replace this disk only while the broker is down. */
   disk = new SimulatedDisk();
   /** The volume size reported to the broker; `null` if it cannot measure free space. */
   sizeBytes: number | null = null;
   /** Bytes of the volume used by other programs. */
   otherBytes = 0;
-  /** Added to every sync and asynchronous read. */
+  /** Milliseconds of extra latency for every fsync and asynchronous read. */
   slowMs = 0;
   /** While true, fsyncs and asynchronous reads hang. */
   isHung = false;

@@ -49,7 +49,7 @@ export class Client {
     });
   }
 
-  /** Handles the outcome of an attempt; `false` if it is not this client's. */
+  /** Handles a member's response to a request; returns false if another client sent it. */
   answered(member: SimulatedMember, outcome: Outcome): boolean {
     const operation = this.#operation;
     if (operation?.ticket !== outcome.ticket) return false;

@@ -17,7 +17,6 @@ export interface Model {
   readonly entries: readonly (readonly [index: number, term: number, data: string])[];
 }
 
-/** The model of an empty journal. */
 export const EMPTY: Model = {
   term: 0,
   vote: 0,
@@ -98,7 +97,7 @@ export class Member {
     this.#commit = Math.max(model.hint, model.snapshot?.[0] ?? 0);
   }
 
-  /** The records of one write: one to three consecutive events. */
+  /** Generates the journal records of one write, for one to three random Raft events. */
   next(): JournalRecord[] {
     const records: JournalRecord[] = [];
     for (let left = 1 + this.chance(3); left > 0; left--) {
@@ -174,7 +173,10 @@ export class Member {
     return [this.#snapshot({ index, term: termAt(this.model, index)! })];
   }
 
-  /** Receives a snapshot whose last entry is in the log, conflicts with it, or is beyond it. */
+  /**
+   * Generates the journal records for a snapshot received from the leader. Its last entry is in the
+   * log, conflicts with the log, or is beyond it.
+   */
   #receiveSnapshot(): JournalRecord[] {
     const index = this.#commit + 1 + this.chance(6);
     this.#commit = index;

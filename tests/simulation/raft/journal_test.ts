@@ -40,7 +40,7 @@ async function recover(disk: SimulatedDisk): Promise<Model> {
   return found;
 }
 
-/** Writes until the end or a power loss; returns the states allowed afterwards. */
+/** Writes journal records until done or the power fails; returns the states it may recover to. */
 async function live(disk: SimulatedDisk, writes: readonly JournalRecord[][]): Promise<string[]> {
   let model = EMPTY;
   let writing: readonly JournalRecord[] = [];

@@ -15,10 +15,10 @@ export type Fault =
 /** The conditions of a run. Times are in milliseconds. */
 export interface Profile {
   readonly name: string;
-  /** Fractions of messages that are lost and duplicated. */
+  /** Fraction of messages that are lost; `doubled` is the fraction duplicated. */
   readonly lost: number;
   readonly doubled: number;
-  /** Fraction of messages that are delayed, and the maximum delay. */
+  /** Fraction of messages that are delayed, by at most `latestMs`. */
   readonly late: number;
   readonly latestMs: number;
   readonly faults: readonly Fault[];
@@ -31,7 +31,7 @@ export interface Profile {
   readonly timing: Timing;
   /** Maximum entries per message. */
   readonly batch: number;
-  /** Maximum entries between snapshots, and the number of entries retained before a snapshot. */
+  /** Maximum entries between snapshots; a purge leaves `snapshotKept` entries before a snapshot. */
   readonly snapshotEvery: number;
   readonly snapshotKept: number;
   /** Whether to run the real journal on a simulated disk, which is slower. */
@@ -57,9 +57,7 @@ const CALM: Profile = {
 
 const ROUGH: Profile = { ...CALM, lost: 0.02, doubled: 0.02, late: 0.01 };
 
-/**
- * A profile in which nearly all members start elections at once, and crash in the middle of them.
- */
+/** A profile in which nearly all members start elections at once, and crash during them. */
 const RIVALS: Profile = {
   ...ROUGH,
   late: 0.2,

@@ -100,7 +100,7 @@ export class SimulatedMember {
     this.#tickLater(this.replica);
   }
 
-  /** Simulates a power loss; a prefix of the write in flight may survive. */
+  /** Simulates a power loss; the first records of the write in flight may survive. */
   async crash(): Promise<void> {
     const { random } = this.world;
     const records = this.#writing?.records ?? [];

@@ -73,7 +73,7 @@ export class Witness {
     }
   }
 
-  /** Checks `record` just before it becomes durable on `volume`. */
+  /** Checks a journal record against Raft's safety rules just before it is durable on `volume`. */
   persisting(id: MemberId, volume: Volume, record: JournalRecord): void {
     if (record.kind === "entry") this.#checkMatching(volume, record.entry);
     else if (record.kind === "truncate" && record.from <= volume.commitHint) {
@@ -106,14 +106,14 @@ export class Witness {
     }
   }
 
-  /** Records the start of an operation on a register; pass the result to `finished`. */
+  /** The log index of the register's newest observed write; later passed to `finished`. */
   begun(register: number): number {
     return this.#shown[register]!;
   }
 
   /**
-   * Records that an operation wrote or read the write at `index`. A read must be at least as new as
-   * every write observed before it began, and a write must be newer.
+   * Checks a finished operation; `index` is the log index of the write that it made or read. A read
+   * must be at least as new as every write observed before it began, and a write must be newer.
    */
   finished(register: number, begun: number, index: number, isWrite: boolean): void {
     if (index < begun || (isWrite && index === begun)) {
@@ -136,8 +136,8 @@ export class Witness {
     this.#leaders.set(term, id);
     this.elections++;
     for (let index = log.before.index; index <= this.committed; index++) {
-      // Exempt entries committed in this term or later: an election may be won late, after a newer
-      // term has committed entries.
+      // A new leader need not have entries committed in its own term or later: it may learn of its
+      // election only after a newer term has committed entries.
       const known = this.#terms[index];
       const late = (this.#committedIn[index] ?? term) >= term;
       if (known === undefined || log.termAt(index) === known || late) continue;
@@ -151,7 +151,7 @@ export class Witness {
     const { configuration } = replica!.core.state.log;
     const holders = configuration.voters.filter((voter) => {
       const volume = this.members.get(voter.id)!.volume;
-      // Also count a member that has since lost its volume: it may have stored the entry earlier.
+      // A member that has lost its volume counts as having the entry: it may have stored it before.
       return volume.voteWithheld || index <= volume.before.index || volume.termAt(index) === term;
     });
     if (holders.length * 2 <= configuration.voters.length) {

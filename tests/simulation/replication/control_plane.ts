@@ -63,9 +63,7 @@ export class ControlPlane {
     return [...this.#machine.state.assignments.values()][0] ?? null;
   }
 
-  /**
-   * Whether the leader has reported that a majority has the log that it began its generation with.
-   */
+  /** Whether the leader has reported that a majority holds its log up to its generation's start. */
   get isSettled(): boolean {
     const [report] = this.#machine.state.reports.values();
     const generation = this.assignment?.generation;
@@ -112,7 +110,7 @@ export class ControlPlane {
     this.#run({ op: "record_replica_reports", node_id, reports: [report] });
   }
 
-  /** Expires silent brokers, then plans and stores assignments. */
+  /** Runs one placement pass: expires silent brokers, then plans and stores assignments. */
   pass(): void {
     const { state } = this.#machine;
     const silent = [...state.nodes.values()].filter(({ node_id, status }) =>

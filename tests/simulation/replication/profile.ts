@@ -21,12 +21,12 @@ export interface Profile {
   readonly pauseMs: number;
   /** Maximum downtime of a broker. */
   readonly restartMs: number;
-  /** Fractions of messages between brokers that are lost and delayed. */
+  /** Fraction of messages between brokers that are lost; `late` is the fraction delayed. */
   readonly lost: number;
   readonly late: number;
   /** Maximum delay until a broker learns of an assignment. */
   readonly newsMs: number;
-  /** Numbers of brokers and of replicas. */
+  /** Number of brokers; `copies` is the replication factor. */
   readonly brokers: number;
   readonly copies: number;
   /** The initial replication factor, if it is not `copies`; it is then changed under load. */

@@ -49,7 +49,7 @@ class Process {
     else this.backlog.push(work);
   }
 
-  /** Runs the queued events. */
+  /** Unfreezes the process, and runs the events that were queued while it was frozen. */
   wake(): void {
     const backlog = this.backlog ?? [];
     this.backlog = null;

@@ -14,7 +14,7 @@ export class Witness {
   /** The text of each acknowledged record, by offset. */
   readonly acknowledged = new Map<number, string>();
   readonly #openedBy = new Map<number, string>();
-  /** Newest generation that has accepted writes. */
+  /** Newest generation in which a leader has accepted writes. */
   newest = 0;
 
   acked(offset: number, text: string): void {
@@ -38,8 +38,8 @@ export class Witness {
   }
 
   /**
-   * Checks a leadership confirmation at `generation`; `newest` is the latest generation that had
-   * accepted writes when it was requested.
+   * Fails if `broker` confirmed its leadership of `generation` although a newer generation
+   * (`newest`) had accepted writes before the confirmation was requested.
    */
   confirmed(broker: string, generation: number, newest: number): void {
     if (newest <= generation) return;

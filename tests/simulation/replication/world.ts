@@ -226,7 +226,7 @@ export class World implements Surroundings {
     });
   }
 
-  /** Checks whether a new leader has begun to accept writes. */
+  /** Passes each broker that has just begun to accept writes to the safety checker (`witness`). */
   async #observe(): Promise<void> {
     for (const [id, { serves, log }] of this.brokers) {
       if (this.#serving.get(id) === serves) continue;
@@ -257,7 +257,7 @@ export class World implements Surroundings {
     const { serves, leader: lead, log } = this.brokers.get(leader)!;
     const isWhole = replicas.length === this.profile.copies - 1 &&
       assignment!.joining === undefined;
-    // Excuse missing replicas after freezes: a frozen broker may have resumed only just now.
+    // Tolerate missing replicas if the run has freezes: a frozen broker may have only just resumed.
     if (!isWhole && !this.profile.faults.includes("freeze")) {
       throw new Violation(`the shard is under-replicated at the end: ${replicas}`);
     }
@@ -284,9 +284,7 @@ export class World implements Surroundings {
     if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
   }
 
-  /**
-   * Checks that every replica has the leader's latest trim and commit, and all untrimmed records.
-   */
+  /** Checks that each replica has the leader's last trim and commit, and all untrimmed records. */
   #checkLandmarks(ids: readonly string[]): void {
     const { trim, commit } = this.brokers.get(ids[0]!)!.log!.landmarks;
     const floor = trim?.before ?? 0;
@@ -305,6 +303,7 @@ export class World implements Surroundings {
 }
 
 /**
- * Microtask turns to wait after each simulated event; longer promise chains overlap with the next.
+ * Microtask turns to wait after each simulated event. A promise chain that needs more continues
+ * during the next event.
  */
 const TURNS = 30;

@@ -19,7 +19,7 @@ import { everyCrash } from "../crash_points.ts";
 const KEY = { tenant: "t", namespace: "n", name: "c", shard: 0 };
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 
-/** The values that one key may hold: all that were sent, and how many were acknowledged. */
+/** Every value sent for one key, in order, and the index of the last acknowledged one. */
 class KeyHistory {
   readonly sent: (string | null)[] = [null];
   acked = 0;
@@ -79,7 +79,7 @@ class World {
     sum.acked = at;
   }
 
-  /** Records that the key has expired: its value is gone, whether or not the delete was written. */
+  /** Notes in the model that the key has expired, whether or not its delete reached the log. */
   expire(key: string): void {
     const history = this.#history(key);
     history.acked = history.sent.push(null) - 1;
@@ -190,7 +190,7 @@ Deno.test("CA11: a cache and its counters survive a crash anywhere in compaction
   assert(compactions >= 4, `${compactions} compactions`);
   const { operations, states } = await everyCrash({
     live: run,
-    // Recovery includes the compaction that starts on opening.
+    // The recovery that is crashed again includes the compaction that starts on opening.
     recover: checkRecovered,
     check: checkRecovered,
   });

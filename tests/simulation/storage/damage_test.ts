@@ -18,7 +18,7 @@ interface Written {
   readonly disk: SimulatedDisk;
   readonly records: LogRecord[];
   readonly directory: string;
-  /** Path of the newest segment, and where each of its records begins. */
+  /** Path of the newest segment. */
   readonly newest: string;
 }
 

@@ -19,7 +19,7 @@ const { openLog, openStore } = logsOf(200);
 
 const NO_LOSS = { names: "kept", data: "kept" } as const;
 
-/** The state that the log has acknowledged. */
+/** The generation and commit state that the log has acknowledged writing. */
 interface Promised {
   generation: number;
   /** The leader that the replica accepted for its newest generation, if one was named. */
@@ -201,7 +201,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-/** A log of two generations with a commit, closed. */
+/** Writes a log with two generations and a commit offset, closes it, and returns its disk. */
 async function closedLog(): Promise<{ disk: SimulatedDisk; path(name: string): string }> {
   const disk = new SimulatedDisk();
   await run(disk, SCENARIOS["leading"]!, nothing());
@@ -270,7 +270,8 @@ Deno.test("re-recording a known generation does not wait for a commit offset sav
   await log.generations.label(2, [{ generation: 1, start: 0 }]);
 
   const next = log.generations.label(2, [{ generation: 2, start: 2 }]);
-  // This call supersedes generation 2, which is still queued, so it must wait for the pending save.
+  // This call cancels generation 2, whose save is still queued. It must not resolve before the save
+  // that is in progress.
   const replacing = log.generations.label(2, [{ generation: 1, start: 0 }]);
   resolve();
   await Promise.all([saving, next, replacing]);
@@ -324,7 +325,7 @@ Deno.test("a generation start that fails on a full disk is not in the history", 
   }
 });
 
-Deno.test("a partly written generation start is undone, at every size", async () => {
+Deno.test("a generation's start is undone wherever a full disk cuts its write short", async () => {
   let refused = 0;
   for (let freeBytes = 0; freeBytes < 200; freeBytes++) {
     const disk = new SimulatedDisk();

@@ -6,9 +6,9 @@ import type { LogRecord, SegmentLog } from "@felix/storage";
 
 /** The expected records by offset. Each truncation or reset starts an alternative history. */
 export class History {
-  /** Payloads from offset `start` on. */
+  /** The versions of the log that a crash may leave, each with its payloads from `start` on. */
   #histories: { start: number; payloads: string[] }[] = [{ start: 0, payloads: [] }];
-  /** Offsets below this are acknowledged, and belong to the newest history. */
+  /** Records below this offset are acknowledged; they are in the newest version of the log. */
   acknowledged = 0;
   /** The highest offset that the log's head may have been trimmed to. */
   trimmed = 0;

@@ -20,7 +20,7 @@ const { openLog, openStore } = logsOf(250);
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-/** Batch number `sequence` of a producer, limited to its first `held` records. */
+/** The first `held` records of batch `sequence` of a producer, which has `length` records. */
 function batch(producer: number, sequence: number, length: number, held = length): NewRecord[] {
   const tag = { producerId: BigInt(producer), sequence: BigInt(sequence), length };
   return Array.from({ length: held }, (_, at): NewRecord => {

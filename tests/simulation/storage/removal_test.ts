@@ -11,7 +11,7 @@ import { KEY, logsOf } from "./simulated_log.ts";
 const { openStore } = logsOf(160);
 const RECORDS = 12;
 
-/** The last stage that the scenario reached. */
+/** The last stage of the log's removal that the scenario completed before the power loss. */
 type Stage = "filled" | "asked" | "removed" | "";
 
 async function live(disk: SimulatedDisk): Promise<Stage> {

@@ -27,9 +27,7 @@ export async function found(machines: Machines, flags = ""): Promise<void> {
   await poll(() => machines.felix("stream create orders"), LONG_WAIT);
 }
 
-/**
- * Publishes to `orders` before, during and after `work`, adding acknowledged records to `records`.
- */
+/** Publishes to `orders` before, during and after `work`; adds acked records to `records`. */
 export async function underLoad(
   machines: Machines,
   records: string[],

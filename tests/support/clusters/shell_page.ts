@@ -27,9 +27,7 @@ const SERVERS = {
   server: "broker/machine/main.ts",
 };
 
-/**
- * Installs a `felix` script in `folder`. Servers that it starts write their pid to `folder/pids`.
- */
+/** Installs a `felix` script in `folder`; its servers write their pids to `folder/pids`. */
 export async function installFelix(folder: string): Promise<void> {
   const path = (module: string) => new URL(module, REPOSITORY_ROOT).pathname;
   const run = `exec '${Deno.execPath()}' run --quiet --no-check -A --config '${path("deno.json")}'`;

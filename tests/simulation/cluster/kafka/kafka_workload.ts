@@ -20,7 +20,7 @@ const REJOIN: readonly number[] = [
 
 /** The clients' observations of one partition. */
 class Known {
-  /** Values in the order of their first send. */
+  /** Record values in the order in which they were first sent. */
   readonly sent: string[] = [];
   /** The value that was acknowledged or fetched at each offset. */
   readonly values = new Map<number, string>();
@@ -183,7 +183,7 @@ export class KafkaWorkload {
         isMember = await coordinator.attempt((client) => this.#commit(client, membership!)) ?? true;
         await sleep(400 * Math.random());
         if (this.#phase !== "running" || !random.chance(0.02)) continue;
-        // The member either leaves the group or crashes without leaving.
+        // Take the member out of the group: it either sends LeaveGroup or vanishes, as in a crash.
         const members = [{ ...own }];
         if (random.chance(0.7)) {
           await coordinator.attempt((client) =>
@@ -267,9 +267,7 @@ export class KafkaWorkload {
     });
   }
 
-  /**
-   * Commits the member's positions and sends a heartbeat; resolves to whether it is still a member.
-   */
+  /** Commits the member's offsets and heartbeats; resolves to whether it is still a member. */
   async #commit(
     client: KafkaClient,
     { memberId, generation, positions }: Membership,

@@ -19,7 +19,6 @@ function cancelMove({ cluster, stream }: Scene): Promise<{ step: string }> {
 
 /** Waits until the leader reports `count` replicas that store its records. */
 async function areReached(scene: Scene, count: number): Promise<void> {
-  // Disable automatic moves.
   await scene.cluster.plane.ask("POST", "/v1/placement/pause");
   await poll(async () => {
     const { copies = [] } = await assignmentOf(scene);

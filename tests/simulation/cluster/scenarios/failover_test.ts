@@ -94,8 +94,9 @@ async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
     return await fences() - before;
   };
   const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
-  // Only a duplicate add makes the leader confirm its leadership, with a fence request to the
-  // followers. Allow a few for new adds too, because the leader's probes also count as fences.
+  // A duplicate add makes the leader confirm its leadership by sending the followers a fence
+  // request; a new add does not. Allow a few fences for new adds, because the leader's probes count
+  // as fences too.
   assert(await fencesOf(sequences) < 10);
   assert(await fencesOf(sequences.fill(50)) > 40);
 }
@@ -145,7 +146,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   assertEquals([await cache.getText("session"), await cache.getText("lock")], ["valid", null]);
 }
 
-/** The follower at `index` misses a group's progress, and then a follower becomes leader. */
+/** Fails a shard over to a follower after the one at `index` has missed a group's progress. */
 async function electStaleJournal(cluster: SimulatedCluster, index: number): Promise<void> {
   await cluster.plane.ask("POST", "/v1/placement/pause");
   const [leader, ...followers] = await create(cluster, "stream", "jobs");

@@ -191,7 +191,8 @@ export const SCENARIOS = underLoad({
     await create(cluster, "stream", "other", { shards: 3 });
     const { shard, leader: otherLeader } = (await cluster.assignments())
       .find((each) => each.stream === "other" && each.leader !== leader.id)!;
-    // Ensure that every broker knows both resources, and the other leader has seen a token.
+    // Use the stream and the cache before the control plane pauses, so that every broker knows both
+    // and the other leader has seen a token.
     const early = await cluster.connect();
     await poll(async () => {
       await early.stream("other").publish("first", { shard });

@@ -63,7 +63,7 @@ async function fillAllDisks(cluster: SimulatedCluster): Promise<void> {
   const [claim] = await jobs.group("workers").poll({ maxRecords: 1 });
   await claim!.ack();
   await cache.delete("key");
-  // A failover must work on a full disk too, although the new leader writes a record.
+  // A failover must succeed on a full disk too, even though a new leader has to write a record.
   const leader = await cluster.leaderOf("big");
   await leader.stop();
   await nextLeader(cluster, "big", leader);

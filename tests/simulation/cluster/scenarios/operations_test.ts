@@ -15,7 +15,6 @@ const SINGLE = { replicas: 1, consistency: "Leader" } as const;
 
 /** Moves a shard to each broker in turn. */
 async function goRound(cluster: SimulatedCluster, name: string, calm: () => Promise<void>) {
-  // Disable automatic moves.
   await cluster.plane.ask("POST", "/v1/placement/pause");
   const first = await cluster.leaderOf(name);
   for (const broker of [...cluster.brokers.filter((broker) => broker !== first), first]) {
@@ -58,7 +57,7 @@ async function moveQueue(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await group.deadLetters()).map(({ offset }) => offset), dead);
 }
 
-/** Ignores a stale claim error, which means that the previous leader granted the claim. */
+/** Rethrows any error but `StaleClaimError`, which is expected for a previous leader's claim. */
 function unlessStale(error: unknown): void {
   if (!(error instanceof StaleClaimError)) throw error;
 }

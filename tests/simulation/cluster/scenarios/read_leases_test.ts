@@ -45,7 +45,7 @@ async function startReading(cluster: SimulatedCluster, broker: SimulatedBroker) 
   };
 }
 
-/** Writes to the successor of `former`; returns when it was assigned and when it acknowledged. */
+/** Writes to the leader that replaces `former`; returns when it was assigned and when it acked. */
 async function writeToSuccessor(cluster: SimulatedCluster, former: SimulatedBroker) {
   const successor = await poll(async () => {
     const leader = await cluster.leaderOf("cache");
@@ -63,8 +63,9 @@ async function writeToSuccessor(cluster: SimulatedCluster, former: SimulatedBrok
 type Twist = "nothing else" | "it restarts" | "its grant is delayed";
 
 /**
- * Only the follower at `index` grants a lease. The leader is then partitioned but still reachable
- * by readers. Depending on `index`, that follower becomes the successor or votes for it.
+ * A scenario in which only the follower at `index` grants the leader a read lease. The leader is
+ * then partitioned, but readers still reach it. Depending on `index`, that follower becomes the
+ * successor or votes for it.
  */
 function cutOffLeader(index: number, twist: Twist): Scenario {
   return {

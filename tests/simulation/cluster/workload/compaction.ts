@@ -14,7 +14,7 @@ for (const type of [CacheLog, CounterLog]) {
   }
 }
 
-/** Applies to the logs that this thread opens from now on; 0 restores the production floors. */
+/** Sets the size below which newly opened logs are not compacted; 0 restores the default. */
 export function setCompactionFloor(bytes: number): void {
   floor = bytes === 0 ? {} : { compactionFloorBytes: bytes };
 }

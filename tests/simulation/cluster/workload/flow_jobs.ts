@@ -30,8 +30,8 @@ export class FlowJobs {
   readonly #cluster: SimulatedCluster;
   readonly #queue: QueueHandle<FlowData>;
   /**
-   * Whether child results expire before most parents read them. If so, no parent is cancelled,
-   * because a repeated cancel needs the results.
+   * Whether child jobs' results expire before most parents read them. If so, the workload cancels
+   * no parent, because repeating a cancel needs those results.
    */
   readonly #hasShortTtl: boolean;
   /**
@@ -85,7 +85,8 @@ export class FlowJobs {
     await eventually("parents do not finish", async () => {
       for await (const { ref, data, dueAt } of queue.jobs("parked", CALL)) {
         if (data?.kind === "endless" && data.children) await queue.job(ref!).cancel(CALL);
-        // Stop waiting for a job whose due time is far away because a leader's clock was ahead.
+        // Note a job that is due far in the future because a leader's clock was ahead: the loop
+        // must not wait for it.
         else isLate ||= scheduler.hasClockJumped && +dueAt! > scheduler.wallMs() + 60_000;
       }
       // Cancel cancelled parents again: a cancel whose outcome was unknown may not have reached the

@@ -17,7 +17,7 @@ export interface JobLife {
   readonly maxAttempts: number;
   /** When `add` was called. */
   readonly addedMs: number;
-  /** `cancelSentMs`: when `cancel` was first called. `cancelledMs`: when it first returned true. */
+  /** When `cancel` was first called for the job; `cancelledMs` is when it first returned true. */
   readonly cancelSentMs: number;
   readonly cancelledMs: number;
   readonly runs: readonly Run[];
@@ -86,7 +86,8 @@ function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
     if (!errors.some((error) => error.attempt === attempt)) yield `lacks error ${attempt}`;
   }
   if (state === "dead" && (!addedAt || !info.error)) yield "is dead without addedAt or error";
-  // Require `startedAt` unless a claim expired: a worker's report after that carries no start time.
+  // A job that ran once must have `startedAt`, unless a claim expired: the outcome that a worker
+  // reports after the expiry carries no start time.
   if (!startedAt && !errors.some(({ message }) => isLapse(message)) && runs.length === 1) {
     if (runs[0]!.host.faults.length === 0) yield "has no startedAt";
   }
@@ -99,8 +100,8 @@ function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
 function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
-  // A worker reports a start before calling the handler only if the job's previous worker was lost.
-  // So only such a job can use up an attempt without a handler call.
+  // Only a job whose previous worker was lost can use up an attempt without a handler call, because
+  // only then does a worker report the start before it calls the handler.
   for (const { job: { attempts }, startMs } of runs) {
     if (attempts === 1 || hasRun(attempts - 1) || startMs - addedMs >= 2 * claimMs) continue;
     yield `used attempt ${attempts - 1} without a handler`;

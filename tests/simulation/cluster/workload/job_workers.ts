@@ -48,7 +48,7 @@ export interface Run {
   outcome: "running" | "returned" | "threw";
   /** When the job's abort signal fired, if the handler listens to it. */
   abortedMs: number;
-  /** Whether `stop()` fired the signal. */
+  /** Whether the job's abort signal fired because its worker was being stopped. */
   wasStopped: boolean;
 }
 
@@ -132,8 +132,8 @@ export class JobWorkers {
     this.hosts.push(this.#current[slot] = host);
     process.after(delayMs, async () => {
       let lacking: { startMs: number; endMs: number } | null = null;
-      // Record time without a token as a worker fault: the worker then cannot open the stream on
-      // which it reports.
+      // Count the time that a worker has no token as a fault of its process: it cannot open a
+      // stream to report on its jobs meanwhile.
       const onStatus = ({ state, error }: ClientStatus): void => {
         if (state === "connected" && lacking !== null) {
           [lacking.endMs, lacking] = [this.#nowMs, null];

@@ -20,7 +20,7 @@ interface Delivery {
   readonly key: string | undefined;
   readonly askedMs: number;
   readonly answeredMs: number;
-  /** Until when the claim was known to be valid. */
+  /** The time until which the claim was known to be valid. */
   untilMs: number;
 }
 

@@ -57,7 +57,7 @@ const expireKey: Routine = async (client, key, { scheduler }) => {
   }
 };
 
-/** In a new group, delays or dead-letters the first job, then seeks and deletes the group. */
+/** Tests a new group: delays or dead-letters its first record, then seeks and deletes the group. */
 const manageGroup: Routine = async (client, name, { scheduler }) => {
   const { random } = scheduler;
   const group = client.stream(QUEUE).group(name);

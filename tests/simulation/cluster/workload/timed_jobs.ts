@@ -20,7 +20,7 @@ interface Add {
   readonly id: string | undefined;
   /** Unix time before which the job must not be appended to the stream. */
   readonly dueMs: number;
-  /** Allowed numbers of occurrences of the job in the stream. */
+  /** How many times the job may appear in the stream, such as `[0, 1]` if that is uncertain. */
   expected: readonly number[];
 }
 
@@ -140,8 +140,8 @@ export class TimedJobs {
     const data = `job-${this.#adds.size}`;
     const isAbsolute = delayMs > 0 && this.#cluster.scheduler.random.chance(0.5);
     const at = this.#cluster.scheduler.wallMs() + delayMs;
-    // Require no due time yet for a relative delay: it counts from the leader's clock, which may be
-    // wrong.
+    // With a relative delay, expect no particular due time until the add has returned: the delay
+    // counts from the leader's clock, which may be wrong.
     const add = { id, dueMs: isAbsolute ? at : 0, expected: [0, 1] };
     this.#adds.set(data, add);
     const job = await this.#queue.add(data, {
@@ -157,8 +157,8 @@ export class TimedJobs {
   async #cancel(delayMs: number): Promise<void> {
     const { scheduler } = this.#cluster;
     const { job, add, data } = await this.#add(undefined, delayMs);
-    // Allow the record to exist: cancelling a job that has already fired leaves its record in the
-    // stream.
+    // Accept 0 or 1 records until the cancel returns: if the delayed job was already appended to
+    // the stream, cancelling it leaves the record there.
     add.expected = [0, 1];
     const wasHandled = this.#handled.has(data);
     const isCancelled = await job.cancel(CALL);
@@ -210,9 +210,7 @@ export class TimedJobs {
     this.#check(!isComplete || ticks.at(-1)!.tickMs >= lastMs, "the last ticks are missing");
   }
 
-  /**
-   * Whether a record was not appended early, allowing for a clock set back just before the append.
-   */
+  /** Whether a job appended at `timeMs` was due, allowing for a clock set back just before. */
   #wasDue(dueMs: number, timeMs: number): boolean {
     return timeMs >= dueMs ||
       this.#cluster.scheduler.clockSteps.some(({ fromMs, toMs }) =>

@@ -14,7 +14,7 @@ import { eventually, ignoreFailedCall } from "./liveness.ts";
 import type { Period } from "../scheduler.ts";
 
 const CALL = { timeoutMs: CALL_MS };
-/** Longer than a run and any jump of a clock. */
+/** A day, which is longer than a simulation run plus any clock jump in it. */
 const DAY_MS = 86_400_000;
 const SETTINGS = { retentionMs: 2000, resultTtlMs: DAY_MS, attempts: 2 };
 const PADDING = " ".repeat(300);
@@ -75,7 +75,7 @@ export class WorkedJobs {
     await this.#watched(random.pick<() => Promise<unknown>>([
       () => addAny(),
       () => addAny({ id: `id-${random.below(4)}`, dedupeMs: 0, delayMs: random.pick([0, 300]) }),
-      // Add a batch of fast jobs, which makes the workers prefetch the job that is added with them.
+      // Add fast jobs along with a random one, so that the workers prefetch the random one.
       async () => {
         const fast = Array.from({ length: random.pick([1, 10]) }, () => this.add("plain", 0));
         const [last] = await Promise.all([addAny(), ...fast]);
@@ -145,7 +145,8 @@ export class WorkedJobs {
   /** Waits until every job has ended, checks them, and retries the dead ones. */
   async finish(): Promise<void> {
     this.workers.isDraining = true;
-    // Reapply the attempt limit, which the deadlines assume and a power loss may have erased.
+    // Configure the queue again: a power loss may have erased its attempt limit, on which the
+    // deadlines below rely.
     await this.start();
     for (const job of this.#added.filter(({ isParked }) => isParked)) {
       await eventually("no promotion", () => this.#promote(job).then(() => null));
@@ -194,13 +195,14 @@ export class WorkedJobs {
       .catch((error) => error instanceof JobError ? error.code : ignoreFailedCall(error));
     if (outcome === null) return;
     const info = await this.inspect(job);
-    // A job reported as dead may have changed state since; `inspect` validates that transition.
+    // If waiting for the result reported the job as dead, its state may have changed since;
+    // `inspect` checks that the change is legal.
     const isSame = outcome === (info?.result ?? `job_${info?.state}`) ||
       (outcome === "job_dead" && job.ended !== null && info?.errors !== undefined);
     this.#check(isSame, `the result of ${job.data.name} is ${outcome}, but it is ${info?.state}`);
   }
 
-  /** Runs calls, and notes an outage if they fail or are slow. */
+  /** Runs `calls`, and records their duration as an outage if they fail or are slow. */
   async #watched(calls: () => Promise<unknown>): Promise<void> {
     const startMs = performance.now();
     const hasFailed = await calls().then(() => true, ignoreFailedCall) === null;
@@ -250,7 +252,8 @@ export class WorkedJobs {
     }
     for (const name of this.#duplicates) this.#check(!runs.has(name), `the duplicate ${name} ran`);
     for (const { label, startMs, host } of [...runs.values()].flat()) {
-      // Allow for a delivery in flight: the slowest packet takes twenty times the usual latency.
+      // Let jobs start for a while after `pause()` returned, since a delivery may be in flight: the
+      // slowest packet takes twenty times the usual latency.
       const pause = this.#pauses.find((pause) =>
         startMs > pause.startMs + 20 * latencyMs && startMs < pause.endMs
       );
@@ -286,7 +289,7 @@ export class WorkedJobs {
   }
 }
 
-/** Repeats `problem` for each job until it returns `null`, 32 jobs at a time. */
+/** Polls `problem` for each job until it returns `null` (no problem), 32 jobs at a time. */
 async function forEach(jobs: readonly Added[], problem: (job: Added) => Promise<string | null>) {
   for (let at = 0; at < jobs.length; at += 32) {
     const some = jobs.slice(at, at + 32);

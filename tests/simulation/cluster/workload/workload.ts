@@ -304,7 +304,7 @@ export class Workload {
     }
   }
 
-  /** Follows the cache; returns why the watch ended. */
+  /** Watches the cache and copies its contents to `#watched`; returns why the watch ended. */
   async #watch({ client }: Caller): Promise<unknown> {
     const open = () => client.cache(CACHE).watch({ prefix: "", retained: true });
     const watch = await poll(open, { what: "a watch", everyMs: 1000, deadlineMs: Infinity });
