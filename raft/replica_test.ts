@@ -25,7 +25,7 @@ function machines(count: number): KeyValueMachine[] {
   return Array.from({ length: count }, () => new KeyValueMachine());
 }
 
-/** The state machine's answer to a proposal; without one, a word for what happened instead. */
+/** A proposal's response from the state machine, or else the kind of its outcome or refusal. */
 function answerOf(outcome: Outcome | string | undefined): KeyValueAnswer | string | undefined {
   if (typeof outcome !== "object") return outcome;
   if (outcome.kind !== "applied") return outcome.kind;
@@ -142,7 +142,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   const group = new ReplicaGroup(seen.map(watched), EVERY_TEN);
   let sequence = 0;
   const write = (id: number, hours: number) => {
-    // The client's timestamp is ignored.
+    // The proposer's `nowMs` must be ignored: the leader timestamps the command.
     const command = sealed(put("a"), { sequence: ++sequence, nowMs: 99 * hour });
     assertEquals(answerOf(group.propose(id, command, hours * hour)), { value: "" });
   };
@@ -154,7 +154,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   group.wait();
   const clocks = [10, 10, 10, 11, 11, 11, 12, ...Array(10).fill(12)];
   assertEquals(seen, [clocks, clocks, clocks]);
-  // The clock survives log compaction.
+  // The replicated clock survives a restart from a snapshot: it does not go back.
   group.stop(3);
   const after: number[] = [];
   assert(group.start(3, watched(after)).applied > 9);
@@ -230,7 +230,7 @@ Deno.test("raft bug 34: an unknown command halts only the older build", () => {
   assertEquals([resumed.halted, newer.get("n"), newer.get("a")], [false, "1", "3"]);
 });
 
-Deno.test("raft bug 34: an older build halts at a snapshot that it does not know", () => {
+Deno.test("raft bug 34: an older build halts at a snapshot that needs a newer build", () => {
   const group = new ReplicaGroup(machines(3), EVERY_TEN);
   group.elect(1);
   group.stop(3);

@@ -7,9 +7,7 @@ export const KAFKA_FEATURE = "deno_kafka";
 /** Each tenant's hidden cache, which holds its Kafka groups and their committed offsets. */
 export const KAFKA_GROUPS = { namespace: "__felix", cache: "kafka-groups", shards: 16 } as const;
 
-/**
- * Whether a namespace is the hidden Kafka one, which native requests and listings cannot access.
- */
+/** Whether this is the hidden Kafka namespace, which native requests and listings exclude. */
 export function isHiddenNamespace(namespace: string): boolean {
   return namespace === KAFKA_GROUPS.namespace;
 }

@@ -43,8 +43,8 @@ export class ReplicaInventory {
   }
 
   /**
-   * If the root is a copy, or an operator has marked it as restored, marks the replicated logs
-   * among `directories` as unverified. Resolves to their number.
+   * If the data directory is a file-level copy, or an operator has marked it as restored, marks the
+   * replicated logs among `directories` as possibly lacking records. Resolves to their number.
    */
   async detectRestore(directories: Iterable<string>): Promise<number> {
     const recorded = this.#disk.list(this.#path)?.filter((name) => name.startsWith(IDENTITY)) ?? [];
@@ -64,10 +64,7 @@ export class ReplicaInventory {
     return this.#exists(this.#entryOf(directory));
   }
 
-  /**
-   * The reason why a log that is about to be opened may lack its newest records; `null` if there is
-   * no sign of loss.
-   */
+  /** Before a log is opened: why it may lack its newest records; `null` if there is no sign. */
   async findLostTail(directory: string): Promise<string | null> {
     const names = this.#disk.list(directory) ?? [];
     if (names.includes(UNVERIFIED)) return "it was restored or found incomplete earlier";
@@ -104,8 +101,8 @@ export class ReplicaInventory {
   }
 
   /**
-   * Removes the recorded base offsets. Call it after an older release, which does not maintain
-   * them, has used the root.
+   * Removes the logs' `base.OFFSET` files. Call it after an older release, which does not update
+   * them, has used the data directory.
    */
   async forgetBases(directories: Iterable<string>): Promise<void> {
     if (this.#disk.list(this.#path) === null) return;

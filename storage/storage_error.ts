@@ -71,9 +71,7 @@ export class TrimmedError extends StorageError {
   }
 }
 
-/**
- * A conditional append found that the log's tail is not the expected offset; nothing was written.
- */
+/** A conditional append found the log's tail at an unexpected offset; nothing was written. */
 export class OffsetMismatchError extends StorageError {
   override readonly name = "OffsetMismatchError";
 

@@ -293,7 +293,7 @@ export class LogStore {
     this.#bound(slot);
   }
 
-  /** Sizes segments for the retention policy without waiting for the first retention pass. */
+  /** Sets the log's segment size from its retention policy, ahead of the first retention pass. */
   #bound({ log, retention }: Slot): void {
     if (log !== null) log.segmentBytes = partBytes(retention, this.settings.segmentBytes);
   }
@@ -360,10 +360,7 @@ export class LogStore {
     this.onRetained?.();
   }
 
-  /**
-   * Closes every log and releases the lock. Throws an `AggregateError` of any failures, after
-   * trying them all.
-   */
+  /** Closes every log and releases the lock, then throws an `AggregateError` of any failures. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -384,7 +381,8 @@ export class LogStore {
   #of(kind: LogKind, key: ShardKey): LogEnvironment {
     const { settings } = this.#environment;
     const fsync = this.#fsyncOf[kind] ?? settings.fsync;
-    // Group and dead-letter logs may use the disk reserve: their acks let retention free space.
+    // Group and dead-letter logs may use the disk reserve: recording consumers' acks there lets
+    // retention free space.
     const isExempt = kind === "groups" || kind === "dead-letters" || this.#mayUseReserve(key);
     const reserve = isExempt ? {} : { reserve: this.reserve };
     return { ...this.#environment, ...reserve, settings: { ...settings, fsync } };

@@ -135,7 +135,7 @@ eachTransport(
       }, "the writer learns of the cancel");
       assertEquals(code, "stream_stopped");
       assertEquals((await failureOf(near.write(bytesOf("x")))).code, "stream_stopped");
-      // The other half is unaffected.
+      // The opposite direction of the stream still works.
       await far.write(bytesOf("still here"));
       await far.finish();
       assertEquals(textOf(await readAll(near)), "still here");

@@ -1,5 +1,5 @@
 /**
- * The quiche engine: client certificates, window sizes and resets.
+ * The QUIC engine built on quiche: it supports client certificates, window sizes and resets.
  * @module
  */
 import "./quiche/packages.ts";

@@ -30,10 +30,7 @@ export interface SendStream {
    * `connection_closed`, `stream_closed` (after `finish`)
    */
   write(bytes: Uint8Array): Promise<void>;
-  /**
-   * Ends the stream cleanly (FIN) after all earlier writes; resolves when the engine has accepted
-   * the FIN.
-   */
+  /** Sends a FIN after all earlier writes; resolves when the engine has accepted it. */
   finish(): Promise<void>;
   /**
    * Ends the stream at once. quiche and TCP send RESET_STREAM with `applicationCode`; the native
@@ -47,9 +44,7 @@ export interface ByteStream extends ReceiveStream, SendStream {}
 
 /** Why and how a connection ended. */
 export interface CloseInfo {
-  /**
-   * `local`: this side closed the connection. `peer`: the peer did. `lost`: it timed out or broke.
-   */
+  /** `local`: this side closed the connection; `peer`: the peer did; `lost`: timeout or failure. */
   readonly by: "local" | "peer" | "lost";
   /** Application close code; 0 where there is none. */
   readonly applicationCode: number;
@@ -130,9 +125,7 @@ export interface CommonOptions {
   readonly connectionWindowBytes?: number;
   /** Receive window of a stream in bytes. The native engine does not support it. */
   readonly streamWindowBytes?: number;
-  /**
-   * Bytes that may be queued for the socket before writes block. TCP engine only; default 512 KiB.
-   */
+  /** Bytes that may be queued for the socket before writes block. TCP only; default 512 KiB. */
   readonly sendWindowBytes?: number;
 }
 
@@ -146,10 +139,7 @@ export interface ListenOptions extends CommonOptions {
   readonly cert: string;
   /** Private key in PEM (PKCS #8). */
   readonly key: string;
-  /**
-   * CA in PEM: clients must present a certificate issued by it. The native engine does not support
-   * it.
-   */
+  /** PEM CA that must have issued each client's certificate. Unsupported by the native engine. */
   readonly clientCa?: string;
   /**
    * IANA names of the TLS 1.3 cipher suites that clients may use; a handshake that negotiates

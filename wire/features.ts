@@ -86,8 +86,5 @@ export const FEATURE_HI_SUBSCRIBE_END = 0x80;
 /** Second feature word: supports `ack_durability` on `stream_shards_view`. */
 export const FEATURE_HI_ACK_DURABILITY = 0x100;
 
-/**
- * Bit of `deno_features`, which is specific to this implementation: JSON publishes may have
- * `blocks`.
- */
+/** Bit of `deno_features` (this implementation only): JSON publishes may have `blocks`. */
 export const DENO_FEATURE_JSON_BLOCKS = 0x01;

@@ -66,7 +66,7 @@ Deno.test("feature bits match the specification and are distinct and unsigned", 
   assertEquals([low.length, high.length], [32, 9]);
   assertEquals(low.reduce((all, [, bit]) => all + bit, 0), 0xffff_ffff);
   assertEquals(high.reduce((all, [, bit]) => all + bit, 0), 0x1ff);
-  // The published Python client offers every feature but these three (spec/wire.md §3.6).
+  // The published Python client offers all but three features (spec/wire.md §3.6).
   const { FEATURE_ACK_ON_COMMIT, FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } = features;
   const offered = 0xffff_ffff - FEATURE_ACK_ON_COMMIT - FEATURE_GROUP_PUBLISHER -
     FEATURE_RECORD_TIMESTAMPS;

@@ -29,7 +29,7 @@ function hash(key: Uint8Array, into: Halves): void {
   into.low = low;
 }
 
-/** `a * b` modulo 2^64, both in halves. */
+/** Multiplies `value` in place, modulo 2^64, by the number with 32-bit halves `high` and `low`. */
 function multiply(value: Halves, high: number, low: number): void {
   const aLow = value.low & 0xffff;
   const aHigh = value.low >>> 16;
@@ -68,17 +68,14 @@ export function fnv1a64(key: Uint8Array): bigint {
   return toBigInt(value);
 }
 
-/** The finalizer that follows FNV-1a. */
+/** Mixes the bits of a key's FNV-1a hash before the hash is mapped to a shard. */
 export function finalize(value: bigint): bigint {
   const halves = { high: Number(value >> 32n), low: Number(value & 0xffff_ffffn) };
   mix(halves);
   return toBigInt(halves);
 }
 
-/**
- * Jump consistent hash (Lamping and Veach). The floating-point operations must stay in exactly this
- * order.
- */
+/** Jump consistent hash (Lamping and Veach). Do not reorder the floating-point operations. */
 function jump(value: bigint, shards: number): number {
   let key = value;
   let bucket = -1;

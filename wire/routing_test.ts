@@ -33,7 +33,7 @@ function referenceJump(value: bigint, shards: number): number {
 }
 
 const keys = fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ maxLength: 300 }));
-/** Shard counts, including those around the switch to BigInt arithmetic. */
+/** Shard counts, including those near 2^20, above which the modulo is computed with BigInt. */
 const widths = fc.oneof(
   fc.integer({ min: 2, max: 100 }),
   fc.integer({ min: 2, max: 0xffff_ffff }),

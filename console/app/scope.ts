@@ -12,9 +12,7 @@ export interface Scope {
   readonly namespace: string;
   readonly admin: AdminClient;
   readonly client: () => Promise<FelixClient>;
-  /**
-   * Returns the broker client's view of this namespace, for access to streams, queues and caches.
-   */
+  /** Resolves to the broker client for this namespace's streams, queues and caches. */
   readonly data: () => Promise<NamespaceView>;
   /** Builds the URL fragment of a page in this namespace. */
   readonly link: (...parts: readonly string[]) => string;

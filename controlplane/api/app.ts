@@ -73,7 +73,7 @@ function addDocuments(app: OpenAPIHono<ApiVariables>, version: string): void {
     type: "http",
     scheme: "bearer",
   });
-  // Built once, on first use: the route is unauthenticated and unthrottled.
+  // Cache the OpenAPI document: its route is unauthenticated and unthrottled.
   let document: ReturnType<typeof app.getOpenAPI31Document> | null = null;
   const described = () =>
     document ??= app.getOpenAPI31Document({

@@ -92,7 +92,7 @@ function pathOf(request: Context): string {
   return request.req.path.replace(/[^/]*(?:@|%40)[^/]*/g, "...").slice(0, MAX_TEXT);
 }
 
-/** The server passes the connection info as the request's `env`. */
+/** The client's IP address, from the connection info that the server passes as `env`. */
 function remoteOf(surroundings: unknown): string | undefined {
   const { remoteAddr } = (surroundings ?? {}) as { remoteAddr?: { hostname?: string } };
   return remoteAddr?.hostname;

@@ -50,7 +50,7 @@ Deno.test("minting a token is deterministic", async () => {
   });
 });
 
-/** Made with python3's `cryptography` from the RFC's seed. */
+/** The expected token signature, computed with Python's `cryptography` from `RFC_KEY`'s seed. */
 const SIGNATURE =
   "kMOVNayrADkz9FcwOKfxFETiUAv73bd9Z_GuJVOrPC-OUk6j4u035Rd8xfQYMGL7H0GEKSNOaWJiz3AuHbGXAw";
 

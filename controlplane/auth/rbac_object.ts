@@ -120,7 +120,7 @@ function isSegment(segment: string): boolean {
   return segment === "*" || (segment !== "" && !/[:*]/.test(segment));
 }
 
-/** Whether only `*` follows a `*`: granting one name across all namespaces is not allowed. */
+/** Whether every segment after a `*` is `*` too; one name in all namespaces is invalid. */
 function starsTrail(path: readonly string[]): boolean {
   const first = path.indexOf("*");
   return first < 0 || path.slice(first).every((name) => name === "*");

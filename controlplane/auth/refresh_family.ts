@@ -22,7 +22,7 @@ export function spend(held: RefreshToken, request: RotationRequest, nowMs: numbe
   const { token_id, secret_hash, reuse_grace_secs, replacement } = request;
   const shown = { token_id, secret_hash };
   if (token_id === held.token_id) {
-    // These are hashes of random secrets, so a timing leak reveals nothing useful.
+    // A plain comparison is safe: these are hashes of random secrets, so timing reveals nothing.
     if (secret_hash !== held.secret_hash) return { outcome: "bad_secret" };
     const previous = { ...shown, spent_at_millis: nowMs };
     return { outcome: "rotated", replacement: { ...held, ...replacement, previous } };

@@ -21,7 +21,7 @@ export interface PublishedJwk {
   readonly alg: "EdDSA";
   readonly use: "sig";
   readonly crv: "Ed25519";
-  /** 32 bytes, base64url. */
+  /** The Ed25519 public key: 32 bytes, base64url. */
   readonly x: string;
 }
 
@@ -61,7 +61,7 @@ export function verifyingKeys(keys: TenantKeys): SigningKey[] {
   return [keys.current, ...keys.previous];
 }
 
-/** The document that brokers fetch (spec/auth.md §3.1). */
+/** The JWKS document, with a tenant's public keys, that brokers fetch (spec/auth.md §3.1). */
 export function publishedKeys(keys: TenantKeys): { readonly keys: readonly PublishedJwk[] } {
   return { keys: verifyingKeys(keys).map(publishedJwk) };
 }

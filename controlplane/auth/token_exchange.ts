@@ -177,7 +177,7 @@ export class TokenExchange {
     const permissions = userPermissions(tenant, held, wanted);
     const keys = state.signingKeys(tenant);
     if (keys === null) throw notReady();
-    // The prefix keeps a caller from posing as a credential or an identity provider's principal.
+    // Prefix `user:`, so that a caller cannot pose as a credential or an identity provider's user.
     const names = { tenant, subject: `user:${user}`, actor, credentialIds };
     const times = { issuedAtSeconds: nowSeconds(), ttlSeconds };
     const content = { audience: "felix-broker", ...names, permissions, ...times } as const;

@@ -28,7 +28,7 @@ export function fitPermissions(
     if (contained) continue;
     retained.add(permission);
     bytes += bytesOf(permission);
-    // Exit early to bound the quadratic comparison.
+    // Stop once the permissions exceed the token's size budget; that bounds this quadratic loop.
     if (bytes > budgetBytes) return null;
   }
   return permissions.filter((permission) => retained.has(permission));

@@ -40,7 +40,7 @@ export type Rotation =
   | { readonly outcome: "rotated"; readonly replacement: RefreshToken }
   /** No such login exists. */
   | { readonly outcome: "refused" }
-  /** The secret was wrong; the login is revoked. */
+  /** The refresh token's secret was wrong, so its login has been revoked. */
   | { readonly outcome: "bad_secret" }
   /** The token was already used; the login is revoked. */
   | {

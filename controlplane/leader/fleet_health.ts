@@ -55,7 +55,7 @@ export class FleetHealth {
     const bases: number[] = [];
     let voters = 0;
     for (const node of nodes) {
-      // The workers of a machine share its clock, and have one vote.
+      // Skip additional workers: a machine has one clock, so it counts once toward the majority.
       if (node.status.lifecycle === "left" || workerOf(node.node_id) > 1) continue;
       const reported = this.#of(node);
       const clock = reported?.report?.clock;

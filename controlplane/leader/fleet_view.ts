@@ -67,9 +67,7 @@ export class FleetView {
     return isNewStep || this.clockOffsetMs !== 0 ? Math.floor(wallMs - offsetMs) : wallMs;
   }
 
-  /**
-   * Returns a function that looks up a broker; it yields `undefined` without recent leader data.
-   */
+  /** Returns a lookup of the leader's data on a broker; it yields `undefined` if that is stale. */
   reader(): (node: Node) => HeardNode | undefined {
     const { leads } = this.#store;
     const nodes = leads ? new Map(this.#snapshot().nodes) : this.#nodes;
@@ -100,8 +98,8 @@ export class FleetView {
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
     }
-    // If the local clock was marked wrong, check whether it has been corrected. That needs no
-    // majority of brokers, unlike marking it wrong.
+    // The brokers' majority time is unknown. If this member's wall clock was found wrong earlier,
+    // compare it with the last known majority time, advanced by the monotonic clock.
     if (this.clockOffsetMs !== 0) this.#setOffset(wallMs() - nowMs() - this.#baseMs!);
   }
 

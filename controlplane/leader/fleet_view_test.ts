@@ -53,7 +53,7 @@ Deno.test("no clock offset is reported if the only two brokers' clocks disagree"
   assertEquals(await (await open(2)).beat(HOUR_MS, 0), [null, null]);
 });
 
-Deno.test("a single broker cannot change the clock that tokens expire by", async () => {
+Deno.test("one broker's wrong clock does not change the cluster's time", async () => {
   const { fleet, beat } = await open(1);
   await beat(-HOUR_MS);
   await fleet.refresh();

@@ -30,7 +30,7 @@ export interface FleetTerms {
 export interface HeartbeatAnswer extends FleetTerms {
   readonly node_id: string;
   readonly lifecycle: Lifecycle;
-  /** How far the reported clock is ahead of the majority; `null`: no majority agrees. */
+  /** Milliseconds by which the broker's clock is ahead of most brokers'; `null`: they disagree. */
   readonly clock_offset_ms?: number | null;
 }
 
@@ -100,7 +100,8 @@ export class Heartbeats {
     const leadership = this.#leadership;
     await this.#store.barrier();
     const lifecycle = this.#lifecycleOf(beat);
-    // A new leader may already be expiring brokers without having seen this heartbeat.
+    // Fail if leadership changed meanwhile: the new leader has not seen this heartbeat, and may
+    // already be expiring the broker.
     if (this.#store.reign !== leadership) throw new StoreUnavailable("the leader has changed");
     const answer = { node_id: beat.node_id, lifecycle, ...this.terms };
     const clock = beat.health?.clock;

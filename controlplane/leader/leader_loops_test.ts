@@ -110,7 +110,7 @@ Deno.test("the next shard move starts as soon as the previous one ends", async (
   await loops.stop();
 });
 
-Deno.test("a control plane stall does not count as broker silence", async () => {
+Deno.test("brokers do not expire because the control plane itself was stalled", async () => {
   let [nowMs, checks] = [0, 0];
   const { store, loops } = await open(() => (checks++, nowMs), 1);
   const liveAfter = async (ms: number) => {

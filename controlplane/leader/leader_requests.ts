@@ -41,7 +41,7 @@ export class LeaderRequests {
   async #answer(bytes: Uint8Array): Promise<Answer> {
     const { name, question } = JSON.parse(new TextDecoder().decode(bytes));
     const answer = this.#answers.get(name);
-    // During a rolling upgrade the leader may run an older build.
+    // An unknown request name means that this leader runs an older build (a rolling upgrade).
     if (answer === undefined) {
       return { unavailable: true, message: `the leader does not support ${name}` };
     }

@@ -38,14 +38,14 @@ export function answerRemovals(desk: LeaderRequests, store: MetadataStore): Remo
   return desk.add("remove_member", async ({ id, isDryRun }: RemovalRequest) => {
     await confirmQuorum(store, id);
     if (isDryRun) return null;
-    // Record the removal first, so that the member cannot rejoin in between.
+    // Ban the member's id before removing it from Raft, so that it cannot rejoin in between.
     await store.write(removalOf(id));
     await store.removeMember?.(id);
     return null;
   });
 }
 
-/** Lets the leader create administrators for callers that have the peer token. */
+/** Registers the leader's handler that creates an administrator for a holder of the peer token. */
 export function answerAdministrators(
   desk: LeaderRequests,
   store: MetadataStore,

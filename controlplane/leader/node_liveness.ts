@@ -16,7 +16,7 @@ export interface LivenessSettings {
 
 /** Clocks in milliseconds. */
 export interface Clocks {
-  /** Monotonic. */
+  /** Monotonic time, in milliseconds. */
   readonly nowMs: () => number;
   /** Unix time. */
   readonly wallMs: () => number;

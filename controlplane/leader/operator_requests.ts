@@ -96,7 +96,7 @@ export class OperatorRequests {
     this.evict = desk.add("evict", (request: EvictRequest) => this.#evict(request));
     this.abandon = desk.add(
       "abandon",
-      // Members that run an earlier release send only the shard key.
+      // Members on an earlier release send a bare shard key instead of an `AbandonRequest`.
       (asked: AbandonRequest | ShardKey) => {
         const { key, kept } = "key" in asked ? asked : { key: asked, kept: null };
         return this.#carryOut((input) =>

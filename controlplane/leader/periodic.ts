@@ -21,9 +21,7 @@ export class Periodic {
     this.#arm(everyMs);
   }
 
-  /**
-   * Schedules a run soon. If a run is in flight, the next follows after a pause of equal length.
-   */
+  /** Schedules a run soon. If one is in flight, the next waits for as long as that one took. */
   wake(): void {
     if (this.#stopped || this.#again) return;
     this.#again = true;

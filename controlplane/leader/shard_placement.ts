@@ -96,7 +96,7 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
-  /** The value of `changeCountOf` at the last pass; `null` if that pass had work to do. */
+  /** The metadata's change count at the last placement pass; `null` if that pass had work. */
   #restingAt: number | null = null;
 
   constructor(options: PlacementOptions) {
@@ -133,7 +133,10 @@ export class ShardPlacement {
     };
   }
 
-  /** Default features that the brokers support but an operator has yet to enable. */
+  /**
+   * Fleet features that a new cluster enables by itself, but that this one has not enabled although
+   * its brokers support them.
+   */
   pendingFeatures(): string[] {
     const { state } = this.#options.store;
     if (state.generations.size === 0) return [];
@@ -172,7 +175,7 @@ export class ShardPlacement {
     }
   }
 
-  /** In a new cluster, enables the default features that its first brokers support. */
+  /** In a new cluster, enables the `FROM_THE_START` fleet features that all its brokers support. */
   async #enableFirst(): Promise<void> {
     const { store } = this.#options;
     const { generations, streams, caches, features } = store.state;

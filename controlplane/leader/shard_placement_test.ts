@@ -157,7 +157,7 @@ Deno.test("a placement plan is discarded on a Raft leader change or a pause", as
   assertEquals(state.assignments.size, 1000);
 });
 
-Deno.test("replication starts enabled only if all initial brokers support it", async () => {
+Deno.test("replication is enabled by default only if all brokers support it", async () => {
   const store = await fleet();
   const [streams, caches] = ["replicated_streams", "replicated_caches"];
   for (const node of ["n1", "n2"]) await register(store, node, [streams!, "other"]);

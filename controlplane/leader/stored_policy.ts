@@ -5,7 +5,7 @@ import type { PlacementPolicy } from "../placement/input.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { bridgesOf, storedNumber } from "../state/commands/setting_commands.ts";
 
-/** Policy fields that can be stored as cluster settings, by their configuration file key. */
+/** Maps each setting that can be stored cluster-wide to its `PlacementPolicy` field. */
 export const POLICY_SETTINGS = {
   max_concurrent_shard_moves: "maxConcurrentMoves",
   max_shard_moves_per_node: "maxMovesPerNode",

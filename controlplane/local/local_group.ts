@@ -7,9 +7,7 @@ import { variablesOf } from "./local_members.ts";
 import type { LocalGroup } from "./local_members.ts";
 
 const RESTART_MS = 1000;
-/**
- * Deno flags for a bundle, which must ignore the configuration of the project that installed it.
- */
+/** Deno flags that make a bundle ignore the configuration of the project that installed it. */
 const BUNDLED = ["--no-config", "--unstable-no-legacy-abort"];
 
 /** The local control plane members to run, and callbacks for their starts and errors. */

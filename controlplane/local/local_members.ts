@@ -6,9 +6,7 @@ import { RealDisk } from "@felix/storage";
 import { randomBytes } from "node:crypto";
 import { join } from "@std/path";
 
-/**
- * Start of the port range; below the ephemeral ports, so that they are still free after a restart.
- */
+/** First port to use; below the ephemeral range, so the ports are still free after a restart. */
 const FIRST_PORT = 20_000;
 const PORTS = 12_000;
 const ATTEMPTS = 100;

@@ -21,7 +21,7 @@ Deno.test("a local group restarts with the same ports, secrets and size", async 
 
 Deno.test("groups that start together get distinct, free ports", async () => {
   await using folder = await temporaryFolder();
-  // The first group is not listening yet when the second probes.
+  // The first group has chosen its ports, but does not listen yet, when the second picks its own.
   const [one, other] = [0.1, 0.2].map((chance) =>
     portsOf(openLocalGroup(`${folder.path}/${chance}`, 3, () => chance))
   );

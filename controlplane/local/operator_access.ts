@@ -55,9 +55,7 @@ export class OperatorAccess {
     void this.#renew();
   }
 
-  /**
-   * Rewrites `controlplane.json` with the current process ids, once the control plane is reachable.
-   */
+  /** Rewrites `controlplane.json` with current process ids, if the control plane is up yet. */
   refresh(): void {
     if (!this.#isOpen || this.#isClosed) return;
     const { group, pids, scheme } = this.#options;
@@ -99,7 +97,7 @@ export class OperatorAccess {
         againMs = Math.min(tokens[0]![1].expires_in * 500, 2 ** 31 - 1);
       }
     } catch (error) {
-      // A full disk is no reason to stop serving.
+      // Report the failure to write a token file, as on a full disk, and keep serving.
       this.#options.err(`controlplane: an operator's token cannot be written: ${error}\n`);
     }
     this.#timer = setTimeout(() => void this.#renew(), againMs);

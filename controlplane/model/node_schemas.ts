@@ -34,7 +34,7 @@ export const NodeBody = z.object({
     lifecycle: LifecycleName,
     last_heartbeat_at_millis: Millis,
     registered_at_millis: Millis,
-    /** Grows with each registration. */
+    /** Counts the broker's registrations, to tell one run of the broker from the next. */
     incarnation: z.number().int(),
     /** The features that the broker supports, sorted; absent if there are none. */
     features: z.array(z.string()).readonly().optional(),
@@ -66,7 +66,7 @@ export const HealthReportBody = Machine.extend({
 export type HealthReport = z.infer<typeof HealthReportBody>;
 
 const NodeHealthBody = Machine.extend({
-  /** `offset_ms`: how far the clock is ahead of the majority; `null` if no majority agrees. */
+  /** `offset_ms`: how far the broker's clock is ahead of most brokers'; `null`: they disagree. */
   clock: z.object({ offset_ms: Millis.nullable(), is_wrong: z.boolean() }).optional(),
 }).openapi("NodeHealth");
 

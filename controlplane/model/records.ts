@@ -62,7 +62,7 @@ export interface ReplicaReport {
   readonly generation: number;
   /** Ids of the brokers whose replicas are caught up, sorted. */
   readonly caught_up: readonly string[];
-  /** Durable offset by node. */
+  /** Each replica's durable offset, by broker id. */
   readonly offsets: Readonly<Record<string, number>>;
   readonly leader_offset?: number;
   readonly drained: boolean;
@@ -75,7 +75,7 @@ export interface ReplicaReport {
    * true for the rest of the generation.
    */
   readonly settled?: boolean;
-  /** The next generation's number, if its voters are unchanged; it then starts out as `settled`. */
+  /** A later generation that inherits `settled` from this report, as it has the same voters. */
   readonly settled_next?: number;
 }
 
@@ -88,11 +88,11 @@ export interface HaltedCopy {
 
 /** A key that signs or verifies a tenant's tokens (spec/auth.md §3). */
 export interface SigningKey {
-  /** 32 lowercase hex digits. */
+  /** The key id: 32 lowercase hex digits. */
   readonly kid: string;
   /** Ed25519 seed of 32 bytes, base64url. Never exposed outside the replicated state. */
   readonly private_key: string;
-  /** 32 bytes, base64url. */
+  /** The Ed25519 public key: 32 bytes, base64url. */
   readonly public_key: string;
 }
 
@@ -137,18 +137,18 @@ export interface Narrowing {
  */
 export interface RefreshToken {
   readonly tenant_id: string;
-  /** 32 hex digits; the first 16 are derived from the principal. */
+  /** Id of the login (token family): 32 hex digits, of which 16 derive from the principal. */
   readonly family_id: string;
   readonly principal_id: string;
   readonly groups: readonly string[];
-  /** 64 hex digits. */
+  /** The refresh token's id: 64 hex digits. */
   readonly token_id: string;
   /** Hex SHA-256 of the secret. */
   readonly secret_hash: string;
   readonly issued_at_secs: number;
   readonly expires_at_secs: number;
   readonly narrowing: Narrowing | null;
-  /** The previous token, which a client that lost the response may present again. */
+  /** The refresh token that this one replaced; a client that lost the response may reuse it. */
   readonly previous?: {
     readonly token_id: string;
     readonly secret_hash: string;
@@ -160,7 +160,7 @@ export interface RefreshToken {
 export interface Credential {
   readonly tenant_id: string;
   readonly name: string;
-  /** Each `action:object`; sorted. */
+  /** The credential's permissions as `action:object` strings, sorted. */
   readonly permissions: readonly string[];
   /** Hex SHA-256 of the secret. */
   readonly secret_hash: string;

@@ -64,7 +64,7 @@ export const StreamBody = z.object({
   durable: z.boolean(),
   /** The region that its shards are confined to; absent: any. */
   region: z.string().trim().min(1).max(253).optional(),
-  /** Absent: `modulo`. */
+  /** How keys map to shards; default `modulo`. */
   routing: z.enum(["modulo", "jump_hash"]).optional(),
   replication_factor: Factor,
   retention: Retention,

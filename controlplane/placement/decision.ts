@@ -82,7 +82,7 @@ export function assign(
   };
 }
 
-/** The next assignment under the same leader. */
+/** The shard's next assignment: the same leader, with the given followers, state and move. */
 export function revise(
   current: ShardAssignment,
   replicas: readonly string[],

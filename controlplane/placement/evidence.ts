@@ -24,18 +24,13 @@ export function isHalted(shard: Shard, id: string): boolean {
   return report !== undefined && Object.hasOwn(report.halted, id) && !isRestart(report, id);
 }
 
-/**
- * Whether the report means that leader `id` is healthy but restarted, and needs a new generation.
- */
+/** Whether the report shows that leader `id` restarted intact and needs a new generation. */
 export function isRestart(report: ReplicaReport, id: string): boolean {
   const { leader_offset, halted, offsets } = report;
   return leader_offset === undefined && Object.hasOwn(halted, id) && Object.hasOwn(offsets, id);
 }
 
-/**
- * Whether a replica halted in the current generation. A re-added replica still shows its old halt
- * until it is first reported.
- */
+/** Whether a replica halted in the current generation; a re-added one may show an old halt. */
 export function isHaltedNow(shard: Shard, id: string): boolean {
   const generation = isHalted(shard, id) ? shard.report!.halted[id]!.generation : -1;
   return generation >= (shard.assignment?.generation ?? 0);

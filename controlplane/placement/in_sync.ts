@@ -8,7 +8,7 @@ import { keyText, type Shard } from "./shard.ts";
 
 /** Minimum time between two samples of a leader's tail. */
 const SAMPLE_MS = 5000;
-/** Older samples are ignored. */
+/** Samples of a leader's tail offset that are older than this are ignored. */
 const MAX_SAMPLE_AGE_MS = 30_000;
 
 /** Why a follower is not in sync. `unreported`: the leader is new or has no current report. */
@@ -39,7 +39,8 @@ export function syncFaultOf(input: PlacementInput, shard: Shard, id: string): Sy
   const offset = lastOffset(report, id);
   const known = input.recentTails?.get(keyText(shard.key));
   const tails = known?.generation === report.generation ? known : undefined;
-  // The first reports of a generation are sent before every follower has answered.
+  // With only one sample, the generation has just begun, so a follower without an offset may simply
+  // not have answered yet.
   const isNew = tails === undefined || tails.older === tails.newer;
   if (offset < 0) return isNew ? "unreported" : "unreachable";
   const keepsUp = tails !== undefined && offset >= tails.older.offset &&

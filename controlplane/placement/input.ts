@@ -128,10 +128,7 @@ export type StepAction =
 export interface PlannedStep {
   readonly key: ShardKey;
   readonly action: StepAction;
-  /**
-   * The assignment to write, if any. Its generation is a prediction: the state machine assigns the
-   * real one.
-   */
+  /** The assignment to write, if any; the state machine sets its actual generation. */
   readonly assignment?: ShardAssignment;
   /** The generation on which the plan is based; `null` if the shard had no assignment. */
   readonly expected_generation: number | null;

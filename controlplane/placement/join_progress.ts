@@ -6,7 +6,7 @@ import { lastOffset } from "./evidence.ts";
 import type { JoinPosition, PlacementInput } from "./input.ts";
 import { keyText } from "./shard.ts";
 
-/** Updates the previous pass's positions from the current reports. */
+/** Tracks, per shard, the offset of the replica being copied and since when it is unchanged. */
 export function trackJoins(
   before: ReadonlyMap<string, JoinPosition>,
   input: Pick<PlacementInput, "assignments" | "reports" | "nowMillis">,

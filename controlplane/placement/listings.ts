@@ -12,7 +12,7 @@ import type { Shard } from "./shard.ts";
 /** A leader move or follower change in progress. */
 export interface MoveItem extends ShardKey {
   readonly leader: string;
-  /** The new leader or follower; absent if it was dropped. */
+  /** The broker becoming leader or follower; absent if the move has lost its destination. */
   readonly destination?: string;
   /** The follower being replaced. */
   readonly replacing?: string;
@@ -94,7 +94,7 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const seated = replicaSet.filter((id) =>
     !unseated.includes(id) && isServing(id) && !isHalted(shard, id)
   );
-  // Followers of an in-memory shard hold no data.
+  // Count only one replica for an in-memory shard: its followers hold no data.
   const desired = owner.durable ? owner.factor : 1;
   const current = owner.durable ? seated.length : Math.min(1, seated.length);
   const outOfSync = seated.filter((id) => owner.durable && id !== leader).sort().flatMap((id) => {

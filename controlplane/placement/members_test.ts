@@ -20,7 +20,7 @@ function start(changes: Partial<Stream> = {}, replicas = ["b", "c"]): Cluster {
   return cluster;
 }
 
-/** The placement decision after a report. */
+/** Stores the leader's report, runs a placement pass, and returns its action for the shard. */
 function step(cluster: Cluster, report: Parameters<Cluster["report"]>[1] = {}) {
   cluster.report("s", report);
   return cluster.pass()["s/0"];
@@ -52,7 +52,7 @@ Deno.test("a shard waits for its only replica until it is abandoned [FO8]", () =
   assertEquals(setOf(cluster), ["d"]);
 });
 
-Deno.test("a draining replica is removed once the rest have the newest records [ME1 ME2]", () => {
+Deno.test("a draining replica stays until the others have the newest records [ME1 ME2]", () => {
   const cluster = start();
   cluster.kill("e");
   cluster.set("draining", ["c"]);

@@ -44,7 +44,7 @@ Deno.test("moves: a single-replica shard is copied, stops writes, then changes l
     assertEquals(cluster.pass(), { "s/0": "fence" });
     assertEquals([cluster.at("s").state, cluster.at("s").successor], ["draining", destination]);
 
-    // The leader's report from before writes were stopped is of an older generation: ignored.
+    // Placement ignores the leader's last report: it predates the generation that stopped writes.
     assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
     cluster.report("s", { drained: false });
     assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
@@ -89,7 +89,7 @@ Deno.test("moves: an in-sync follower takes over, then the old leader leaves", (
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: the destination replaces a Quorum shard's leader; the followers stay", () => {
+Deno.test("moves: moving a Quorum shard replaces its leader and keeps its followers", () => {
   const [cluster, old] = draining(5, QUORUM);
   const followers = cluster.at("s").replicas;
   // Give the followers their share of leaders, so that the move goes to a broker with no replica.
@@ -160,7 +160,8 @@ Deno.test("moves: no acknowledged record is lost if the only replica dies at any
     cluster.set("draining", [old]);
   };
   dieAndReturn();
-  // The destination is reported in sync, but the leader may have acknowledged more since.
+  // A report that the destination is in sync is not enough to fail over to it: the leader may have
+  // acknowledged more records since.
   cluster.report("s");
   dieAndReturn();
   assertEquals(cluster.pass(), { "s/0": "fence" });
@@ -217,7 +218,7 @@ Deno.test("failover: a leader that merely restarted also leads the next generati
   }
 });
 
-Deno.test("after a forced recovery, later assignments record the abandoned generation", () => {
+Deno.test("assignments after a forced recovery still carry `abandoned_generation`", () => {
   const [cluster, kept] = draining(3, QUORUM);
   const { replicas } = cluster.at("s");
   cluster.kill(...replicas);
@@ -325,7 +326,7 @@ Deno.test("moves: limits and pauses block new moves, not running ones", () => {
   assertEquals(paused.pass(), { "s/0": "fence", "t/0": waits, "u/0": waits });
 });
 
-Deno.test("failover: a Quorum shard keeps its replica set", () => {
+Deno.test("failover: a Quorum shard changes its leader, not its set of replicas", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -339,7 +340,7 @@ Deno.test("failover: a Quorum shard keeps its replica set", () => {
   cluster.policy = { ...cluster.policy, promoteRequireReport: false };
   assertEquals(cluster.pass(), { "s/0": "place" });
   assertEquals([cluster.at("s").leader, replicasOf(cluster).sort()], [ahead, before.sort()]);
-  // The dead replica is replaced only after the delay, and not at all if it returns.
+  // The dead replica is replaced only after `restoreAfterMs`, and not at all if it returns.
   cluster.report("s");
   assertEquals(cluster.pass(), {});
   cluster.wait(300_000);
@@ -371,7 +372,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica is kept only if the other voters are even in number", () => {
+Deno.test("failover: a joining replica stays if the others number two, but not three", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
@@ -390,7 +391,7 @@ Deno.test("failover: a joining replica is kept only if the other voters are even
   }
 });
 
-Deno.test("failover: Leader consistency promotes the longest log, dropping no replica", () => {
+Deno.test("failover: a Leader-consistency shard promotes the follower with most records", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.caches = [cacheOf("s", { replication_factor: 3 })];
   cluster.pass();
@@ -401,7 +402,7 @@ Deno.test("failover: Leader consistency promotes the longest log, dropping no re
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: a Leader-consistency pair promotes its follower if recently in sync", () => {
+Deno.test("failover: two Leader-consistency replicas fail over only if recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();

@@ -20,11 +20,11 @@ import { beginMove } from "./rules/start_move.ts";
 
 export interface RequestedStep extends PlannedStep {
   readonly assignment: ShardAssignment;
-  /** Distinct zones of the replicas; only if brokers have zones. */
+  /** Number of zones that the replicas span before the move; absent if brokers have no zones. */
   readonly zones_before?: number;
-  /** Distinct zones of the replicas after the move. */
+  /** Number of zones that the replicas span after the move. */
   readonly zones_after?: number;
-  /** One past the last record that the retained replica is known to hold. */
+  /** In a forced recovery: one past the last record that the kept replica is known to hold. */
   readonly kept_below?: number;
 }
 

@@ -73,7 +73,7 @@ Deno.test("operator: a move to a broker with no replica copies first, and lists 
   assertRefused("already_moving", () => requestMove(cluster.input(), KEY, "d"));
 });
 
-Deno.test("operator: a shard in memory is moved by one write", () => {
+Deno.test("operator: moving an in-memory shard takes a single assignment change", () => {
   const cluster = start();
   cluster.streams = [streamOf("s", { durable: false })];
   const step = requestMove(cluster.input(), KEY, "c");

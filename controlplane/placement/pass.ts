@@ -23,17 +23,14 @@ export class Slots {
 
   constructor(readonly maxConcurrent: number, readonly maxPerNode: number) {}
 
-  /** Why no move between two brokers can start; `null` when one can. */
+  /** The concurrency limit that blocks a move from `leader` to `receiver`; `null` if none. */
   refusal(leader: string, receiver: string): string | null {
     if (this.#taken >= this.maxConcurrent) return WAITING.slot;
     const isFull = (id: string) => (this.#byNode.get(id) ?? 0) >= this.maxPerNode;
     return this.maxPerNode > 0 && [leader, receiver].some(isFull) ? WAITING.nodeSlot : null;
   }
 
-  /**
-   * Counts a running move toward the limits; `receiver` is `undefined` if the move has lost its
-   * destination.
-   */
+  /** Counts a running move toward the concurrency limits; `receiver` is its destination, if any. */
   take(leader: string, receiver: string | undefined): void {
     this.#taken++;
     for (const id of receiver === undefined ? [leader] : [leader, receiver]) {

@@ -83,7 +83,7 @@ Deno.test("plan: durable shards go only to brokers with storage", () => {
   }
 });
 
-Deno.test("plan: a stream gets its replicas even if leaders cannot move", () => {
+Deno.test("plan: a stream gains followers even while leader moves are disabled", () => {
   const cluster = new Cluster(["a"]);
   cluster.streams = names(4).map((name) => streamOf(name));
   cluster.pass();

@@ -18,8 +18,8 @@ function urgency({ fleet }: Pass, shard: Shard): number {
 }
 
 /**
- * How many more shards of this shard's stream its leader has than an even share, if that broker is
- * to give up leaders. Moving those first spreads each stream while the totals are balanced.
+ * If the shard's leader leads too many shards overall: by how many it exceeds its share of this
+ * stream's; else 0. Moving such shards first balances each stream along with the totals.
  */
 function excessOf(pass: Pass, shard: Shard): number {
   const leader = shard.assignment?.leader;

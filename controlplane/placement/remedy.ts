@@ -24,8 +24,8 @@ export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: 
 }
 
 /**
- * Whether an election has been waiting for a member that is gone. Replicas that were restored from
- * a backup elect a leader only when all of them answer, and a candidate reports nothing.
+ * Whether a shard's election seems stuck: no recent report, and a replica's broker is long gone.
+ * Replicas restored from a backup elect a leader only if all answer; candidates send no reports.
  */
 function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignment): boolean {
   const limitMs = reportLifetimeMs(input.policy);

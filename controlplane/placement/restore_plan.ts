@@ -10,7 +10,7 @@ import { PlacementRefusal } from "./refusal.ts";
 export interface RestoreTarget {
   readonly node_id: string;
   readonly store_id: string;
-  /** Its address for clients. */
+  /** The broker's address for clients. */
   readonly addr: string;
 }
 

@@ -45,7 +45,7 @@ Deno.test("restore: a single-replica shard gains replicas while it is written to
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "restore" });
   const [joining] = cluster.at("s").replicas as [string];
-  // The newcomer is always a few records behind.
+  // Every report shows the joining replica three records behind the leader.
   const report = (leader_offset: number) =>
     cluster.report("s", {
       caught_up: [],
@@ -127,7 +127,7 @@ Deno.test("restore: a joining replica that dies is kept if it may hold committed
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "admit" });
   cluster.report("s");
-  // Some records may exist only on the leader and the joining replica.
+  // The dead joining replica is not dropped: some records may exist only on it and the leader.
   cluster.kill(joining);
   assertEquals(cluster.pass(), WAITS);
   cluster.join(joining);
@@ -165,7 +165,8 @@ Deno.test("restore: the survivor of two replicas continues if it has every recor
     cluster.kill(lost);
     assertEquals(cluster.pass(), { "s/0": "place" });
     assertEquals(replicasOf(cluster), [left, lost]);
-    // The leader cannot open the shard, because a majority of two needs both replicas.
+    // The leader cannot open the shard without its dead follower. After the replacement delay, that
+    // follower is dropped only if the replica set was settled.
     cluster.wait(279_999);
     assertEquals(cluster.pass(), {});
     cluster.wait(1);

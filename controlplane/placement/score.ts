@@ -10,7 +10,7 @@ const GOLDEN = 0x9e3779b97f4a7c15n;
 
 const encoder = new TextEncoder();
 
-// V8 computes in machine words inside `asUintN(64, …)`, so every product is wrapped in it.
+// Truncates to 64 bits. Use it on every product: V8 then computes in machine words.
 const wrap = (value: bigint): bigint => BigInt.asUintN(64, value);
 
 /** FNV-1a over the fields, each terminated by 0xff so that boundaries affect the hash. */
@@ -33,7 +33,7 @@ export function mix(value: bigint): bigint {
   return hash ^ (hash >> 31n);
 }
 
-/** The shard's input to `score`. */
+/** Hashes a shard's identity; `score` combines it with a broker's hash to rank brokers. */
 export function shardHash(key: ShardKey): bigint {
   const shard = new Uint8Array(4);
   new DataView(shard.buffer).setUint32(0, key.shard);
@@ -41,7 +41,7 @@ export function shardHash(key: ShardKey): bigint {
   return mix(fnv(key.kind === "cache" ? [...fields, "cache"] : fields));
 }
 
-/** The broker's input to `score`. */
+/** Hashes a broker's id; `score` combines it with a shard's hash to rank brokers. */
 export function nodeHash(nodeId: string): bigint {
   return mix(fnv([nodeId]));
 }

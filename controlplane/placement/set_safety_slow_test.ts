@@ -81,7 +81,7 @@ class Shard {
     return ["live", "draining"].includes(this.cluster.nodes.get(id)!.status.lifecycle);
   }
 
-  /** A wiped replica takes part again once it is re-added at a newer generation. */
+  /** Whether broker `id` is live and has its replica. A wiped one must first rejoin the shard. */
   #takesPart(id: string, current: ShardAssignment): boolean {
     const since = this.wiped.get(id);
     if (since !== undefined && current.generation > since && current.joining === id) {
@@ -95,7 +95,7 @@ class Shard {
     this.logs.set(current.leader, [...this.log(current.leader), entry]);
   }
 
-  /** Opens the shard on its leader if needed; returns whether it is serving. */
+  /** Simulates the leader opening the shard, if it has not yet; returns whether it is serving. */
   #lead(current: ShardAssignment): boolean {
     const { leader, generation, state } = current;
     if (!this.#takesPart(leader, current)) return false;
@@ -214,7 +214,7 @@ class Shard {
   }
 }
 
-/** Checks that the set is complete once all brokers return, unless a needed volume was lost. */
+/** Checks that the replica set recovers once all brokers return, unless a needed disk was lost. */
 function checkRecovery(shard: Shard, replicaCount: number): void {
   const { cluster } = shard;
   cluster.set("live", [...cluster.nodes.keys()]);

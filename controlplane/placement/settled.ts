@@ -18,8 +18,8 @@ function isHeld(report: ReplicaReport, assignment: ShardAssignment, offset: numb
 }
 
 /**
- * Records in `report` whether the replica set is settled (see the file header). It stays settled
- * for the whole generation; otherwise a set of two replicas could not be repaired after losing one.
+ * Sets `settled` in `report`: a majority has the leader's records from before this generation. It
+ * stays set for the generation, or a set of two replicas could not be repaired after losing one.
  */
 export function noteSettled(
   held: ReplicaReport | undefined,
@@ -60,9 +60,8 @@ export function isSettled({ owner, assignment, report }: Shard): boolean {
 }
 
 /**
- * Whether a replica may be dropped without replacement. If the remaining set has an even size, a
- * joining replica may be the only follower with the newest records, so it stays until a majority of
- * that set is serving.
+ * Whether replica `id` may be dropped without replacement. If an even number remain, `id` may be
+ * the only follower with the newest records, so it stays until a majority of the rest is serving.
  */
 export function canDrop(
   { fleet }: Pass,

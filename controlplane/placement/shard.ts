@@ -27,15 +27,15 @@ export interface ShardOwner {
   readonly shards: number;
   /** Replicas, including the leader; at least 1. */
   readonly factor: number;
-  /** The disabled fleet feature that limits its shards to one replica, if any. */
+  /** The fleet feature that must be enabled before its shards get more than one replica, if any. */
   readonly awaits: string | undefined;
   /** Its records survive a restart, so a new leader needs a replica of them. */
   readonly durable: boolean;
   /** Whether it needs, or prefers, brokers with a data directory. */
   readonly storage: "needed" | "preferred" | "any";
-  /** Durable, and its writes are acknowledged by a majority. */
+  /** Whether the stream or cache is durable and a majority must acknowledge its writes. */
   readonly isQuorum: boolean;
-  /** The region that it is confined to; `undefined`: any. */
+  /** The region to which the stream's or cache's replicas are confined; `undefined`: any. */
   readonly region: string | undefined;
 }
 
@@ -47,11 +47,11 @@ export class Shard {
     readonly key: ShardKey,
     readonly owner: ShardOwner,
     readonly assignment: ShardAssignment | undefined,
-    /** The last report, of any age and generation. */
+    /** The last replica report from the shard's leader, of any age and generation. */
     readonly report: ReplicaReport | undefined,
   ) {}
 
-  /** The shard's hash for scoring; lazy, because few shards need it in a pass. */
+  /** The shard's input to rendezvous hashing; lazy, because few shards need it in a pass. */
   get hash(): bigint {
     return this.#hash ??= shardHash(this.key);
   }
@@ -67,7 +67,8 @@ function replicasOf(asked: number, feature: string | undefined) {
 
 function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   for (const stream of input.streams) {
-    // The restore itself assigns the shards, to the brokers that received the records.
+    // Skip a stream being restored: the restore assigns its shards to the brokers it sent records
+    // to.
     if (stream.restoring) continue;
     const { tenant_id, namespace, shards, durable, region } = stream;
     const replicaSet = replicasOf(stream.replication_factor, input.copiesAwait?.stream);

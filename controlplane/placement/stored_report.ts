@@ -51,7 +51,7 @@ export function markLostReplica(
     offsets: {},
     drained: false,
     halted: {},
-    // No leader has reported; time 0 makes this report stale.
+    // This placeholder did not come from a leader; time 0 makes it count as stale.
     reported_at_millis: 0,
   };
   const { halted, ...rest } = withoutReportOf(held ?? none, nodeId);

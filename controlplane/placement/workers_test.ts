@@ -172,7 +172,7 @@ Deno.test("with one worker each, a rolling restart leaves every stream's leaders
   for (const [name, { length }] of led) assert(length <= 3, `${name} leads ${length} of 6`);
 });
 
-Deno.test("balancing first moves leaders of the stream that is spread least evenly", () => {
+Deno.test("balancing never leaves a broker leading most of a stream's shards", () => {
   const cluster = open({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
   settle(cluster);
   // `node-3` leads nothing, as after its restart, and each other broker leads all of one stream.
@@ -187,7 +187,7 @@ Deno.test("balancing first moves leaders of the stream that is spread least even
   for (const [name, { length }] of led) assert(length <= 3, `${name} leads ${length} of 6`);
 });
 
-Deno.test("workers: a machine can be evicted when all other machines have a replica", () => {
+Deno.test("workers: a machine can be evicted even if no other can take its replicas", () => {
   const cluster = open({ ...THREE, machines: [2, 2, 2] });
   settle(cluster);
   const leaving = workersOf(cluster, "node-3");

@@ -35,7 +35,7 @@ export interface InstanceOptions {
   readonly settings: ControlPlaneSettings;
   /** The metadata store; the instance closes it. */
   readonly store: MetadataStore;
-  /** Sent in every response: the member's id, or `memory`. */
+  /** The instance's name, sent in every response: its Raft member id, or `memory` without Raft. */
   readonly name: string;
   readonly log: Logger;
   readonly audit: (event: AuditEvent) => void;

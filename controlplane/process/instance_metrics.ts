@@ -141,9 +141,7 @@ export class InstanceMetrics {
   }
 }
 
-/**
- * Exports a gauge twice: under its legacy name, which ends in `_total`, and without that suffix.
- */
+/** Exports a gauge twice: under its legacy name, which ends in `_total`, and without it. */
 function renamed(name: string, help: string, read: () => number): Family[] {
   return [gauge(name, help, read), gauge(name.replace(/_total$/, ""), help, read)];
 }
@@ -181,7 +179,7 @@ function shardFamilies({ store, placement, figures }: InstanceReadings): Family[
     );
   // Export 0 unless this instance leads: a former leader's last plan is out of date.
   const ofLeader = (name: "unplaceable" | "waiting") => () => store.leads ? placement[name] : 0;
-  // Computed once per scrape, by the first family that needs it.
+  // The cluster's figures, computed once per scrape by the first metric that needs them.
   let now: ClusterFigures;
   return [
     gauge(

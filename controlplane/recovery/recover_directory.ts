@@ -15,7 +15,7 @@ import { knownBrokers, recoverMetadata } from "./recover_metadata.ts";
 import type { MetadataOutcome } from "./recover_metadata.ts";
 
 export interface RecoveryRequest {
-  /** Holds `metadata/` and `broker/`. */
+  /** The server's data directory, which holds `metadata/` and `broker/`. */
   readonly dataDirectory: string;
   readonly clusterId: string;
   /** The machine's Raft member; its broker is `node-ID`. */
@@ -43,8 +43,8 @@ function originOf(clusterId: string): string {
 }
 
 /**
- * Turns the machine into a single-node cluster. @throws {ConfigError} if the directory or the
- * request does not allow it; also throws the errors of `openStoppedMember`
+ * Rewrites a stopped machine's metadata so that it runs as a single-node cluster. @throws
+ * {ConfigError} if the directory or request forbids it, or the errors of `openStoppedMember`
  */
 export async function recoverDirectory(request: RecoveryRequest): Promise<Recovery> {
   try {

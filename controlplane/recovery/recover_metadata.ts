@@ -71,7 +71,7 @@ function brokersOf(permissions: readonly string[]): string[] {
     .map((text) => text.slice(OWN_NODE.length));
 }
 
-/** Rewrites `state` to depend only on the survivors. */
+/** Rewrites the cluster metadata in `state` so that it uses only the surviving machines. */
 export function recoverMetadata(
   state: Metadata,
   survivors: Survivors,
@@ -101,7 +101,7 @@ export function recoverMetadata(
   for (const [key, { permissions }] of [...state.credentials.entries()]) {
     const brokers = brokersOf(permissions);
     const isOrphaned = brokers.length > 0 && brokers.every((id) => removedBrokers.includes(id));
-    // A broker's credential has only these permissions; one with more belongs to an operator.
+    // Delete only brokers' credentials. One with any other permission belongs to an operator.
     const isBrokers = permissions.every((text) => /^node\.(manage:node|view):/.test(text));
     if (isOrphaned && isBrokers) state.credentials.delete(key);
   }

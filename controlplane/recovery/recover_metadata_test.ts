@@ -29,7 +29,7 @@ function recover(set: Partial<ShardAssignment>, kept: readonly string[] = []) {
   return { state, outcome: shards[0]!.state, assignment: state.assignments.get(shardKey(KEY))! };
 }
 
-Deno.test("recovery assigns a shard to its surviving replicas, whatever its state", () => {
+Deno.test("recovery assigns a shard to its surviving replicas, even during a move", () => {
   const moving = { state: "draining", successor: "c", successor_is_learner: true } as const;
   const rows: [Partial<ShardAssignment>, string[], string, string[]][] = [
     [{ leader: "a", replicas: ["b", "c"] }, [], "leader", ["a"]],

@@ -49,7 +49,7 @@ export type CatalogCommand =
     readonly op: "create_resources";
     readonly streams: readonly NewStream[];
     readonly caches: readonly Cache[];
-    /** Incarnation for newly created resources; a random positive number. */
+    /** A random positive id that tells the new resources from earlier ones of the same name. */
     readonly incarnation?: number;
   }
   | {
@@ -77,14 +77,14 @@ export type NodeCommand =
     readonly op: "patch_node";
     readonly node_id: string;
     readonly patch: NodePatch;
-    /** May only switch between `live` and `draining`, or stay unchanged. */
+    /** The broker's new state. A patch may only switch between `live` and `draining`. */
     readonly lifecycle?: Lifecycle;
   }
   | {
     readonly op: "set_node_lifecycle";
     readonly node_id: string;
     readonly lifecycle: Exclude<Lifecycle, "down">;
-    /** Apply only if the broker has this incarnation; if absent, apply unconditionally. */
+    /** Apply only to this registration of the broker, not a later one; absent: apply to any. */
     readonly incarnation?: number;
   }
   | { readonly op: "delete_node"; readonly node_id: string }
@@ -108,16 +108,17 @@ export interface AssignmentWrite {
   readonly assignment: Omit<ShardAssignment, "generation">;
   /** The shard's current generation; `null` if it has no assignment yet. */
   readonly expected_generation: number | null;
-  /**
-   * The shard's records are abandoned; each replica starts empty in its broker's current directory.
-   */
+  /** Discards the shard's records: each replica starts empty in its broker's current directory. */
   readonly is_anew?: boolean;
 }
 
 export type ShardCommand =
   | { readonly op: "take_placement_lease"; readonly holder: string }
   | { readonly op: "set_moves_paused"; readonly paused: boolean }
-  /** Writes assignments. Each needs its expected generation; `fence` must be the newest token. */
+  /**
+   * Writes shard assignments. Each must name the shard's current generation, and `fence` must be
+   * placement's newest fencing token.
+   */
   | {
     readonly op: "put_shard_assignments";
     readonly writes: readonly AssignmentWrite[];
@@ -230,7 +231,7 @@ export interface Bridge {
 }
 
 export type SettingCommand =
-  /** `null` removes the stored value. */
+  /** Stores a cluster-wide setting; a `value` of `null` removes it. */
   | { readonly op: "set_cluster_setting"; readonly name: string; readonly value: number | null }
   | {
     readonly op: "set_region_bridge";
@@ -272,9 +273,7 @@ export type RestoreCommand =
 /** Assigns Kafka broker ids, and creates each tenant's hidden cache. */
 export interface KafkaCommand {
   readonly op: "provision_kafka";
-  /**
-   * Replication factor of new hidden caches; existing ones with a lower factor are raised to it.
-   */
+  /** Replication factor of new hidden caches; existing ones with a lower one are raised to it. */
   readonly replication_factor: number;
   /** Incarnation of new hidden caches; a random positive number. */
   readonly incarnation: number;
@@ -297,6 +296,6 @@ export type Command =
 export interface Moment {
   /** The proposing leader's wall clock, as Unix time in ms; never decreases. */
   readonly nowMs: number;
-  /** The highest level that all members support (spec/raft.md §9.5). */
+  /** The highest compatibility level that all Raft members support (spec/raft.md §9.5). */
   readonly level: number;
 }

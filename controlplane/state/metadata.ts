@@ -74,7 +74,7 @@ export interface Revocation {
   readonly seq: number;
 }
 
-/** A revocation was added, or dropped from a full list. */
+/** A credential id was added to the revocation list, or evicted because the list was full. */
 export interface RevocationChange extends FeedItem {
   readonly op: "created" | "deleted";
   readonly key: Pick<Revocation, "id">;

@@ -53,7 +53,7 @@ Deno.test("an unreachable replica is reported, and its shard is under-replicated
   assertEquals(codes(), [`replica_halted ${far}`]);
 });
 
-Deno.test("if a moving shard's replicas are unreported, the advice is to pause placement", () => {
+Deno.test("if a moving shard's leader sends no report, the advice is to pause placement", () => {
   const { cluster, found, near } = healthy();
   cluster.wait(60_000);
   const input = cluster.input();

@@ -13,10 +13,7 @@ import { isServing } from "../state/commands/node_commands.ts";
 import { hostOf, listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 
 const DAY_MS = 86_400_000;
-/**
- * How long before a certificate expires a warning appears; matches the alert
- * `FelixCertificateEnds`.
- */
+/** Warn this long before a certificate expires, as the alert `FelixCertificateEnds` does. */
 const EXPIRY_WARNING_MS = 14 * DAY_MS;
 /** Silence after which a member is reported as unreachable; spans many Raft heartbeats. */
 const MEMBER_SILENCE_MS = 5000;
@@ -55,7 +52,7 @@ export function* brokerFindings(
   { nodes, nowMillis, policy }: PlacementInput,
   health: ReadonlyMap<string, NodeHealth | undefined>,
 ): Generator<Observation> {
-  // Report silence before the broker expires, but tolerate one lost heartbeat.
+  // Report a silent broker before its registration expires, but tolerate one lost heartbeat.
   const maxSilenceMs = Math.max(2 * policy.heartbeatIntervalMs, policy.expiryTimeoutMs * 2 / 3);
   const isUp = (node: Node): boolean =>
     isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;

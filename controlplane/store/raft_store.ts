@@ -20,7 +20,7 @@ type PeerTls = NonNullable<MemberSettings["tls"]>;
 
 /** Interval between attempts to seed blank metadata. */
 const SEED_MS = 100;
-/** Maximum wait for a removal to commit, and the polling interval. */
+/** Maximum wait for a member's removal to commit. */
 const REMOVAL_MS = 1500;
 const COMMIT_POLL_MS = 10;
 
@@ -42,7 +42,7 @@ export class RaftStore implements MetadataStore {
   wallMs: MetadataStore["wallMs"] = () => Date.now();
   readonly #machine = new MetadataMachine();
   #member!: RaftMember;
-  /** Set while blank metadata waits for its seed. */
+  /** The timer that retries seeding; set while the metadata is empty and awaits its seed. */
   #seedTimer: ReturnType<typeof setTimeout> | null = null;
   readonly certified?: CertifiedListener;
   readonly clusterId: string;
@@ -78,7 +78,7 @@ export class RaftStore implements MetadataStore {
   }
 
   /**
-   * Retries until some member has written the seed; only the leader tries. Seeding needs
+   * Retries until the initial metadata (seed) is written, by whichever member leads. Seeding needs
    * compatibility level 5, which the group may reach only later.
    */
   #seed(seed: Seed, failed: RaftStoreOptions["failed"]): void {

@@ -96,7 +96,7 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     declarations,
     (text) => /\bJsonWebKey\b/.test(text) ? text + WEB_KEY : text,
   );
-  // ES modules can use CommonJS declarations, but not the other way round.
+  // Move the declarations to `cjs/`: ES modules can use CommonJS ones, but not the reverse.
   for (const file of declarations) {
     await Deno.mkdir(dirname(join(folder, "cjs", file)), { recursive: true });
     await Deno.rename(join(folder, file), join(folder, "cjs", file));
@@ -162,9 +162,7 @@ async function writeBrowserFiles(
   return browser;
 }
 
-/**
- * Rewrites `@felix/*` imports as relative paths; `up` is the path from the file to the build root.
- */
+/** Rewrites `@felix/*` imports as relative paths; `up` leads from the file to the build root. */
 function linkPackages(text: string, up: string): string {
   return text.replace(
     /^(?! \*)(.*(?:from |import\())"(@felix\/(\w+)(?:\/(\w+))?)"/gm,
@@ -173,7 +171,7 @@ function linkPackages(text: string, up: string): string {
   );
 }
 
-/** One bundle for all entry points, so that they share their classes. */
+/** Writes one CommonJS bundle for all entry points, so that they share their classes. */
 async function writeCommonJs(folder: string, paths: readonly string[]): Promise<void> {
   const index = paths.map((path, at) => `export * as entry${at} from "./${path}.js";\n`);
   await write(join(folder, "index.js"), index.join(""));

@@ -53,10 +53,7 @@ export function unpadTables(page: string): string {
   );
 }
 
-/**
- * Rewrites the links of page `source` for the package. `shipped` maps repository paths to package
- * paths.
- */
+/** Rewrites the links in page `source`; `shipped` maps repository paths to package paths. */
 export function relink(page: string, source: string, shipped: ReadonlyMap<string, string>): string {
   const from = posix.dirname(shipped.get(source)!);
   const plain = page.replace(IMAGE, "");

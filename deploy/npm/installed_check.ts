@@ -324,8 +324,8 @@ Deno.test("the README's first command and tour work in an empty folder", async (
       "the README's example runs in Node and Bun before and after a broker is killed",
       () => tourInCluster(runtimes, `${folder.path}/cluster`),
     );
-    // The QUIC add-on was not needed so far. Install it to test `alpnBroker`, a port that has no
-    // TCP listener, like an older broker.
+    // Until now the optional QUIC package was absent. Install it to test `alpnBroker`, a QUIC-only
+    // port like that of an older broker.
     assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
     await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
     for (const runtime of runtimes) await run(runtime, ["check.mjs", "alpnBroker"], folder.path);

@@ -37,10 +37,7 @@ function findDeno(): string {
   }
 }
 
-/**
- * The shell command with which a user can run this installation from another terminal in the same
- * folder.
- */
+/** The shell command that runs this installation from another terminal in the same folder. */
 function commandLine(): string {
   const byPath = `node "${join(HERE, "launcher.js")}"`;
   // After `npx URL` nothing is installed, and `npx felix` would fetch an unrelated package.

@@ -6,9 +6,7 @@ import { run } from "./run.ts";
 
 /** Matches type imports and interfaces, which are valid declarations unchanged. */
 const TYPES = /^import (?:type .*|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
-/**
- * Hand-written declarations: `deno transpile --declaration` fails on modules that import `node:*`.
- */
+/** Hand-written declarations: `deno transpile --declaration` fails on imports of `node:*`. */
 const VALUES = `/** The broker did not start; the message has its log. */
 export declare class TestBrokerError extends Error {
   readonly code: "broker_not_started";

@@ -60,9 +60,7 @@ async function tour() {
 
 const PRINT = "tour().then((text) => process.stdout.write(text));\n";
 
-/**
- * Runs each tool as a test step. `projects` maps an import name to a folder where it is installed.
- */
+/** Runs each tool as a test step. `projects` maps import names to installation folders. */
 export async function checkTools(
   context: Deno.TestContext,
   devFile: string,

@@ -7,7 +7,7 @@ import type { MemberId } from "./entry.ts";
 /** A member and the address of its peer listener. */
 export interface Member {
   readonly id: MemberId;
-  /** `host:port`. */
+  /** The `host:port` of the member's peer listener. */
   readonly address: string;
 }
 

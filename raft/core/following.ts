@@ -32,7 +32,8 @@ export function onAppendRequest(state: MemberState, request: Message & AppendReq
   const { from, prevIndex, prevTerm, entries, commit, round } = request;
   state.leaderCommit = commit;
   const known = log.termAt(prevIndex);
-  // Compacted entries were committed, so they match the leader's.
+  // Reject if the entry at `prevIndex` is missing or differs. One that was compacted is committed,
+  // so it must match the leader's.
   if (prevIndex > log.last || (prevIndex > log.before.index && known !== prevTerm)) {
     const conflictIndex = known === null ? log.last + 1 : log.firstOfTerm(prevIndex);
     send(state, from, {

@@ -23,7 +23,7 @@ export type JournalRecord =
   | { readonly kind: "commit_hint"; readonly index: number }
   /** A snapshot taken here or received from the leader. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot }
-  /** Entries up to this one are no longer needed. */
+  /** Entries up to and including `upTo` are compacted and need not be restored. */
   | { readonly kind: "purge"; readonly upTo: Position }
   /** The hash of the group's initial membership, once known. */
   | { readonly kind: "genesis"; readonly hash: string }

@@ -145,9 +145,7 @@ export class MemberLog {
     while (this.configurationIndex >= index) this.#memberships.pop();
   }
 
-  /**
-   * Installs `snapshot`. Keeps the log if it contains the snapshot's last entry, else clears it.
-   */
+  /** Installs `snapshot`; clears the log unless it contains the snapshot's last entry. */
   install(snapshot: Snapshot): void {
     const { index, term, configuration } = snapshot;
     this.snapshot = snapshot;

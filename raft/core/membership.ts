@@ -117,9 +117,7 @@ function wouldDecide({ id: self, leadership, nowMs, timing }: MemberState, next:
   return active.length >= majorityOf(next);
 }
 
-/**
- * Once a change commits, drops removed peers and steps down if this member is no longer a voter.
- */
+/** After a membership change commits, drops removed peers and steps down if no longer a voter. */
 export function settleMembership(state: MemberState): void {
   const { log, commit, leadership, nowMs, timing } = state;
   const { configuration, configurationIndex } = log;

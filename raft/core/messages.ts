@@ -3,10 +3,7 @@
 
 import type { Entry, MemberId } from "./entry.ts";
 
-/**
- * Requests a vote; with `pre`, only asks whether the vote would be granted (Raft §5.2, dissertation
- * §9.6).
- */
+/** Requests a vote; with `pre`, only a pre-vote (Raft §5.2, dissertation §9.6). */
 export interface VoteRequest {
   readonly kind: "vote_request";
   readonly pre: boolean;
@@ -43,8 +40,9 @@ export interface AppendResponse {
   readonly matchIndex: number;
   /** If not `ok`: the `prevIndex` that did not match. */
   readonly rejectedPrev: number;
-  /** Term of the conflicting entry (0 if absent) and the first index of that term. */
+  /** If not `ok`: term of the follower's conflicting entry; 0 if it has no entry there. */
   readonly conflictTerm: number;
+  /** If not `ok`: the follower's first index of `conflictTerm`, or else its next index. */
   readonly conflictIndex: number;
   readonly round: number;
   readonly journalId: string;
@@ -81,10 +79,7 @@ export interface TimeoutNow {
 export interface ReadRequest {
   readonly kind: "read_request";
   readonly context: number;
-  /**
-   * Set by a member that lost its volume, to ask for the leader's last index instead of its commit
-   * index.
-   */
+  /** Asks for the leader's last index, not its commit index; set after a member lost its volume. */
   readonly catchUp: boolean;
   readonly journalId: string;
 }

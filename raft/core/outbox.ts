@@ -15,7 +15,7 @@ export interface Write {
 /** Buffers records until they are written, and messages until they are safe to send. */
 export class Outbox {
   #records: JournalRecord[] = [];
-  /** Sequence numbers of the last write handed to the caller, and of the last durable one. */
+  /** Sequence number of the last journal write taken by the caller; `#durable`: last fsynced. */
   #taken = 0;
   #durable = 0;
   /** Sequence number of the write that holds the newest term and vote. */

@@ -54,7 +54,7 @@ export interface CoreOutput {
 /** The Raft state machine of one member. */
 export class RaftCore {
   readonly #state: MemberState;
-  /** The last commit hint written to the journal, and when. */
+  /** The commit index last written to the journal as a startup hint. */
   #hinted: number;
   #hintedMs: number;
 

@@ -56,9 +56,7 @@ export function expireReads(state: MemberState): void {
   state.remoteReads = remoteReads.filter(({ untilMs }) => untilMs > nowMs);
 }
 
-/**
- * Assigns new reads to a heartbeat round, and answers those whose round a majority has confirmed.
- */
+/** Assigns new reads to a heartbeat round; answers those whose round a majority confirmed. */
 export function settleReads(state: MemberState): void {
   const leadership = state.leadership!;
   if (leadership.reads.length === 0 || !knowsCommit(state)) return;

@@ -13,7 +13,7 @@ export function beginRejoin(nowMs: number, { electionMaxMs }: Timing): Rejoin {
   return { quietUntilMs, askDueMs: quietUntilMs, target: null };
 }
 
-/** Whether the member must stay silent because a forgotten vote could still be counted. */
+/** Whether a member that lost its volume must stay silent: its forgotten vote may still count. */
 export function mustBeQuiet({ rejoin, nowMs }: MemberState): boolean {
   return rejoin !== null && nowMs < rejoin.quietUntilMs;
 }
@@ -26,12 +26,15 @@ export function askForTarget(state: MemberState): void {
   send(state, leader, { kind: "read_request", context: 0, catchUp: true, journalId });
 }
 
-/** Records the leader's last index as the catch-up target. */
+/** Records the leader's last index, which a rejoining member must reach before it votes. */
 export function onTarget({ rejoin }: MemberState, { index }: Message & ReadResponse): void {
   if (rejoin !== null && index !== null) rejoin.target = index;
 }
 
-/** Re-enables voting once the log is durable and committed up to the target. */
+/**
+ * Lets a member that lost its volume vote again once its log is durable and committed up to the
+ * leader's last index (`target`).
+ */
 export function settleRejoin(state: MemberState): void {
   const target = state.rejoin?.target ?? null;
   if (target === null || state.commit < target || state.log.durable < target) return;

@@ -31,7 +31,7 @@ export interface PendingRead {
   readonly context: number;
   /** Whether the requester lost its volume and needs the last index instead of the commit index. */
   readonly catchUp: boolean;
-  /** The read index; `null` until an entry of this term is committed. */
+  /** The index to apply before reading; `null` until an entry of this term is committed. */
   index: number | null;
   /** The heartbeat round that a majority must answer to confirm the read. */
   round: number;
@@ -56,7 +56,7 @@ export interface Leadership {
   transfer: Transfer | null;
 }
 
-/** The index to apply before serving a read, or `null` if the read must be retried. */
+/** The result of a read request: the log index to apply first, or `null` to retry the read. */
 export interface ReadOutcome {
   readonly context: number;
   readonly index: number | null;
@@ -70,7 +70,7 @@ export interface RemoteRead {
 
 /** A member that lost its volume and may not vote yet (spec/raft.md §10.3). */
 export interface Rejoin {
-  /** The member acknowledges nothing until then, since a forgotten vote could still count. */
+  /** The member sends no acks before this time: a vote that it forgot could still count. */
   readonly quietUntilMs: number;
   askDueMs: number;
   /** The index to reach before voting again; `null` until a leader reports it. */

@@ -8,7 +8,7 @@ import type { JournalMeta, SnapshotReference, StoredRecord } from "./record_code
 
 /** A member's persisted state. */
 export interface JournalState {
-  /** `null` before the first record. */
+  /** The journal's identity (member, cluster and id); `null` before the first record. */
   readonly meta: JournalMeta | null;
   readonly term: number;
   readonly vote: MemberId;
@@ -16,7 +16,7 @@ export interface JournalState {
   readonly commitHint: number;
   /** The latest snapshot. */
   readonly snapshot: SnapshotReference | null;
-  /** Position before the first entry; its term is 0 if the records with it were deleted. */
+  /** Position before the first entry; its term is 0 if only deleted segments recorded it. */
   readonly before: Position;
   /** Consecutive, from `before.index + 1` on. */
   readonly entries: Entry[];

@@ -37,7 +37,7 @@ function foldAll(records: readonly StoredRecord[], headless = false): JournalSta
   return state;
 }
 
-/** Replays `records`; returns `before` and the entries, each as `index/term`. */
+/** Replays `records` and lists, as `index/term`, the last purged position and each entry. */
 function held(records: readonly StoredRecord[], headless = false): string {
   const { before, entries } = foldAll(records, headless);
   return [before, ...entries].map(({ index, term }) => `${index}/${term}`).join(" ");

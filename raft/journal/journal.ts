@@ -135,8 +135,8 @@ export class Journal {
   }
 
   /**
-   * Writes a snapshot's file ahead of its record, without blocking other writes. A `StorageError`
-   * leaves the journal unchanged.
+   * Writes a snapshot's file before `write` journals it, so that other writes are not blocked. A
+   * `StorageError` leaves the journal unchanged.
    */
   async store(snapshot: Snapshot): Promise<void> {
     await this.#snapshots.store(snapshot);
@@ -206,7 +206,7 @@ export class Journal {
 
   #add(record: StoredRecord): void {
     this.#state = fold(this.#state, record);
-    // Check after each record, because a crash may persist any prefix of the batch.
+    // Validate the state after each record: a crash may persist any prefix of the batch.
     if (record.kind !== "entry") checkWhole(this.#state);
     this.#batch.add(record);
   }
@@ -220,7 +220,7 @@ export class Journal {
     }
   }
 
-  /** Rewrites all state except entries, so that older segments can be deleted. */
+  /** Appends the term, vote and other non-entry state again, so older segments can be deleted. */
   #restate(): void {
     const { meta, term, vote, voteWithheld, snapshot, before, commitHint } = this.#state;
     this.#add({ kind: "meta", meta: meta! });
@@ -237,7 +237,7 @@ export class Journal {
     this.#marks.push(cut);
     const passed = this.#marks.findLastIndex(({ last }) => last <= before.index);
     const [mark] = this.#marks.splice(0, passed + 1).slice(-1);
-    // Runs in the background; after a failure a later trim deletes the segments.
+    // Delete old segments in the background; if that fails, a later trim deletes them.
     if (mark !== undefined) this.#log.trimBefore(mark.offset).catch(() => {});
     this.#trimmedBytes = this.#log.bytes;
   }

@@ -53,7 +53,7 @@ async function assertFails(code: RaftCode, work: () => Promise<unknown>): Promis
 
 const indexes = (restored: Restored) => restored.entries.map(({ index }) => index);
 
-Deno.test("journal: a new directory gets a stable id and a single owner", async () => {
+Deno.test("journal: its id survives a reopen, and no other member can open it", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   const { journalId, ...rest } = journal.restored;

@@ -59,9 +59,7 @@ const KINDS = Object.keys(LAYOUT) as StoredRecord["kind"][];
 /** Kinds that end with a variable-size field. */
 const OPEN_KINDS: readonly StoredRecord["kind"][] = ["entry", "snapshot", "meta"];
 
-/**
- * The journal records of one append, length-prefixed and back to back for `SegmentLog.stageBody`.
- */
+/** One append's journal records, length-prefixed and back to back for `SegmentLog.stageBody`. */
 export class RecordBatch {
   #bytes = new Uint8Array(FIRST_BYTES);
   #view = new DataView(this.#bytes.buffer);
@@ -111,7 +109,7 @@ export class RecordBatch {
   }
 }
 
-/** A record's trailing variable-size field; empty for most kinds. */
+/** The variable-size field that ends a journal record; empty for kinds that have none. */
 function openField(record: StoredRecord): Uint8Array {
   switch (record.kind) {
     case "entry":

@@ -25,14 +25,17 @@ export interface Replay {
   readonly state: JournalState;
   /** The snapshot of `state`, with its bytes. */
   readonly snapshot: Snapshot | null;
-  /** Candidate offsets for trimming segments, ascending. */
+  /** Offsets below which old journal segments could later be deleted, ascending. */
   readonly marks: Mark[];
 }
 
-/** Bytes per read during replay, and so the distance between possible trim points (`Mark`). */
+/** Bytes per read during replay. Each read ends at a point up to which the log can be trimmed. */
 const PAGE_BYTES = 256 * 1024;
 
-/** Writes the owner into an empty log; throws `lost_records` if snapshot files exist. */
+/**
+ * Starts an empty journal with the record that identifies its member and group. Throws
+ * `lost_records` if snapshot files exist.
+ */
 export async function beginLog(
   log: SegmentLog,
   snapshots: SnapshotFiles,

@@ -62,9 +62,7 @@ export function stampEnvelope(sealed: Uint8Array, nowMs: number): Uint8Array {
   return bytes;
 }
 
-/**
- * Decodes a command and its header; `command` is a view of `bytes`. Throws `corrupt` if malformed.
- */
+/** Decodes a command (a view of `bytes`) and its header. Throws `corrupt` if malformed. */
 export function openEnvelope(bytes: Uint8Array): Envelope {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length < ENVELOPE_BYTES || view.getUint8(0) !== VERSION || view.getUint8(1) > 1) {

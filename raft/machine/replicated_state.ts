@@ -7,9 +7,7 @@ import type { Remembered, SavedSessions } from "./sessions.ts";
 import { Sessions } from "./sessions.ts";
 import type { StateMachine } from "./state_machine.ts";
 
-/**
- * Bytes of the length prefix of a snapshot's JSON header (sessions, clock, compatibility level).
- */
+/** Size of the length prefix of a snapshot's JSON header (sessions, clock, level). */
 const PREFIX_BYTES = 4;
 
 interface SavedState {
@@ -65,9 +63,7 @@ export class ReplicatedState {
     yield* this.#machine.save();
   }
 
-  /**
-   * Restores the output of `save`; returns `false`, changing nothing, if it needs a newer build.
-   */
+  /** Restores the output of `save`; if it needs a newer build, only returns `false`. */
   restore(bytes: Uint8Array): boolean {
     const ownBytes = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
     const end = PREFIX_BYTES + ownBytes;

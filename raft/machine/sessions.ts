@@ -28,9 +28,7 @@ interface Session {
   readonly answers: Map<number, Uint8Array | null>;
 }
 
-/**
- * A serialized session: client key, expired sequence, last log index, base64 responses by sequence.
- */
+/** A saved session: client key, newest expired sequence, last log index, base64 responses. */
 type SavedSession = [string, number, number, (readonly [number, string | null])[]];
 
 /** The serialized session table: the highest log index of an evicted client, then the sessions. */
@@ -39,7 +37,7 @@ export type SavedSessions = [number, SavedSession[]];
 /** Cached responses by client and sequence. */
 export class Sessions {
   readonly #sessions = new Map<string, Session>();
-  /** Highest index of any command from an evicted client. */
+  /** Highest Raft log index of any command from a client whose session was evicted. */
   #forgotten = 0;
 
   /** The cached result of a duplicate command; `null` if the command is new. */

@@ -16,7 +16,7 @@ Deno.test("proposer: responses are released only up to the oldest unanswered com
   assertEquals(openEnvelope(proposer.begin(COMMAND, 1).sealed).done, 2);
 });
 
-Deno.test("proposer: a session ends before a pending command's response could be evicted", () => {
+Deno.test("proposer: no command starts that could evict a pending command's response", () => {
   const proposer = new Proposer(1, 7, 0);
   const stuck = proposer.begin(COMMAND, 1);
   let others = 0;

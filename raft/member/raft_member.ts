@@ -190,10 +190,7 @@ export class RaftMember {
     throw new RaftError("expired", "the group no longer knows whether it applied the command");
   }
 
-  /**
-   * Waits until this member has applied every previously acknowledged write; throws `no_quorum` on
-   * timeout.
-   */
+  /** Waits until every acknowledged write is applied here; throws `no_quorum` on timeout. */
   async barrier(): Promise<void> {
     const deadline = performance.now() + this.#options.settings.writeTimeoutMs;
     await this.#counted(async () => {
@@ -324,8 +321,8 @@ export class RaftMember {
     for (let asked = 0; !this.#closed; asked++) {
       const conditions = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
-      // A member configured as the only initial one has no peers to poll. Before it creates a
-      // group, it waits in case an existing group, grown since, contacts it.
+      // A member configured as the sole initial one has no peers to poll, yet its group may exist
+      // and have grown since. So it waits to be contacted before it creates a new group.
       const isListening = foundsWithAll && others.length === 0 &&
         (asked < POLLS_FOR_ALL || this.#isExpected);
       const verdict = isListening

@@ -78,7 +78,7 @@ Deno.test("raft bug 18: a wiped majority does not create a second group", async 
   }
 });
 
-Deno.test("raft member: with foundsWithAll, creating a group needs all members", async () => {
+Deno.test("raft member: with `foundsWithAll`, a majority cannot create the group", async () => {
   await using group = await TestGroup.of(3, { foundsWithAll: true });
   const members = [await group.start(1), await group.start(2)];
   await pause(3000);

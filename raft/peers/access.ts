@@ -23,7 +23,7 @@ export interface PeerIdentity {
   readonly memberId: MemberId;
   /** The shared peer token, 32 characters or more; `null` for a throwaway group without one. */
   readonly token: string | null;
-  /** Hash of the first membership; `null` while it is not known. */
+  /** Hash of the group's initial membership; `null` while it is not known. */
   genesis: string | null;
 }
 

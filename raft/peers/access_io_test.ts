@@ -11,7 +11,7 @@ const identity = (memberId: number, genesis: string | null = "ab"): PeerIdentity
   genesis,
 });
 
-/** In spec order: the invalid header and value, the status and the reason. */
+/** Each header check in spec order: header, an invalid value, expected status and reason. */
 const CHECKS: readonly [string, string, number, AccessReason][] = [
   [PeerHeader.cluster, "green", 403, "cluster_id"],
   [PeerHeader.token, `Bearer ${"u".repeat(32)}`, 401, "token"],
@@ -30,7 +30,7 @@ Deno.test("raft bug 38: each bad peer header, also the recipient, has its HTTP s
   for (const [name, value, status, reason] of CHECKS.toReversed()) {
     const right = peerHeaders(identity(1), 2);
     assertEquals(refuse({ ...right, [name]: value }, identity(2), true), { status, reason });
-    // With this header and all later ones invalid, the first failing check decides the status.
+    // With several invalid headers, the one that is checked first decides the status.
     headers = { ...headers, [name]: value };
     assertEquals(refuse(headers, identity(2), true), { status, reason });
   }

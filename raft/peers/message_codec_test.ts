@@ -173,7 +173,7 @@ Deno.test("a huge count or length is rejected without allocating", () => {
   const countAt = 17 + 4 * 8;
   const startMs = performance.now();
   const before = Deno.memoryUsage();
-  // Offsets of the entry count and of the first entry's length.
+  // Corrupt the entry count, then the first entry's length, with 0xFFFFFFFF.
   for (const at of [countAt, countAt + 4 + 9]) {
     const hostile = bytes.slice();
     hostile.fill(0xFF, at, at + 4);

@@ -35,7 +35,7 @@ const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 const CONNECT_MS = 500;
 /** Minimum interval between connection attempts. */
 const RETRY_MS = 100;
-/** Interval and timeout of the liveness probe. */
+/** Interval between liveness probes of the peer; each times out after `PROOF_WAIT_MS`. */
 const PROOF_MS = 1000;
 const PROOF_WAIT_MS = 3000;
 
@@ -47,7 +47,7 @@ export class PeerLink {
   /** Aborts the current connection attempt; `null` if there is none. */
   #giveUp: (() => void) | null = null;
   #closed = false;
-  /** When the last attempt began. */
+  /** When the last connection attempt began. */
   #attemptMs = -RETRY_MS;
   #nextId = 1;
   readonly #questions = new Map<number, (answer: PeerAnswer | null) => void>();

@@ -96,7 +96,7 @@ Deno.test("resending immediately after each loss does not cause a busy loop", as
   const startMs = performance.now();
   link.send([messageOf(1)]);
   await poll(() => link.lost >= 5);
-  // Connection attempts are rate-limited.
+  // Failed connection attempts are more than 50 ms apart on average.
   assertGreater((performance.now() - startMs) / link.lost, 50);
   link.close();
 });
@@ -173,7 +173,7 @@ Deno.test("the send buffer is bounded when the peer does not read", async () => 
     sent += 8 * data.length;
     return link.lost > 0;
   });
-  // Allow for the send buffer's limit plus the kernel's socket buffers.
+  // The bytes sent are bounded by the link's send buffer limit plus the kernel's socket buffers.
   assertLess(sent, 32 * MIB);
   assertLess(Deno.memoryUsage().rss - before, 128 * MIB);
   link.close();

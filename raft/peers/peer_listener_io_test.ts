@@ -248,7 +248,7 @@ Deno.test("with TLS only certificates from the group's CA are accepted", async (
   const member = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
   assertEquals(await within(member.request("any", NOTHING, 300_000), "an impostor"), null);
   member.close();
-  // After a certificate reload the listener is accepted without a restart.
+  // Once the listener reloads a trusted certificate, peers accept it without a restart.
   impostor.renewCertificates(MEMBER_TLS);
   const again = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
   assertEquals((await again.request("any", NOTHING, 30_000))?.status, 200);

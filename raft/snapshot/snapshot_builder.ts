@@ -14,7 +14,8 @@ export interface SnapshotPolicy {
    */
   readonly everyEntries: number;
   /**
-   * Take a snapshot after this many applied bytes. A larger log is compacted up to the snapshot.
+   * Take a snapshot after this many applied bytes. If the log is larger than this, no entries
+   * before the snapshot are retained.
    */
   readonly everyBytes: number;
   /** Entries retained before a snapshot's index, for slightly lagging followers. */

@@ -65,9 +65,7 @@ export class Scenario {
     this.#add(id, [{ kind: "vote_withheld", withheld: true }], journal);
   }
 
-  /**
-   * Appends one entry per element of `terms` to the member's stored log, and restarts the member.
-   */
+  /** Appends an entry for each of `terms` to the member's stored log, and restarts the member. */
   setLog(id: MemberId, terms: readonly number[]): void {
     const { volume } = this.#players.get(id)!;
     for (const term of terms) {

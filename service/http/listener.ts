@@ -30,9 +30,7 @@ export type ListenerTimeouts = Readonly<Record<"handshakeMs" | "idleMs", number>
 /** Default timeouts. Load balancers reuse an idle connection for up to a minute. */
 const DEFAULT_TIMEOUTS: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000 };
 
-/**
- * Fits the largest token that a control plane issues (22 KiB) plus the headers that proxies add.
- */
+/** Fits the largest token that a control plane issues (22 KiB) plus headers added by proxies. */
 const MAX_HEADER_BYTES = 64 * 1024;
 /**
  * Request body size above which the connection is closed. It exceeds the API's own limit, so that a

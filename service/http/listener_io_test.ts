@@ -35,7 +35,8 @@ Deno.test("two hosts that use the same source port are tracked separately", asyn
   await new Promise((resolve) => secure.on("secureConnect", resolve));
   let isCut = false;
   secure.on("close", () => isCut = true);
-  // The later, silent connection times out; the one that finished its handshake may idle longer.
+  // A second connection that never sends a TLS handshake is closed, while the older one, which
+  // completed its handshake, stays open.
   const silent = await dialFrom("127.0.0.1", 0, listener.port);
   await endOf(silent.resume());
   assertEquals(isCut, false);

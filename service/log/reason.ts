@@ -23,6 +23,6 @@ export function reasonOf(error: unknown): string {
 function meaningOf(message: string): string {
   const known = MEANINGS.find(([pattern]) => pattern.test(message));
   if (known !== undefined) return known[1];
-  // Drop the prefix: the log line already names the request and its address.
+  // Drop `fetch`'s "error sending request" prefix: the log line already names the request.
   return message.replace(/^error sending request .*?: (?:client error \(\w+\): )?/, "");
 }

@@ -15,9 +15,7 @@ export interface RequestActions {
  */
 const SAME_REQUEST_MS = 1000;
 
-/**
- * Wraps `onRequest` to ignore quick repeats of a request. `nowMs` returns monotonic milliseconds.
- */
+/** Wraps `onRequest` to ignore quick repeats. `nowMs` returns monotonic milliseconds. */
 export function oncePerRequest(
   onRequest: (cause: string) => void,
   nowMs: () => number = () => performance.now(),

@@ -73,7 +73,7 @@ export class ResolvedSettings implements KnownSettings {
   }
 }
 
-/** @throws {ConfigError} `bad_value`, `not_available` */
+/** Resolves each setting's value. @throws {ConfigError} `bad_value`, `not_available` */
 export function resolveSettings(
   settings: readonly Setting[],
   sources: SettingSources,

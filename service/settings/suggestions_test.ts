@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { editDistance, suggest, unknownVariables } from "./suggestions.ts";
 
-Deno.test("for an unknown variable, names with one more segment are suggested before typos", () => {
+Deno.test("a variable that lacks a word is suggested before one with a misspelled letter", () => {
   const known = ["FELIX_A_B_C", "FELIX_A_C", "FELIX_A_D"];
   assertEquals(suggest("FELIX_A_C", ["FELIX_A_B_C", "FELIX_A_D"]), ["FELIX_A_B_C", "FELIX_A_D"]);
   assertEquals(suggest("FELIX_C_A", known), ["FELIX_A_C", "FELIX_A_D"], "two letters");

@@ -53,10 +53,7 @@ export interface Disk {
    * whose writes may safely be lost in a crash.
    */
   open(path: string, mode: OpenMode, isHint?: boolean): DiskFile;
-  /**
-   * Names of the files and directories in a directory, sorted; `null` when there is no such
-   * directory.
-   */
+  /** Sorted names of a directory's files and subdirectories; `null` if it does not exist. */
   list(path: string): string[] | null;
   /** Size of a file in bytes, or `null` when there is none. */
   fileSize(path: string): number | null;

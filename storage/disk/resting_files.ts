@@ -74,7 +74,7 @@ export class RestingFiles implements Disk {
     const { size } = this.#awake;
     if (!(error instanceof StorageError) || error.code !== "busy" || size === 0) return false;
     this.limit = Math.floor(size / 2);
-    // Two passes, since the first only clears the recently-used flag.
+    // Check each open file twice: the first check only clears its recently-used flag.
     this.#restOthers(null, 2 * size);
     return this.#awake.size < size;
   }
@@ -158,9 +158,9 @@ class RestingFile implements DiskFile {
   #file: DiskFile | null = null;
   #isClosed = false;
   #isUsed = false;
-  /** Calls in flight. */
+  /** Number of I/O calls in flight on this file. */
   #busy = 0;
-  /** Number of writes and truncations so far, and how many of them are fsynced. */
+  /** Number of writes and truncations so far; `#synced` counts those that are fsynced. */
   #changes = 0;
   #synced = 0;
 
@@ -201,7 +201,7 @@ class RestingFile implements DiskFile {
     try {
       await writeInBackground(file, bytes, position);
     } finally {
-      // Count the write when it ends: an fsync that began meanwhile may not cover it.
+      // Mark the file unsynced when the write ends: an fsync begun meanwhile may not cover it.
       this.#changes++;
       this.#busy--;
     }

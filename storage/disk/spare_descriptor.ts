@@ -14,7 +14,7 @@ export class SpareDescriptor {
     this.#take(directory);
   }
 
-  /** Unregisters a closed file. */
+  /** Unregisters a closed file; frees the spare descriptor if no other file may need it. */
   leave(): void {
     if (--this.#users === 0) this.#free();
   }

@@ -8,7 +8,7 @@ import { getU64, setU64 } from "./integers.ts";
 /** ASCII `FLBL`. */
 const MAGIC = 0x464C_424C;
 const VERSION = 1;
-/** Sizes of the header before the leader's name and of the checksum after it. */
+/** Size of the header, which precedes the leader's name. */
 const HEADER_BYTES = 18;
 const SUM_BYTES = 4;
 const HOLDS = 1;

@@ -19,10 +19,7 @@ export interface CachePut {
   readonly value: Uint8Array;
   /** Unix milliseconds after which the entry is gone, 0 to 2^53 - 1; 0: never. */
   readonly expiresAtMs: number;
-  /**
-   * For a put copied by compaction, the original's offset; `null`: the version is the record's own
-   * offset.
-   */
+  /** The original put's offset if compaction copied it; `null`: the version is this offset. */
   readonly version: number | null;
 }
 

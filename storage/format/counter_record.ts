@@ -5,7 +5,7 @@ import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
 const HEADER_BYTES = 14;
 const EXPIRY_BYTES = 8;
-/** Operations by code. Version 1 has the first two, version 2 the last two. */
+/** Operations by code. Record version 1 allows delta and checkpoint; 2, checkpoint and delete. */
 const OPS = ["delta", "checkpoint", "delete"] as const;
 
 /** One change of a counter: a delta adds to the sum; a checkpoint replaces sum and expiry. */

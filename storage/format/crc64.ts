@@ -35,7 +35,7 @@ for (let at = 512; at < TABLE.length; at += 2) {
 
 /** A running CRC-64/XZ. */
 class Crc64 {
-  /** Halves of the sum so far, before the final inversion. */
+  /** High 32 bits of the CRC so far, before the final inversion. */
   high = -1;
   low = -1;
 
@@ -100,7 +100,7 @@ export class BatchDigest {
   #high: number;
   #low: number;
 
-  /** Continues from the digest of the preceding records; 0 for none. */
+  /** `before` is the digest of the batch's preceding records; 0 if there are none. */
   constructor(before = 0n) {
     this.#high = Number(before >> 32n);
     this.#low = Number(before & 0xFFFF_FFFFn);

@@ -50,7 +50,7 @@ Deno.test("crc64 matches the bitwise reference at any length and alignment", () 
   }));
 });
 
-Deno.test("a digest matches the reference and can be resumed", () => {
+Deno.test("a batch digest matches the reference, also when computed in two parts", () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 6 });
   fc.assert(fc.property(payloads, fc.nat(6), (batch, cut) => {
     const whole = batchDigest(batch);

@@ -158,7 +158,7 @@ export class KeySnapshot {
       const slot = (hash + probe) & (this.#slots - 1);
       const word = this.#view.getInt32(this.#slotsAt + 4 * slot, true);
       const row = (word & ROW_MASK) - 1;
-      // Compare the hash bits first: for most non-matching slots this saves two CPU cache misses.
+      // Compare the slot's hash bits before its key: that saves two CPU cache misses on a mismatch.
       if (row === -1 || ((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key)) return row;
     }
     return -1;

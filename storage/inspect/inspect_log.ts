@@ -39,9 +39,7 @@ export interface Repair {
    */
   readonly position: number;
   readonly discardedBytes: number;
-  /**
-   * The `FormatKind` of the error behind a truncation; for other repairs a human-readable reason.
-   */
+  /** Why the repair is needed: a `FormatKind` for a truncation, otherwise readable text. */
   readonly cause: string;
 }
 

@@ -6,7 +6,7 @@ import type { LogRecord } from "../format/record.ts";
 
 /** Maximum payload characters in a line of text. */
 const MAX_PAYLOAD_CHARACTERS = 80;
-/** Maximum UTF-8 size of the preview plus one more character. */
+/** Payload bytes to decode for a line: enough for one character more than the line can show. */
 const MAX_PREVIEW_BYTES = 4 * (MAX_PAYLOAD_CHARACTERS + 1);
 
 const KIND_NAMES: Readonly<Record<RecordKind, string>> = {
@@ -75,7 +75,7 @@ const decoder = new TextDecoder("utf-8", DECODING);
 /** Decodes UTF-8; `null` if invalid. With `partial`, an incomplete last character is dropped. */
 function decode(bytes: Uint8Array, partial = false): string | null {
   try {
-    // A streaming decoder buffers the incomplete character, so it cannot be reused.
+    // Use a new decoder for `partial`: it buffers the incomplete character and cannot be reused.
     return partial
       ? new TextDecoder("utf-8", DECODING).decode(bytes, { stream: true })
       : decoder.decode(bytes);
@@ -86,7 +86,7 @@ function decode(bytes: Uint8Array, partial = false): string | null {
 
 function cut(text: string): string {
   if (text.length <= MAX_PAYLOAD_CHARACTERS) return text;
-  // A character is at most two UTF-16 code units.
+  // A character is at most two UTF-16 code units, so this slice suffices to detect excess length.
   const characters = [...text.slice(0, 2 * (MAX_PAYLOAD_CHARACTERS + 1))];
   if (characters.length <= MAX_PAYLOAD_CHARACTERS) return text;
   return `${characters.slice(0, MAX_PAYLOAD_CHARACTERS - 1).join("")}\u2026`;

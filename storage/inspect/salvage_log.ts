@@ -49,7 +49,7 @@ async function replace(
       to.close();
     }
   }
-  // Remove the derived files, which describe the old records.
+  // Remove the index, durable mark and other derived files: they describe the old records.
   const derived = [MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE, SNAPSHOT_FILE];
   for (const name of [indexFileName(segment), ...derived]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);
@@ -60,9 +60,7 @@ async function replace(
   await disk.syncDirectory(directory);
 }
 
-/**
- * Writes one piece of a rewritten segment, copied bytes or placeholders; returns the end position.
- */
+/** Appends copied bytes or placeholders to a rewritten segment; returns the end position. */
 async function append(
   from: DiskFile,
   to: DiskFile,

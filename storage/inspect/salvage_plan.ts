@@ -32,10 +32,7 @@ export type SavedPart =
 export interface SavedSegment {
   readonly segment: number;
   readonly base: number | null;
-  /**
-   * The oldest format version that can hold its records, so that the release that wrote them can
-   * still read it.
-   */
+  /** Format version to write: the oldest that fits the records, so older releases can read it. */
   readonly version: number;
   readonly parts: readonly SavedPart[];
 }
@@ -84,9 +81,7 @@ class SegmentSalvage {
   next: number | null = null;
   /** Whether the segment ends in invalid data. */
   isCutShort = false;
-  /**
-   * Format version of the rewritten segment; at least that of the placeholders for lost offsets.
-   */
+  /** Format version of the rewritten segment; at least the one that placeholder records need. */
   version = versionFor(RecordKind.generationStart);
   readonly parts: SavedPart[] = [];
 

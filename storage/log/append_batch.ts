@@ -49,9 +49,7 @@ export interface AppendBatch {
   asRun(nowMicros: number): RecordRun;
 }
 
-/**
- * Validates `records` as a batch. `label` names the log in errors: `too_large`, `invalid_range`.
- */
+/** Validates `records`; throws `too_large` or `invalid_range`, naming the log by `label`. */
 export function batchOfRecords(records: NewRecords, label: string): AppendBatch {
   if (records instanceof RecordRun) return batchOfRun(records, label);
   let size = 0;

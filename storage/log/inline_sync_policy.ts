@@ -16,7 +16,7 @@ export class InlineSyncPolicy {
   #quick = 0;
   #needed = QUICK_FLUSHES.least;
 
-  /** Whether an inline fsync is allowed now. */
+  /** Whether an fsync may block the main thread: only one log is flushing, and fsyncs are fast. */
   get isQuick(): boolean {
     return this.#logs === 1 && this.#quick >= this.#needed;
   }

@@ -62,7 +62,7 @@ Deno.test("a disk with 10 ms fsyncs blocks the process at most once", async () =
   await slow.store.close();
 });
 
-Deno.test("a disk on which every 20th fsync is slow blocks the process only twice", async () => {
+Deno.test("if every 20th fsync is slow, only two slow ones block the main thread", async () => {
   const world = await World.open();
   let slow = 0;
   for (let round = 0; round < 200; round++) {
@@ -88,7 +88,7 @@ Deno.test("a fast disk with rare slow fsyncs still fsyncs on the main thread", a
   await world.store.close();
 });
 
-Deno.test("after a 3 ms fsync, only four flushes are kept off the main thread", async () => {
+Deno.test("each 3 ms fsync moves only the next four fast fsyncs off the main thread", async () => {
   const world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {
@@ -100,7 +100,7 @@ Deno.test("after a 3 ms fsync, only four flushes are kept off the main thread", 
   await world.store.close();
 });
 
-Deno.test("only a flush for a single waiting client may block the main thread", async () => {
+Deno.test("the main thread fsyncs only when a single append is waiting", async () => {
   const world = await World.open();
   await world.append(4);
   const together = async (other: number): Promise<number[]> =>

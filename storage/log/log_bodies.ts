@@ -113,7 +113,7 @@ export class BodyCollector {
     this.#payloadBytes += payloadBytes;
   }
 
-  /** Like `take`, but starts a new body whenever the timestamp changes. */
+  /** Adds the cursor's record to the output, starting a new body if its timestamp differs. */
   takeTimed(cursor: RecordCursor, window: FileWindow, position: number): void {
     if (cursor.timestampMicros !== this.#timestampMicros) {
       this.finish();
@@ -122,10 +122,7 @@ export class BodyCollector {
     this.take(cursor, window, position);
   }
 
-  /**
-   * Packs the pending records into one buffer of length-prefixed payloads and adds it to the
-   * result.
-   */
+  /** Packs the pending records into one buffer of length-prefixed payloads in the result. */
   finish(): void {
     const count = this.#count;
     if (count === 0) return;

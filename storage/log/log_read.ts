@@ -221,7 +221,7 @@ async function readOnce(
     // Retention removed the next record: end the page, so that the next read fails instead of
     // skipping records.
     if (next < state.base) break;
-    // With `oneWindow`, end the page if the last read stopped in the middle of a segment.
+    // With `oneWindow`, end the page after a disk read that stopped in the middle of a segment.
     if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
     const segment = state.segmentOf(next);
     if (next >= segment.next) await awaitTruncation(state);
@@ -233,8 +233,8 @@ async function readOnce(
 }
 
 /**
- * Waits for a truncation to end, then throws so that `untilNotCut` retries. A truncation removes
- * segments before it moves the tail, so a read can fall into the gap.
+ * Waits for a log truncation to end, then throws `busy` so that the read is retried. A truncation
+ * removes segments before it lowers the tail, so a read can find its segment missing.
  */
 async function awaitTruncation(state: LogState): Promise<never> {
   await state.restructuring;

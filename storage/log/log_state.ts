@@ -125,7 +125,7 @@ export class LogState {
     const { active, environment } = this;
     environment.counters.writeFailed(reason);
     this.noteWriteFailure(reason);
-    // `busy` means that nothing was written, and the file could not be truncated anyway.
+    // After a `busy` error, skip the rollback: nothing was written, and truncating would fail too.
     if (reason instanceof StorageError && reason.code === "busy") return;
     try {
       active.file.truncate(active.bytes);
@@ -148,7 +148,7 @@ export class LogState {
     return sealed[low]!;
   }
 
-  /** Drops the derived state of the records below the base. */
+  /** Drops the producer state and the trim and commit positions below the log's base offset. */
   forgetRemoved(): void {
     this.producers?.forgetBelow(this.base);
     this.landmarks.forgetBelow(this.base);

@@ -36,9 +36,7 @@ export function partBytes({ maxBytes }: RetentionPolicy, segmentBytes: number): 
   return Math.min(segmentBytes, Math.max(MIN_PART_BYTES, Math.ceil(maxBytes / PARTS)));
 }
 
-/**
- * The minimum number of bytes that size-based retention leaves in a log, whatever its segment size.
- */
+/** The fewest bytes that size-based retention leaves in a log, whatever its segment size. */
 export function retainedBytes(maxBytes: number): number {
   return Math.max(maxBytes - partBytes({ maxBytes }, Infinity), Math.floor(maxBytes / 2));
 }
@@ -82,10 +80,7 @@ export function countExpired(
   return count;
 }
 
-/**
- * Records below this offset may be removed: they are committed, and no open snapshot still needs
- * them.
- */
+/** Offset below which records may be removed: they are committed and no backup needs them. */
 export function removableBelow(state: LogState): number {
   return Math.min(state.generations.floor, ...Array.from(state.readers, (at) => at.position));
 }

@@ -54,7 +54,7 @@ const FULL_REPLICAS = {
 
 /** An open log; made by `SegmentLog.open`. */
 export class SegmentLog {
-  /** Whether a `RetentionGuard` kept the log above its size limit in the last retention pass. */
+  /** Whether the last retention pass left the log oversized because its guard withheld records. */
   isOverfull = false;
   /** The file in which a cache stores its index snapshot. */
   readonly snapshotFile: SnapshotFile;
@@ -78,8 +78,8 @@ export class SegmentLog {
   /** Approximate time of the active segment's first record; 0 if unknown. */
   #sinceMicros: number;
   /**
-   * The check that `checkSpace` runs: the disk reserve, or a stub that always refuses if most
-   * replicas are full.
+   * What `checkSpace` consults: the local disk reserve, or a stub that refuses every write while
+   * most replicas' disks are full.
    */
   #reserve: LogEnvironment["reserve"] | typeof FULL_REPLICAS;
 
@@ -186,10 +186,7 @@ export class SegmentLog {
     return this.#state.failure;
   }
 
-  /**
-   * The error of the first read that hit corruption or an I/O error. Other records may still be
-   * readable.
-   */
+  /** The first corruption or I/O error that a read hit. Other records may still be readable. */
   get readFailure(): StorageError | null {
     return this.#state.readFailure;
   }
@@ -261,7 +258,7 @@ export class SegmentLog {
     return this.#operations.run(() => this.#stage(batch, batch.first));
   }
 
-  /** Pins the current records against removal until they are read. @throws {StorageError} */
+  /** Returns a view that pins the current records until they are read. @throws {StorageError} */
   snapshot(): LogSnapshot {
     return new LogSnapshot(this.#state);
   }
@@ -325,10 +322,7 @@ export class SegmentLog {
     return readRun(this.#state, start, limits);
   }
 
-  /**
-   * Re-verifies the segment headers and the accepted generation and leader; reports corruption in
-   * `readFailure`.
-   */
+  /** Re-verifies the segment headers and the ballot; reports corruption in `readFailure`. */
   verifyMetadata(): Promise<void> {
     return verifyMetadata(this.#state);
   }
@@ -419,10 +413,7 @@ export class SegmentLog {
     this.#changed();
   }
 
-  /**
-   * Removes every record. The next record gets offset `base`, which must not be below the commit
-   * offset.
-   */
+  /** Removes every record and restarts at `base`, which must be at least the commit offset. */
   async reset(base: number): Promise<void> {
     await this.#operations.run(async () => {
       this.#state.check();
@@ -498,7 +489,7 @@ export class SegmentLog {
     return this.#advance(batch, now, newest);
   }
 
-  /** Writes on another thread: a restore runs at full disk speed and would block the event loop. */
+  /** Appends restored records on another thread; a restore's I/O would block the event loop. */
   async #writeStored(batch: StoredBatch): Promise<StagedAppend> {
     const state = this.#state;
     try {

@@ -392,7 +392,7 @@ Deno.test("commit rejects for truncated records, even if their offsets are reuse
     await log.truncate(1);
     await refused(log.commit(late));
 
-    // New records reuse the offsets and must not be mistaken for the removed ones.
+    // A commit for removed records must fail, even after new records are appended in their place.
     for (const cut of [() => log.truncate(1), () => log.reset(100)]) {
       const staged = await log.stage([plain("a"), plain("b")]);
       const cutting = cut();

@@ -48,8 +48,8 @@ export async function planShortening(
 }
 
 /**
- * Applies a shortening and resolves to the bytes freed. Does nothing if the records that it removes
- * are still needed, or if the segment is no longer the log's oldest.
+ * Cuts the records before `first` off the oldest segment; resolves to the bytes freed. Does nothing
+ * if they are still needed, or if `segment` is no longer the oldest.
  */
 export async function shortenOldest(
   state: LogState,
@@ -76,7 +76,7 @@ export async function shortenOldest(
       if (isAllowed()) await moveRecordedBase(disk, directory, first.offset);
       if (!isAllowed()) return 0;
       disk.rename(draft, segment.path);
-      // Reads in progress keep the old file open.
+      // Evict the replaced file from the cache; reads in progress keep it open until they finish.
       openSegments.drop(segment.path);
       state.sealed[0] = { ...segment, base: first.offset, bytes };
       state.forgetRemoved();

@@ -69,7 +69,7 @@ export const PRODUCER_LIMITS: ProducerLimits = {
   batches: MAX_PRODUCER_BATCHES,
 };
 
-/** A partially written batch. */
+/** A producer's batch of which the log holds only the first `held` records. */
 interface Opened {
   readonly tag: BatchTag;
   readonly first: number;
@@ -89,7 +89,7 @@ export class ProducerTable {
   /** Each producer's recent batches, least recently active producer first. */
   readonly #producers = new Map<bigint, BatchWindow>();
   #opened: Opened | null = null;
-  /** All records below this offset have been observed. */
+  /** The table reflects all log records below this offset. */
   #seenBelow = 0;
   /** Whether the log's oldest records were removed, so that a producer may have been forgotten. */
   #isTruncated = false;
@@ -188,10 +188,7 @@ export class ProducerTable {
       : { kind: "sequence_gap", expected };
   }
 
-  /**
-   * The partially written batch that ends at the log's `tail`, or `null`. Only this batch may be
-   * continued.
-   */
+  /** The partial batch that ends at the log's `tail`, the only one that can resume; or `null`. */
   openBatch(tail: number): OpenBatch | null {
     const opened = this.#opened;
     if (opened === null || opened.first + opened.held !== tail) return null;
@@ -212,9 +209,7 @@ export class ProducerTable {
     if (this.#opened !== null && this.#opened.first < base) this.#opened = null;
   }
 
-  /**
-   * Captures the state as of the log's tail `asOf`. All earlier records must have been observed.
-   */
+  /** Captures the state at the log's tail, `asOf`; all earlier records must have been observed. */
   snapshot(asOf: number): ProducerSnapshot {
     const producers = Array.from(this.#producers, ([producerId, window]) => {
       return { producerId, lastSequence: window.lastSequence, batches: window.batches() };

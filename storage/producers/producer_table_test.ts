@@ -227,7 +227,7 @@ interface Publish {
   readonly payloads: readonly Uint8Array[];
   /** Number of records after which the leader crashes. */
   readonly stopAfter: number;
-  /** Retry immediately, like a client that received no response. */
+  /** Whether the producer resends the batch at once, like a client that got no response. */
   readonly again: boolean;
 }
 type Step = Publish | "plain" | "generation" | "retention" | "restart" | "snapshot";

@@ -59,7 +59,7 @@ Deno.test("a new producer epoch starts at sequence 0 and fences the old epoch", 
   assertEquals(shard.offer(1, 0, 2), { kind: "duplicate", first: 2, length: 2 });
 });
 
-Deno.test("an unknown Kafka producer may start mid-sequence only after log retention", () => {
+Deno.test("an unknown Kafka producer may start mid-sequence only if records were removed", () => {
   const shard = new Shard();
   assertEquals(shard.offer(0, 5, 1).kind, "unknown_producer");
   shard.table.forgetBelow(shard.tail = 10);

@@ -70,9 +70,7 @@ export class Compactor {
     this.#environment = environment;
   }
 
-  /**
-   * Starts a compaction pass if one is due, or else an index snapshot, unless either is running.
-   */
+  /** Starts a compaction if one is due, else an index snapshot if due; only one runs at a time. */
   consider(target: Compactable, writes: OrderedWrites): void {
     if (this.#running !== null || this.#stop.signal.aborted) return;
     const { logBytes, liveBytes } = this;
@@ -85,9 +83,7 @@ export class Compactor {
     }
   }
 
-  /**
-   * Caps `logBytes` at the log's size after a replay, since replayed records may have been removed.
-   */
+  /** After a replay, caps `logBytes` at the log's size: replayed records may have been removed. */
   begin(): void {
     this.logBytes = Math.min(this.logBytes, this.#log.bytes);
   }

@@ -29,9 +29,7 @@ export interface CounterState {
   readonly expiresAtMs: number;
 }
 
-/**
- * A counter's committed state. A checkpoint record, which restates the sum, replaces the object.
- */
+/** A counter's committed state. Applying a checkpoint record (a full sum) creates a new one. */
 class Counter implements CounterState {
   constructor(
     readonly key: string,
@@ -202,7 +200,7 @@ export class CounterLog implements Compactable {
     return false;
   }
 
-  /** Resolves immediately: sums are in memory, so no read uses the log. For compaction. */
+  /** Compaction awaits this for log reads in flight; counters have none, as sums are in memory. */
   readersGone(): Promise<unknown> {
     return Promise.resolve();
   }
@@ -262,10 +260,7 @@ export class CounterLog implements Compactable {
   };
 }
 
-/**
- * A key's state before and after a write. `after` is `null` if the key was deleted or nothing was
- * written.
- */
+/** A key's state before and after a write; `after` is `null` for a delete or a skipped write. */
 interface Written {
   readonly before: CounterState | null;
   readonly after: CounterState | null;
@@ -298,7 +293,7 @@ class CounterWrite implements Write {
     const { key, decide, committed, staged, resolve, reject } = this.#request;
     const previous = staged.get(key);
     const newest = previous ? previous.#change!.state : committed.get(key) ?? null;
-    // Copy the state, because a committed sum is updated in place.
+    // Copy the counter's state, because later commits update its sum in place.
     const before = this.#before = newest && { sum: newest.sum, expiresAtMs: newest.expiresAtMs };
     this.#change = decide(before);
     if (this.#change === null) {

@@ -6,8 +6,9 @@ import type { NewRecord } from "../format/record.ts";
 import type { SegmentLog, StagedAppend } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 
-/** Limits of one batch; its last record may exceed the byte limit. */
+/** Maximum records that are appended in one batch. */
 const MAX_BATCH_RECORDS = 1024;
+/** Byte limit of one batch; its last record may exceed it. */
 const MAX_BATCH_BYTES = 1024 * 1024;
 
 /** Decides when a log's records are committed. */
@@ -74,7 +75,7 @@ export class OrderedWrites {
   /** Another log operation in progress; writes queue until it ends. */
   #busy: Promise<void> | null = null;
 
-  /** `log` must be applied up to its tail. `onApplied` is called after writes are applied. */
+  /** All of `log` must be applied already. `onApplied` is called after new writes are applied. */
   constructor(log: SegmentLog, onApplied: () => void) {
     this.#log = log;
     this.applied = log.tail;
@@ -82,7 +83,7 @@ export class OrderedWrites {
     this.#committer = localCommitter(log);
   }
 
-  /** Switches to `committer`. The log must be applied up to its tail. */
+  /** Lets `committer` decide when later writes are committed. The whole log must be applied. */
   begin(committer: LogCommitter): void {
     this.#committer = committer;
     if (this.#batches.length === 0) this.applied = this.#log.tail;
@@ -104,10 +105,7 @@ export class OrderedWrites {
     });
   }
 
-  /**
-   * Pauses writes until the returned function is called, e.g. to append a generation's start
-   * record.
-   */
+  /** Pauses writes until the returned function is called, e.g. while a generation is started. */
   pause(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#hold(promise);
@@ -224,7 +222,7 @@ export class OrderedWrites {
     this.#settleWaiters(this.applied, storageError(error));
   }
 
-  /** Resolves the waiters whose target is applied, and fails those with a target above `lost`. */
+  /** Resolves waiters for applied offsets; fails those that wait for an offset above `lost`. */
   #settleWaiters(lost = Infinity, failure: StorageError | null = null): void {
     if (this.#waiters.length === 0) return;
     const waiting = this.#waiters;

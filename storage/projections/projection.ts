@@ -20,7 +20,10 @@ export class Projection {
   readonly #consider: () => void;
   #isBegun = false;
 
-  /** Logs below `floorBytes` are not compacted. The derived state must be empty. */
+  /**
+   * `derived`, the state built from the log, must be empty. Logs under `floorBytes` are not
+   * compacted.
+   */
   constructor(
     log: SegmentLog,
     floorBytes: number,
@@ -58,10 +61,7 @@ export class Projection {
     this.#consider();
   }
 
-  /**
-   * Pauses writes until the returned function is called, e.g. to append a generation's start
-   * record.
-   */
+  /** Pauses writes until the returned function is called, e.g. while a generation is started. */
   pause(): () => void {
     return this.writes.pause();
   }

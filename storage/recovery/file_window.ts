@@ -15,9 +15,7 @@ export class FileWindow {
   start = 0;
   end = 0;
 
-  /**
-   * Reads the first `length` bytes of `file`, at least `windowBytes` at a time except at the end.
-   */
+  /** Reads the first `length` bytes of `file` in chunks of at least `windowBytes`, or the rest. */
   constructor(
     readonly file: DiskFile,
     readonly length: number,
@@ -35,7 +33,7 @@ export class FileWindow {
     // Allocate a new buffer each time: returned payloads are views of the previous one.
     this.bytes = new Uint8Array(size);
     this.view = new DataView(this.bytes.buffer);
-    // Read synchronously if this is a small read of a recovery scan, which need not yield.
+    // In a recovery scan, do small reads synchronously.
     const atOnce = this.windowBytes === SCAN_WINDOW_BYTES && size <= SMALL_BYTES;
     let filled = 0;
     while (filled < size) {

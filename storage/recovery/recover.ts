@@ -22,7 +22,7 @@ export async function planOf(
   const known = plans?.get(directory);
   if (known === undefined) return await planDirectory(disk, directory, settings, label);
   plans!.delete(directory);
-  // Prime the disk's listing cache, which saves checking for each missing file.
+  // List the directory so that the disk caches its names; missing files then need no lookup.
   disk.list(directory);
   return known;
 }

@@ -149,7 +149,7 @@ class Planner {
     return bytes.every((byte) => byte === 0);
   }
 
-  /** Step C: removes the files of a failed roll between two contiguous segments. */
+  /** Recovery step C: removes files that a failed roll left between two contiguous segments. */
   async #removeBlankInterior(): Promise<void> {
     const view = this.#view;
     const ids = view.ids;
@@ -177,9 +177,7 @@ class Planner {
     }
   }
 
-  /**
-   * Step D: removes trailing files that hold no record and do not continue the previous segment.
-   */
+  /** Recovery step D: removes trailing empty files that do not continue the previous segment. */
   async #removeUninstalled(): Promise<void> {
     const view = this.#view;
     while (view.ids.length > 1) {
@@ -207,7 +205,7 @@ class Planner {
     if (syncedThrough(this.#mark, only) <= SEGMENT_HEADER_BYTES) view.remove(only);
   }
 
-  /** Step G: checks that every segment is intact and starts where the previous one ends. */
+  /** Checks that each segment is intact and starts where the last one ends (recovery step G). */
   async #chain(): Promise<Chain> {
     const ids = this.#view.ids;
     const sealed: FoundSegment[] = [];

@@ -33,7 +33,7 @@ export interface ScanRequest {
   readonly length: number;
   /** The record to start at; defaults to the first. */
   readonly from?: { readonly offset: number; readonly position: number };
-  /** `null`: nothing may be repaired. */
+  /** Which invalid data at the end may count as a torn write; `null`: none. */
   readonly repair: TailRepair | null;
   readonly indexSpacingBytes: number;
 }

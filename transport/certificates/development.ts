@@ -94,10 +94,7 @@ async function readPair(certFile: string, keyFile: string): Promise<KeyedCertifi
   return cert === null || key === null ? null : { cert, key };
 }
 
-/**
- * Writes the key before the certificate. A certificate without its key counts as broken and is
- * reissued.
- */
+/** Writes the key first: a certificate without its key would count as broken and be reissued. */
 async function writePair(certFile: string, keyFile: string, pair: KeyedCertificate): Promise<void> {
   await writeWhole(keyFile, pair.key, 0o600);
   await writeWhole(certFile, pair.cert, 0o644);

@@ -7,10 +7,7 @@ import type { X509 } from "./x509.ts";
 
 /** Creates CAs and certificates. */
 export interface CertificateMaker {
-  /**
-   * Makes a self-signed certificate authority, valid for ten years. It can sign leaves only
-   * (path length 0).
-   */
+  /** Creates a self-signed CA that is valid for ten years and can sign only leaf certificates. */
   createCertificateAuthority(commonName: string): Promise<KeyedCertificate>;
   /**
    * Issues a server and client certificate signed by `authority`, whose key must be RSA, P-256 or

@@ -5,9 +5,7 @@ import { connectionSettings } from "../defaults.ts";
 import type { Connection } from "../transport.ts";
 import { type Endpoint, MemoryConnection } from "./memory_connection.ts";
 
-/**
- * Creates the client and server ends. The server sees the IP address `clientAddress` as its peer.
- */
+/** Creates an in-process connection's two ends; the server sees `clientAddress` as its peer. */
 export function localPair(clientAddress: string): [client: Connection, server: Connection] {
   const endpoint = (address: string): Endpoint => ({
     host: {

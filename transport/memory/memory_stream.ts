@@ -8,7 +8,7 @@ const WINDOW_BYTES = 1024 * 1024;
 
 /** A stream's interface to its connection. */
 export interface StreamCarrier {
-  /** Runs `packet` on the other end of the stream when it arrives there. */
+  /** Delivers a simulated packet: on arrival, `packet` is called with the stream's other end. */
   send(packet: (remote: MemoryStream) => void): void;
   /** Called when both halves have ended, possibly more than once. */
   release(): void;

@@ -10,7 +10,7 @@ import { streamError } from "./native_errors.ts";
 type Readable = ReadableStream<Uint8Array<ArrayBuffer>>;
 type Writable = WritableStream<Uint8Array>;
 
-/** Bits of `#ended`. */
+/** Flag in `#ended`: the stream's reading half has ended. */
 const READ_ENDED = 1;
 const WRITE_ENDED = 2;
 const CANCELLED = 4;

@@ -115,10 +115,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#close(true, applicationCode, reason);
   }
 
-  /**
-   * Closes the connection with a QUIC transport error code, such as CONNECTION_REFUSED (RFC 9000
-   * §20.1).
-   */
+  /** Closes with a QUIC transport error code, such as CONNECTION_REFUSED (RFC 9000 §20.1). */
   closeTransport(code: number, reason: string): void {
     this.#close(false, code, reason);
   }
@@ -203,7 +200,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     this.#arm();
   };
 
-  /** Wakes readers and writers; returns whether there were any. */
+  /** Wakes the readers and writers of streams that are ready; returns whether it woke any. */
   #serve(): boolean {
     let woken = false;
     if (this.#handshake !== null && this.#confirmed && !this.quic.isDraining()) {

@@ -13,7 +13,7 @@ export interface StreamOwner {
   readonly failure: TransportError | null;
   /** Schedules sending packets after a write, read or shutdown. */
   schedule(): void;
-  /** Number of packet flushes so far. */
+  /** How often the connection has sent its pending packets. */
   readonly flushes: number;
   /** Whether everything sent on the connection has been acknowledged. */
   isQuiet(): boolean;
@@ -21,9 +21,7 @@ export interface StreamOwner {
   settleMs(): number;
   /** Registers `stream` as blocked: it has bytes that quiche has not accepted yet. */
   blocked(stream: QuicheStream): void;
-  /**
-   * Ensures that blocked streams get an `onWritable` call by `dueMs` (a `performance.now()` time).
-   */
+  /** Ensures that blocked streams get an `onWritable` call by `dueMs` (`performance.now()`). */
   wakeBy(dueMs: number): void;
   /** Called when both halves of `stream` have ended, so that the connection can release it. */
   forget(stream: QuicheStream): void;
@@ -59,10 +57,7 @@ export class QuicheStream implements ByteStream {
   #readHalf: Half;
   #writeHalf: Half;
   #finSeen = false;
-  /**
-   * Whether nothing more can arrive, because the stream ended, was reset or stopped, or is
-   * send-only.
-   */
+  /** Whether nothing more can arrive: the stream ended, was reset or stopped, or is send-only. */
   #receiveDone: boolean;
   #pendingRead: PendingRead | null = null;
   #pendingWrites: PendingWrite[] | null = null;
@@ -215,10 +210,7 @@ export class QuicheStream implements ByteStream {
     this.#failWrites(failure);
   }
 
-  /**
-   * Reads received bytes into `into`; `null` at the end of the stream, `undefined` if nothing has
-   * arrived yet.
-   */
+  /** Reads bytes into `into`; `null` at the stream's end, `undefined` if none have arrived. */
   #receive(into: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> | null | undefined {
     if (this.#readHalf === "ended") return null;
     if (this.#readHalf === "dropped") throw finishedError();

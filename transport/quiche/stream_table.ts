@@ -72,9 +72,7 @@ export class StreamTable {
     });
   }
 
-  /**
-   * Opens streams that waited for the peer's limit, and has quiche free those that the peer reset.
-   */
+  /** Opens streams that waited for the peer's stream limit; frees those that the peer reset. */
   serve(): void {
     for (const kind of this.#kinds) this.#serveOpening(kind);
     for (const id of this.#reap) this.#tryReap(id);

@@ -11,7 +11,7 @@ export interface TestCertificates {
   readonly authority: KeyedCertificate;
   /** Server certificate for `localhost`, `127.0.0.1` and `::1`. */
   readonly server: KeyedCertificate;
-  /** Issued by the server's CA. */
+  /** A client certificate, issued by the server's CA. */
   readonly client: KeyedCertificate;
   /** Issued by the server's CA, but expired. */
   readonly expired: KeyedCertificate;

@@ -68,10 +68,7 @@ export interface UpgradeAnswer {
   readonly refusedOrigin?: string;
 }
 
-/**
- * Answers an upgrade request. A request without `Origin` is not from a browser, so the origin check
- * is skipped.
- */
+/** Answers an upgrade request. The origin check is skipped without `Origin` (not a browser). */
 export function answerUpgrade(
   head: HttpHead | null,
   protocols: readonly string[],

@@ -43,9 +43,7 @@ export interface EventBatchInput {
   readonly timestamps?: readonly bigint[];
   /** One `encodeRecordBlock` result per payload. If all are empty, a plain frame is written. */
   readonly blocks?: readonly Uint8Array[] | undefined;
-  /**
-   * If set, encodes the older frame form that names this subscription, instead of a shared batch.
-   */
+  /** If set, encodes the older, per-subscription frame with this id instead of a shared batch. */
   readonly subscriptionId?: bigint;
 }
 

@@ -52,9 +52,7 @@ export class PublishFrame {
     readonly sequence: bigint | undefined,
     /** Routing key; `null` = none, which is not the empty key. */
     readonly key: Uint8Array | null,
-    /**
-     * Tenant, namespace and stream, length-prefixed as on the wire; usable as a stream's identity.
-     */
+    /** Tenant, namespace and stream name, length-prefixed as on the wire; identifies the stream. */
     readonly scope: Uint8Array,
     /** Records in the batch. */
     readonly count: number,

@@ -65,7 +65,7 @@ Deno.test("pre-encoded stream names produce the same frame", () => {
     const { flags, payload } = frameOf(publish);
     const scoped = decodeFrame(out.written());
     assertEquals([scoped.flags, scoped.payload.toHex()], [flags, payload.toHex()]);
-    // Equal scope bytes name the same stream.
+    // The decoded `scope` is exactly the tenant, namespace and stream as `encodeScope` wrote them.
     assertEquals(decodePublish(flags, payload).scope.toHex(), scope.written().toHex());
   }));
 });

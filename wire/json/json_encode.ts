@@ -89,10 +89,7 @@ function writeValue(out: ByteWriter, shape: JsonShape, value: unknown): void {
   }
 }
 
-/**
- * Writes an integer. Throws if it differs from `cut`, which is `value` forced into its type's
- * range.
- */
+/** Writes `value`; throws if it differs from `cut`, which is `value` forced into its range. */
 function writeInteger<T extends bigint | number>(out: ByteWriter, value: T, cut: T): void {
   if (value !== cut) throw new RangeError(`the integer ${value} is out of range`);
   out.ascii(String(value));

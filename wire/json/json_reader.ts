@@ -164,8 +164,8 @@ export class JsonReader {
   }
 
   /**
-   * Decodes into the shared buffer at the same position as the encoded text, which is never shorter
-   * than its value.
+   * Decodes the base64 in [start, end) into a buffer that all values share; `null` if invalid. It
+   * writes at `start` there too: a value is shorter than its text, so values never overlap.
    */
   #sharedBase64(start: number, end: number): Uint8Array | null {
     const size = decodedLength(this.bytes, start, end);
@@ -288,10 +288,7 @@ export class JsonReader {
     return ++this.at;
   }
 
-  /**
-   * Position of the closing quote of the string at `start`; -1 if the string has escapes or
-   * non-ASCII bytes.
-   */
+  /** Position of the closing quote of the string at `start`; -1 if it has escapes or non-ASCII. */
   #plainEnd(start: number): number {
     const { bytes } = this;
     for (let at = start; at < bytes.length; at++) {

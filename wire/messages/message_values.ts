@@ -85,10 +85,7 @@ export interface StreamRecord {
   readonly publisher?: string;
   /** Append time, microseconds since the Unix epoch. */
   readonly timestamp_micros: bigint;
-  /**
-   * The record's key and headers, if it has any and the request had `with_blocks`. This
-   * implementation only.
-   */
+  /** This implementation only: the record's key and headers, if any, with `with_blocks`. */
   readonly block?: Uint8Array;
 }
 
@@ -137,13 +134,13 @@ export interface ShardAssignment {
 
 /** A new leader's progress in fencing the replicas, which makes them reject earlier leaders. */
 export interface ShardFence {
-  /** Replicas that accepted the fence. */
+  /** Replicas that have accepted the new leader's generation, and so reject earlier leaders. */
   readonly took: readonly string[];
   /** Replicas that have not accepted the fence yet. */
   readonly pending: readonly string[];
   /** Number of fencing attempts so far. */
   readonly attempts: number;
-  /** Milliseconds until the next try. */
+  /** Milliseconds until the new leader next tries to fence the replicas. */
   readonly retry_in_ms?: bigint;
 }
 
@@ -165,9 +162,7 @@ export interface ShardReplica {
   readonly next_offset?: bigint;
   /** Number of records by which the replica trails the leader. */
   readonly lag?: bigint;
-  /**
-   * Whether the replica has accepted the leader's fence, after which it rejects earlier leaders.
-   */
+  /** Whether the replica has accepted this leader's generation, and so rejects earlier leaders. */
   readonly fence: boolean;
   /** Replication state, such as `shipping`, `stalled` or `halted`. */
   readonly state: string;
@@ -249,11 +244,11 @@ export interface SubscriptionInfo extends AboutShard {
   readonly principal?: string;
   /** Overflow policy of its queue: `block`, `drop_new` or `drop_old`. */
   readonly policy: string;
-  /** Batches queued. */
+  /** Number of batches in the subscription's queue. */
   readonly depth: bigint;
   /** Queue capacity in batches. */
   readonly capacity: bigint;
-  /** Records dropped. */
+  /** Records dropped from the subscription's queue. */
   readonly dropped: bigint;
   /** Last offset delivered. */
   readonly position?: bigint;

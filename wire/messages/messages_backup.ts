@@ -111,7 +111,7 @@ export interface RestoreOpenMessage {
 export interface RestoreLogMessage {
   /** Message type. */
   readonly type: "deno.restore_log";
-  /** The log. */
+  /** The log whose records follow. */
   readonly log: BackupLog;
 }
 

@@ -76,9 +76,7 @@ export interface CacheConditionResultMessage extends WithRequestId {
   readonly type: "cache_condition_result";
   /** Whether the condition held and the write was applied. */
   readonly applied: boolean;
-  /**
-   * The version written by an applied put, otherwise the current one; absent if there is no entry.
-   */
+  /** The version that the put wrote, or else the key's current one; absent if it has no entry. */
   readonly version?: bigint;
 }
 
@@ -181,9 +179,7 @@ export interface CounterValueMessage extends WithRequestId {
   readonly type: "counter_value";
   /** The counter's value. */
   readonly value?: bigint;
-  /**
-   * Milliseconds until the counter expires; only in the response to `deno.counter_add_expiring`.
-   */
+  /** Milliseconds until the counter expires; only in responses to `deno.counter_add_expiring`. */
   readonly remaining_ms?: bigint;
 }
 

@@ -22,7 +22,7 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
   readonly wait_ms: bigint;
   /** Name of the group member. */
   readonly consumer?: string;
-  /** Whether this member's older claims move to this connection. */
+  /** Whether this consumer's claims from earlier connections move to this connection. */
   readonly reclaim: boolean;
   /** Visibility timeout of the claims in milliseconds; 0 = the broker's default. */
   readonly visibility_ms: bigint;
@@ -30,9 +30,7 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
   readonly max_attempts?: number;
   /** This implementation only: asks for `log_id` and `visible_ms` in the answer. */
   readonly tell_claim?: boolean;
-  /**
-   * Asks for each job's key, headers and id, and for `limited` in the response (spec/jobs.md §6).
-   */
+  /** Asks for each job's key, headers and id, and for the `limited` flag (spec/jobs.md §6). */
   readonly tell_jobs?: boolean;
   /** Random id of a worker, which reports when its handlers start (spec/jobs.md §4). */
   readonly worker?: number;
@@ -53,10 +51,7 @@ export interface GroupAckMessage extends AboutGroup, WithRequestId {
   readonly offset: bigint;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
-  /**
-   * Attempt number of the delivery. If claims are durable, the request is rejected once the record
-   * has been redelivered.
-   */
+  /** The delivery's attempt number. With durable claims, the ack is rejected after a redelivery. */
   readonly attempts?: number;
   /** Stored as the job's result; at most 64 KiB. */
   readonly result?: Uint8Array;
@@ -118,10 +113,7 @@ export interface GroupDeadLetterMessage extends AboutGroup, WithRequestId {
   readonly reason?: string;
   /** This implementation only: the `log_id` from the poll's response, to detect a replaced log. */
   readonly log_id?: string;
-  /**
-   * Attempt number of the delivery. If claims are durable, the request is rejected once the record
-   * has been redelivered.
-   */
+  /** The delivery's attempt number. With durable claims, a redelivery makes this request fail. */
   readonly attempts?: number;
   /** This implementation only: the claim's fencing `token`, from the poll (spec/jobs.md §4). */
   readonly token?: number;
@@ -133,7 +125,7 @@ export interface GroupDeadLetterMessage extends AboutGroup, WithRequestId {
 export interface GroupDeadLettersMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "group_dead_letters";
-  /** This implementation only: asks for a page of `records` from this offset on. */
+  /** This implementation only: also requests the dead letters' records, from this offset on. */
   readonly records_from?: bigint;
 }
 

@@ -74,9 +74,7 @@ export interface JobEntry {
   readonly id?: string;
   /** Offset of the job's record; absent while it is delayed. */
   readonly offset?: bigint;
-  /**
-   * The job's payload; absent once retention has removed the record, or if it was not requested.
-   */
+  /** The job's payload; absent if it was not requested or retention has removed the record. */
   readonly payload?: Uint8Array;
   /** Key and headers. */
   readonly block?: Uint8Array;
@@ -198,8 +196,8 @@ export interface JobAddMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_add";
   /**
-   * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
-   * such a group.
+   * Retention must not remove jobs that this consumer group has not finished. Ignored if the shard
+   * already protects a group in this way.
    */
   readonly group?: string;
   /** Random id of the producer, which has at most one request in flight. */
@@ -208,10 +206,7 @@ export interface JobAddMessage extends AboutShard, WithRequestId {
   readonly sequence: number;
   /** 1 to 1,024 jobs. */
   readonly jobs: readonly JobContent[];
-  /**
-   * The shard count that the client routed the jobs by. The request fails with `stale_width` if the
-   * stream's count differs.
-   */
+  /** The shard count that the client routed by; the error is `stale_width` if it is wrong. */
   readonly shards?: number;
   /** With `shards`: the key-to-shard mapping that the client used; default `modulo`. */
   readonly routing?: RoutingMapping;
@@ -259,9 +254,7 @@ export interface JobCancelMessage extends AboutGroup, WithRequestId {
   readonly id?: string;
   /** Offset of the job's record. */
   readonly offset?: bigint;
-  /**
-   * With `id`: selects the job whose receipt had this `nonce`; absent: the newest job with the id.
-   */
+  /** With `id`: selects the job whose receipt had this `nonce`; absent: the newest such job. */
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
@@ -277,9 +270,7 @@ export interface JobPromoteMessage extends AboutGroup, WithRequestId {
   readonly id?: string;
   /** Offset of the job's record. */
   readonly offset?: bigint;
-  /**
-   * With `id`: selects the job whose receipt had this `nonce`; absent: the newest job with the id.
-   */
+  /** With `id`: selects the job whose receipt had this `nonce`; absent: the newest such job. */
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
@@ -291,7 +282,7 @@ export interface QueueDrainMessage extends AboutGroup, WithRequestId {
   readonly type: "deno.queue_drain";
   /** Cancels delayed jobs too. */
   readonly delayed: boolean;
-  /** To continue a drain: the `next` of the previous response. */
+  /** To continue cancelling a queue's jobs: the `next` of the previous response. */
   readonly before?: bigint;
 }
 
@@ -302,8 +293,8 @@ export interface QueueDrainedMessage extends WithRequestId {
   /** Number of jobs that this request cancelled. */
   readonly count: number;
   /**
-   * The stream's end offset when the drain began, to pass as `before` in the next request; absent:
-   * nothing is left to cancel.
+   * The stream's end offset when cancelling all jobs began; pass it as `before` to continue.
+   * Absent: nothing is left to cancel.
    */
   readonly next?: bigint;
 }
@@ -312,9 +303,7 @@ export interface QueueDrainedMessage extends WithRequestId {
 export interface JobChangedMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_changed";
-  /**
-   * Whether the job is now cancelled or was promoted; for a schedule, whether it existed before.
-   */
+  /** For a job, whether it is now cancelled or promoted; for a schedule, whether it existed. */
   readonly found: boolean;
   /** The stored steps of a cancelled job, from which the client finds its child jobs. */
   readonly steps?: readonly Uint8Array[];
@@ -328,11 +317,9 @@ export interface JobGetMessage extends AboutGroup, WithRequestId {
   readonly id?: string;
   /** Offset of the job's record. */
   readonly offset?: bigint;
-  /** Waits this long for the job to finish, and leaves out its payload. */
+  /** Waits up to this long for the job to finish; the response then omits the job's payload. */
   readonly wait_ms?: number;
-  /**
-   * With `id`: selects the job whose receipt had this `nonce`; absent: the newest job with the id.
-   */
+  /** With `id`: selects the job whose receipt had this `nonce`; absent: the newest such job. */
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
@@ -352,7 +339,7 @@ export interface JobListMessage extends AboutGroup, WithRequestId {
   readonly after?: string;
   /** Lists from the highest offset or due time down. Echoed in the response. */
   readonly descending?: boolean;
-  /** With the state `retrying`: lists the jobs that wait for their children or a sleep instead. */
+  /** With the state `retrying`: lists suspended jobs (sleeping or awaiting children) instead. */
   readonly parked?: boolean;
   /** Truncates each payload and result to this many bytes. */
   readonly preview_bytes?: number;

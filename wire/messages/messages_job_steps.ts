@@ -80,15 +80,13 @@ export interface JobWakeMessage extends AboutGroup, WithRequestId {
   readonly count: number;
 }
 
-/**
- * Sets how long the ids and outcomes of child jobs are retained; answered by `deno.job_changed`.
- */
+/** Sets how long child jobs' ids and outcomes are retained; answered by `deno.job_changed`. */
 export interface JobHoldMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_hold";
   /** The ids of the child jobs; at most 1,024. */
   readonly ids: readonly string[];
-  /** How long to retain them, in milliseconds from now. */
+  /** How long to retain the child jobs' ids and outcomes, in milliseconds from now. */
   readonly hold_ms: bigint;
 }
 
@@ -113,17 +111,17 @@ export interface QueueEventPageMessage extends WithRequestId {
   readonly events: readonly JobChange[];
   /** Cursor for the next request. */
   readonly next: string;
-  /** Whether some changes before these were missed. */
+  /** Whether some job state changes before this page were missed. */
   readonly gap?: boolean;
 }
 
-/** Like `deno.schedule_put`, for a rule with members that older brokers would ignore. */
+/** Like `deno.schedule_put`, but for rules with fields that older brokers would ignore. */
 export interface ScheduleSetMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_set";
   /**
-   * The consumer group whose unfinished jobs retention must preserve, unless the shard already has
-   * such a group.
+   * Retention must not remove jobs that this consumer group has not finished. Ignored if the shard
+   * already protects a group in this way.
    */
   readonly group?: string;
   /** Name of the schedule. */

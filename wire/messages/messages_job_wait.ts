@@ -16,10 +16,7 @@ export interface JobWaitMessage extends AboutGroup, WithRequestId {
    * absent: the newest job with the id.
    */
   readonly nonces?: readonly number[];
-  /**
-   * Maximum wait in milliseconds. The wait also ends when the client finishes its side of the
-   * stream.
-   */
+  /** Maximum wait in milliseconds; it also ends when the client finishes its side of the stream. */
   readonly wait_ms: number;
   /** Id of the log that all of `offsets` were added to, as `deno.job_added` reported it. */
   readonly log_id?: string;

@@ -45,7 +45,7 @@ export interface KafkaGroupPageMessage extends WithRequestId {
   readonly type: "deno.kafka_group_page";
   /** The groups and topics that the client's token may read. */
   readonly groups: readonly KafkaGroupEntry[];
-  /** Addresses of the tenant's other coordinators. */
+  /** Addresses of the other brokers that coordinate the tenant's Kafka groups. */
   readonly leaders: readonly string[];
   /** False while some of the tenant's groups have no coordinator. */
   readonly complete: boolean;

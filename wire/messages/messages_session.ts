@@ -41,10 +41,7 @@ export interface AuthOkMessage {
   readonly listener_ports?: readonly number[];
   /** Maximum acked publishes that may be in flight. */
   readonly publish_window?: number;
-  /**
-   * The bits of the client's `deno_features` that the broker also supports; this implementation
-   * only.
-   */
+  /** This implementation only: the client's `deno_features` bits that the broker supports too. */
   readonly deno_features?: number;
 }
 

@@ -54,8 +54,8 @@ export interface SubscribeCursorErrorMessage {
   /** The `headers` of the `trim_before` request that removed the offset. */
   readonly trim_headers?: Uint8Array;
   /**
-   * This implementation only: a failover lost records from `available` on that the client has
-   * already read.
+   * This implementation only: a failover lost records that the client has already read, starting at
+   * offset `available`.
    */
   readonly diverged?: boolean;
 }

@@ -26,7 +26,6 @@ export class KeyPage {
   readonly #limit: number;
   readonly #entries = new Map<string, Entry>();
 
-  /** An empty page of at most `limit` keys. */
   constructor(after: string | undefined, limit: number) {
     this.#after = after;
     this.#limit = limit;

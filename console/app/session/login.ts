@@ -72,7 +72,7 @@ export async function redeemLink(): Promise<Login | null> {
   try {
     return { kind: "link", ...await request<LinkSession>("POST", "session", { secret: code }) };
   } catch (error) {
-    // The user reopened a used link in the browser that it already signed in.
+    // Sign-in links work once; ignore the failure if this browser is already signed in.
     if (remembered() !== null) return null;
     throw error;
   }

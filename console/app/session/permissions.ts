@@ -39,7 +39,8 @@ export function allows(
   const kind = action.split(".")[0];
   if (kind === "rbac") return patterns.length > 0;
   if (kind === "node") return has("cluster:*") || has(`node:${name}`);
-  // A development broker's operator token has only `tenant.manage`, not the permissions it implies.
+  // `tenant.manage` allows everything in the tenant. A development broker's operator token lists
+  // only that, not the permissions that it implies.
   if (isAdmin && permissions.includes(`tenant.manage:tenant:${place.tenant}`)) return true;
   const scope = `${place.tenant}/${place.namespace.replaceAll("/", "%2F")}/`;
   if (name === undefined) return hasWithin(`${kind}:${scope}`);

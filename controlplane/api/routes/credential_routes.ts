@@ -185,8 +185,8 @@ function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void 
 }
 
 /**
- * Returns whether this member has every acknowledged write. If not, it still accepts the secrets
- * that it knows, so that clients survive a loss of quorum.
+ * Waits for this member to apply every acknowledged write; returns whether it has. If not, it still
+ * accepts the secrets that it knows, so that clients survive a loss of quorum.
  */
 async function catchUp(store: MetadataStore): Promise<boolean> {
   if (store.notReady !== null) return false;

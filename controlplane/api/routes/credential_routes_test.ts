@@ -199,7 +199,8 @@ Deno.test("deleting a credential revokes its tokens, even if its name is reused"
   const [id] = readUnverified((await forUser(old)).body.felix_token).payload["cids"] as string[];
   await api.ask(`DELETE ${ALL}/shop`, admin);
   assertEquals(await revoked(), [{ id }]);
-  // The clock is frozen, so the recreated credential has the same name and creation time.
+  // Recreate the credential with the same name and, as the clock is frozen, creation time. Its new
+  // token must work while the old one stays revoked.
   assertEquals((await forUser(await login())).status, 200);
   const { status, body } = await forUser(old);
   assertEquals([status, body.message], [401, "the token's credential was deleted"]);

@@ -34,7 +34,7 @@ export function addMemberRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     answers: { 200: json(Group, "As this member knows it") },
     refusals: {},
   }, () => {
-    // A server stops once it is listed here, so list it only after it has left the Raft group.
+    // A server shuts down on seeing its id in `removed`, so omit ids still in the Raft group.
     const { voters = [], learners = [] } = store.consensus ?? {};
     const present = [...voters, ...learners].map(({ id }) => id);
     const removed = removedMembers(store.state).filter((id) => !present.includes(id));

@@ -26,9 +26,7 @@ import type { Read } from "../route.ts";
 
 const Millis = z.number().int();
 const Count = z.number().int().min(0);
-/**
- * Schema of a reported log offset. Not limited to safe integers: a broker may send a larger one.
- */
+/** Schema of a reported log offset. A broker may send one beyond the safe integers. */
 const Offset = z.number().min(0);
 
 const Terms = {
@@ -130,7 +128,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
   });
 }
 
-/** Refuses a broker whose credential was deleted, even if this member has yet to apply that. */
+/** Refuses a broker whose credential was deleted; first waits for this member to catch up. */
 async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promise<void> {
   const prefix = credentialSubject("");
   if (!caller.subject.startsWith(prefix)) return;
@@ -147,8 +145,8 @@ async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promis
 async function freeAddress(store: ApiContext["store"], id: string, address: string): Promise<void> {
   for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
     if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;
-    // If a running broker has the address, an already registered broker gets a retryable 503. A new
-    // broker is refused later, by the state machine.
+    // A running broker has the requested address. If the registering broker is known, answer with a
+    // retryable 503; a new one is refused later, by the state machine.
     const busy = new ApiError(503, "unavailable", `${address} is still in use by node ${node_id}`);
     if (lifecycle !== "down") {
       if (store.state.nodes.has(id)) throw busy;

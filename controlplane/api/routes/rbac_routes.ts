@@ -100,7 +100,7 @@ function addRules<Rule extends Policy | Grouping>(
   }
 }
 
-/** Returns all rules unless the request asks for a page, as older clients expect. */
+/** Returns a page if the request asks for one, else all rules, which older clients expect. */
 function allOrPage<Rule>(
   rules: readonly Rule[],
   query: PageRequest,

@@ -182,8 +182,8 @@ function addKind(
   }, async ({ path: { tenant: tenant_id, ...names }, body, request }) => {
     refuseHidden(tenant_id, names.namespace);
     const { durable: _, ...patch } = body as { readonly durable?: boolean };
-    // Immutable fields are checked here, because the state machine must replay the patches of
-    // earlier releases unchanged.
+    // Reject changes to immutable fields here, not in the state machine: it must replay patches
+    // from earlier releases with the same result.
     await store.barrier();
     const current = tableOf().get(keyOf(tenant_id, names.namespace, names[kind]));
     const asked = await request.req.json().catch(() => ({}));
@@ -236,8 +236,8 @@ export function withFactor<Given extends NewResource>(
 ): Given {
   const table = "stream" in given ? state.streams : state.caches;
   const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
-  // An existing resource keeps its factor of 1, so that repeating its create request still succeeds
-  // after the cluster's default was raised.
+  // An existing stream or cache with one replica keeps that as its default, so that repeating its
+  // create request still succeeds after the cluster's default replication factor was raised.
   const isSingle = given.durable === false || existing?.replication_factor === 1;
   const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
   const factor = given.replication_factor ?? (isSingle ? 1 : usual);

@@ -256,7 +256,7 @@ const RBAC_ROWS: readonly ContractRow[] = ["policies", "groupings"].flatMap((nam
     { route: `POST ${route}`, rights: granted, body, status: 204 },
     { route: `GET ${route}`, rights: ["t1", "rbac.view:tenant:t1"] as const, status: 200 },
     { route: `DELETE ${route}`, rights: granted, body, status: 204 },
-    // Add the rule again: the token routes below need a principal with a permission.
+    // Re-create the rule just deleted: the token routes below need a principal with a permission.
     { route: `POST ${route}`, rights: granted, body, status: 204 },
   ];
 });

@@ -66,7 +66,7 @@ function isPublicOrLoopback(address: string): boolean {
   const family = isIP(address);
   if (family === 0) return false;
   if (family === 4) return !BLOCKED_V4.check(address, "ipv4");
-  // A zone (`fe80::1%eth0`) belongs to a link-local address.
+  // Allow loopback. Block an address with a zone (`fe80::1%eth0`), because it is link-local.
   if (address === "::1" || address.includes("%")) return address === "::1";
   if (TRANSLATED_V6.check(address, "ipv6")) return !BLOCKED_V4.check(insideOf(address), "ipv4");
   return PUBLIC_V6.check(address, "ipv6") && !TUNNELS_V6.check(address, "ipv6");

@@ -28,7 +28,8 @@ export function checkProviderClaims(
   if (!issuer.audiences.some((each) => audiences.includes(each))) {
     throw invalid("it is for another audience");
   }
-  // A token with other audiences too must have been issued to ours (OIDC Core §3.1.3.7).
+  // A token that also lists foreign audiences must name a configured one in `azp` (OIDC Core
+  // §3.1.3.7).
   const isShared = audiences.some((each) => !issuer.audiences.includes(each));
   if (isShared && !issuer.audiences.some((each) => each === azp)) {
     throw invalid("it was issued to another party (`azp`)");

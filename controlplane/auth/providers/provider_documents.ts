@@ -8,9 +8,7 @@ import type { AddressPolicy } from "./address_policy.ts";
 
 /** Network and clock access. */
 export interface ProviderNetwork {
-  /**
-   * Fetches `url` from one of its host's `addresses` (any, if empty). Does not follow redirects.
-   */
+  /** Fetches `url` from one of its host's `addresses` (any, if empty); follows no redirects. */
   fetch(url: URL, addresses: readonly string[], signal: AbortSignal): Promise<Response>;
   resolve(host: string): Promise<readonly string[]>;
   /** Milliseconds since the epoch. */
@@ -134,7 +132,7 @@ export class ProviderDocuments {
     }
   }
 
-  /** Resolves the host. Empty if private addresses are allowed: the system then resolves it. */
+  /** The host's addresses, for the private-address check; empty if the policy skips that check. */
   async #addresses(url: URL): Promise<readonly string[]> {
     if (this.#policy.allowPrivate || this.#policy.allowInsecureHttp) return [];
     const addresses = await this.#network.resolve(hostOf(url));

@@ -36,7 +36,7 @@ export function planAdoption(input: PlacementInput, request: AdoptRequest): Adop
     const set = [current.leader, ...current.replicas];
     if (!set.includes(from)) continue;
     const isElsewhere = (current.stores?.[from] ?? storeId) !== storeId;
-    // Skip halted replicas: under the new broker id they would look healthy.
+    // Do not reassign a halted replica: under the new broker id it would look healthy.
     const isUnsound = members(current).length > 1 &&
       (isHalted(shard, from) || isHalted(shard, node));
     const isTaken = fleet.onMachineOf(node, set.filter((id) => id !== from)) !== undefined;

@@ -11,7 +11,7 @@ const KEY: ShardKey = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0,
 const PLACED = { ...KEY, leader: "a", replicas: ["old"], generation: 4, state: "active" } as const;
 const REQUEST = { node: "new", from: "old" };
 
-/** `old` is dead, and `new` has its directory. */
+/** Builds a cluster in which broker `old` is dead and broker `new` has its data directory. */
 function start(changes: Partial<ShardAssignment> = {}): Cluster {
   const cluster = new Cluster(["a", "b", "old"]);
   cluster.nodes.set("new", { ...cluster.nodes.get("old")!, node_id: "new" });
@@ -37,7 +37,7 @@ Deno.test("adoption: a broker that takes over a data directory gets the old brok
   }
 });
 
-Deno.test("adoption: a replica is not reassigned if halted, on another disk or a duplicate", () => {
+Deno.test("adoption skips a replica that is halted, on another disk, or already held", () => {
   const halted = start();
   halted.report("s", { halted: { old: { reason: "diverged", generation: 4, since_millis: 0 } } });
   const elsewhere = start({ stores: { old: "an earlier disk" } });
@@ -46,7 +46,7 @@ Deno.test("adoption: a replica is not reassigned if halted, on another disk or a
   }
 });
 
-Deno.test("adoption: refused unless the old id is gone and the new one has its directory", () => {
+Deno.test("adoption: the old broker must be gone and the new one must have its directory", () => {
   const cases: [string, (cluster: Cluster) => unknown][] = [
     ["unknown_node", (cluster) => cluster.nodes.delete("new")],
     ["unknown_node", (cluster) => cluster.nodes.delete("old")],

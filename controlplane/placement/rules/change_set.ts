@@ -30,7 +30,7 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
     return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
   }
   if (!isHalted(shard, id)) return false;
-  // The broker returned with a different data directory, so waiting is pointless.
+  // If the broker came back with another data directory, its replica is lost: do not wait.
   const store = shard.assignment?.stores?.[id];
   const current = fleet.broker(id)?.storeId;
   if (store !== undefined && current !== undefined && current !== store) return true;
@@ -88,7 +88,8 @@ function findChange(
     const newcomer = pick(sound) ?? pick(returning);
     if (newcomer !== undefined) return { newcomer, reason: "restore" };
   }
-  // Prefer another worker of the same machine, so the shard keeps its machines and zones.
+  // Replace a departing replica with another worker on its machine if possible, so that the shard
+  // keeps its machines and zones.
   const leaving = draining ?? (lost && fleet.standing(shard, lost) === "gone" ? lost : undefined);
   const sibling = leaving && siblingFor(pass, shard, current, leaving);
   if (sibling) return { newcomer: sibling.id, replacing: leaving, reason: "replace" };

@@ -57,7 +57,8 @@ function dropFollower(
   const isLed = fleet.standing(shard, current.leader) === "live";
   if (availability === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
   const rest = without(members(current), node);
-  // A serving broker keeps its replica until a replacement, if one is possible, has caught up.
+  // If another broker can take the replica, a draining broker keeps it: normal placement will move
+  // it.
   const hasReplacement = fleet.eligible(shard).some(({ id, roles, maxRoles }) =>
     id !== node && !fleet.onMachineOf(id, rest) && roles < maxRoles && !isHalted(shard, id)
   );

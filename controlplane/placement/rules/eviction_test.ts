@@ -34,7 +34,7 @@ Deno.test("eviction removes a draining or dead broker's replicas, even with no s
   }
 });
 
-Deno.test("eviction keeps a follower while the remaining one is behind", () => {
+Deno.test("evicting a follower waits until the other follower has caught up", () => {
   const cluster = start(["a", "b", "c"]);
   const leaving = cluster.at("s").replicas[0]!;
   cluster.set("draining", [leaving]);
@@ -54,7 +54,7 @@ Deno.test("a shard whose only replica is gone suggests a recovery command", () =
   );
 });
 
-Deno.test("the recovery command suggested for a stuck restored shard is accepted", () => {
+Deno.test("the `abandon --keep` command suggested for a leaderless restored shard works", () => {
   const cluster = start(["a", "b", "c"]);
   const lost = cluster.at("s").replicas[0]!;
   cluster.kill(lost);
@@ -73,7 +73,7 @@ Deno.test("the recovery command suggested for a stuck restored shard is accepted
   assertEquals(keepReplica(cluster.input(), cluster.at("s"), leader).assignment.replicas, []);
 });
 
-Deno.test("an election stalled by a lost member suggests a recovery command", () => {
+Deno.test("a shard whose election waits for a lost replica is listed with a remedy", () => {
   const cluster = start(["a", "b", "c"]);
   const { leader, replicas: [lost] } = cluster.at("s");
   const remedy = () => listReplication(cluster.input()).items[0]!.remedy;

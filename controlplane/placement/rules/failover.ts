@@ -58,7 +58,8 @@ function successors(pass: Pass, shard: Shard, current: ShardAssignment): string[
   );
   const well = serving.filter((id) => !isHalted(shard, id));
   if (well.length > 0) return well;
-  // A halted replica may recover in the next generation, which compares the logs again.
+  // If all candidates are halted, allow those halted in an earlier generation: a new generation
+  // compares the logs again, so they may recover.
   return serving.filter((id) => !isHaltedNow(shard, id) && hasItsDisk(pass, current, id));
 }
 
@@ -93,7 +94,7 @@ function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
     successors(pass, shard, current).length > 0;
 }
 
-/** Whether the successor has every record, so that the move can finish without the leader. */
+/** Whether a move's destination has every record, so the move can finish without the leader. */
 function isHandedOver({ fleet }: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { report } = shard;
   const { successor, generation } = current;

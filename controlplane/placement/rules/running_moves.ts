@@ -44,8 +44,9 @@ function afterFailure(failure: "abandon" | "halted", current: ShardAssignment): 
 }
 
 /**
- * Abandons a move that took too long. The start time is retained, so other shards go first. A
- * replica that already votes stays if the set is under-replicated.
+ * Abandons a timed-out move, keeping its start time so that other shards move before the retry.
+ * `replica` is removed, unless it already votes and the shard needs it to reach its replication
+ * factor.
  */
 function giveUpLate(
   action: StepAction,
@@ -69,7 +70,8 @@ function giveUpLate(
 function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { successor, move_started_at_millis, move_reason } = current;
   if (successor === undefined) return waiting(WAITING.leaderStopping);
-  // Writes are stopped, so give up on a stalled destination as quickly as on a silent broker.
+  // Writes are stopped, so a destination that makes no progress gets only as long as a broker that
+  // misses heartbeats (`expiryTimeoutMs`).
   const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs) ||
     isSuspected(pass.input, successor, current.leader);
   const failure = failureOf(pass, shard, successor) ?? (isStalled ? "stalled" : null);
@@ -158,7 +160,7 @@ function planJoining(
 export function planRunningMove(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { report } = shard;
   const isFenced = current.state === "draining";
-  // The leader appends nothing after reporting `drained`, so this report never goes stale.
+  // Ignore the report's age: the leader appends nothing after reporting that it has `drained`.
   if (isFenced && report?.drained && report.generation === current.generation) {
     return planCutOver(pass, shard, current, report);
   }

@@ -18,9 +18,7 @@ import { moveRefusal, type Pass } from "../pass.ts";
 import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 
-/**
- * Starts a move: `fence` (stop writes) if the destination is nearly in sync, else `stage` (copy).
- */
+/** Starts a move: stops writes if the destination is nearly in sync, else copies to it first. */
 export function beginMove(
   pass: Pass,
   shard: Shard,
@@ -42,7 +40,7 @@ export function beginMove(
   return { action: isReady ? "fence" : "stage", assignment };
 }
 
-/** Number of distinct failure domains in the set if `leader` led it. */
+/** Number of failure domains that the shard's replicas would span if `leader` led it. */
 function spreadUnder(pass: Pass, shard: Shard, current: ShardAssignment, leader: string): number {
   return pass.fleet.spread([leader, ...followersUnder(pass, shard, current, leader)]);
 }
@@ -75,8 +73,8 @@ function chooseDestination(
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
     isReached(broker.id) &&
-    // For a drain, skip workers on a follower's machine: a move there would replace that follower
-    // instead of the leader.
+    // When draining the leader, skip workers on a follower's machine: a machine holds only one
+    // replica, so a move there would replace that follower instead of the leader.
     (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
   );
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;

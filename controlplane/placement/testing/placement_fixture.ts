@@ -29,7 +29,7 @@ export interface BrokerOptions {
   readonly region?: string;
   readonly maxShards?: number;
   readonly weight?: number;
-  /** Default true. */
+  /** Whether the broker has a data directory; default true. */
   readonly hasStorage?: boolean;
 }
 
@@ -150,7 +150,10 @@ export class Cluster {
     );
   }
 
-  /** Stores a leader's report; by default live replicas are in sync and a fenced leader drained. */
+  /**
+   * Stores a leader's report on stream `name`. By default, live followers are in sync, and a leader
+   * that has stopped writes for a move has replicated everything.
+   */
   report(name: string, changes: Partial<ReplicaReport> = {}): void {
     for (const [text, assignment] of this.assignments) {
       const { leader, replicas, generation, state, ...rest } = assignment;

@@ -126,7 +126,7 @@ Deno.test("a caller cannot grant permissions beyond its own scopes", () => {
 /** The id of the token `name` of the login `family`. */
 const idOf = (family: string, name: string) => family.padEnd(32, "0") + name.padEnd(32, "0");
 
-/** The first token, `a`, of a login. */
+/** Builds the first refresh token, named `a`, of the login `family`. */
 function login(family: string, more: Partial<RefreshToken> = {}): RefreshToken {
   return {
     token_id: idOf(family, "a"),

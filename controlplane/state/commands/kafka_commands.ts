@@ -8,7 +8,10 @@ import { CommandRefused } from "../command_refused.ts";
 import type { Metadata } from "../metadata.ts";
 import { keyOf } from "../table.ts";
 
-/** Adds the missing ids and caches, and raises the caches' factor. @throws {CommandRefused} */
+/**
+ * Gives Kafka listeners their broker ids and tenants their hidden Kafka caches where missing, and
+ * raises those caches' replication factor. @throws {CommandRefused}
+ */
 export function applyKafka(state: Metadata, command: KafkaCommand): null {
   const { replication_factor, incarnation } = command;
   if (!state.features.has(KAFKA_FEATURE)) {

@@ -67,8 +67,8 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
 }
 
 /**
- * Creates the resource, replacing one whose restore did not finish. The hidden Kafka cache is
- * created automatically, so it is also replaced, as long as its tenant has no topics of its own.
+ * Creates the stream or cache to restore into, replacing one whose restore did not finish. It also
+ * replaces the auto-created hidden Kafka cache, if the tenant has no topics of its own.
  */
 function begin(state: Metadata, { resource }: Named<"begin_restore">): Stream | Cache {
   const { tenant_id, namespace } = resource;
@@ -93,7 +93,7 @@ function begin(state: Metadata, { resource }: Named<"begin_restore">): Stream | 
   return resource;
 }
 
-/** Assigns every shard to the replicas that hold it. */
+/** Ends a restore: assigns each shard to the brokers that hold its restored replicas. */
 function finish(state: Metadata, command: Named<"finish_restore">, { level }: Moment): null {
   const { key, incarnation, generation, shards } = command;
   const held = resourceOf(state, key);

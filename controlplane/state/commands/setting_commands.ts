@@ -5,7 +5,7 @@ import type { Bridge, SettingCommand } from "../command.ts";
 import { CommandRefused } from "../command_refused.ts";
 import type { Metadata } from "../metadata.ts";
 
-/** The bridges in force; `initial` are the configured ones. */
+/** The region bridges stored in the metadata, or the configured `initial` ones if none are. */
 export function bridgesOf(state: Metadata, initial: readonly Bridge[]): readonly Bridge[] {
   return state.settings.get("region_bridges") as readonly Bridge[] | undefined ?? initial;
 }

@@ -130,8 +130,8 @@ export function isStoredOnDisk(state: Metadata, key: ShardKey): boolean {
 }
 
 /**
- * The data directory of each replica: the recorded one, else its broker's current one. A new
- * learner always uses the current one, even if its broker was already a member.
+ * The id of each replica's data directory: the one in the stored assignment, else its broker's
+ * current one. A new learner always gets the current one, even if it was already a member.
  */
 function storesOf(
   state: Metadata,

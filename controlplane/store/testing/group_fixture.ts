@@ -22,7 +22,7 @@ export async function startGroup(size: number): Promise<RaftStore[]> {
         token: "a token for the members of a test",
         tls: null,
         initialState: "new",
-        // Long enough that a test process starved of CPU does not lose its leader.
+        // Election timeouts are long, so that a test process starved of CPU keeps its leader.
         timing: { heartbeatMs: 30, electionMinMs: 1500, electionMaxMs: 2500 },
         snapshots: { everyEntries: 50, everyBytes: 2 ** 20, keptEntries: 20 },
         writeTimeoutMs: 10_000,

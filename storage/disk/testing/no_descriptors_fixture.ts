@@ -27,8 +27,8 @@ function useUp(): void {
 }
 
 /**
- * Starts an fsync with no descriptor free, so that it occupies the file's own. Retries, because a
- * runtime thread may have freed a descriptor after `useUp`.
+ * Starts an fsync while no file descriptor is free, so that it must use the file's own one.
+ * Retries, because a runtime thread may have freed a descriptor after `useUp` took them all.
  */
 async function occupy(target: DiskFile): Promise<{ syncing: Promise<void> }> {
   for (let tries = 0; tries < 100; tries++) {

@@ -17,7 +17,7 @@ export function baseMarkerPath(directory: string, base: number): string {
   return `${directory}/base.${base}`;
 }
 
-/** Durably moves the recorded base, if the log has one. @throws {StorageError} */
+/** Durably sets the base offset in the log's `base.OFFSET` file, if any. @throws {StorageError} */
 export async function moveRecordedBase(disk: Disk, directory: string, base: number): Promise<void> {
   const recorded = recordedBase(disk, directory);
   if (recorded === null) return;

@@ -257,8 +257,8 @@ export class Generations {
    */
   async label(from: number, epochs: readonly Epoch[]): Promise<void> {
     this.state.check();
-    // Fast path: a follower calls this for every batch and must not queue behind a write of the
-    // commit offset.
+    // Return early if the history already has these generations. A follower calls this for every
+    // batch and must not queue behind a write of the commit offset.
     const newest = this.#history.at(-1);
     const isKnown = newest !== undefined && newest.start < from &&
       epochs.every(({ generation }) => generation <= newest.generation);
@@ -308,7 +308,7 @@ export class Generations {
 
   async #saveHistory(history: readonly Epoch[]): Promise<void> {
     if (history.length > 0) await this.#write(EPOCHS_FILE, encodeEpochs(history));
-    // Leave a damaged file until there is a new history: it is the only evidence of the loss.
+    // Do not remove a damaged `epochs` file: it is the only evidence that the history was lost.
     else if (!this.#isLost) await this.#removeHistory();
     this.#history = history;
     this.#isStale = false;

@@ -23,9 +23,7 @@ export class Landmarks {
   trim: Trim | null = null;
   /** Offset of the newest commit; -1 if the log has none. */
   commit = -1;
-  /**
-   * The trim before the newest. It stays in force while the newest is not known to be committed.
-   */
+  /** The second-newest trim record, which applies until the newest is known to be committed. */
   #earlier: Trim | null = null;
   /** Offsets [from, to) of the newest run of consecutive trim and generation-start records. */
   controlRun: { from: number; to: number } = { from: 0, to: 0 };
@@ -43,9 +41,7 @@ export class Landmarks {
     this.trim = { ...body, offset };
   }
 
-  /**
-   * The offset below which records are hidden, by the newest trim record located below `settled`.
-   */
+  /** Start offset set by the newest trim record below offset `settled`; 0 if there is none. */
   hiddenBelow(settled: number): number {
     const trim = [this.trim, this.#earlier].find((each) => each !== null && each.offset < settled);
     return trim?.before ?? 0;

@@ -52,8 +52,8 @@ export async function removeProducersAfter(state: LogState, cut: number): Promis
 }
 
 /**
- * Reads the snapshot if it matches this log; otherwise removes it. Its offset is not checksummed,
- * so it is validated by requiring that a segment starts there.
+ * Reads the saved producer state if it matches this log; otherwise removes the file. The offset
+ * that it covers is not checksummed, so a segment must start exactly there.
  */
 async function readSnapshot(state: LogState): Promise<ProducerSnapshot | null> {
   const { environment: { warn }, label } = state;

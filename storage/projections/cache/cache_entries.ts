@@ -26,7 +26,7 @@ export class CacheEntries {
   readonly #table: KeyTable;
   /** For each block of rows, a lower bound of the expiry times not yet reported. */
   readonly #blockExpiriesMs: number[] = [];
-  /** The block at which `findExpired` resumes. */
+  /** The block of table rows at which the next search for expired entries starts. */
   #nextBlock = 0;
   /** The index snapshot; `null` once all of its rows have been loaded into the table. */
   #snapshot: KeySnapshot | null = null;

@@ -191,9 +191,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#table?.use(entry) ?? this.#reading(this.#readNow(entry));
   }
 
-  /**
-   * The live value of a key. Rejects with a `StorageError` when it cannot be read: never a miss.
-   */
+  /** A key's live value. A read failure rejects with a `StorageError` instead of being a miss. */
   async get(key: string, nowMs: number): Promise<VersionedValue | null> {
     for (;;) {
       const entry = this.find(key, nowMs);
@@ -217,16 +215,16 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.valuesAt(keys.flatMap((key) => this.#entries.get(key) ?? []));
   }
 
-  /** Like `valuesOf`, for entries looked up since the last `await`. @throws {StorageError} */
+  /**
+   * Reads the values of `entries`, which must have been looked up since the last `await`. Values
+   * close together in the log share one read. @throws {StorageError}
+   */
   valuesAt(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
     const sorted = entries.toSorted((one, other) => one.offset - other.offset);
     return this.#reading(this.#readRuns(sorted));
   }
 
-  /**
-   * Reads a key in order with the writes: it waits for all earlier writes to commit and sees no
-   * later ones.
-   */
+  /** Reads a key after all earlier writes have committed; later writes are not visible. */
   async getInOrder(key: string, nowMs: number): Promise<VersionedValue | null> {
     const { value, version } = await this.#write({ op: "read", key, nowMs });
     return value === null ? null : { value, version: version! };
@@ -268,7 +266,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#write({ op: "erase", key });
   }
 
-  /** The allocator for encoded records. For `CacheWrite`. */
+  /** The allocator with which `CacheWrite` encodes records; only the compact index has one. */
   get allocate(): Allocate | undefined {
     return this.#environment.packed?.allocate;
   }
@@ -309,7 +307,7 @@ export class CacheLog implements CacheIndex, Compactable {
     const changes: CacheChange[] = [];
     for (const record of records) {
       const change = decodeChange(record, this.label);
-      // A put that compaction copied is not a change.
+      // Skip puts that compaction re-appended (they carry a version): no value changed.
       if (change === null || (change.op === "put" && change.version !== null)) continue;
       const { offset } = record;
       const { key } = change;
@@ -351,7 +349,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#table?.hold(entry, value);
   }
 
-  /** Applies a committed delete whose record has `bytes`. For `CacheWrite`. */
+  /** Called by `CacheWrite` to apply a committed delete; `bytes` is the size of its record. */
   remove(key: string, bytes: number): void {
     this.#forget(key);
     this.projection.compactor.logBytes += bytes;
@@ -377,7 +375,7 @@ export class CacheLog implements CacheIndex, Compactable {
     }
   }
 
-  /** Whether any entry's record is below `cut`. For compaction. */
+  /** Whether any live entry's record is below offset `cut`, which compaction would remove. */
   holdsBelow(cut: number): boolean {
     if (this.#table !== null) return this.#table.holdsBelow(cut);
     for (const { offset } of this.#entries.all()) if (offset < cut) return true;

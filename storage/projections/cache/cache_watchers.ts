@@ -44,7 +44,7 @@ export type KeyFilter = { readonly key: string } | { readonly prefix: string };
 /** The history that a watch receives before the live changes. */
 export type WatchStart =
   | { readonly kind: "live" }
-  /** The current values, at `nowMs`. */
+  /** Start with the values that are live at `nowMs`. */
   | { readonly kind: "retained"; readonly nowMs: number }
   /** Every change from `offset` on or, if those are compacted, the current values at `nowMs`. */
   | { readonly kind: "from"; readonly offset: number; readonly nowMs: number };
@@ -142,10 +142,7 @@ interface WatchSettings {
 export class CacheWatch {
   /** Offset at which the live changes start. */
   readonly resumeOffset: number;
-  /**
-   * Whether the requested changes were removed by compaction, so that the watch starts with the
-   * current values instead.
-   */
+  /** Whether the watch starts with current values, as the requested changes were compacted. */
   readonly resnapshot: boolean;
   /** Number of current values delivered before the live changes. */
   readonly currentValues: number;

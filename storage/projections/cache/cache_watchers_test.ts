@@ -148,7 +148,7 @@ Deno.test("CA25: the sweep turns an expiry into a delete that watches see", asyn
   await world.cache.applied(8);
   assertEquals(await taken(watch), ["5 k0 gone", "6 k1 gone", "7 k2 gone"]);
   assertEquals(world.cache.size, 2);
-  // A put in flight for an expired key survives the expiry sweep.
+  // The expiry sweep must not delete an expired key for which a put is in flight.
   world.now = T0 + 1003;
   const put = world.put("k3", "new");
   world.cache.sweep(world.now, 1000);

@@ -12,7 +12,7 @@ export interface Expiring {
 export class ExpiryQueue<Entry extends Expiring> {
   readonly #isCurrent: (entry: Entry) => boolean;
   #heap: Entry[] = [];
-  /** Heap size at which replaced entries are purged. */
+  /** Heap size at which stale entries, whose key was written again, are purged. */
   #cleanAt = MIN_CLEAN;
 
   /** `isCurrent` returns whether an entry has not been replaced. */

@@ -35,11 +35,11 @@ export class HeldValues {
   costBytes = 0;
   #words = new Uint32Array(MIN_HANDLES * WORDS);
   #owners: (Evict | null)[] = [null];
-  /** First of the free handles, which are linked by `NEWER`. */
+  /** Head of the list of free handles, which are linked through their `NEWER` field. */
   #free = NO_HANDLE;
   readonly #slabs = new Numbered<Slab>();
   readonly #large = new Numbered<Uint8Array>();
-  /** The slab that is being filled; -1: none. */
+  /** Number of the slab (buffer) that new small values are copied into; -1: none. */
   #open = -1;
   /** The slab at which the search for a sparsely used slab resumes. */
   #hand = 0;
@@ -93,9 +93,7 @@ export class HeldValues {
     this.#words[handle * WORDS + ROW] = row;
   }
 
-  /**
-   * Evicts the least recently used value by calling its owner. At least one value must be stored.
-   */
+  /** Calls the `Evict` callback of the least recently used value, of which there must be one. */
   evictOldest(): void {
     const handle = this.#words[NEWER]!;
     this.#owners[handle]!(this.#words[handle * WORDS + ROW]!);
@@ -217,7 +215,7 @@ class Numbered<Item> {
     return this.#items.length - this.#free.length;
   }
 
-  /** Exclusive upper bound of the numbers in use. */
+  /** One above the highest index that has been assigned to an item. */
   get end(): number {
     return this.#items.length;
   }

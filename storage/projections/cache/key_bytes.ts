@@ -10,10 +10,7 @@ const UNITS_PER_CALL = 4096;
 /** Maximum encoded size of one UTF-16 code unit. */
 export const MAX_UNIT_BYTES = 3;
 
-/**
- * Hashes a key; valid only in this process. `PackedEntries` finds an entry by this hash and its
- * version.
- */
+/** Hashes a key with a per-process seed. `PackedEntries` finds entries by hash and version. */
 export function keyHash(key: string): number {
   let hash = SEED;
   for (let at = 0; at < key.length; at++) {

@@ -20,7 +20,7 @@ const FIRST_COLUMN = 2;
 const MIN_ROWS = 8;
 const MIN_KEY_BYTES = 128;
 const MAX_KEY_BYTES = 2 ** 32 - 1;
-/** Growth factor; small, because unused capacity adds to the memory cost per key. */
+/** Factor by which the buffers grow; small, because unused capacity costs memory per key. */
 const GROWTH = 1.25;
 
 /** A point-in-time view of the keys and column values of a `KeyTable`. */
@@ -46,7 +46,7 @@ export class KeyTable {
   #lastHash = 0;
   #lastRow = -1;
 
-  /** `evict` must `drop` the value of its row, or `remove` the row. */
+  /** `evict` is called to free a row's value: it must `drop` the value or `remove` the row. */
   constructor(columns: number, values: HeldValues, evict: Evict) {
     this.#values = values;
     this.#evict = evict;
@@ -190,9 +190,7 @@ export class KeyTable {
     return this.#words[this.#wordsAt(row) + HANDLE]!;
   }
 
-  /**
-   * The first hash slot that holds `content` (a row number plus one, or 0), probing from `hash`.
-   */
+  /** Probes from `hash` for the slot that holds `content`: a row number plus one, or 0 (empty). */
   #slotWith(hash: number, content: number): number {
     const mask = this.#slots.length - 1;
     let slot = hash & mask;

@@ -11,7 +11,7 @@ const OVERHEAD_BYTES = 160;
 export class ValueMemory {
   /** The value storage, used by the indexes of cache logs. */
   readonly held: HeldValues = new HeldValues();
-  /** Handles of the entries passed to `hold`. */
+  /** For each entry passed to `hold`, the handle of its value in `held`. */
   readonly #handles = new Map<CacheEntry, number>();
 
   /** `budgetBytes` is the memory limit for cached values; 0 or more. */
@@ -22,10 +22,7 @@ export class ValueMemory {
     return this.held.costBytes;
   }
 
-  /**
-   * Evicts values until `value` fits, and returns its cost in bytes; `null` if it exceeds the whole
-   * budget.
-   */
+  /** Evicts values until `value` fits; returns its cost in bytes, or `null` if it can never fit. */
   makeRoom(key: string, value: Uint8Array): number | null {
     const cost = OVERHEAD_BYTES + 2 * key.length + value.length;
     if (cost > this.budgetBytes) return null;
