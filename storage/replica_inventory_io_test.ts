@@ -55,7 +55,7 @@ Deno.test("inventory: a deliberately removed log is not reported missing", async
   assertEquals(await store.replicas.findLostTail(directory), null);
 });
 
-Deno.test("inventory: a copied data directory counts as restored on first open only", async () => {
+Deno.test("inventory: a copied data directory is flagged as restored only once", async () => {
   await using folder = await temporaryFolder();
   const [original, copy] = [`${folder.path}/original`, `${folder.path}/copy`];
   await (await replicated(new RealDisk(), original)).store.close();
@@ -71,7 +71,7 @@ Deno.test("inventory: a copied data directory counts as restored on first open o
   assertEquals([await isUnverified(original), await isUnverified(original)], [true, false]);
 });
 
-Deno.test("inventory: a lost first segment is damage, unless an older release ran", async () => {
+Deno.test("inventory: a lost first segment is damage, except after a downgrade", async () => {
   await using folder = await temporaryFolder();
   const { store, directory } = await replicated(new RealDisk(), folder.path);
   await store.close();

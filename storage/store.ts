@@ -79,7 +79,7 @@ const CLOSED_AT_ONCE = 64;
 
 /** The logs of one root; made by `LogStore.open`. */
 export class LogStore {
-  /** Creates the guard that retention consults before it removes records of a log. */
+  /** Creates a log's callback that tells retention which of its records are still needed. */
   guardOf: ((key: ShardKey, log: SegmentLog, policy?: RetentionPolicy) => RetentionGuard) | null =
     null;
   /** Lets a log's owner tighten the retention policy for one retention pass. */

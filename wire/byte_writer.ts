@@ -64,7 +64,7 @@ export class ByteWriter {
     this.length += 8;
   }
 
-  /** Appends 64 bits from a safe integer; cheaper than `u64`. */
+  /** Appends a safe integer as a big-endian u64; cheaper than `u64`, which takes a bigint. */
   u64n(value: number): void {
     this.ensure(8);
     this.#view.setUint32(this.length, Math.floor(value / 0x1_0000_0000));

@@ -72,7 +72,7 @@ Deno.test("a buffer that grows at least doubles, so that appending stays cheap",
   assertEquals(growths, 13);
 });
 
-Deno.test("`take` hands off the buffer, `clear` reuses it", () => {
+Deno.test("a writer switches to a new buffer after `take`, and reuses it after `clear`", () => {
   const out = new ByteWriter(8);
   out.ascii("first");
   const first = out.take();

@@ -34,7 +34,7 @@ export const FEATURE_UNSUPPORTED = 0x0000_2000;
 export const FEATURE_SEQUENCE_REUSED = 0x0000_4000;
 /** Supports `publish_window`, with responses in request order. */
 export const FEATURE_PUBLISH_PIPELINE = 0x0000_8000;
-/** Supports `commit` and `state_get`. */
+/** Supports `commit` (an event and state changes, written atomically) and `state_get`. */
 export const FEATURE_ATOMIC_COMMIT = 0x0001_0000;
 /** The publish window is per stream, not per connection. */
 export const FEATURE_STREAM_PUBLISH_WINDOW = 0x0002_0000;

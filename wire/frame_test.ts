@@ -17,7 +17,7 @@ function codeOf(read: () => unknown): string {
   return "read";
 }
 
-Deno.test("a header is twelve bytes, and its length can be filled in later", () => {
+Deno.test("a frame header is twelve bytes, and its length field can be filled in later", () => {
   const out = new ByteWriter(1);
   out.u8(0xaa);
   const start = beginFrame(out, 0x0049);

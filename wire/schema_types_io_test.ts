@@ -45,7 +45,7 @@ function assertMembers(name: string, expected: readonly string[]): void {
   assertEquals(own, expected.filter((member) => !inherited.includes(member)), name);
 }
 
-/** An exported shape corresponds to the interface or union with the same name. */
+/** Maps each exported JSON shape to its TypeScript type's name: `BACKUP_LOG` to `BackupLog`. */
 const NAMED = new Map<JsonShape, string>(
   Object.entries(shapes).map(([constant, shape]) => [
     shape,

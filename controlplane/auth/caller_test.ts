@@ -58,7 +58,7 @@ Deno.test("a token is valid only on its own tenant's routes", async () => {
   ]);
 });
 
-Deno.test("a broker-audience token is rejected except during a migration", async () => {
+Deno.test("the API rejects a token meant for brokers unless configured to accept it", async () => {
   const header = await bearer(RFC_KEY, { aud: "felix-broker" });
   assertEquals(await reasonOf(() => callers().ofTenant("t1", header)), "invalid_token");
   assertEquals(await reasonOf(() => callers().ofCluster(header)), "invalid_token");

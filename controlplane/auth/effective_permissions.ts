@@ -19,7 +19,7 @@ export interface Principal {
   readonly groups: readonly string[];
 }
 
-/** Maximum length of a chain of groupings from a principal to a role. */
+/** Maximum length of a chain of role assignments from a principal to a role. */
 const MAX_DEPTH = 10;
 
 /** Actions that `ns.manage` implies on the namespace's streams and caches. */
@@ -52,7 +52,7 @@ export function subjectsOf({ id, groups }: Principal, groupings: readonly Groupi
   let latest: readonly string[] = [id];
   for (let depth = 0; depth < MAX_DEPTH && latest.length > 0; depth++) {
     const next = latest.flatMap((user) => (rolesOf.get(user) ?? []).map(({ role }) => role));
-    // Follow the principal's identity provider groups like assigned roles; they are not stored.
+    // Treat the principal's identity provider groups as roles; no stored assignment lists them.
     if (depth === 0) next.push(...groups);
     latest = [...new Set(next)].filter((role) => !reached.has(role));
     for (const role of latest) reached.add(role);

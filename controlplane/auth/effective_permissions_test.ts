@@ -14,7 +14,7 @@ function policies(...lines: string[]): Policy[] {
   });
 }
 
-/** Parses groupings written as `user > role`. */
+/** Parses role assignments written as `user > role`. */
 function groupings(...lines: string[]): Grouping[] {
   return lines.map((line) => {
     const [user = "", role = ""] = line.split(" > ");

@@ -35,7 +35,7 @@ const PARTS: [string, string, string | null][] = [
   ["node:a", "cluster:*", "node:a"],
 ];
 
-Deno.test("narrowing to a resource keeps only the part of a grant inside it", () => {
+Deno.test("restricting a token to a resource keeps only the part of a permission inside it", () => {
   for (const [grant, resource, expected] of PARTS) {
     const left = narrowed([`stream.manage:${grant}`], { resources: [resource] });
     const wanted = expected === null ? [] : [`stream.manage:${expected}`];

@@ -29,7 +29,7 @@ Deno.test("an unparsable permission grants nothing", () => {
   for (const text of [...refused, ...inside]) assertEquals(parsePermission("t1", text), null, text);
 });
 
-Deno.test("only the node and token delegation actions are unknown to brokers", () => {
+Deno.test("brokers know every permission action but node.* and token.delegate", () => {
   const unknown = ACTIONS.filter((action) => !isBrokerAction(action));
   assertEquals(unknown, ["node.view", "node.manage", "token.delegate"]);
 });

@@ -1,5 +1,5 @@
-// A user's id in policies, groupings and tokens (spec/auth.md §2). It includes the issuer, so two
-// providers never share a principal.
+// A user's id in policies, role assignments and tokens (spec/auth.md §2). It includes the issuer,
+// so two providers never share a principal.
 
 import { createHash } from "node:crypto";
 

@@ -55,7 +55,7 @@ export function visiblePolicies(
   return policies.filter((policy) => covers(tenant, scopes, policy));
 }
 
-/** The groupings whose role has a policy that is visible within `scopes`. */
+/** The role assignments whose role has a policy that is visible within `scopes`. */
 export function visibleGroupings(
   tenant: string,
   scopes: readonly RbacObject[],

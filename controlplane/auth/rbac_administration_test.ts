@@ -65,7 +65,7 @@ Deno.test("assigning a role needs all its policies in scope, also inherited ones
   assertEquals(taken(tenantAdmin), ["payer", "mixed", "leads-up", "admin", "empty"]);
 });
 
-Deno.test("a viewer sees the policies in its scope and their groupings", () => {
+Deno.test("a viewer sees the policies in its scope, and who is assigned their roles", () => {
   const seen = visiblePolicies("t1", namespaceAdmin, RULES.policies);
   assertEquals(seen.map(({ subject }) => subject), ["payer", "mixed", "leads-up"]);
   assertEquals(visibleGroupings("t1", namespaceAdmin, RULES), [{ user: "bob", role: "payer" }]);

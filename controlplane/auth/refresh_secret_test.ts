@@ -20,7 +20,7 @@ Deno.test("a refresh token parses to its stored id and hash", () => {
   assertEquals(readRefreshToken(known)?.secretHash, hash);
 });
 
-Deno.test("a refresh token's id identifies its login", () => {
+Deno.test("a refresh token's id identifies the login session (token family) it belongs to", () => {
   const family = newFamilyId("ann");
   const { tokenId } = createRefreshCredential(family);
   assertEquals([tokenId.length, familyOf(tokenId)], [64, family]);
@@ -36,7 +36,7 @@ Deno.test("malformed refresh tokens do not parse", () => {
   }
 });
 
-Deno.test("secrets of any length can be compared", () => {
+Deno.test("secrets match only if they are equal, also when their lengths differ", () => {
   assertEquals([sameSecret("a", "a"), sameSecret("a", "b"), sameSecret("a", "aa")], [
     true,
     false,

@@ -85,7 +85,7 @@ Deno.test("a user gets the permissions of their policies, roles and groups", asy
   assertEquals((await claimsOf(api)).permissions, granted);
 });
 
-Deno.test("a refresh keeps subject and narrowing but uses current policies", async () => {
+Deno.test("a refreshed token keeps its subject and scope but uses current policies", async () => {
   const { state, provider, exchange, login, told } = createLab();
   const narrowing = { requested: ["cache.read"], resources: ["namespace:t1/a"] };
   let tokens = await login(narrowing);

@@ -64,7 +64,7 @@ function cutToStreams({ action, object }: Permission, streams: RbacObject): Perm
 
 function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
   if (wanted.action === "group.read" && wanted.object.kind !== "cache") {
-    // `group.consume` implies `group.read` only if the caller may consume every group in question.
+    // Allow `group.read` if the caller may consume every consumer group that `wanted` covers.
     const path = [...wanted.object.path, "*"].slice(0, 3);
     const object = { ...wanted.object, kind: "group", path } as const;
     if (mayGrant(held, { action: "group.consume", object })) return true;

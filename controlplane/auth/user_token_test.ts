@@ -22,7 +22,7 @@ Deno.test("a user gets the requested permissions if the caller holds them", () =
   ) assertEquals(pass([held], [wanted]), [wanted]);
 });
 
-Deno.test("the refusal names the permission that the caller lacks", () => {
+Deno.test("a user token is refused with the name of the permission that the caller lacks", () => {
   for (
     const [held, wanted] of [
       ["stream.read:stream:t/ns/a", "stream.subscribe:stream:t/ns/a"],
@@ -49,13 +49,13 @@ Deno.test("a caller restricted to one consumer group passes that restriction on"
   assertThrows(() => pass(held, ["group.consume:group:t/ns/a/other"]), Refused);
 });
 
-Deno.test("a group restriction on many streams is narrowed to the requested stream", () => {
+Deno.test("a user token for one stream inherits group permissions only for that stream", () => {
   const held = ["stream.subscribe:stream:t/*/*", "group.consume:group:t/*/*/*"];
   const wanted = "stream.subscribe:stream:t/ns/a";
   assertEquals(pass(held, [wanted]), [wanted, "group.consume:group:t/ns/a/*"]);
 });
 
-Deno.test("group.read is passed on for the groups that the caller may read or consume", () => {
+Deno.test("a user token gets group.read for groups that the caller may read or consume", () => {
   const [all, mine] = ["group.read:stream:t/ns/a", "group.read:group:t/ns/a/mine"];
   const limited = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
   assertEquals(pass([limited[0]!], [all]), [all]);

@@ -50,7 +50,7 @@ export class FleetHealth {
     }));
   }
 
-  /** The time that a majority of brokers, including those that are down, agree on; or `null`. */
+  /** The wall time on which a majority of all brokers, counting down ones, agree; or `null`. */
   majority(nodes: Iterable<Node>, nowMs: number): MajorityClock | null {
     const bases: number[] = [];
     let voters = 0;

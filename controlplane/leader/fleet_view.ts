@@ -33,7 +33,7 @@ interface Snapshot {
 export class FleetView {
   /** How far this machine's wall clock is ahead of the cluster's; 0 if within the tolerance. */
   clockOffsetMs = 0;
-  /** Called when `clockOffsetMs` changes from or to 0. */
+  /** Called when this machine's wall clock is found to be wrong, or to be correct again. */
   onClockChange: ((offsetMs: number) => void) | null = null;
   readonly #store: MetadataStore;
   readonly #liveness: () => NodeLiveness;

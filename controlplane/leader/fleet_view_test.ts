@@ -1,4 +1,4 @@
-// Finding the majority's clock, and a control plane follower's view of the brokers.
+// How the time that most brokers agree on is found, and what a Raft follower knows about brokers.
 
 import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
@@ -60,7 +60,7 @@ Deno.test("one broker's wrong clock does not change the cluster's time", async (
   assertEquals(fleet.wallMs(), START_MS);
 });
 
-Deno.test("a follower with a wrong clock still knows the time and heartbeat ages", async () => {
+Deno.test("a Raft follower with a wrong clock knows cluster time and heartbeat ages", async () => {
   const { time, store, fleet, beat } = await open(3);
   await beat(0, 0, 0);
   Object.defineProperty(store, "leads", { value: false });

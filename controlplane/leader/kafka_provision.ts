@@ -1,4 +1,4 @@
-// Leader task that assigns Kafka broker ids and creates each tenant's hidden caches
+// Leader task that assigns Kafka broker ids and creates each tenant's internal Kafka group cache
 // (spec/controlplane.md §7.10). It reconciles the actual state with the desired one, so it does not
 // matter how a tenant or a broker was created.
 
@@ -9,7 +9,7 @@ import { hasOrWillHave } from "../state/commands/node_commands.ts";
 import { storedNumber } from "../state/commands/setting_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 
-/** The settings that decide when and how the hidden caches are created. */
+/** The settings that decide when and how the internal Kafka group caches are created. */
 export interface KafkaProvisionOptions {
   readonly store: MetadataStore;
   readonly defaultReplicationFactor: number;

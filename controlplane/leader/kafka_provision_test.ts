@@ -1,4 +1,4 @@
-// Kafka broker ids, hidden caches, topic names and cleanup policies in the control plane.
+// Kafka broker ids, group caches, topic names and cleanup policies in the control plane.
 
 import { KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
 import { assertEquals } from "@std/assert";

@@ -83,7 +83,7 @@ Deno.test("a shard fails over as soon as its leader's heartbeat expires [FO5]", 
   const assignment = () => [...store.state.assignments.values()][0]!;
   const { leader, replicas } = assignment();
   await heartbeats.take({ node_id: leader, incarnation: 1, suspects: [] });
-  // The heartbeat expiry timeout plus the extra wait before shards are reassigned.
+  // Advance the clock by the heartbeat timeout plus the extra wait before shards are reassigned.
   nowMs = 18_750;
   for (const node_id of replicas) await heartbeats.take({ node_id, incarnation: 1, suspects: [] });
   nowMs++;

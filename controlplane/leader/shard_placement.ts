@@ -96,7 +96,7 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
-  /** The metadata's change count at the last placement pass; `null` if that pass had work. */
+  /** The metadata's change count at the last placement pass; `null` if it planned any step. */
   #restingAt: number | null = null;
 
   constructor(options: PlacementOptions) {

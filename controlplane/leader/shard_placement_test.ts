@@ -1,4 +1,4 @@
-// Placement passes over real state: shards are placed, follow the fleet and converge
+// Placement passes over real state: shards are placed, move as brokers change, and converge
 // (spec/controlplane.md §9).
 
 import { assertEquals } from "@std/assert";

@@ -75,7 +75,7 @@ export interface ReplicaReport {
    * true for the rest of the generation.
    */
   readonly settled?: boolean;
-  /** A later generation that inherits `settled` from this report, as it has the same voters. */
+  /** A later generation with the same voters, in which the replica set may change as well. */
   readonly settled_next?: number;
 }
 
@@ -115,7 +115,7 @@ export interface Policy {
   readonly action: string;
 }
 
-/** Assigns a role to a user, which may itself be a role. */
+/** Assigns `role` to `user`, which is a principal or another role. */
 export interface Grouping {
   readonly user: string;
   readonly role: string;

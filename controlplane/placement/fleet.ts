@@ -90,7 +90,7 @@ export class Fleet {
   readonly #receiving = new Set<string>();
   /** Whether any machine has several workers that take shards. */
   readonly hasWorkers: boolean;
-  /** Brokers with fewer replicas than this are preferred as leaders of new shards. */
+  /** Brokers that hold fewer replicas than this are preferred as leaders of new shards. */
   readonly cap: number;
   /** Target maximum of shards led per broker. */
   readonly leaderShare: number;

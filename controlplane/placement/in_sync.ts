@@ -39,8 +39,8 @@ export function syncFaultOf(input: PlacementInput, shard: Shard, id: string): Sy
   const offset = lastOffset(report, id);
   const known = input.recentTails?.get(keyText(shard.key));
   const tails = known?.generation === report.generation ? known : undefined;
-  // With only one sample, the generation has just begun, so a follower without an offset may simply
-  // not have answered yet.
+  // With at most one sample of the leader's tail offset, the generation has just begun, so a
+  // follower that has no reported offset may simply not have answered yet.
   const isNew = tails === undefined || tails.older === tails.newer;
   if (offset < 0) return isNew ? "unreported" : "unreachable";
   const keepsUp = tails !== undefined && offset >= tails.older.offset &&

@@ -1,10 +1,10 @@
-// Which replicas of a broker count as behind.
+// Which of a broker's replicas count as not in sync with their leader.
 
 import { assertEquals } from "@std/assert";
 import { countBehind } from "./listings.ts";
 import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 
-Deno.test("a replica counts as behind until a current report shows a small lag", () => {
+Deno.test("a replica counts as out of sync unless a fresh report shows it nearly caught up", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("orders", { shards: 1, replication_factor: 3 })];
   cluster.settle();

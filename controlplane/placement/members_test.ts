@@ -26,7 +26,7 @@ function step(cluster: Cluster, report: Parameters<Cluster["report"]>[1] = {}) {
   return cluster.pass()["s/0"];
 }
 
-Deno.test("only a member of the replica set is promoted, never a spare [FO6 FO7 FO14]", () => {
+Deno.test("a failover promotes only a replica, never another broker [FO6 FO7 FO14]", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     const cluster = start({ consistency });
     cluster.kill("a", "b", "c");
@@ -77,7 +77,7 @@ Deno.test("a lost replica is replaced even if its first replacement dies [ME3]",
   }
 });
 
-Deno.test("a two-replica shard gains a third replica, which survives a failover [ME4]", () => {
+Deno.test("a shard keeps its joining third replica, with or without a failover [ME4]", () => {
   for (const last of ["seat", "place"]) {
     const cluster = start({}, ["b"]);
     cluster.kill("e");

@@ -218,7 +218,7 @@ Deno.test("failover: a leader that merely restarted also leads the next generati
   }
 });
 
-Deno.test("assignments after a forced recovery still carry `abandoned_generation`", () => {
+Deno.test("a shard forced onto one replica keeps `abandoned_generation` as it regrows", () => {
   const [cluster, kept] = draining(3, QUORUM);
   const { replicas } = cluster.at("s");
   cluster.kill(...replicas);
@@ -244,7 +244,7 @@ Deno.test("first placement: a Quorum shard waits until a majority of its brokers
   assertEquals([replicasOf(small), listReplication(small.input()).under_replicated], [["a"], 1]);
 });
 
-Deno.test("failover: a halted leader is replaced even with promoteRequireReport set", () => {
+Deno.test("failover: a halted leader is replaced even if no follower is reported in sync", () => {
   const [cluster, old] = draining(3, QUORUM);
   cluster.policy = { ...cluster.policy, promoteRequireReport: true };
   const halt = { reason: "needs_bootstrap", generation: 1, since_millis: 0 } as const;
@@ -372,7 +372,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica stays if the others number two, but not three", () => {
+Deno.test("failover: a joining replica is kept only if a majority may have depended on it", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
@@ -402,7 +402,7 @@ Deno.test("failover: a Leader-consistency shard promotes the follower with most 
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: two Leader-consistency replicas fail over only if recently in sync", () => {
+Deno.test("failover: with Leader consistency, a sole follower must be recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();
@@ -431,7 +431,7 @@ Deno.test("failover: a live leader is replaced if its followers cannot reach it"
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("failover: works while a replica joins, and replaces a halted leader", () => {
+Deno.test("failover: an unreachable leader is replaced during a join, as is a halted one", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
   cluster.pass();
@@ -451,7 +451,7 @@ Deno.test("failover: works while a replica joins, and replaces a halted leader",
   assertEquals(cluster.at("s").leader === leader, false);
 });
 
-Deno.test("failover: a quorum shard replaces a departing leader at once", () => {
+Deno.test("failover: a three-replica shard replaces a deregistered leader at once", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     const cluster = new Cluster(["a", "b", "c"]);
     cluster.streams = [streamOf("s", { ...QUORUM, consistency })];

@@ -21,7 +21,7 @@ function assertRefused(code: RefusalCode, request: () => unknown): void {
   assert(false, `not refused with ${code}`);
 }
 
-/** Two replicas on `a` and `b`, led by `a`; `c` and `d` are free. */
+/** Creates a shard with replicas on `a` (its leader) and `b`; brokers `c` and `d` have none. */
 function start(): Cluster {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", { replication_factor: 2 })];
@@ -160,7 +160,7 @@ Deno.test("operator: replicas that wait for a fleet feature are listed with that
   assertEquals(listed({ stream: "copies" }).slice(1), others);
 });
 
-Deno.test("operator: the replica count includes only healthy, serving voters [SH4]", () => {
+Deno.test("operator: listed replica counts include only healthy, serving voters [SH4]", () => {
   const cluster = start();
   cluster.report("s");
   const list = () => listReplication(cluster.input());

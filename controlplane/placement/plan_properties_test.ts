@@ -40,7 +40,7 @@ const change = fc.record({
   index: fc.nat(IDS.length - 1),
   broker,
   stream,
-  /** Passes before the next change; small counts interrupt a move. */
+  /** Placement passes to run before the next cluster change; a few leave a move unfinished. */
   passes: fc.constantFrom(1, 2, 3, 4, 600),
 });
 

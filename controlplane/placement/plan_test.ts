@@ -7,7 +7,7 @@ import { plan } from "./plan.ts";
 
 const names = (count: number) => Array.from({ length: count }, (_, index) => `s${index}`);
 
-Deno.test("plan: a new shard goes to the broker that scores best", () => {
+Deno.test("plan: a new shard goes to the broker with the best rendezvous hash score", () => {
   const cluster = new Cluster(["broker-0", "broker-1", "broker-2"]);
   cluster.streams = [streamOf("orders", { shards: 3 })];
   cluster.caches = [cacheOf("users")];

@@ -18,8 +18,8 @@ function urgency({ fleet }: Pass, shard: Shard): number {
 }
 
 /**
- * If the shard's leader leads too many shards overall: by how many it exceeds its share of this
- * stream's; else 0. Moving such shards first balances each stream along with the totals.
+ * How many more of this stream's shards the shard's leader leads than its share; 0 unless it also
+ * leads too many overall. Moving such shards first balances each stream along with the totals.
  */
 function excessOf(pass: Pass, shard: Shard): number {
   const leader = shard.assignment?.leader;

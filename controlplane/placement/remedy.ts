@@ -42,7 +42,7 @@ function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignmen
  */
 export function canBeServed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { isQuorum, durable } = shard.owner;
-  // With `Leader` consistency an elected leader serves without its followers.
+  // With `Leader` consistency, a shard is served once its leader is elected, even with no follower.
   const servesAlone = !isQuorum && isSound(pass, shard, current.leader) &&
     (!durable || currentReport(pass.input, shard) !== undefined);
   if (isStalled(pass, shard, current)) return false;

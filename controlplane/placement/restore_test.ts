@@ -84,7 +84,7 @@ Deno.test("restore: a joining replica that makes no progress for two minutes is 
   assertEquals(look(), ["stalled"]);
 });
 
-Deno.test("restore: a wiped broker is rebuilt in place if there is no spare", () => {
+Deno.test("restore: a wiped replica is rebuilt on its own broker if no other is available", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
@@ -166,7 +166,7 @@ Deno.test("restore: the survivor of two replicas continues if it has every recor
     assertEquals(cluster.pass(), { "s/0": "place" });
     assertEquals(replicasOf(cluster), [left, lost]);
     // The leader cannot open the shard without its dead follower. After the replacement delay, that
-    // follower is dropped only if the replica set was settled.
+    // follower is dropped only if a majority had the records from before that generation.
     cluster.wait(279_999);
     assertEquals(cluster.pass(), {});
     cluster.wait(1);

@@ -54,7 +54,7 @@ class Shard {
   #ids = 0;
   /** Upper bound of the random number that selects a fault; larger values make faults rarer. */
   readonly #calm: number;
-  /** In how many of five replication steps a follower is skipped, on average. */
+  /** How often a follower misses a replication step: on average `lazy` times out of five. */
   lazy: number;
   /** How often a leader opened the shard; a run in which none did proves nothing. */
   opened = 0;

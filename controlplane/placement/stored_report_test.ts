@@ -49,7 +49,7 @@ Deno.test("stored report: a replica whose volume was lost is halted and has no o
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 
-Deno.test("stored report: `settled` holds for the generation once a majority has caught up", () => {
+Deno.test("stored report: once a majority has caught up, that holds for the generation", () => {
   const behind = keepReport(undefined, reportOf(99), at);
   const later = keepReport(behind, reportOf(100, { leader_offset: 500 }), at);
   const without = keepReport(later, reportOf(null, { leader_offset: 900 }), at);

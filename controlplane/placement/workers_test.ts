@@ -210,7 +210,7 @@ Deno.test("workers: taking over a data directory never gives a machine two repli
   assertEquals(planAdoption(cluster.input(), { node, from: "node-3" }).steps, []);
 });
 
-Deno.test("workers: only ids assigned by felix server are grouped into machines", () => {
+Deno.test("workers: only an id like node-2.worker-16 names a machine's additional worker", () => {
   assertEquals([machineOf("node-2.worker-16"), workerOf("node-2.worker-16")], ["node-2", 16]);
   for (const id of ["node-2", "eu.worker-2", "node-2.worker-1"]) {
     assertEquals([machineOf(id), workerOf(id)], [id, 1]);

@@ -10,7 +10,7 @@ import { GENERATION_GAP, recoverMetadata } from "./recover_metadata.ts";
 
 const KEY = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" } as const;
 
-/** Recovers `a` from a cluster of `a`, `b` and `c` with one shard. */
+/** Runs disaster recovery on broker `a` of a cluster of `a`, `b` and `c` with one shard. */
 function recover(set: Partial<ShardAssignment>, kept: readonly string[] = []) {
   const state = new Metadata();
   for (const node of new Cluster(["a", "b", "c"]).nodes.values()) {

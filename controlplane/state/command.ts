@@ -237,7 +237,7 @@ export type SettingCommand =
     readonly op: "set_region_bridge";
     readonly bridge: Bridge;
     readonly exists: boolean;
-    /** The proposing member's configured bridges; they are the starting list if none is stored. */
+    /** The region bridges in the proposer's configuration; the starting list if none is stored. */
     readonly initial: readonly Bridge[];
   };
 
@@ -270,12 +270,12 @@ export type RestoreCommand =
       readonly (readonly { readonly node_id: string; readonly store_id: string }[])[];
   };
 
-/** Assigns Kafka broker ids, and creates each tenant's hidden cache. */
+/** Assigns Kafka broker ids, and creates each tenant's internal cache for Kafka consumer groups. */
 export interface KafkaCommand {
   readonly op: "provision_kafka";
-  /** Replication factor of new hidden caches; existing ones with a lower one are raised to it. */
+  /** Replication factor of the internal Kafka group caches; lower existing ones are raised. */
   readonly replication_factor: number;
-  /** Incarnation of new hidden caches; a random positive number. */
+  /** A random positive id that tells new Kafka group caches from earlier ones of the same name. */
   readonly incarnation: number;
 }
 

@@ -10,7 +10,7 @@ function filled(changes: number, capacity: number): Feed<{ seq: number }> {
   return feed;
 }
 
-Deno.test("pages have no gaps, and missed changes are detectable", () => {
+Deno.test("a change feed's pages have no gaps, and a reader can detect missed changes", () => {
   const feed = filled(25, 10);
   const page = (since: number, limit = 4) => {
     const { items, next_seq } = feed.since(since, limit);

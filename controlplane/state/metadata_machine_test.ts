@@ -38,7 +38,7 @@ Deno.test("resource creation is atomic and idempotent", () => {
   assertEquals([machine.state.streams.size, machine.state.streamFeed.nextSeq], [2, events]);
 });
 
-Deno.test("a recreated resource gets a new incarnation once all brokers support it", () => {
+Deno.test("a recreated stream gets a new incarnation id once all brokers support that", () => {
   const machine = TestMachine.withBasics();
   const make = (stream: string, incarnation: number): number | undefined => {
     machine.run({ op: "create_resources", streams: [streamOf(stream)], caches: [], incarnation });
@@ -230,7 +230,7 @@ Deno.test("a broker that returns without its data directory is detected", () => 
   assertEquals(held().stores, { n1: "disk 2" }, "somebody gave the records up");
 });
 
-Deno.test("a rebuilt replica uses its broker's current data directory", () => {
+Deno.test("a rebuilt replica is recorded under its broker's current data directory id", () => {
   const machine = TestMachine.withBasics();
   const held = () => [...machine.state.assignments.values()][0]!;
   const put = (changes: object) => {

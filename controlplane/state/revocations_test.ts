@@ -1,4 +1,4 @@
-// The list of revocations: its bound, restores, and snapshots that older members must read.
+// The list of revoked credentials: its size limit, restores, and snapshots for older members.
 
 import { assert, assertEquals } from "@std/assert";
 import { credentialId } from "../auth/credential.ts";

@@ -1,4 +1,4 @@
-// Which findings a cluster has, and that a healthy one under load has none.
+// Which problems (findings) are reported for a cluster; a healthy one under load has none.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { placedApi } from "../api/testing/placed_fixture.ts";
@@ -189,7 +189,7 @@ Deno.test("the workers of a machine count as one machine, and are reported as on
   assertEquals(down(), [["node-1", "felix cluster remove node-1"]]);
 });
 
-Deno.test("a machine counts once toward the majority clock, however many workers it has", () => {
+Deno.test("a machine has one vote on the cluster's time, however many workers it has", () => {
   const { nodes } = new Cluster(["node-1", "node-1.worker-2", "node-1.worker-3", "b", "c"]);
   const health = new FleetHealth(1000);
   for (const node_id of nodes.keys()) {

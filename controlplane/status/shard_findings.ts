@@ -114,7 +114,7 @@ function* replicaFindings(
   }));
 }
 
-/** One finding about all of `shards`, or none if there are none. */
+/** A list with one finding that names all of `shards`; empty if `shards` is empty. */
 function about(
   shards: readonly ReplicationItem[],
   describe: (names: string) => Observation,

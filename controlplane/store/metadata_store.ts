@@ -21,7 +21,7 @@ export interface MetadataStore {
   askLeader(question: Uint8Array): Promise<Uint8Array>;
   /** Why this instance is not ready; `null` if it is. */
   readonly notReady: string | null;
-  /** Whether this instance is not ready while another one is leader; absent means false. */
+  /** Whether this instance hears from a Raft leader but is not ready; absent means false. */
   readonly isBehind?: boolean;
   /** This member's Raft status; `null` without Raft. */
   readonly consensus: MemberStatus | null;

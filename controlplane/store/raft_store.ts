@@ -18,7 +18,7 @@ import type { MetadataStore } from "./metadata_store.ts";
 
 type PeerTls = NonNullable<MemberSettings["tls"]>;
 
-/** Interval between attempts to seed blank metadata. */
+/** Interval between attempts to write a new cluster's initial metadata. */
 const SEED_MS = 100;
 /** Maximum wait for a member's removal to commit. */
 const REMOVAL_MS = 1500;
@@ -102,7 +102,7 @@ export class RaftStore implements MetadataStore {
     return this.#member.status.role === "leader";
   }
 
-  /** The term identifies a leadership period, because a member leads a term at most once. */
+  /** Identifies this member's current period as leader: the Raft term, which it leads only once. */
   get reign(): number {
     return this.#member.status.term;
   }

@@ -50,7 +50,7 @@ Deno.test("a refresh token sent to two members at once is redeemed once", async 
   }
 });
 
-Deno.test("commands are timestamped by the store's clock, not the wall clock", async () => {
+Deno.test("commands are timestamped by the injected cluster clock, not the local one", async () => {
   const [store] = await startGroup(1) as [RaftStore];
   try {
     const clusterMs = Date.now() + 3_600_000;

@@ -8,7 +8,7 @@ export class SpareDescriptor {
   #descriptor: number | null = null;
   #users = 0;
 
-  /** Registers a file in `directory` as a potential user. */
+  /** Registers an open file in `directory` that may later need the spare descriptor. */
   join(directory: string): void {
     this.#users++;
     this.#take(directory);

@@ -11,7 +11,7 @@ const HEADER_BYTES = 5;
 /** Smallest operation: its kind and the length of an empty key. */
 const MIN_OPERATION_BYTES = 5;
 
-/** One change of an entity's state. The last operation on a key wins. */
+/** One change of a stream's keyed state in an atomic commit. The last one on a key wins. */
 export type CommitOperation =
   | { readonly op: "put"; readonly key: string; readonly value: Uint8Array }
   | { readonly op: "delete"; readonly key: string };

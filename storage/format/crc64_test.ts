@@ -36,7 +36,7 @@ Deno.test("crc64 has the reference check value", () => {
   assertEquals(crc64(new Uint8Array(0)), 0n);
 });
 
-Deno.test("digests have the reference values", () => {
+Deno.test("checksums of producer batches have the reference values", () => {
   assertEquals(batchDigest([text("a")]), 0x2CDB_1F4D_6AAD_0020n);
   assertEquals(batchDigest([text("a"), text("b")]), 0x1496_BCD5_71E6_359Dn);
   assertEquals(batchDigest([text("")]), 0xB91E_AE66_3A32_857Bn);

@@ -16,7 +16,7 @@ export interface DurableMark {
   readonly syncedBytes: number;
 }
 
-/** Encodes a mark into `buffer`, which may be reused from an earlier call. */
+/** Encodes a log's fsynced position into `buffer`, which may be reused from an earlier call. */
 export function encodeDurableMark(
   mark: DurableMark,
   buffer: ArrayBuffer = new ArrayBuffer(DURABLE_MARK_BYTES),
@@ -43,8 +43,8 @@ export function decodeDurableMark(bytes: Uint8Array): DurableMark | null {
 }
 
 /**
- * The byte position in `segment` up to which the durable mark confirms an fsync, at least the
- * header's end; `null` without a mark, or if `segment` is older than the mark's.
+ * The byte position up to which `segment` is fsynced according to `mark`, at least the header's
+ * end; `null` without a `mark`, or if `segment` is older than the one that `mark` names.
  */
 export function unsyncedFrom(mark: DurableMark | null, segment: number): number | null {
   if (mark === null || segment < mark.segment) return null;
@@ -52,7 +52,7 @@ export function unsyncedFrom(mark: DurableMark | null, segment: number): number 
   return Math.max(mark.syncedBytes, SEGMENT_HEADER_BYTES);
 }
 
-/** How many bytes of `segment` the mark records as fsynced; `Infinity` for all. */
+/** How many bytes of `segment` are fsynced according to `mark`; `Infinity` for all. */
 export function syncedThrough(mark: DurableMark | null, segment: number): number {
   if (mark === null || segment > mark.segment) return 0;
   return segment < mark.segment ? Infinity : mark.syncedBytes;

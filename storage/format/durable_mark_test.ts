@@ -1,4 +1,4 @@
-// The encoding and interpretation of the durable mark (spec/storage.md §5.1).
+// Tests `durable.mark`, the file that records how much of a log is fsynced (spec/storage.md §5.1).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -12,7 +12,7 @@ import {
 
 const u53 = fc.maxSafeNat();
 
-Deno.test("an encoded durable mark matches the reference bytes", () => {
+Deno.test("an encoded `durable.mark` file matches the reference bytes", () => {
   const bytes = encodeDurableMark({ segment: 0, syncedBytes: 32 });
   assertEquals(
     bytes.toHex(),
@@ -21,7 +21,7 @@ Deno.test("an encoded durable mark matches the reference bytes", () => {
   );
 });
 
-Deno.test("a durable mark round-trips", () => {
+Deno.test("a `durable.mark` file round-trips the log's fsynced position", () => {
   fc.assert(fc.property(u53, u53, (segment, syncedBytes) => {
     assertEquals(decodeDurableMark(encodeDurableMark({ segment, syncedBytes })), {
       segment,
@@ -30,7 +30,7 @@ Deno.test("a durable mark round-trips", () => {
   }));
 });
 
-Deno.test("a durable mark with any changed or missing byte decodes to null", () => {
+Deno.test("a `durable.mark` file with any changed or missing byte decodes to null", () => {
   const good = encodeDurableMark({ segment: 7, syncedBytes: 4096 });
   for (let length = 0; length < DURABLE_MARK_BYTES; length++) {
     assertEquals(decodeDurableMark(good.subarray(0, length)), null);
@@ -42,13 +42,13 @@ Deno.test("a durable mark with any changed or missing byte decodes to null", () 
   }
 });
 
-Deno.test("arbitrary bytes decode to a durable mark or null", () => {
+Deno.test("arbitrary bytes decode to a log's fsynced position or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     decodeDurableMark(bytes);
   }));
 });
 
-Deno.test("segments before the durable mark count as fsynced, those after it do not", () => {
+Deno.test("segments before the recorded fsync position count as fsynced, later ones do not", () => {
   const mark = { segment: 3, syncedBytes: 100 };
   assertEquals([2, 3, 4].map((id) => unsyncedFrom(mark, id)), [null, 100, 32]);
   assertEquals([2, 3, 4].map((id) => syncedThrough(mark, id)), [Infinity, 100, 0]);

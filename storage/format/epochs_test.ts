@@ -37,7 +37,7 @@ Deno.test("a generation history round-trips", () => {
   }));
 });
 
-Deno.test("any changed, missing or added byte makes the history empty", () => {
+Deno.test("a generation history with any changed, missing or added byte reads as empty", () => {
   const good = encodeEpochs(golden);
   for (let length = 0; length < good.length; length++) {
     assertEquals(decodeEpochs(good.subarray(0, length)), []);
@@ -50,7 +50,7 @@ Deno.test("any changed, missing or added byte makes the history empty", () => {
   }
 });
 
-Deno.test("a history that is not ascending, or has a value above 2^53, reads as empty", () => {
+Deno.test("an unordered generation history, or one with a value of 2^53, reads as empty", () => {
   const crafted = (entries: readonly [bigint, bigint][]) => {
     const bytes = new Uint8Array(12 + 16 * entries.length);
     const view = new DataView(bytes.buffer);
@@ -84,7 +84,7 @@ Deno.test("a generation at or below the newest is not added", () => {
   assertEquals(golden.length, 2);
 });
 
-Deno.test("the newest 1024 generations are kept", () => {
+Deno.test("a generation history retains only the newest 1024 generations", () => {
   let history: readonly Epoch[] = [];
   for (let generation = 1; generation <= MAX_EPOCHS + 5; generation++) {
     history = addEpoch(history, { generation, start: generation });

@@ -124,7 +124,7 @@ Deno.test("every flipped bit of a record is detected", () => {
   }
 });
 
-Deno.test("unsupported or combined kinds and oversized lengths are rejected", () => {
+Deno.test("a record with an unsupported or combined kind, or an excess length, is rejected", () => {
   const generation = encode({ payload: text("x"), kind: RecordKind.generationStart }, 0, 0);
   assertEquals(decode(generation, 3), "RecordFlags");
   const crafted = (word: number) => {

@@ -52,8 +52,8 @@ export interface SnapshotRows {
 }
 
 /**
- * Encodes rows with distinct keys incrementally, yielding the number of bytes that each step
- * produced. `logBytes`: payload bytes of the range. Returns `null` if the rows cannot be stored.
+ * Encodes a cache's index snapshot in steps, yielding the bytes that each step produced. Keys must
+ * be distinct. `logBytes`: payload bytes in `range`. Returns `null` if the rows cannot be stored.
  */
 export function* encodeKeySnapshot(
   range: SnapshotRange,

@@ -12,9 +12,9 @@ const SUM_AT = 32;
 export interface SavedLandmarks {
   /** The file covers every record below this offset. */
   readonly asOf: number;
-  /** Offset of the newest trim record; -1 if there is none. */
+  /** Offset of the newest trim record (it hides earlier records); -1 if there is none. */
   readonly trim: number;
-  /** Offset of the newest commit record; -1 if there is none. */
+  /** Offset of the newest atomic commit (an event with state changes); -1 if there is none. */
   readonly commit: number;
 }
 

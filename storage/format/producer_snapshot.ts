@@ -140,7 +140,7 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | nu
   return reader.left === 0 ? { asOf, open, producers } : null;
 }
 
-/** Whether a snapshot's offset lies within a log's `base` and `tail`. */
+/** Whether the offset up to which a producer snapshot reaches lies between `base` and `tail`. */
 export function snapshotFits(snapshot: ProducerSnapshot, base: number, tail: number): boolean {
   return base <= snapshot.asOf && snapshot.asOf <= tail;
 }
@@ -159,7 +159,7 @@ class SnapshotReader {
     return this.view.byteLength - this.#at;
   }
 
-  /** Reads the open batch. `undefined`: the data is damaged; `null`: no batch is open. */
+  /** Reads the partly written batch at the log's end; `null`: none; `undefined`: damaged data. */
   open(): OpenBatch | null | undefined {
     const present = this.view.getUint8(this.#at++);
     if (present === 0) return null;

@@ -73,7 +73,7 @@ Deno.test("a producer snapshot has the specified byte layout", () => {
   assertEquals(encodeProducerSnapshot(empty), file(2, 5, 0, "00"));
 });
 
-Deno.test("version 1, which has no digests, is readable", () => {
+Deno.test("a version 1 producer snapshot, which has no batch checksums, is readable", () => {
   const bytes = file(
     1,
     12,
@@ -110,7 +110,7 @@ Deno.test("truncating, extending or corrupting a producer snapshot invalidates i
   }
 });
 
-Deno.test("an inconsistent snapshot is rejected despite a valid checksum", () => {
+Deno.test("an inconsistent producer snapshot is rejected despite a valid checksum", () => {
   const producer = "0000000000000007 0000000000000001 0002";
   const batch = (first: number, length: number, present = 1) =>
     `${first.toString(16).padStart(16, "0")} ${length.toString(16).padStart(8, "0")}
@@ -139,7 +139,7 @@ Deno.test("an inconsistent snapshot is rejected despite a valid checksum", () =>
   for (const [name, bytes] of cases) assertEquals(decodeProducerSnapshot(bytes), null, name);
 });
 
-Deno.test("arbitrary bytes decode to a snapshot or null", () => {
+Deno.test("arbitrary bytes decode to a producer snapshot or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(3), (tail, count) => {
     decodeProducerSnapshot(tail);
     decodeProducerSnapshot(file(2, 100, count, `01${tail.toHex()}`));
@@ -147,7 +147,7 @@ Deno.test("arbitrary bytes decode to a snapshot or null", () => {
   }));
 });
 
-Deno.test("a snapshot is usable only if its offset lies within the log", () => {
+Deno.test("a producer snapshot is usable only if its offset lies within the log", () => {
   assertEquals([11, 12, 13].map((base) => snapshotFits(example, base, 20)), [true, true, false]);
   assertEquals([11, 12, 13].map((tail) => snapshotFits(example, 0, tail)), [false, true, true]);
 });

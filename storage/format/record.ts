@@ -162,7 +162,7 @@ export function writeTag(view: DataView, at: number, tag: BatchTag): void {
   view.setUint32(at + 16, tag.length);
 }
 
-/** Size of the big-endian length that precedes each payload in a packed batch (body). */
+/** Size of the big-endian length before each payload when a batch is held in one buffer. */
 export const BODY_PREFIX_BYTES = 4;
 
 /** Builds a body (length-prefixed payloads, back to back) in a new buffer. */

@@ -143,7 +143,7 @@ export class RecordRun implements Iterable<NewRecord> {
     }
   }
 
-  /** The run without its first `count` records. */
+  /** A `RecordRun` with these records except the first `count`. */
   without(count: number): RecordRun {
     if (count === 0) return this;
     const { body, times, kinds, tags } = this;

@@ -39,7 +39,7 @@ async function logOf(appends: readonly (readonly NewRecord[] | RecordRun)[]) {
   return log;
 }
 
-Deno.test("a record run yields its records, also after a split or a join", () => {
+Deno.test("a `RecordRun` yields the records it was built from, also after a split or join", () => {
   fc.assert(fc.property(records, fc.nat(20), (records, cut) => {
     const run = RecordRun.of(records);
     assertEquals([...run], records);
@@ -49,7 +49,7 @@ Deno.test("a record run yields its records, also after a split or a join", () =>
   }));
 });
 
-Deno.test("record runs read from a log match its records and can be appended", async () => {
+Deno.test("a `RecordRun` is read from and appended to a log like a list of records", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(records, { minLength: 1, maxLength: 6 }), async (appends) => {
       const log = await logOf(appends);

@@ -31,7 +31,7 @@ Deno.test("a replica file with any changed, missing or added byte is rejected", 
   }
 });
 
-Deno.test("numbers above 2^53 - 1 are refused", () => {
+Deno.test("a replica file with a generation or commit offset above 2^53 - 1 is rejected", () => {
   for (const at of [8, 16]) {
     const bytes = encodeReplica({ generation: 3, commit: 10 });
     const view = new DataView(bytes.buffer);

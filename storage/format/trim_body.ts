@@ -3,7 +3,7 @@
 
 import { getU64, setU64 } from "./integers.ts";
 
-/** Size of the offset plus the flag that says whether headers follow. */
+/** Size of a trim record's fixed part: the offset, and a flag for whether headers follow. */
 const HEADER_BYTES = 9;
 
 /** The contents of a trim record. */

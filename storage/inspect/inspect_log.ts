@@ -49,7 +49,7 @@ export interface FoundDamage extends Damage {
   readonly refusesToOpen: boolean;
 }
 
-/** Bytes that the durable mark records as fsynced but that are missing. */
+/** Bytes that were recorded as fsynced (in `durable.mark`) but are missing from the segment. */
 export interface MissingBytes {
   readonly segment: number;
   /** First byte that is missing. */
@@ -78,7 +78,7 @@ export async function inspectLog(
   directory: string,
   settings: RecoverySettings,
 ): Promise<LogInspection> {
-  // Read the durable mark first: a running broker could advance it past the inspected data.
+  // Read the recorded fsync position first: a running broker could move it past the inspected data.
   const mark = await readMark(disk, directory);
   const { plan, refusal } = await planOrRefusal(disk, directory, settings);
   const view = new DirectoryView(disk, directory);
@@ -139,7 +139,7 @@ export function repairsOf(plan: RecoveryPlan, view: DirectoryView): Repair[] {
   ];
 }
 
-/** The bytes that the durable mark records as fsynced but that `plan` did not find. */
+/** The bytes that `mark` records as fsynced but that the recovery scan did not find. */
 export function missingBytes(
   mark: DurableMark | null,
   { newest }: RecoveryPlan,

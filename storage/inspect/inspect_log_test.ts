@@ -184,7 +184,7 @@ Deno.test("a dump stops at a torn tail, an empty segment file or an offset gap",
   assertEquals([offsets, damage?.segment, damage?.kind], [upTo(0, 6), 3, "OffsetOutOfOrder"]);
 });
 
-Deno.test("an empty file between contiguous segments does not end a dump", async () => {
+Deno.test("a headerless file between contiguous segments does not end a log dump", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   disk.rename(segmentPath(directory, 3), segmentPath(directory, 5));

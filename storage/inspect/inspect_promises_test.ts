@@ -107,7 +107,7 @@ for (const segment of SEGMENTS) {
   });
 }
 
-Deno.test("inspection predicts what recovery does if the durable mark is missing", async () => {
+Deno.test("inspection predicts what recovery does if `durable.mark` is missing", async () => {
   for (const segment of SEGMENTS) {
     for (const lost of [1, 30, 60, 100, 1000]) {
       await hold((disk, directory) => {

@@ -1,5 +1,5 @@
 // Finds log directories and their storage root (spec/storage.md §2). A directory is a log if it
-// holds segment files or a durable mark, and a root if it has logs where a store would put them.
+// holds segment files or `durable.mark`, and a root if it has logs where a store would put them.
 
 import { basename, dirname } from "node:path";
 import type { Disk } from "../disk/disk.ts";

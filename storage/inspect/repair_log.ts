@@ -40,7 +40,7 @@ export interface RepairedLog {
   /** Damaged records that were dropped. */
   readonly lost: readonly LostRecords[];
   readonly repaired: readonly Repair[];
-  /** Fsynced bytes that were already missing; the durable mark no longer covers them. */
+  /** Bytes that were recorded as fsynced but already lost; the repair corrects that record. */
   readonly missing: MissingBytes | null;
 }
 

@@ -142,7 +142,7 @@ Deno.test("repair lists the damaged records and drops them only with --yes", asy
   assertStringIncludes(dumped[4]!, "placed order 4");
 });
 
-Deno.test("repair keeps record metadata and writes the oldest version that fits", async () => {
+Deno.test("repair keeps record metadata and uses the oldest segment format that fits", async () => {
   for (const [more, version] of [[{}, 4], [{ extension: Uint8Array.of(1, 97) }, 7]] as const) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
@@ -166,7 +166,7 @@ Deno.test("repair keeps record metadata and writes the oldest version that fits"
   }
 });
 
-Deno.test("a damaged replica is repaired only with --last-copy", async () => {
+Deno.test("repairing a replicated log requires --last-copy", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   flipBit(disk, segmentPath(directory, 1), 80);

@@ -49,7 +49,7 @@ async function replace(
       to.close();
     }
   }
-  // Remove the index, durable mark and other derived files: they describe the old records.
+  // Remove the index, `durable.mark` and other derived files: they describe the old records.
   const derived = [MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE, SNAPSHOT_FILE];
   for (const name of [indexFileName(segment), ...derived]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);

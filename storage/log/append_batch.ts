@@ -45,7 +45,7 @@ export interface AppendBatch {
   addTo(index: SparseIndex, first: number, position: number): void;
   /** Reports producer-batch, commit and trim records to the state that tracks them. */
   observeBy(observers: Observers, first: number): void;
-  /** The records as `encode` wrote them, given the same `nowMicros`. */
+  /** The records, with the timestamps that `encode` gives them for the same `nowMicros`. */
   asRun(nowMicros: number): RecordRun;
 }
 
@@ -79,7 +79,7 @@ export function batchOfBody(
   return batchOfRun(run, label);
 }
 
-/** Validates a run: its body must hold exactly its records, with no trailing bytes. */
+/** Validates a `RecordRun`: its buffer must hold exactly its records, with no trailing bytes. */
 function batchOfRun(run: RecordRun, label: string): AppendBatch {
   const { body, length: count, extensions } = run;
   checkCount(count, label);

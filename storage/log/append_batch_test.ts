@@ -29,7 +29,7 @@ function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}): Promise
 
 const files = (disk: SimulatedDisk) => disk.paths().map((path) => [path, disk.bytes(path)]);
 
-Deno.test("a packed batch is stored like separate records, also across segment rolls", async () => {
+Deno.test("a batch is stored alike as one buffer or as a list, across segment rolls", async () => {
   const batch = fc.array(fc.uint8Array({ maxLength: 200 }), { minLength: 1, maxLength: 12 });
   const batches = fc.array(batch, { minLength: 1, maxLength: 8 });
   await fc.assert(
@@ -49,7 +49,7 @@ Deno.test("a packed batch is stored like separate records, also across segment r
   );
 });
 
-Deno.test("a packed batch with producer tags and metadata is stored like its records", async () => {
+Deno.test("a batch with producer ids and headers is stored alike as a buffer or list", async () => {
   const record = fc.record({
     payload: fc.uint8Array({ maxLength: 200 }),
     extension: fc.uint8Array({ minLength: 1, maxLength: 100 }),
@@ -85,7 +85,7 @@ Deno.test("a packed batch with producer tags and metadata is stored like its rec
   );
 });
 
-Deno.test("a packed batch larger than the shared encode buffer is written in full", async () => {
+Deno.test("a batch larger than the shared encode buffer is written in full", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   const payloads = Array.from({ length: 7 }, (_, at) => new Uint8Array(1 << 20).fill(at));
@@ -97,7 +97,7 @@ Deno.test("a packed batch larger than the shared encode buffer is written in ful
   await log.close();
 });
 
-Deno.test("a malformed packed batch is rejected and writes nothing", async () => {
+Deno.test("a batch buffer with wrong lengths or count is rejected and writes nothing", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   const body = bodyOf([Uint8Array.of(1, 2, 3), new Uint8Array(0)]);
@@ -117,7 +117,7 @@ Deno.test("a malformed packed batch is rejected and writes nothing", async () =>
   await log.close();
 });
 
-Deno.test("packed batches queued during a segment roll keep their order", async () => {
+Deno.test("batches queued during a segment roll keep their order", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk, { segmentBytes: 100 });
   const payloads = Array.from({ length: 40 }, (_, at) => Uint8Array.of(at, at, at));
@@ -131,7 +131,7 @@ Deno.test("packed batches queued during a segment roll keep their order", async 
   await log.close();
 });
 
-Deno.test("a packed batch is fully rolled back after a full disk or a failed write", async () => {
+Deno.test("a batch is fully rolled back after a full disk or a failed write", async () => {
   for (let afterBytes = 0; afterBytes < 62; afterBytes++) {
     for (const code of ["full", "io"] as const) {
       const disk = new SimulatedDisk();
@@ -161,7 +161,7 @@ Deno.test("a briefly busy file fails one append but not the log", async () => {
   await log.close();
 });
 
-Deno.test("a flipped bit is detected in a record appended in a packed batch", async () => {
+Deno.test("a flipped bit is detected in a record that was appended with `stageBody`", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   await log.commit(await log.stageBody(bodyOf([new Uint8Array(300), Uint8Array.of(5)]), 2));

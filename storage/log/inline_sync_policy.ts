@@ -6,7 +6,7 @@
 const QUICK_MICROS = 2000;
 /** An fsync this long indicates a slow disk; a shorter delay may come from CPU scheduling. */
 const SLOW_MICROS = 8000;
-/** Consecutive fast fsyncs required; the number grows after each slow inline fsync. */
+/** Consecutive fast fsyncs needed before one may block the main thread; grows after a slow one. */
 const QUICK_FLUSHES = { least: 4, most: 128 };
 
 /** Tracks the fsync latency of one disk, across its logs. */

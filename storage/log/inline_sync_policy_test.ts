@@ -48,7 +48,7 @@ class World {
 
 const PAYLOAD = new Uint8Array(10);
 
-Deno.test("a disk with 10 ms fsyncs blocks the process at most once", async () => {
+Deno.test("a disk that turns slow blocks the main thread for at most one fsync", async () => {
   const world = await World.open();
   assertEquals(await world.append(104), 100, "a quick one is known after 4");
   world.syncMicros = 10_000;
@@ -62,7 +62,7 @@ Deno.test("a disk with 10 ms fsyncs blocks the process at most once", async () =
   await slow.store.close();
 });
 
-Deno.test("if every 20th fsync is slow, only two slow ones block the main thread", async () => {
+Deno.test("recurring slow fsyncs soon stop blocking the main thread", async () => {
   const world = await World.open();
   let slow = 0;
   for (let round = 0; round < 200; round++) {
@@ -88,7 +88,7 @@ Deno.test("a fast disk with rare slow fsyncs still fsyncs on the main thread", a
   await world.store.close();
 });
 
-Deno.test("each 3 ms fsync moves only the next four fast fsyncs off the main thread", async () => {
+Deno.test("a slightly slow fsync moves only the next few off the main thread", async () => {
   const world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {

@@ -141,7 +141,7 @@ export class BodyCollector {
     this.#payloadBytes = 0;
   }
 
-  /** Adds a packed batch (body) that holds a single payload. */
+  /** Adds a single payload to the result, in a length-prefixed buffer of its own. */
   #add(first: number, payload: Uint8Array): void {
     const storage = new Uint8Array(RECORD_HEADER_BYTES + payload.length);
     new DataView(storage.buffer).setUint32(BODY_HEADROOM_BYTES, payload.length);

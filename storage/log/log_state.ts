@@ -36,7 +36,7 @@ export class LogState {
   readonly commits: GroupCommit;
   /** Idempotent-producer state; `null` if the log was opened without tracking it. */
   producers: ProducerTable | null = null;
-  /** The log's newest trim and commit records. */
+  /** The log's newest trim record and newest atomic commit (an event with state changes). */
   landmarks: Landmarks = new Landmarks();
   /** The generation history, ballot and commit offset; set when the log is opened. */
   generations!: Generations;

@@ -46,7 +46,7 @@ export async function openLog(
   let mark: MarkFile | null = null;
   try {
     if (!plan.isSettled) {
-      // A killed process may have left unsynced data; fsync it before the durable mark covers it.
+      // A killed process may have left unsynced data; fsync it before it is recorded as fsynced.
       await active.file.sync();
       await disk.syncDirectory(directory);
     }

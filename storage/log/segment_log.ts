@@ -54,7 +54,7 @@ const FULL_REPLICAS = {
 
 /** An open log; made by `SegmentLog.open`. */
 export class SegmentLog {
-  /** Whether the last retention pass left the log oversized because its guard withheld records. */
+  /** Whether the last retention pass left the log oversized because records are still needed. */
   isOverfull = false;
   /** The file in which a cache stores its index snapshot. */
   readonly snapshotFile: SnapshotFile;
@@ -146,13 +146,13 @@ export class SegmentLog {
     return this.#state.producers;
   }
 
-  /** `tail` without the trims and generation starts at the end of the log. */
+  /** The log's end offset, ignoring any trim and generation-start records at its very end. */
   get eventsEnd(): number {
     const { from, to } = this.#state.landmarks.controlRun;
     return to === this.tail ? from : this.tail;
   }
 
-  /** The newest trim and commit records, which may not be durable yet. */
+  /** The newest trim record and atomic commit (event with state changes); maybe not yet durable. */
   get landmarks(): Readonly<Pick<Landmarks, "trim" | "commit">> {
     return this.#state.landmarks;
   }

@@ -106,7 +106,7 @@ Deno.test("appends that wait for a roll keep their order", async () => {
   });
 });
 
-Deno.test("a read is bounded in bytes and records, but one record is always read", async () => {
+Deno.test("a read obeys its byte and record limits, but returns at least one record", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "l");
     await log.append(["aaaa", "bbbb", "cccc", "dddd"].map(plain));
@@ -381,7 +381,7 @@ Deno.test("nextChange resolves on the next append, or when the log closes", asyn
   });
 });
 
-Deno.test("commit rejects for truncated records, even if their offsets are reused", () =>
+Deno.test("waiting for an fsync of truncated records fails, even if offsets are reused", () =>
   withFolder(async (directory) => {
     const log = await SegmentLog.open(environment({ fsync: "on_commit" }), directory, "log");
     const refused = (commit: Promise<void>) =>

@@ -70,8 +70,8 @@ export async function shortenOldest(
     const index = await copy(state, segment, first, file).finally(() => file.close());
     return await operations.run(async () => {
       if (!isAllowed()) return 0;
-      // Fsync the durable mark first: after a crash, an older mark could claim more bytes than the
-      // shortened segment has.
+      // Fsync `durable.mark` first: after a crash, its older contents could claim more fsynced
+      // bytes than the shortened segment has.
       await state.mark.persist();
       if (isAllowed()) await moveRecordedBase(disk, directory, first.offset);
       if (!isAllowed()) return 0;

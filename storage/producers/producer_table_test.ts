@@ -163,7 +163,7 @@ Deno.test("a retry that differs from a partly written batch is refused as sequen
   assertEquals(shard.publish(offer(1n, 0, "a", "b", "x")).kind, "resume");
 });
 
-Deno.test("a resent batch is appended in full if a record followed its partial attempt", () => {
+Deno.test("a partly stored batch is stored again in full if other records followed it", () => {
   const followers: NewRecord[] = [
     { payload: text("plain") },
     { payload: text("generation"), kind: RecordKind.generationStart },
@@ -179,7 +179,7 @@ Deno.test("a resent batch is appended in full if a record followed its partial a
   }
 });
 
-Deno.test("a partial producer batch is dropped if another record interrupts it", () => {
+Deno.test("a partly stored producer batch is forgotten if another record interrupts it", () => {
   const table = new ProducerTable();
   const [first, second] = recordsOf(offer(1n, 0, "a", "b"));
   table.observe(5, first!);
@@ -189,7 +189,7 @@ Deno.test("a partial producer batch is dropped if another record interrupts it",
   assertEquals(table.isEmpty, true);
 });
 
-Deno.test("without a digest, a retry's payloads are not compared", () => {
+Deno.test("a retry's payloads are not compared if the original batch's checksum is unknown", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a"));
   shard.publish(offer(2n, 0, "b", "c"), 1);
@@ -334,7 +334,7 @@ function admissionByLog(log: readonly NewRecord[], batch: OfferedBatch, limit: n
     : { kind: "sequence_reused", first, length, held };
 }
 
-Deno.test("every admission matches a reference that scans the whole log", () => {
+Deno.test("deduplication decides like a reference implementation that scans the whole log", () => {
   const seen = new Set<string>();
   const steps = fc.array(
     fc.oneof({ weight: 9, arbitrary: publishes }, fc.constant("plain" as const)),

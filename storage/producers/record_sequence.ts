@@ -1,6 +1,6 @@
-// The sequence of a Kafka producer's batch, as a batch tag stores it (spec/storage.md §5.4). Kafka
-// numbers records, not batches, and restarts at 0 with each epoch. Bit 63 marks this form: a native
-// producer counts its batches from 0 and never reaches it.
+// The sequence of a Kafka producer's batch, as stored in its first record (spec/storage.md §5.4).
+// Kafka numbers records, not batches, and restarts at 0 with each epoch. Bit 63 marks this form: a
+// native producer counts its batches from 0 and never reaches it.
 
 /** Record sequences wrap at this value. */
 const SEQUENCE_LIMIT = 2 ** 31;
@@ -14,12 +14,12 @@ export interface RecordSequence {
   readonly first: number;
 }
 
-/** Packs a Kafka epoch and record sequence into the `sequence` of a batch tag. */
+/** Packs a Kafka epoch and record sequence into the 64-bit `sequence` stored with a batch. */
 export function packSequence({ epoch, first }: RecordSequence): bigint {
   return MARK | BigInt(epoch * 2 ** 32 + first);
 }
 
-/** Whether a tag's `sequence` was made by `packSequence`. */
+/** Whether a batch's stored `sequence` is a Kafka producer's, made by `packSequence`. */
 export function isRecordSequence(sequence: bigint): boolean {
   return sequence >= MARK;
 }

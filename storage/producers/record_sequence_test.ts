@@ -13,7 +13,7 @@ class Shard {
   table = new ProducerTable();
   tail = 0;
 
-  /** Appends the first `held` records of the batch if it is admitted. */
+  /** Submits a Kafka producer's batch; if it is accepted, appends only its first `held` records. */
   offer(epoch: number, first: number, length: number, { held = length, mayResume = true } = {}) {
     const tag = { producerId: 7n, sequence: packSequence({ epoch, first }), length };
     const admission = this.table.admitRecords(tag, this.tail, mayResume);
@@ -69,7 +69,7 @@ Deno.test("an unknown Kafka producer may start mid-sequence only if records were
   assertEquals(shard.offer(0, 0, 5).kind, "sequence_gap");
 });
 
-Deno.test("a partial batch is resumed; a retry of another length is not a duplicate", () => {
+Deno.test("retrying a partly stored batch resumes it; a retry of another length is refused", () => {
   const shard = new Shard();
   shard.offer(0, 0, 2);
   shard.offer(0, 2, 5, { held: 3 });

@@ -28,7 +28,7 @@ export class CommitState {
   readonly #log: SegmentLog;
   /** Offset of the commit record that last wrote each key, oldest first. */
   readonly #versions = new Map<string, number>();
-  /** The log's base offset when keys whose commits retention had removed were last dropped. */
+  /** The log's base offset at the last cleanup of keys whose records retention had removed. */
   #base = 0;
   /** All records below this offset have been applied. */
   #next = 0;

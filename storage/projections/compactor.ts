@@ -13,7 +13,7 @@ const WASTE_FACTOR = 4;
 
 /** Saves snapshots of a projection's index next to its log. */
 export interface Snapshots {
-  /** Whether a new snapshot is worth writing. */
+  /** Whether a new index snapshot is worth writing. */
   isDue(writes: OrderedWrites): boolean;
   /** Writes a snapshot, calling `step` with the size of each part. @throws {StorageError} */
   save(
@@ -23,7 +23,7 @@ export interface Snapshots {
   ): Promise<void>;
 }
 
-/** A projection whose log can be compacted. */
+/** State derived from a log, such as a cache's index, that lets the log be compacted. */
 export interface Compactable {
   /** Saves index snapshots. If absent or `null`, the index is always rebuilt by replay. */
   readonly snapshots?: Snapshots | null;

@@ -18,7 +18,7 @@ import { Projection } from "./projection.ts";
 const FLOOR_BYTES = 64 * 1024;
 const MIN_SUM = -(2n ** 63n);
 const MAX_SUM = 2n ** 63n - 1n;
-/** Checkpoints that one step of a compaction writes. */
+/** Number of counters whose full sum one compaction step rewrites. */
 const CHECKPOINTS_PER_STEP = 64;
 
 /** A counter's sum and expiry. */
@@ -97,7 +97,7 @@ export class CounterLog implements Compactable {
     return counters;
   }
 
-  /** Creates the counters of a follower's log. They serve nothing until `projection.begin`. */
+  /** Creates a follower's counters. They serve no request until `projection.begin` is called. */
   static follow(log: SegmentLog, environment: CompactionEnvironment): CounterLog {
     return new CounterLog(log, environment);
   }
@@ -194,7 +194,7 @@ export class CounterLog implements Compactable {
     }
   }
 
-  /** Whether any sum needs records below `cut`. For compaction. */
+  /** Whether any counter depends on records below offset `cut`, which compaction would remove. */
   holdsBelow(cut: number): boolean {
     for (const { since } of this.#counters.values()) if (since < cut) return true;
     return false;

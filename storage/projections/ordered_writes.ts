@@ -83,7 +83,7 @@ export class OrderedWrites {
     this.#committer = localCommitter(log);
   }
 
-  /** Lets `committer` decide when later writes are committed. The whole log must be applied. */
+  /** Lets `committer` decide when later writes are committed. Apply the whole log before this. */
   begin(committer: LogCommitter): void {
     this.#committer = committer;
     if (this.#batches.length === 0) this.applied = this.#log.tail;

@@ -74,7 +74,7 @@ export async function applyPlan(
     counters.recoveryTruncatedBytes += cut.discardedBytes;
   }
   if (plan.newest === null) {
-    // The log restarts empty; the old durable mark must not apply to its new first segment.
+    // The log restarts empty; the old fsynced position must not apply to its new first segment.
     if (removeIfThere(disk, `${directory}/${MARK_FILE}`)) await disk.syncDirectory(directory);
     return;
   }

@@ -30,7 +30,7 @@ export interface FoundSegment {
   readonly newestTimestampMicros: number;
   /** The index built by a full scan; `null` if the index file is valid. */
   readonly index: SparseIndex | null;
-  /** Offset of the first producer-batch, commit or trim record that the scan saw. */
+  /** Offset of the first idempotent-batch, atomic-commit or trim record that the scan saw. */
   readonly firstMark: number | null;
 }
 
@@ -49,7 +49,7 @@ export interface RecoveryPlan {
 /** A recovery plan; `isSettled` if opening the log needs no writes. */
 export type DirectoryPlan = RecoveryPlan & { readonly isSettled: boolean };
 
-/** Whether no repair is needed and the durable mark covers every byte of the newest segment. */
+/** Whether no repair is needed and the whole newest segment is already recorded as fsynced. */
 export function isSettled(plan: RecoveryPlan, mark: DurableMark | null): boolean {
   const { removals, cuts, indexes, newest } = plan;
   return removals.length + cuts.length + indexes.length === 0 && newest !== null &&

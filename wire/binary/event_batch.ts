@@ -26,7 +26,7 @@ const SERVED_FLAGS = FLAG_BINARY_EVENT_BATCH | FLAG_BINARY_EVENT_BATCH_SHARED |
   FLAG_EVENT_BATCH_OFFSETS | FLAG_EVENT_BATCH_SKIPPED | FLAG_EVENT_BATCH_PUBLISHER |
   FLAG_EVENT_BATCH_TIMESTAMPS | FLAG_EXTENDED;
 
-/** Maximum space that `writeEventHeader` needs before a body. */
+/** Maximum bytes that `writeEventHeader` needs in front of the records in their buffer. */
 export const EVENT_HEADROOM_BYTES = 24;
 
 /** A batch of events to encode. */

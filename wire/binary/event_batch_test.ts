@@ -103,7 +103,7 @@ Deno.test("writing a header before a publish's records turns them into an event 
   }));
 });
 
-Deno.test("a skipped count of zero is not encoded", () => {
+Deno.test("an event batch omits its count of skipped offsets if that is zero", () => {
   const { flags, payload } = frameOf({ payloads: [], baseOffset: 5n, skippedBefore: 0n });
   assertEquals([flags, payload.length], [0x0024, 12]);
 });

@@ -110,7 +110,7 @@ Deno.test("extended publishes and event batches match the spec's examples", () =
   }
 });
 
-Deno.test("the example messages and acks re-encode to the same bytes", () => {
+Deno.test("the spec's example JSON messages and publish acks re-encode to the same bytes", () => {
   const texts = [
     '{"type":"auth","tenant_id":"acme","token":"T","client_flags":40959,' +
     '"client_features":4218945535,"client_features_hi":511,"client_flags_ext":1}',
@@ -179,7 +179,7 @@ Deno.test("an unknown extension is rejected, with the request id if the publish 
   }
 });
 
-Deno.test("a reserved header prefix is found in any record, only at a name's start", () => {
+Deno.test("a header of any record is reserved only if its name starts with `felix.`", () => {
   const value = utf8("felix.");
   const reserved = (name: string) => {
     const block = wire.encodeRecordBlock({ key: value, headers: [{ name, value }] });
@@ -189,7 +189,7 @@ Deno.test("a reserved header prefix is found in any record, only at a name's sta
   assertEquals(names.filter(reserved), ["felix.", "felix.x"]);
 });
 
-Deno.test("a corrupted frame is rejected or has valid blocks", () => {
+Deno.test("a corrupted frame is rejected, or decodes to well-formed keys and headers", () => {
   const frames = fc.constantFrom(...[...PUBLISHES, ...BATCHES].map(([, bytes]) => bytes));
   const changes = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(3), fc.nat(255))), { maxLength: 3 });
   const holds = fc.property(frames, changes, fc.nat(300), (bytes, changes, length) => {

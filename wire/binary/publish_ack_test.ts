@@ -102,7 +102,7 @@ Deno.test("a long message is cut on a character boundary", () => {
   }
 });
 
-Deno.test("fields that are invalid on a failed ack are not sent", () => {
+Deno.test("a failed ack omits the offset, and sends error details only with a code", () => {
   // An offset is sent only on success, and a reason or retry delay only with a code. An unknown
   // code is sent as `internal`.
   const error = { message: "m", reason: "r", retryAfterMs: 5n };

@@ -256,7 +256,7 @@ Deno.test("an object that selects one of several variants must have exactly one 
   ) assertMalformed(subscribe(start));
 });
 
-Deno.test("a commit's changes are told apart by `op`, wherever that member appears", () => {
+Deno.test("each state change in a `commit` is decoded by its `op`, in any member order", () => {
   const commit = (change: string): string =>
     `{"type":"commit","tenant_id":"t","namespace":"n","stream":"s","entity_key":"","event":"",` +
     `"changes":[${change}],"request_id":1}`;

@@ -58,7 +58,7 @@ export class JsonReader {
     return true;
   }
 
-  /** Like `take`, for bytes that open an object and hold its first member. */
+  /** Consumes `start`, an object's opening brace and first member, if these bytes come next. */
   enter(start: Uint8Array): boolean {
     if (!this.take(start)) return false;
     this.#depth++;

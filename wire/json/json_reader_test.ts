@@ -66,7 +66,7 @@ const value: fc.Arbitrary<string> = fc.jsonValue({ maxDepth: 3 }).map((json) =>
   JSON.stringify(json)
 );
 
-Deno.test("any JSON is read, with white space too", () => {
+Deno.test("the reader accepts any JSON value, indented or not", () => {
   fc.assert(fc.property(fc.jsonValue(), fc.nat(3), (json, indent) => {
     assert(isRead(encoder.encode(JSON.stringify(json, null, indent))));
   }));
@@ -163,7 +163,7 @@ Deno.test("isNull does not consume a non-null value", () => {
   }
 });
 
-Deno.test("members and elements are walked one by one", () => {
+Deno.test("the reader iterates over an object's members and a list's elements in order", () => {
   const reader = readerOf('{"a":1, "b" : [true , false], "c":{} }x');
   const seen: unknown[] = [];
   assert(reader.openObject());

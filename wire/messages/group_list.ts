@@ -48,7 +48,7 @@ export interface GroupListEntry {
   readonly highest_attempts: number;
   /** Polls waiting for records; not reported by 0.1.0 brokers. */
   readonly waiting?: number;
-  /** Finished records above `committed`; absent: none, or not known. */
+  /** Number of finished records above the offset `committed`; absent: none, or not known. */
   readonly finished?: number;
 }
 

@@ -32,14 +32,14 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
   readonly tell_claim?: boolean;
   /** Asks for each job's key, headers and id, and for the `limited` flag (spec/jobs.md §6). */
   readonly tell_jobs?: boolean;
-  /** Random id of a worker, which reports when its handlers start (spec/jobs.md §4). */
+  /** Random id of a job worker, whose claims are attempts only once started (spec/jobs.md §4). */
   readonly worker?: number;
   /**
    * With `worker`: the number of jobs that the worker can start now. Records beyond that number
    * count as prefetched; if absent, none do.
    */
   readonly free?: number;
-  /** With `worker`: the group is a job queue, so its claims and outcomes are journaled. */
+  /** With `worker`: the group is a job queue, so the broker journals claims and job outcomes. */
   readonly queue?: boolean;
 }
 
@@ -81,7 +81,7 @@ export interface GroupNackMessage extends AboutGroup, WithRequestId {
   readonly token?: number;
   /** This implementation only: the error with its stack and causes, for the job's history. */
   readonly detail?: string;
-  /** This implementation only: `delay_ms` is not shortened to the broker's maximum. */
+  /** This implementation only: use `delay_ms` in full, even above the broker's maximum delay. */
   readonly exact?: boolean;
 }
 
@@ -181,7 +181,7 @@ export interface GroupRecordsMessage extends WithRequestId {
   readonly visible_ms?: bigint;
   /** With `tell_jobs`: the group has limits or priorities, so workers should not prefetch. */
   readonly limited?: boolean;
-  /** With `worker`: identifies these claims in the requests that settle or extend them. */
+  /** If the poll set `worker`: the token to send when acking, nacking or extending these claims. */
   readonly token?: number;
 }
 
@@ -227,7 +227,7 @@ export interface GroupInfoMessage extends WithRequestId {
   readonly owed: bigint;
   /** Number of dead letters. */
   readonly dead_letters: bigint;
-  /** Finished records above `committed`, if the request asked for it. */
+  /** Number of finished records above the offset `committed`, if the request asked for it. */
   readonly finished?: bigint;
   /** Whether claims survive a failover (`durable`) or not (`leader`, the default). */
   readonly claims?: "leader" | "durable";

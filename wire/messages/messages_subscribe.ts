@@ -12,7 +12,7 @@ export interface SubscribeMessage extends AboutStream {
   readonly subscription_id?: bigint;
   /** The position to start from. */
   readonly start?: SubscribeStart;
-  /** The shard to write to, instead of the one that `entity_key` picks. */
+  /** The shard to subscribe to. */
   readonly shard?: number;
   /** Capacity of the subscription's queue on the broker, in published batches. */
   readonly queue_capacity?: number;
@@ -136,7 +136,7 @@ export interface SubscriptionLaggedMessage {
 export interface CommitMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "commit";
-  /** Key of the entity; picks the shard. */
+  /** Routing key, which picks the shard that stores the event and the state. */
   readonly entity_key: Uint8Array;
   /** The event's bytes. */
   readonly event: Uint8Array;
@@ -144,11 +144,11 @@ export interface CommitMessage extends AboutStream, WithRequestId {
   readonly changes: readonly StateChange[];
   /** Write only if this is the shard's next offset. */
   readonly expected_offset?: bigint;
-  /** The shard to read, instead of the one that `entity_key` picks. */
+  /** The shard to write to, instead of the one that `entity_key` picks. */
   readonly shard?: number;
 }
 
-/** Accepts a commit. */
+/** Confirms a `commit`: its event and state changes were written as one record. */
 export interface CommitOkMessage extends WithRequestId {
   /** Message type. */
   readonly type: "commit_ok";
@@ -160,11 +160,11 @@ export interface CommitOkMessage extends WithRequestId {
 export interface StateGetMessage extends AboutStream, WithRequestId {
   /** Message type. */
   readonly type: "state_get";
-  /** Key of the entity; picks the shard. */
+  /** Routing key that the state was written with; picks the shard. */
   readonly entity_key: Uint8Array;
   /** The state key to read. */
   readonly key: string;
-  /** Shard index. */
+  /** The shard to read, instead of the one that `entity_key` picks. */
   readonly shard?: number;
 }
 
@@ -176,7 +176,7 @@ export interface StateValueMessage extends WithRequestId {
   readonly value: Uint8Array | null;
   /** Version of the value: the offset of the commit that wrote it. */
   readonly version?: bigint;
-  /** Offset of the newest commit that this result reflects. */
+  /** Offset of the newest atomic commit (an event with state changes) that this result reflects. */
   readonly as_of?: bigint;
 }
 

@@ -172,7 +172,7 @@ async function enableFeatures(
   needed: readonly string[],
 ): Promise<void> {
   await store.barrier();
-  // The hidden Kafka caches are placed at startup, so a cluster with only those is still new.
+  // The internal Kafka group caches are placed at startup; a cluster with only those is new.
   const hidden = keyOf("", KAFKA_GROUPS.namespace, "");
   const isNew = [...store.state.generations.entries()].every(([key]) => key.includes(hidden));
   for (const feature of new Set([...features, ...needed])) {

@@ -86,7 +86,7 @@ Deno.test("a secret expires after its grace period, or with its credential or te
   assertEquals(api.store.state.credentials.size, 0);
 });
 
-Deno.test("without a quorum, known secrets work; unknown ones get cannot_verify", async () => {
+Deno.test("without a quorum, known credentials work; unknown ones get cannot_verify", async () => {
   const store = new MemoryStore(() => NOW * 1000);
   const { create, exchange } = await open(store);
   const { secret } = (await create("shop", [PUBLISH])).body;

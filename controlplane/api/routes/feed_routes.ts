@@ -79,7 +79,8 @@ export function addFeedRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     name: "shard-assignments",
     item: AssignmentBody,
     change: CHANGES.assignments,
-    // A starting broker compares the reported offsets with its logs to detect an old backup.
+    // Include the replicas' reported offsets: a starting broker compares them with its logs to
+    // detect that its data directory was restored from an old backup.
     rows: (state) => state.assignments.values().map((each) => reported(state, routed(state, each))),
     feed: ({ assignmentFeed }) => assignmentFeed,
     shown: routedChange,

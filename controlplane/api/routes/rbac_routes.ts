@@ -1,5 +1,5 @@
-// Policies and groupings of a tenant (spec/auth.md §8.6). Callers see and grant only permissions
-// within their own scopes. The state machine authorizes each change when it applies it.
+// A tenant's policies and role assignments (spec/auth.md §8.6). Callers see and grant only
+// permissions within their own scopes. The state machine authorizes each change when it applies it.
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -18,13 +18,13 @@ import { json, routesOf } from "../route.ts";
 type Policy = z.infer<typeof PolicyBody>;
 type Grouping = z.infer<typeof GroupingBody>;
 
-/** The differences between the policy and grouping routes. */
+/** The differences between the routes for policies and those for role assignments (groupings). */
 interface Rules<Rule> {
   readonly name: "policy" | "grouping";
   readonly place: "policies" | "groupings";
   readonly schema: typeof PolicyBody | typeof GroupingBody;
   readonly manage: "rbac.policy.manage" | "rbac.assignment.manage";
-  /** Summaries of the list, add and remove routes. */
+  /** OpenAPI summaries of the routes that list, add and remove these rules. */
   readonly summaries: readonly [string, string, string];
   readonly keyOf: (tenant: string, rule: Rule) => string;
   /** Formats a rule for the audit log. */

@@ -215,7 +215,7 @@ function refuseHidden(tenant: string, namespace: string): void {
   if (isHiddenNamespace(namespace)) throw missing(`namespace ${tenant}/${namespace}`);
 }
 
-/** Refuses compacted streams while an older broker could apply its default retention to them. */
+/** Refuses streams with a `cleanup_policy` until all brokers support it (the Kafka feature). */
 async function checkCompact(store: ApiContext["store"], streams: readonly Stream[]): Promise<void> {
   const compact = streams.filter(({ cleanup_policy }) => cleanup_policy !== undefined);
   if (compact.length === 0) return;

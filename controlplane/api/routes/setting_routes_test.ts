@@ -1,4 +1,4 @@
-// Stored settings and bridges take effect, start from the configuration, and are in snapshots.
+// Stored settings and region bridges apply, default to the configuration, and are snapshotted.
 
 import { assertEquals } from "@std/assert";
 import { policyInForce } from "../../leader/stored_policy.ts";

@@ -1,7 +1,7 @@
 // Names for identity provider groups (spec/auth.md §8.4). A name includes the issuer, so one
 // provider cannot add users to another's groups. Issuers contain no `#`, so names are unambiguous.
 
-/** The subject that stands for `group` of `issuer` in policies and groupings. */
+/** The name by which policies and role assignments refer to `group` of the provider `issuer`. */
 export function groupSubject(issuer: string, group: string): string {
   return `group:${issuer}#${group}`;
 }

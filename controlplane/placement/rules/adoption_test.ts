@@ -21,7 +21,7 @@ function start(changes: Partial<ShardAssignment> = {}): Cluster {
   return cluster;
 }
 
-Deno.test("adoption: a broker that takes over a data directory gets the old broker's roles", () => {
+Deno.test("a broker that takes over a data directory gets the old broker's shard roles", () => {
   const parts: ((id: string) => Partial<ShardAssignment>)[] = [
     (id) => ({ leader: id, replicas: [] }),
     (id) => ({ replicas: ["b", id] }),
@@ -37,7 +37,7 @@ Deno.test("adoption: a broker that takes over a data directory gets the old brok
   }
 });
 
-Deno.test("adoption skips a replica that is halted, on another disk, or already held", () => {
+Deno.test("a directory takeover skips replicas that are halted, elsewhere or already held", () => {
   const halted = start();
   halted.report("s", { halted: { old: { reason: "diverged", generation: 4, since_millis: 0 } } });
   const elsewhere = start({ stores: { old: "an earlier disk" } });
@@ -46,7 +46,7 @@ Deno.test("adoption skips a replica that is halted, on another disk, or already 
   }
 });
 
-Deno.test("adoption: the old broker must be gone and the new one must have its directory", () => {
+Deno.test("a directory takeover needs the old broker gone and its directory on the new one", () => {
   const cases: [string, (cluster: Cluster) => unknown][] = [
     ["unknown_node", (cluster) => cluster.nodes.delete("new")],
     ["unknown_node", (cluster) => cluster.nodes.delete("old")],

@@ -13,7 +13,7 @@ function start(brokers: readonly string[], replication_factor = 3, shards = 1): 
   return cluster;
 }
 
-Deno.test("eviction removes a draining or dead broker's replicas, even with no spare", () => {
+Deno.test("eviction removes a draining or dead broker's replicas, even with no replacement", () => {
   for (const brokers of [["a", "b", "c"], ["a", "b", "c", "d"]]) {
     for (const isDead of [false, true]) {
       const cluster = start(brokers, 3, 4);
@@ -54,7 +54,7 @@ Deno.test("a shard whose only replica is gone suggests a recovery command", () =
   );
 });
 
-Deno.test("the `abandon --keep` command suggested for a leaderless restored shard works", () => {
+Deno.test("the suggested `abandon --keep` is accepted for a restored shard with no leader", () => {
   const cluster = start(["a", "b", "c"]);
   const lost = cluster.at("s").replicas[0]!;
   cluster.kill(lost);

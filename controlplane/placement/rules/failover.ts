@@ -84,7 +84,7 @@ function isUnreachable(pass: Pass, shard: Shard, current: ShardAssignment, id: s
 
 /**
  * Whether to fail over from a deregistered leader without waiting for its lease, which is safe with
- * a quorum election. A leader that has finished draining is cut over instead.
+ * a quorum election. False if it has finished draining: the planned move then completes instead.
  */
 function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { report } = shard;

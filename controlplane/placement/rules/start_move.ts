@@ -102,8 +102,8 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, slots, input } = pass;
   const { leader } = current;
-  // Timers need a correct clock. If the leader's clock is wrong and it has no follower to take
-  // over, move the shard as for a drain.
+  // Job timers need a correct clock. If the leader's clock is wrong and it has no follower to take
+  // over, move the shard away as if the leader's broker were draining.
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
   const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";

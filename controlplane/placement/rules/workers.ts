@@ -28,7 +28,7 @@ export function siblingFor(
   ).sort((a, b) => a.roles - b.roles)[0];
 }
 
-/** Starts moving a follower's replica to `sibling`; the leader stays. */
+/** Starts moving a follower's replica to `sibling`, a worker on its machine; the leader stays. */
 export function beginExchange(
   pass: Pass,
   shard: Shard,

@@ -191,7 +191,7 @@ Deno.test("a refresh token is single-use, and reuse revokes its login", () => {
   assertEquals(machine.state.refreshTokens.size, 0);
 });
 
-Deno.test("a quick refresh retry succeeds and invalidates the lost response's token", () => {
+Deno.test("reusing a refresh token at once works, and revokes the first replacement", () => {
   const machine = TestMachine.withBasics();
   const begin = (family: string) =>
     machine.run({ op: "insert_refresh_token", token: login(family) });

@@ -1,5 +1,6 @@
 // Metadata that the Kafka listener needs (spec/controlplane.md §7.10): an id for each broker with a
-// listener, and each tenant's hidden cache. Rule: a cluster without a listener has neither.
+// listener, and a cache per tenant for Kafka groups. Rule: a cluster without a listener has
+// neither.
 
 import { KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
 import type { Cache, Node } from "../../model/records.ts";
@@ -9,8 +10,8 @@ import type { Metadata } from "../metadata.ts";
 import { keyOf } from "../table.ts";
 
 /**
- * Gives Kafka listeners their broker ids and tenants their hidden Kafka caches where missing, and
- * raises those caches' replication factor. @throws {CommandRefused}
+ * Gives Kafka listeners their broker ids and tenants their internal Kafka group caches where
+ * missing, and raises those caches' replication factor. @throws {CommandRefused}
  */
 export function applyKafka(state: Metadata, command: KafkaCommand): null {
   const { replication_factor, incarnation } = command;

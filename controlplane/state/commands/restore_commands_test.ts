@@ -43,7 +43,7 @@ Deno.test("a restore may replace an unfinished restore, but never a live stream"
   assertEquals(again.streams[0]!.status, "unchanged", "applications find what they would create");
 });
 
-Deno.test("a restore does not finish with a lost disk or a shard without replicas", () => {
+Deno.test("a restore cannot finish if a shard has no replica, or one on a replaced disk", () => {
   const { machine, finish } = restoring();
   const before = machine.text();
   const doubled = [[REPLICAS[0]!, REPLICAS[0]!]];

@@ -67,8 +67,8 @@ export async function readBallotAndCommit(
     const held = `the log ends at ${tail}, offset ${commit} was committed`;
     throw new StorageError("corruption", `${label}: records are missing: ${held}`);
   }
-  // The `ballot` file is always written before the `replica` file. If it still has an older
-  // generation, use the newer one, whose leader is unknown.
+  // The `ballot` file is always written before the `replica` file. If its generation is older
+  // anyway, use the `replica` file's generation, whose leader is unknown.
   if (ballot.generation >= replica.generation) return { ...ballot, commit };
   return { ...ballot, generation: replica.generation, leader: null, commit };
 }
@@ -95,7 +95,7 @@ export class Generations {
   #history: readonly Epoch[];
   /** Number of history changes that are queued or running. */
   #historyWrites = 0;
-  /** Whether the history file lists a generation that failed to start. */
+  /** Whether the `epochs` file lists a leader generation whose start record was not written. */
   #isStale = false;
   #isLost = false;
   #promises: BallotAndCommit;
@@ -130,12 +130,12 @@ export class Generations {
     const isLost = isDamaged && state.tail > state.base;
     if (isDamaged) {
       warn?.(`${label}: the generations file is corrupt, so the log's history is unknown`);
-      // If the history of existing records is lost, keep the damaged file until a leader writes, so
-      // that a restart still detects the loss.
+      // If existing records have lost their generation history, keep the damaged `epochs` file
+      // until a leader writes, so that a restart still detects the loss.
       if (!isLost) await remove(disk, directory, `${directory}/${EPOCHS_FILE}`);
     }
-    // With `holds`, retention removes only committed records, so the commit offset is at least the
-    // log's base.
+    // If the ballot's `holds` flag is set, retention removes only committed records, so the commit
+    // offset is at least the log's base.
     const commit = promises.holds ? Math.max(promises.commit, state.base) : promises.commit;
     const known = { ...promises, commit };
     const generations = new Generations(state, pruneEpochs(found, state.base), known);
@@ -252,8 +252,8 @@ export class Generations {
   }
 
   /**
-   * Durably replaces the history from offset `from` on with `epochs`, oldest first. Entries that
-   * are not newer than the remaining history are ignored.
+   * Durably replaces the generation history from offset `from` on with `epochs`, oldest first.
+   * Entries that are not newer than the remaining history are ignored.
    */
   async label(from: number, epochs: readonly Epoch[]): Promise<void> {
     this.state.check();
@@ -278,8 +278,8 @@ export class Generations {
   }
 
   /**
-   * Persists the history after `forget`, so that new records are not attributed to a dropped
-   * generation.
+   * Saves the generation history after `forget` has dropped a generation in memory, so that new
+   * records are not attributed to that generation.
    */
   async settle(): Promise<void> {
     await this.#changeHistory(() => this.#saveHistory(this.#history));

@@ -93,7 +93,7 @@ async function readUpTo(state: LogState, end: number) {
   return null;
 }
 
-/** Base of the first segment whose version allows commits or trims; `null` if none does. */
+/** First offset of the oldest segment whose format allows atomic commits or trims; else `null`. */
 function firstPossible({ sealed, active }: LogState): number | null {
   const oldest = versionFor(RecordKind.commit);
   return [...sealed, active].find(({ version }) => version >= oldest)?.base ?? null;

@@ -6,7 +6,7 @@ import type { NewRecord } from "../../format/record.ts";
 import { decodeTrimBody } from "../../format/trim_body.ts";
 import type { TrimBody } from "../../format/trim_body.ts";
 
-/** A trim record. */
+/** A trim record, which hides the records below the offset `before` from readers. */
 export interface Trim extends TrimBody {
   /** The trim record's own offset, at or after `before`. */
   readonly offset: number;
@@ -17,18 +17,18 @@ export function isControl(kind: RecordKind | undefined): boolean {
   return kind === RecordKind.trim || kind === RecordKind.generationStart;
 }
 
-/** The positions of a log's newest special records, available without reading the log. */
+/** The positions of a log's newest trim and atomic-commit records, known without a scan. */
 export class Landmarks {
-  /** The newest trim; `null` if the log has none. */
+  /** The newest trim record, which hides earlier records; `null` if the log has none. */
   trim: Trim | null = null;
-  /** Offset of the newest commit; -1 if the log has none. */
+  /** Offset of the newest atomic commit (an event with state changes); -1 if the log has none. */
   commit = -1;
   /** The second-newest trim record, which applies until the newest is known to be committed. */
   #earlier: Trim | null = null;
   /** Offsets [from, to) of the newest run of consecutive trim and generation-start records. */
   controlRun: { from: number; to: number } = { from: 0, to: 0 };
 
-  /** Observes the record at `offset`. Call in offset order. */
+  /** Updates the tracked positions with the record at `offset`. Call in offset order. */
   observe(offset: number, { kind, payload }: Pick<NewRecord, "kind" | "payload">): void {
     if (isControl(kind)) {
       const { from, to } = this.controlRun;
@@ -41,7 +41,7 @@ export class Landmarks {
     this.trim = { ...body, offset };
   }
 
-  /** Start offset set by the newest trim record below offset `settled`; 0 if there is none. */
+  /** The offset below which records are hidden by the newest trim before `settled`; else 0. */
   hiddenBelow(settled: number): number {
     const trim = [this.trim, this.#earlier].find((each) => each !== null && each.offset < settled);
     return trim?.before ?? 0;

@@ -16,7 +16,7 @@ import { writeAll } from "../../disk/write_all.ts";
 /** Name of the file that records how much of the log is fsynced. */
 export const MARK_FILE = "durable.mark";
 
-/** Reads the durable mark of a log directory; `null` if it is missing or invalid. */
+/** Reads how much of a log is fsynced from its `durable.mark`; `null` if missing or invalid. */
 export async function readMark(disk: Disk, directory: string): Promise<DurableMark | null> {
   const bytes = await readWhole(disk, `${directory}/${MARK_FILE}`);
   return bytes === null ? null : decodeDurableMark(bytes);
@@ -35,8 +35,8 @@ export class MarkFile {
   }
 
   /**
-   * Opens or creates the file and durably writes `mark`. `isThere`: the file already holds `mark`,
-   * so nothing is written.
+   * Opens or creates the file and durably writes the fsynced position `mark`. `isThere`: the file
+   * already holds that position, so nothing is written.
    */
   static async open(
     disk: Disk,
@@ -62,20 +62,20 @@ export class MarkFile {
     }
   }
 
-  /** Durably sets the mark, even backwards: it must never be ahead of the log. */
+  /** Durably records the fsynced position, even a lower one: it must never be ahead of the log. */
   async moveBack(mark: DurableMark): Promise<void> {
     this.#write(mark);
     await this.#file.sync();
     this.#isSynced = true;
   }
 
-  /** Makes the latest mark durable. */
+  /** Writes and fsyncs the latest position up to which the log is known to be fsynced. */
   async persist(): Promise<void> {
     this.#write(this.#latest);
     await this.#file.sync();
   }
 
-  /** Fsyncs the mark if it has changed, and closes the file. */
+  /** Fsyncs the `durable.mark` file if it has changed, and closes it. */
   async close(): Promise<void> {
     try {
       if (!this.#isSynced) await this.#file.sync();

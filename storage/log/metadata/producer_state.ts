@@ -42,7 +42,7 @@ export async function saveProducers(state: LogState): Promise<void> {
   if (state.producers !== null) await save(state, state.producers, state.active.base);
 }
 
-/** Durably removes the file if it covers records from `cut` on, which will be truncated. */
+/** Durably removes the saved producer state if it covers records from offset `cut` on. */
 export async function removeProducersAfter(state: LogState, cut: number): Promise<void> {
   if (state.producers === null) return;
   const bytes = await readDerived(state, PRODUCERS_FILE);

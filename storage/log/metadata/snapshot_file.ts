@@ -63,7 +63,7 @@ export class SnapshotFile {
     const draft = `${this.#path}.tmp`;
     try {
       await writeFileSynced(disk, draft, file);
-      // No directory fsync: if the rename is lost, the older snapshot is checked like any other.
+      // No directory fsync: if a crash undoes the rename, the older snapshot is validated on load.
       if (state.cuts === cuts && !state.closed) disk.rename(draft, this.#path);
     } finally {
       if (disk.fileSize(draft) !== null) disk.unlink(draft);

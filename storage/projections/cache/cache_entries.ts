@@ -20,7 +20,7 @@ const BLOCK_ROWS = 64;
  */
 const DRAIN_ROWS = 4;
 
-/** A map of entries that can start from a snapshot. */
+/** A cache's index, from key to entry; it can load its entries lazily from an index snapshot. */
 export class CacheEntries {
   readonly #values: ValueMemory;
   readonly #table: KeyTable;
@@ -199,7 +199,7 @@ export class CacheEntries {
     bounds[block] = Math.min(bounds[block]!, expiresAtMs);
   }
 
-  /** Moves up to `max` rows that have expired at `nowMs` to the table. */
+  /** Moves up to `max` entries expired at `nowMs` from the index snapshot to the key table. */
   #loadExpired(nowMs: number, max: number): void {
     const snapshot = this.#snapshot;
     if (snapshot === null || nowMs < this.#nextExpiryMs) return;

@@ -266,7 +266,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#write({ op: "erase", key });
   }
 
-  /** The allocator with which `CacheWrite` encodes records; only the compact index has one. */
+  /** Allocates the buffers for new records; set only if the cache's index is `PackedEntries`. */
   get allocate(): Allocate | undefined {
     return this.#environment.packed?.allocate;
   }

@@ -99,7 +99,7 @@ class Shard {
   }
 }
 
-Deno.test("S18: truncation, stale files and damage never corrupt the index", async () => {
+Deno.test("S18: truncation and stale or damaged snapshots never corrupt the index", async () => {
   const kinds = ["put", "expiring", "delete", "sweep", "truncate", "reset", "old", "flip", "tear"];
   const step = fc.record({
     kind: fc.constantFrom("put", "put", "put", "restart", ...kinds),
@@ -139,7 +139,7 @@ Deno.test("S18: truncation, stale files and damage never corrupt the index", asy
   assert(restored > 0);
 });
 
-Deno.test("S18: a snapshot is ignored if a new leader wrote an equal last record", async () => {
+Deno.test("S18: a snapshot of replaced records is ignored even if the last matches", async () => {
   await using shard = await Shard.open();
   await shard.fill(["a", "b", "ab", "äö"]);
   const file = shard.file!;
@@ -159,7 +159,7 @@ Deno.test("an index snapshot is written after a compaction", async () => {
   assertEquals(await shard.restart(), KEYS.length);
 });
 
-Deno.test("restored keys expire even if they are never read", async () => {
+Deno.test("keys loaded from an index snapshot expire even if they are never read", async () => {
   await using shard = await Shard.open();
   await shard.fill(KEYS, 50);
   assertEquals(await shard.restart(), KEYS.length);
@@ -175,7 +175,7 @@ Deno.test("a follower loads no snapshot that extends past the commit offset", as
   assertEquals(follower.size, 3);
 });
 
-Deno.test("a cache with a replay callback neither writes nor reads snapshots", async () => {
+Deno.test("a cache that must see each replayed record uses no index snapshots", async () => {
   await using journal = await Shard.open(undefined, () => {});
   await journal.fill(KEYS);
   assertEquals(journal.file, null);

@@ -38,13 +38,13 @@ export class PackedEntries {
     return this.#isUsed(slot) ? this.#entryAt(slot, key) : undefined;
   }
 
-  /** The entry that has this `keyHash` and version. */
+  /** The entry whose key has this hash (see `keyHash`) and whose version is `version`. */
   withVersion(hash: number, version: number): CacheEntry | undefined {
     const slot = this.#findVersion(hash, version);
     return this.#isUsed(slot) ? this.#entryAt(slot, this.#keyAt(slot)) : undefined;
   }
 
-  /** Whether `withVersion` would find an entry. */
+  /** Whether an entry has a key with this hash (see `keyHash`) and this version. */
   hasVersion(hash: number, version: number): boolean {
     return this.#isUsed(this.#findVersion(hash, version));
   }

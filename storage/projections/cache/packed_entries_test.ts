@@ -6,7 +6,7 @@ import { CacheEntry } from "./cache_entry.ts";
 import { keyHash } from "./key_bytes.ts";
 import { PackedEntries } from "./packed_entries.ts";
 
-Deno.test("packed entries behave like a map while they grow and shrink", () => {
+Deno.test("the compact cache index behaves like a map while it grows and shrinks", () => {
   const key = fc.oneof(fc.nat(300).map(String), fc.string({ unit: "binary", maxLength: 3 }));
   const keys = fc.array(key, { maxLength: 600, size: "max" });
   fc.assert(fc.property(keys, keys, (added, removed) => {
