@@ -1,21 +1,18 @@
 // Options from the environment and from the flat YAML file (spec/client.md §17). An unreadable
 // setting causes an error that names the setting.
 
-import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { join } from "@std/path";
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { temporaryFolder } from "../tests/support/temporary_folder.ts";
 import { configFromEnv } from "./connect_from_environment.ts";
 import { InvalidArgumentError } from "./errors/classes.ts";
 import { parseFlatYaml } from "./config/flat_yaml.ts";
 
-function withFile(text: string, run: (path: string) => void): void {
-  const directory = Deno.makeTempDirSync();
-  try {
-    const path = join(directory, "client.yml");
-    Deno.writeTextFileSync(path, text);
-    run(path);
-  } finally {
-    Deno.removeSync(directory, { recursive: true });
-  }
+/** The options from `env` and from a configuration file that holds `text`. */
+async function configWithFile(text: string, env: Record<string, string> = {}) {
+  await using folder = await temporaryFolder();
+  const path = `${folder.path}/client.yml`;
+  await Deno.writeTextFile(path, text);
+  return configFromEnv({ FELIX_CLIENT_CONFIG: path, ...env });
 }
 
 Deno.test("an empty environment yields no options", () => {
@@ -77,25 +74,16 @@ Deno.test("every variable maps to its option", () => {
   });
 });
 
-Deno.test("the environment overrides the file", () => {
-  withFile("publish_queue_depth: 5\ncache_conn_pool: 2 # two\n", (path) => {
-    const options = configFromEnv({
-      FELIX_CLIENT_CONFIG: path,
-      FELIX_PUBLISH_QUEUE_DEPTH: "9",
-    });
-    assertEquals(options.limits, { publishQueueDepth: 9 });
-    assertEquals(options.pools, { cache: { connections: 2 } });
-  });
+Deno.test("the environment overrides the file", async () => {
+  const text = "publish_queue_depth: 5\ncache_conn_pool: 2 # two\n";
+  const options = await configWithFile(text, { FELIX_PUBLISH_QUEUE_DEPTH: "9" });
+  assertEquals(options.limits, { publishQueueDepth: 9 });
+  assertEquals(options.pools, { cache: { connections: 2 } });
 });
 
-Deno.test("an unknown key in the configuration file is an error that names the key", () => {
-  withFile("event_conn_pool: 1\nevent_con_pool: 1\n", (path) => {
-    const error = assertThrows(
-      () => configFromEnv({ FELIX_CLIENT_CONFIG: path }),
-      InvalidArgumentError,
-    );
-    assertStringIncludes(error.message, "event_con_pool");
-  });
+Deno.test("an unknown key in the configuration file is an error that names it", async () => {
+  const text = "event_conn_pool: 1\nevent_con_pool: 1\n";
+  await assertRejects(() => configWithFile(text), InvalidArgumentError, "event_con_pool");
 });
 
 Deno.test("an invalid setting is an error, and does not fall back to the default", () => {

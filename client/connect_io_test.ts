@@ -18,6 +18,18 @@ async function deadAddress(): Promise<string> {
   return address;
 }
 
+/** Starts a broker that refuses every token for which `isValid` is false. */
+function accepting(isValid: (token: string) => boolean): Promise<ScriptedBroker> {
+  return ScriptedBroker.start({
+    auth(stream, { token }) {
+      if (isValid(token)) return false;
+      stream.refuse("unauthenticated", "fatal", "auth failed");
+      stream.finish();
+      return true;
+    },
+  });
+}
+
 Deno.test("connect opens one connection with one authenticated stream", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { tenant: "acme" });
@@ -65,13 +77,9 @@ Deno.test("without a reachable broker, connect fails after the allowed attempts"
 
 Deno.test("a refused token is terminal: one auth, no retry", async () => {
   let auths = 0;
-  await using broker = await ScriptedBroker.start({
-    auth(stream) {
-      auths++;
-      stream.refuse("unauthenticated", "fatal", "auth failed");
-      stream.finish();
-      return true;
-    },
+  await using broker = await accepting(() => {
+    auths++;
+    return false;
   });
   const error = await assertRejects(() => connectTo(broker), AuthError);
   assertEquals(error.code, "unauthenticated");
@@ -97,14 +105,7 @@ Deno.test("white space around a token is trimmed", async () => {
 });
 
 Deno.test("a token refused at connect is refreshed and resent on that connection", async () => {
-  await using broker = await ScriptedBroker.start({
-    auth(stream, { token }) {
-      if (token !== "old") return false;
-      stream.refuse("unauthenticated", "fatal", "auth failed");
-      stream.finish();
-      return true;
-    },
-  });
+  await using broker = await accepting((token) => token !== "old");
   const token = refreshingToken({ initial: "old", fetch: () => Promise.resolve("new") });
   await using client = await connectTo(broker, { token });
   assertEquals(broker.connections.length, 1);
@@ -114,14 +115,7 @@ Deno.test("a token refused at connect is refreshed and resent on that connection
 
 Deno.test("a token refused after connecting is refreshed once, and the call succeeds", async () => {
   let valid = "one";
-  await using broker = await ScriptedBroker.start({
-    auth(stream, { token }) {
-      if (token === valid) return false;
-      stream.refuse("unauthenticated", "fatal", "auth failed");
-      stream.finish();
-      return true;
-    },
-  });
+  await using broker = await accepting((token) => token === valid);
   let calls = 0;
   const refreshed: unknown[] = [];
   await using client = await connectTo(broker, {
@@ -202,8 +196,7 @@ Deno.test("an unknown certificate authority is refused", async () => {
 });
 
 Deno.test("connections are spread over the ports that a broker advertises", async () => {
-  const other = await ScriptedBroker.start();
-  await using _other = other;
+  await using other = await ScriptedBroker.start();
   await using broker = await ScriptedBroker.start({}, { listenerPorts: [other.port] });
   other.advertised.listenerPorts = [broker.port];
   await using client = await connectTo(broker);

@@ -3,9 +3,9 @@
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
-import type { BrokerStream } from "./testing/broker_stream.ts";
 import { connectTo, until } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
+import { on, onPublish } from "./testing/scripts.ts";
 
 Deno.test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
   await using broker = await ScriptedBroker.start();
@@ -38,13 +38,10 @@ Deno.test("close refuses new calls and is idempotent [client.close_is_idempotent
 
 Deno.test("close waits for in-flight calls", async () => {
   const held: (() => void)[] = [];
-  await using broker = await ScriptedBroker.start({
-    publish(stream, frame) {
-      const { requestId } = frame;
-      held.push(() => stream.ack({ requestId, offset: 3n }));
-      return true;
-    },
-  });
+  await using broker = await ScriptedBroker.start(onPublish((stream, frame) => {
+    const { requestId } = frame;
+    held.push(() => stream.ack({ requestId, offset: 3n }));
+  }));
   const client = await connectTo(broker);
   const publishing = client.stream("orders").publish("x");
   await until(() => held.length === 1);
@@ -81,13 +78,8 @@ Deno.test("unacked publishes are sent before close resolves", async () => {
 });
 
 Deno.test("a publish aborted before sending sends nothing and frees its byte budget", async () => {
-  const streams: BrokerStream[] = [];
-  await using broker = await ScriptedBroker.start({
-    publish(stream) {
-      streams.push(stream);
-      return true;
-    },
-  });
+  const script = onPublish(() => undefined);
+  await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { limits: { publishInflightBytes: 100 } });
   const orders = client.stream("orders");
   const reason = new Error("enough");
@@ -96,11 +88,11 @@ Deno.test("a publish aborted before sending sends nothing and frees its byte bud
   const first = orders.publish(new Uint8Array(90), { timeoutMs: 300 });
   const abort = new AbortController();
   const waiting = orders.publish(new Uint8Array(90), { signal: abort.signal });
-  await until(() => streams.length === 1);
+  await until(() => script.seen === 1);
   abort.abort(reason);
   assertEquals(await assertRejects(() => waiting), reason);
   await assertRejects(() => first, OutcomeUnknownError);
-  assertEquals([streams.length, client.metrics().publish.inflightBytes], [1, 0]);
+  assertEquals([script.seen, client.metrics().publish.inflightBytes], [1, 0]);
 });
 
 Deno.test("an abort after sending leaves a publish's outcome unknown", async () => {
@@ -152,12 +144,8 @@ Deno.test("hooks and logs report events; a hook that throws is harmless", async 
   await using broker = await ScriptedBroker.start();
   const heard: string[] = [];
   const lines: string[] = [];
-  const logger = {
-    debug: (message: string) => void lines.push(message),
-    info: (message: string) => void lines.push(message),
-    warn: (message: string) => void lines.push(message),
-    error: (message: string) => void lines.push(message),
-  };
+  const note = (message: string) => void lines.push(message);
+  const logger = { debug: note, info: note, warn: note, error: note };
   const client = await connectTo(broker, {
     logger,
     hooks: {
@@ -188,12 +176,7 @@ Deno.test("hooks and logs report events; a hook that throws is harmless", async 
 });
 
 Deno.test("a stream that ends without a response fails the call", async () => {
-  await using broker = await ScriptedBroker.start({
-    message(stream, { type }) {
-      if (type === "stream_shards") stream.finish();
-      return type === "stream_shards";
-    },
-  });
+  await using broker = await ScriptedBroker.start(on("stream_shards", (stream) => stream.finish()));
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => client.stream("orders").routing(), ConnectionError);
   assertEquals([error.phase, error.retryable], ["request", true]);

@@ -16,26 +16,13 @@ import { FelixError } from "../errors/felix_error.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
-import type { Script } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
 
 type CacheMessage = Extract<Message, { type: "cache_get" | "cache_put" | "cache_delete" }>;
 
 /** Runs `act` for the first `times` cache requests instead of serving them. */
-function first(
-  times: number,
-  act: (stream: BrokerStream, message: CacheMessage) => void,
-): Required<Pick<Script, "message">> & { seen: number } {
-  const script = {
-    seen: 0,
-    message(stream: BrokerStream, message: Message): boolean {
-      const { type } = message;
-      if (type !== "cache_get" && type !== "cache_put" && type !== "cache_delete") return false;
-      if (++script.seen > times) return false;
-      act(stream, message);
-      return true;
-    },
-  };
-  return script;
+function first(times: number, act: (stream: BrokerStream, message: CacheMessage) => void) {
+  return on(["cache_get", "cache_put", "cache_delete"], act, times);
 }
 
 Deno.test("put, get, delete, miss [cache.put_get, miss_is_absent, delete_returns]", async () => {

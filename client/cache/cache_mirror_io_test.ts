@@ -223,11 +223,10 @@ Deno.test("closing a mirror before it is ready rejects `ready`", async () => {
 });
 
 Deno.test("a mirror survives the loss of its connection to the broker", async () => {
-  const { broker, asked, events } = await watchBroker(inTurn(
+  await using broker = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (sender) => sender.change("u:1", "a", 2) },
     { at: 6, play: (sender) => sender.change("u:2", "b", 5) },
   ));
-  await using _broker = broker;
   const client = await connectTo(broker);
   const mirror = await client.cache("sessions").mirror({ prefix: "u:" });
   await mirror.ready;
@@ -235,11 +234,11 @@ Deno.test("a mirror survives the loss of its connection to the broker", async ()
   const changes = mirror.changes()[Symbol.asyncIterator]();
   broker.drop();
   assertEquals(brief((await changes.next()).value), "u:2:->b");
-  assertEquals(asked.map(({ from_offset, prefix }) => [from_offset, prefix]), [
+  assertEquals(broker.asked.map(({ from_offset, prefix }) => [from_offset, prefix]), [
     [undefined, "u:"],
     [5n, "u:"],
   ]);
-  events[1]!.change("u:2", "gone soon", 7, Date.now() + 30);
+  broker.events[1]!.change("u:2", "gone soon", 7, Date.now() + 30);
   await until(() => !mirror.has("u:2"));
   assertEquals(contents(mirror), ["u:1=a"]);
   await client.close();

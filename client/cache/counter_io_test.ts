@@ -14,20 +14,13 @@ import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
 
 type CounterMessage = Extract<Message, { type: "counter_add" | "counter_get" }>;
 
 /** A broker script that calls `act` for the first counter request instead of serving it. */
 function first(act: (stream: BrokerStream, message: CounterMessage) => void): Script {
-  let seen = 0;
-  return {
-    message(stream, message) {
-      if (message.type !== "counter_add" && message.type !== "counter_get") return false;
-      if (++seen > 1) return false;
-      act(stream, message);
-      return true;
-    },
-  };
+  return on(["counter_add", "counter_get"], act, 1);
 }
 
 Deno.test("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
@@ -108,11 +101,9 @@ Deno.test("a response of the wrong type, or without a sum, fails the stream", as
   broker.script.message = wrong({ type: "counter_value" }).message!;
   const error = await assertRejects(() => counters.add("k", 1), OutcomeUnknownError);
   assertInstanceOf(error.cause, ProtocolError);
-  broker.script.message = (stream, message) => {
-    if (message.type !== "cache_get") return false;
-    stream.send({ type: "counter_value", value: 1n, request_id: message.request_id! });
-    return true;
-  };
+  broker.script.message = on("cache_get", (stream, { request_id }) => {
+    stream.send({ type: "counter_value", value: 1n, request_id: request_id! });
+  }).message;
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
@@ -131,18 +122,11 @@ Deno.test("no counter request is sent to a broker that does not support counters
 
 Deno.test("a counter's TTL or delete is unsupported on an older broker or cluster", async () => {
   for (const isFleet of [false, true]) {
-    await using broker = await ScriptedBroker.start({
-      message(stream, message) {
-        const { type } = message;
-        if (type !== "deno.counter_add_expiring" && type !== "deno.counter_delete") return false;
-        stream.send(
-          isFleet
-            ? { type: "error", message: "off", code: "feature_not_enabled", retry: "fatal" }
-            : { type: "unsupported", request_type: type, request_id: message.request_id },
-        );
-        return true;
-      },
-    });
+    const types = ["deno.counter_add_expiring", "deno.counter_delete"] as const;
+    await using broker = await ScriptedBroker.start(on(types, (stream, { type, request_id }) => {
+      if (isFleet) stream.refuse("feature_not_enabled", "fatal", "off");
+      else stream.send({ type: "unsupported", request_type: type, request_id });
+    }));
     await using client = await connectTo(broker);
     const counters = client.counters("sessions");
     await assertRejects(() => counters.add("k", 1, { ttlMs: 0 }), InvalidArgumentError);

@@ -13,23 +13,23 @@ import {
 } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
 import { brief, inTurn, items, watch, watchBroker } from "../testing/watches.ts";
 import type { WatchOptions } from "./watch_types.ts";
 
 Deno.test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () => {
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 7,
     play: (events) => {
       events.change("k", "a", 7);
       events.change("k", "", 9, 1_700_000_000_000);
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { key: "k" });
   assertEquals([watched.retainedCount, watched.resumeOffset], [null, 7n]);
   const scope = { tenant_id: "t1", namespace: "default", cache: "sessions" };
-  assertEquals(asked, [{
+  assertEquals(broker.asked, [{
     type: "cache_watch",
     ...scope,
     key: "k",
@@ -58,21 +58,20 @@ Deno.test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", asyn
 });
 
 Deno.test("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]", async () => {
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     play: (events) => {
       events.change("u:1", "a", 0);
       events.change("u:1", null, 2);
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "u:" });
-  assertEquals(asked.map(({ prefix, shard }) => [prefix, shard]), [["u:", 0]]);
+  assertEquals(broker.asked.map(({ prefix, shard }) => [prefix, shard]), [["u:", 0]]);
   assertEquals(await items(watched, 2), ["u:1=a@0", "u:1-@2"]);
 });
 
 Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]", async () => {
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 10,
     retained: 2,
     play: (events) => {
@@ -81,10 +80,9 @@ Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]
       events.change("a", "x", 11);
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", retained: true });
-  assertEquals([asked[0]!.retained, watched.retainedCount], [true, 2n]);
+  assertEquals([broker.asked[0]!.retained, watched.retainedCount], [true, 2n]);
   assertEquals(await items(watched, 1), ["*b=2@8"]);
   assertEquals(watched.resumeOffsets(), new Map(), "half of it cannot be resumed");
   assertEquals(await items(watched, 3), ["*a=1@3", "complete", "a=x@11"]);
@@ -92,11 +90,10 @@ Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]
 });
 
 Deno.test("an empty snapshot is reported as complete [CA20]", async () => {
-  const { broker } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 4,
     play: (events) => events.change("a", "1", 4),
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", retained: true });
   assertEquals(watched.retainedCount, 0n);
@@ -104,24 +101,23 @@ Deno.test("an empty snapshot is reported as complete [CA20]", async () => {
 });
 
 Deno.test("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", async () => {
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 9,
     play: (events) => {
       events.change("a", "1", 3);
       events.change("a", "2", 6);
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", from: 3n });
-  assertEquals([asked[0]!.from_offset, asked[0]!.retained], [3n, false]);
+  assertEquals([broker.asked[0]!.from_offset, broker.asked[0]!.retained], [3n, false]);
   assertEquals([watched.resumeOffset, watched.retainedCount], [3n, null]);
   assertEquals(await items(watched, 2), ["a=1@3", "a=2@6"]);
   assertEquals(watched.resumeOffset, 7n);
 });
 
 Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA19]", async () => {
-  const { broker } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 9,
     resnapshot: true,
     play: (events) => {
@@ -130,7 +126,6 @@ Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA1
       events.change("a", "2", 9);
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", from: { 0: 3n } });
   assertEquals(await items(watched, 3), ["resnapshot 0", "*b=1@8", "*a=1@5"]);
@@ -140,7 +135,7 @@ Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA1
 });
 
 Deno.test("a watch of all shards yields stateComplete once [CA24 is never asked]", async () => {
-  const { broker, asked } = await watchBroker(({ shard }) => ({
+  await using broker = await watchBroker(({ shard }) => ({
     at: 10 * shard!,
     retained: shard === 1 ? 1 : 0,
     play: (events) => {
@@ -148,11 +143,10 @@ Deno.test("a watch of all shards yields stateComplete once [CA24 is never asked]
       if (shard === 2) events.change("k2", "v", 20);
     },
   }));
-  await using _broker = broker;
   broker.memory.cacheShardCount = 3;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "k", retained: true });
-  assertEquals(asked.map(({ shard }) => shard).sort(), [0, 1, 2]);
+  assertEquals(broker.asked.map(({ shard }) => shard).sort(), [0, 1, 2]);
   assertEquals([watched.retainedCount, watched.resumeOffset], [1n, null]);
   const seen = await items(watched, 3);
   assertEquals(seen.toSorted(), ["*k1=v@3", "complete", "k2=v@20"]);
@@ -161,25 +155,23 @@ Deno.test("a watch of all shards yields stateComplete once [CA24 is never asked]
 });
 
 Deno.test("a watch opens only the named shard, or the key's shard", async () => {
-  const { broker, asked } = await watchBroker((_message, index) => ({
+  await using broker = await watchBroker((_message, index) => ({
     play: (events) => index === 1 && events.change("customer-1", "v", 0),
   }));
-  await using _broker = broker;
   broker.memory.cacheShardCount = 8;
   await using client = await connectTo(broker);
   await using one = await watch(client, { prefix: "", shard: 5 });
-  assertEquals(asked.map(({ shard }) => shard), [5]);
+  assertEquals(broker.asked.map(({ shard }) => shard), [5]);
   assertEquals(one.resumeOffsets(), new Map([[5, 0n]]));
   await using key = await watch(client, { key: "customer-1" });
   const item = await key.next();
   const shard = shardForKey(new TextEncoder().encode("customer-1"), 8, "modulo");
   assertEquals(item?.type === "change" && item.shard, shard);
-  assertEquals("shard" in asked[1]!, false, "the broker finds a key's shard itself");
+  assertEquals("shard" in broker.asked[1]!, false, "the broker finds a key's shard itself");
 });
 
 Deno.test("options are validated before any request is sent [CA21, CA22]", async () => {
-  const { broker } = await watchBroker(inTurn());
-  await using _broker = broker;
+  await using broker = await watchBroker(inTurn());
   await using client = await connectTo(broker);
   const wrong: WatchOptions[] = [
     {},
@@ -203,8 +195,7 @@ Deno.test("options are validated before any request is sent [CA21, CA22]", async
 
 Deno.test("no watch request is sent to a broker that does not support watches [CA26]", async () => {
   for (const [features, missing] of [[0xc00, "cacheWatch"], [0xc40, "cacheWatchRetained"]]) {
-    const { broker } = await watchBroker(inTurn(), { features: features as number });
-    await using _broker = broker;
+    await using broker = await watchBroker(inTurn(), { features: features as number });
     await using client = await connectTo(broker);
     const error = await assertRejects(
       () => watch(client, { prefix: "", retained: true }),
@@ -214,25 +205,20 @@ Deno.test("no watch request is sent to a broker that does not support watches [C
     await assertRejects(() => client.cache("sessions").mirror({ prefix: "" }), UnsupportedError);
     assertEquals(broker.of("cache_watch").length, 0);
   }
-  const { broker } = await watchBroker(inTurn(), { features: 0x840 });
-  await using _broker = broker;
+  await using broker = await watchBroker(inTurn(), { features: 0x840 });
   await using client = await connectTo(broker);
   assertEquals((await assertRejects(() => watch(client), UnsupportedError)).feature, "cacheShards");
 });
 
 Deno.test("a watch with a bad start offset or no permission gets a typed error", async () => {
-  await using broker = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "cache_watch") return false;
-      if (message.prefix === "secret") stream.refuse("forbidden", "fatal");
-      else {
-        const offsets = { requested: 9n, available: 4n };
-        stream.send({ type: "subscribe_cursor_error", reason: "in_future", ...offsets });
-      }
-      stream.finish();
-      return true;
-    },
-  });
+  await using broker = await ScriptedBroker.start(on("cache_watch", (stream, message) => {
+    if (message.prefix === "secret") stream.refuse("forbidden", "fatal");
+    else {
+      const offsets = { requested: 9n, available: 4n };
+      stream.send({ type: "subscribe_cursor_error", reason: "in_future", ...offsets });
+    }
+    stream.finish();
+  }));
   await using client = await connectTo(broker);
   const cursor = await assertRejects(() => watch(client, { prefix: "", from: 9n }), CursorError);
   assertEquals([cursor.code, cursor.available, cursor.operation], [
@@ -245,21 +231,23 @@ Deno.test("a watch with a bad start offset or no permission gets a typed error",
 });
 
 Deno.test("if one shard cannot be opened, the watch fails and closes the others", async () => {
-  const { broker, asked } = await watchBroker(({ shard }) => shard === 1 ? undefined : {});
-  await using _broker = broker;
+  await using broker = await watchBroker(({ shard }) => shard === 1 ? undefined : {});
   broker.memory.cacheShardCount = 2;
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => watch(client));
   assertEquals((error as { code?: string }).code, "shard_unavailable");
-  assertEquals(asked.filter(({ shard }) => shard === 1).length, 2, "retried as the policy says");
+  assertEquals(
+    broker.asked.filter(({ shard }) => shard === 1).length,
+    2,
+    "retried as the policy says",
+  );
   await until(() =>
     client.connections().every(({ role, streams }) => role !== "event" || streams === 0)
   );
 });
 
 Deno.test("cancelling a watch's read loses nothing, and reads are served in order", async () => {
-  const { broker, events } = await watchBroker(inTurn({}));
-  await using _broker = broker;
+  await using broker = await watchBroker(inTurn({}));
   await using client = await connectTo(broker);
   await using watched = await watch(client);
   await assertRejects(() => watched.next({ timeoutMs: 10 }), TimeoutError);
@@ -269,17 +257,16 @@ Deno.test("cancelling a watch's read loses nothing, and reads are served in orde
   abort.abort(new Error("enough"));
   assertEquals(await assertRejects(() => given), abort.signal.reason);
   await assertRejects(() => watched.next({ signal: abort.signal }));
-  events[0]!.change("a", "1", 0);
-  events[0]!.change("a", "2", 1);
+  broker.events[0]!.change("a", "1", 0);
+  broker.events[0]!.change("a", "2", 1);
   assertEquals([brief(await first), brief(await second)], ["a=1@0", "a=2@1"]);
 });
 
 Deno.test("opening a watch can be cancelled, and closing it ends pending reads", async () => {
   // This broker neither responds nor ends the stream.
-  const silent = await ScriptedBroker.start({
+  await using silent = await ScriptedBroker.start({
     message: (_stream, { type }) => type === "cache_watch" && new Promise<boolean>(() => undefined),
   });
-  await using _silent = silent;
   const abort = new AbortController();
   await using waiting = await connectTo(silent);
   const opening = watch(waiting, { prefix: "", signal: abort.signal });
@@ -287,8 +274,7 @@ Deno.test("opening a watch can be cancelled, and closing it ends pending reads",
   abort.abort(new Error("enough"));
   assertEquals(await assertRejects(() => opening), abort.signal.reason);
 
-  const { broker } = await watchBroker(() => ({}));
-  await using _broker = broker;
+  await using broker = await watchBroker(() => ({}));
   const client = await connectTo(broker);
   const [closed, broken, orphan] = [await watch(client), await watch(client), await watch(client)];
   const reading = [closed.next(), closed.next({ timeoutMs: 20_000 })];
@@ -310,7 +296,7 @@ Deno.test("a full buffer pauses reading until it drains [bounded in bytes]", asy
   const count = 400;
   const value = "x".repeat(16 * 1024);
   let sent = 0;
-  const { broker } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     play: (events) => {
       void (async () => {
         for (let n = 0; n < count; n++) {
@@ -320,7 +306,6 @@ Deno.test("a full buffer pauses reading until it drains [bounded in bytes]", asy
       })();
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker, { subscribe: { buffer: { maxBytes: 64 * 1024 } } });
   await using watched = await watch(client);
   assertEquals((await items(watched, 1))[0]!.endsWith("@0"), true);

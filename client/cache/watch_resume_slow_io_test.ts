@@ -7,7 +7,9 @@ import type { Message } from "@felix/wire";
 import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { inTurn, items, watch, watchBroker } from "../testing/watches.ts";
+import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
+import { inTurn, items, watch, watchBroker, type WatchTurn } from "../testing/watches.ts";
 
 /** The start position of each request. */
 function starts(asked: readonly { from_offset?: bigint; retained: boolean }[]): unknown[] {
@@ -27,7 +29,7 @@ function moved(events: EventSender, addr: string, resumeFrom?: bigint): void {
 }
 
 Deno.test("a disconnected watch resumes at the next offset, without duplicates", async () => {
-  const { broker, asked } = await watchBroker(inTurn(
+  await using broker = await watchBroker(inTurn(
     { at: 5, play: (events) => events.change("a", "1", 6) },
     {
       at: 9,
@@ -38,15 +40,14 @@ Deno.test("a disconnected watch resumes at the next offset, without duplicates",
     },
     {},
   ));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client);
   assertEquals(await items(watched, 1), ["a=1@6"]);
   broker.drop();
   assertEquals(await items(watched, 1), ["a=2@8"]);
   broker.drop();
-  await until(() => asked.length === 3);
-  assertEquals(starts(asked), ["live", 7n, 9n]);
+  await until(() => broker.asked.length === 3);
+  assertEquals(starts(broker.asked), ["live", 7n, 9n]);
   await until(() => client.metrics().subscribe.resumes === 2n);
   assertEquals(client.metrics().subscribe.active, 1);
   await watched.close();
@@ -54,17 +55,16 @@ Deno.test("a disconnected watch resumes at the next offset, without duplicates",
 });
 
 Deno.test("a live watch without events resumes at its start offset", async () => {
-  const { broker, asked } = await watchBroker(inTurn({ at: 5 }, { at: 8 }));
-  await using _broker = broker;
+  await using broker = await watchBroker(inTurn({ at: 5 }, { at: 8 }));
   await using client = await connectTo(broker);
   await using _watched = await watch(client);
   broker.drop();
-  await until(() => asked.length === 2);
-  assertEquals(starts(asked), ["live", 5n]);
+  await until(() => broker.asked.length === 2);
+  assertEquals(starts(broker.asked), ["live", 5n]);
 });
 
 Deno.test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", async () => {
-  const { broker, asked, events } = await watchBroker(inTurn(
+  await using broker = await watchBroker(inTurn(
     { at: 5, retained: 2, play: (sender) => sender.change("a", "1", 1) },
     {
       at: 7,
@@ -76,7 +76,6 @@ Deno.test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", 
     },
     { at: 9 },
   ));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", retained: true });
   assertEquals(await items(watched, 1), ["*a=1@1"]);
@@ -84,29 +83,28 @@ Deno.test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", 
   assertEquals(await items(watched, 4), ["resnapshot 0", "*b=1@3", "*c=1@6", "complete"]);
   assertEquals(watched.resumeOffset, 7n);
   broker.drop();
-  await until(() => events.length === 3);
-  events[2]!.change("b", null, 9);
+  await until(() => broker.events.length === 3);
+  broker.events[2]!.change("b", null, 9);
   assertEquals(await items(watched, 1), ["b-@9"]);
-  assertEquals(starts(asked), ["retained", "retained", 7n]);
+  assertEquals(starts(broker.asked), ["retained", "retained", 7n]);
 });
 
 Deno.test("a retained watch whose resume offset was compacted gets a new snapshot", async () => {
-  const { broker, asked } = await watchBroker(inTurn(
+  await using broker = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (events) => events.change("a", "1", 1) },
     { at: 50, resnapshot: true, play: (events) => events.change("b", "1", 40) },
     { at: 51, retained: 1, play: (events) => events.change("b", "1", 40) },
   ));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", retained: true });
   assertEquals(await items(watched, 2), ["*a=1@1", "complete"]);
   broker.drop();
   assertEquals(await items(watched, 2), ["resnapshot 0", "*b=1@40"]);
-  assertEquals([starts(asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
+  assertEquals([starts(broker.asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
 Deno.test("if the resume offset is past the tail, only a retained watch restarts", async () => {
-  const { broker, asked } = await watchBroker((message) =>
+  await using broker = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );
   const one = (events: EventSender): void => events.change("a", "1", 1);
@@ -119,7 +117,6 @@ Deno.test("if the resume offset is past the tail, only a retained watch restarts
     stream.finish();
     return true;
   };
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using retained = await watch(client, { prefix: "", retained: true });
   await using live = await watch(client, { key: "k" });
@@ -129,11 +126,11 @@ Deno.test("if the resume offset is past the tail, only a retained watch restarts
   const closed = await live.next();
   assert(closed?.type === "shardClosed");
   assertInstanceOf(closed.error, CursorError);
-  assertEquals([await live.next(), asked.length], [null, 3]);
+  assertEquals([await live.next(), broker.asked.length], [null, 3]);
 });
 
 Deno.test("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]", async () => {
-  const { broker, asked } = await watchBroker(inTurn(
+  await using broker = await watchBroker(inTurn(
     {
       at: 5,
       play: (events) => {
@@ -144,56 +141,52 @@ Deno.test("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]", a
     },
     { at: 12, play: (events) => events.change("a", "2", 9) },
   ));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client);
   assertEquals(await items(watched, 2), ["a=1@5", "lagged 0@9"]);
   assertEquals(watched.resumeOffset, 9n);
   assertEquals(await items(watched, 1), ["a=2@9"]);
-  assertEquals(starts(asked), ["live", 9n]);
+  assertEquals(starts(broker.asked), ["live", 9n]);
 });
 
 Deno.test("with onLag set to `end`, a watch that falls behind ends", async () => {
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     play: (events) => {
       events.send({ type: "cache_watch_lagged", resume_from: 9n });
       events.finish();
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", onLag: "end" });
   assertEquals(await items(watched, 2), ["lagged 0@9", "end"]);
-  assertEquals([asked.length, watched.resumeOffsets()], [1, new Map([[0, 9n]])]);
+  assertEquals([broker.asked.length, watched.resumeOffsets()], [1, new Map([[0, 9n]])]);
 });
 
 Deno.test("a watch follows a moved shard to its new address", async () => {
-  const other = await watchBroker(inTurn({
+  await using other = await watchBroker(inTurn({
     at: 12,
     play: (events) => events.change("a", "2", 12),
   }));
-  await using _other = other.broker;
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 5,
     play: (events) => {
       events.change("a", "1", 6);
-      moved(events, other.broker.address, 11n);
+      moved(events, other.address, 11n);
     },
   }));
-  await using _broker = broker;
   const reported: unknown[] = [];
   await using client = await connectTo(broker, {
     hooks: { onShardMoved: (info) => reported.push(info) },
   });
   await using watched = await watch(client);
   assertEquals(await items(watched, 3), ["a=1@6", "shardMoved 0", "a=2@12"]);
-  assertEquals([asked.length, starts(other.asked)], [1, [11n]]);
-  const { address: addr } = other.broker;
+  assertEquals([broker.asked.length, starts(other.asked)], [1, [11n]]);
+  const { address: addr } = other;
   assertEquals(reported, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
 Deno.test("after a shard move with no offset, a watch resumes after its last change", async () => {
-  const { broker, asked } = await watchBroker((_message, index) => ({
+  await using broker = await watchBroker((_message, index) => ({
     at: 5,
     play: (events) => {
       if (index > 0) return events.change("a", "2", 7);
@@ -201,35 +194,28 @@ Deno.test("after a shard move with no offset, a watch resumes after its last cha
       moved(events, broker.address);
     },
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client);
   assertEquals(await items(watched, 3), ["a=1@6", "shardMoved 0", "a=2@7"]);
-  assertEquals(starts(asked), ["live", 7n]);
+  assertEquals(starts(broker.asked), ["live", 7n]);
 });
 
 Deno.test("a redirected watch asks the new broker for the same start offset [RO9]", async () => {
-  const owner = await watchBroker(inTurn({ at: 8, play: (events) => events.change("a", "1", 3) }));
-  await using _owner = owner.broker;
-  const { broker, asked } = await watchBroker(inTurn());
-  broker.script.message = (stream, message) => {
-    if (message.type !== "cache_watch") return false;
-    asked.push(message);
-    const { address: addr } = owner.broker;
-    stream.send({ type: "not_leader", node_id: "n2", addr, generation: 1n });
+  const turn: WatchTurn = { at: 8, play: (events) => events.change("a", "1", 3) };
+  await using owner = await watchBroker(inTurn(turn));
+  await using broker = await ScriptedBroker.start(on("cache_watch", (stream) => {
+    stream.send({ type: "not_leader", node_id: "n2", addr: owner.address, generation: 1n });
     stream.finish();
-    return true;
-  };
-  await using _broker = broker;
+  }));
   await using client = await connectTo(broker);
   await using watched = await watch(client, { prefix: "", from: 3n });
   assertEquals(await items(watched, 1), ["a=1@3"]);
-  assertEquals([starts(asked), starts(owner.asked)], [[3n], [3n]]);
+  assertEquals([starts(broker.of("cache_watch")), starts(owner.asked)], [[3n], [3n]]);
   assertEquals(client.metrics().redirects, 1n);
 });
 
 Deno.test("a permanent shard failure yields an item; other shards continue", async () => {
-  const { broker } = await watchBroker(({ shard }) => ({
+  await using broker = await watchBroker(({ shard }) => ({
     play: (events) => {
       if (shard === 0) {
         events.send({ type: "error", message: "gone", code: "forbidden", retry: "fatal" });
@@ -238,7 +224,6 @@ Deno.test("a permanent shard failure yields an item; other shards continue", asy
       else events.change("a", "1", 0);
     },
   }));
-  await using _broker = broker;
   broker.memory.cacheShardCount = 3;
   await using client = await connectTo(broker);
   await using watched = await watch(client);
@@ -256,25 +241,23 @@ Deno.test("a permanent shard failure yields an item; other shards continue", asy
 });
 
 Deno.test("an invalid frame counts as a lost stream, and the watch reopens", async () => {
-  const { broker, asked } = await watchBroker(inTurn(
+  await using broker = await watchBroker(inTurn(
     { at: 1, play: (events) => events.raw(new TextEncoder().encode("garbage garbage")) },
     { at: 1, play: (events) => events.texts(["no watch"], 0) },
     { at: 1, play: (events) => events.send({ type: "cache_ok", request_id: 1n }) },
     { at: 1, play: (events) => events.change("a", "1", 1) },
   ));
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using watched = await watch(client);
   assertEquals(await items(watched, 1), ["a=1@1"]);
-  assertEquals(starts(asked), ["live", 1n, 1n, 1n]);
+  assertEquals(starts(broker.asked), ["live", 1n, 1n, 1n]);
 });
 
 Deno.test("a watch whose resume times out yields `shardClosed` with a resume offset", async () => {
-  const { broker, asked } = await watchBroker(inTurn({
+  await using broker = await watchBroker(inTurn({
     at: 5,
     play: (events) => events.change("a", "1", 6),
   }));
-  await using _broker = broker;
   await using client = await connectTo(broker, { reconnect: { backoffMs: 1, deadlineMs: 50 } });
   await using watched = await watch(client);
   assertEquals(await items(watched, 1), ["a=1@6"]);
@@ -283,16 +266,15 @@ Deno.test("a watch whose resume times out yields `shardClosed` with a resume off
   assert(closed?.type === "shardClosed" && closed.error instanceof SubscriptionLostError);
   assertEquals([closed.error.resumeFrom, closed.error.retryable], [7n, true]);
   assertEquals(closed.error.operation, "cache.watch");
-  assertEquals([await watched.next(), starts(asked.slice(0, 2))], [null, ["live", 7n]]);
+  assertEquals([await watched.next(), starts(broker.asked.slice(0, 2))], [null, ["live", 7n]]);
 });
 
 Deno.test("closing a reconnecting watch resolves its pending read with null", async () => {
-  const { broker, asked } = await watchBroker(inTurn({}));
-  await using _broker = broker;
+  await using broker = await watchBroker(inTurn({}));
   await using client = await connectTo(broker);
   const watched = await watch(client);
   broker.drop();
-  await until(() => asked.length >= 2);
+  await until(() => broker.asked.length >= 2);
   const reading = watched.next();
   await watched.close();
   assertEquals(await reading, null);

@@ -7,9 +7,23 @@ import { NotLeaderError, UnsupportedError } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
-import type { Script } from "../testing/scripted_broker.ts";
+import {
+  on,
+  onPublish,
+  refusingPublishes,
+  refusingSubscribes,
+  reportingOwner,
+} from "../testing/scripts.ts";
 
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
+
+/** Redirects the first `times` subscriptions to `addr`. */
+function redirecting(addr: string, generation: bigint, times = Infinity) {
+  return on("subscribe", (stream) => {
+    stream.send({ type: "not_leader", node_id: "n", addr, generation });
+    stream.finish();
+  }, times);
+}
 
 Deno.test(
   "a lost entry broker is replaced by another [reconnect.survives_broker_loss]",
@@ -31,12 +45,8 @@ Deno.test(
 
 Deno.test("transport failures are retried on another broker first", async () => {
   const memory = new MemoryBroker();
-  await using bad = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type === "cache_get") stream.finish();
-      return message.type === "cache_get";
-    },
-  }, { memory });
+  const unanswered = on("cache_get", (stream) => stream.finish());
+  await using bad = await ScriptedBroker.start(unanswered, { memory });
   await using good = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo([bad, good]);
   assertEquals(await client.cache("sessions").get("k"), null);
@@ -77,14 +87,10 @@ Deno.test("the client switches to another broker when its broker is draining", a
 Deno.test("brokers are discovered from one seed [reconnect.discovers_brokers]", async () => {
   const memory = new MemoryBroker();
   await using other = await ScriptedBroker.start({}, { memory });
-  const script: Script = {
-    message(stream, message) {
-      if (message.type !== "topology") return false;
-      const brokers = [{ node_id: "n2", addr: other.address }, { node_id: "n3", addr: "no-port" }];
-      stream.send({ type: "topology_view", brokers });
-      return true;
-    },
-  };
+  const script = on("topology", (stream) => {
+    const brokers = [{ node_id: "n2", addr: other.address }, { node_id: "n3", addr: "no-port" }];
+    stream.send({ type: "topology_view", brokers });
+  });
   const features = (DEFAULT_FEATURES | FEATURE_TOPOLOGY) >>> 0;
   const seed = await ScriptedBroker.start(script, { memory, features });
   await using client = await connectTo(seed, { dialTimeoutMs: 300 });
@@ -107,14 +113,8 @@ Deno.test("topology requests are not sent to a broker that does not support them
 Deno.test("requests go to the shard owner that the entry broker reports", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
-  await using entry = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "shard_owners") return false;
-      const owners = [{ shard: 0, node_id: "n2", addr: owner.address, generation: 7n }];
-      stream.send({ type: "shard_owners_view", owners, request_id: message.request_id });
-      return true;
-    },
-  }, { memory, features: WITH_OWNERS });
+  const script = reportingOwner(() => owner.address);
+  await using entry = await ScriptedBroker.start(script, { memory, features: WITH_OWNERS });
   await using client = await connectTo(entry);
   assertEquals((await client.stream("orders").publish("x")).broker, owner.address);
   await client.cache("sessions").put("k", "v");
@@ -129,20 +129,10 @@ Deno.test("requests go to the shard owner that the entry broker reports", async 
 
 Deno.test("after `not_leader` from a cached leader, a publish uses the entry broker", async () => {
   const memory = new MemoryBroker();
-  await using owner = await ScriptedBroker.start({
-    publish(stream, frame) {
-      stream.refusePublish(frame.requestId, "not_leader", "redirect");
-      return true;
-    },
-  }, { memory });
-  await using entry = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "shard_owners") return false;
-      const owners = [{ shard: 0, node_id: "n2", addr: owner.address, generation: 7n }];
-      stream.send({ type: "shard_owners_view", owners, request_id: message.request_id });
-      return true;
-    },
-  }, { memory, features: WITH_OWNERS });
+  const refusing = refusingPublishes("not_leader", "redirect");
+  await using owner = await ScriptedBroker.start(refusing, { memory });
+  const script = reportingOwner(() => owner.address);
+  await using entry = await ScriptedBroker.start(script, { memory, features: WITH_OWNERS });
   await using client = await connectTo(entry);
   const result = await client.stream("orders").publish("x", { retrySafe: false });
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
@@ -151,14 +141,12 @@ Deno.test("after `not_leader` from a cached leader, a publish uses the entry bro
 Deno.test("an ack that names the shard's leader sends later publishes straight to it", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
-  await using entry = await ScriptedBroker.start({
-    publish(stream, frame) {
-      const offset = BigInt(memory.append(frame, memory.shard("orders")));
-      const to = { nodeId: "n2", addr: owner.address, generation: 4n };
-      stream.ack({ requestId: frame.requestId, offset, owner: to });
-      return true;
-    },
-  }, { memory });
+  const script = onPublish((stream, frame) => {
+    const offset = BigInt(memory.append(frame, memory.shard("orders")));
+    const to = { nodeId: "n2", addr: owner.address, generation: 4n };
+    stream.ack({ requestId: frame.requestId, offset, owner: to });
+  });
+  await using entry = await ScriptedBroker.start(script, { memory });
   const forwarded: unknown[] = [];
   await using client = await connectTo(entry, {
     hooks: { onForwarded: (info) => forwarded.push(info) },
@@ -174,18 +162,10 @@ Deno.test("an ack that names the shard's leader sends later publishes straight t
 
 Deno.test("a redirect is followed with the same request [redirect.*] [RO9]", async () => {
   const memory = new MemoryBroker();
-  memory.shard("orders").records.push(...["a", "b", "c"].map((t) => new TextEncoder().encode(t)));
+  memory.fill("orders", ["a", "b", "c"]);
   await using owner = await ScriptedBroker.start({}, { memory });
-  const to = (addr: string, generation: bigint): Script => ({
-    message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      stream.send({ type: "not_leader", node_id: "n", addr, generation });
-      stream.finish();
-      return true;
-    },
-  });
-  await using middle = await ScriptedBroker.start(to(owner.address, 2n), { memory });
-  await using entry = await ScriptedBroker.start(to(middle.address, 1n), { memory });
+  await using middle = await ScriptedBroker.start(redirecting(owner.address, 2n), { memory });
+  await using entry = await ScriptedBroker.start(redirecting(middle.address, 1n), { memory });
   const hops: string[] = [];
   await using client = await connectTo(entry, {
     reconnect: { attempts: 1 },
@@ -202,14 +182,10 @@ Deno.test("a redirect is followed with the same request [redirect.*] [RO9]", asy
 
 Deno.test("endless or unusable redirects fail with NotLeaderError", async () => {
   const advertised: { addr?: string } = {};
-  const script: Script = {
-    message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      stream.send({ type: "not_leader", node_id: "n9", ...advertised, generation: 3n });
-      stream.finish();
-      return true;
-    },
-  };
+  const script = on("subscribe", (stream) => {
+    stream.send({ type: "not_leader", node_id: "n9", ...advertised, generation: 3n });
+    stream.finish();
+  });
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const subscribe = (): Promise<unknown> => client.stream("orders").subscribe();
@@ -225,15 +201,8 @@ Deno.test("endless or unusable redirects fail with NotLeaderError", async () => 
 Deno.test("a redirect to a host name works like one to an IP address", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
-  await using entry = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      const addr = `localhost:${owner.port}`;
-      stream.send({ type: "not_leader", node_id: "n", addr, generation: 1n });
-      stream.finish();
-      return true;
-    },
-  }, { memory });
+  const script = redirecting(`localhost:${owner.port}`, 1n);
+  await using entry = await ScriptedBroker.start(script, { memory });
   await using client = await connectTo(entry);
   await using _subscription = await client.stream("orders").subscribe();
   assertEquals(owner.of("subscribe").length, 1);
@@ -241,24 +210,10 @@ Deno.test("a redirect to a host name works like one to an IP address", async () 
 
 Deno.test("if the redirect target is not ready, the entry broker is asked again", async () => {
   const memory = new MemoryBroker();
-  let asked = 0;
-  await using target = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      stream.refuse("shard_unavailable", "retry");
-      stream.finish();
-      return true;
-    },
-  }, { memory });
-  await using entry = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "subscribe" || ++asked > 1) return false;
-      stream.send({ type: "not_leader", node_id: "n", addr: target.address, generation: 1n });
-      stream.finish();
-      return true;
-    },
-  }, { memory });
+  await using target = await ScriptedBroker.start(refusingSubscribes(), { memory });
+  const script = redirecting(target.address, 1n, 1);
+  await using entry = await ScriptedBroker.start(script, { memory });
   await using client = await connectTo(entry, { reconnect: { attempts: 1 } });
   await using _subscription = await client.stream("orders").subscribe();
-  assertEquals([asked, target.of("subscribe").length], [2, 1]);
+  assertEquals([script.seen, target.of("subscribe").length], [2, 1]);
 });

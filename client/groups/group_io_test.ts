@@ -19,21 +19,11 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
-import { connectTo, until } from "../testing/fixture.ts";
+import { brokerWith, connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
 import type { Claim } from "./claim_types.ts";
-
-/** A broker whose stream `orders` holds these texts. */
-function brokerWith(
-  texts: readonly string[],
-  options: Parameters<typeof ScriptedBroker.start>[1] = {},
-  script: Parameters<typeof ScriptedBroker.start>[0] = {},
-): Promise<ScriptedBroker> {
-  const memory = new MemoryBroker();
-  memory.fill("orders", texts);
-  return ScriptedBroker.start(script, { memory, ...options });
-}
 
 const texts = (claims: readonly Claim[]): string[] => claims.map((claim) => claim.text());
 
@@ -170,9 +160,8 @@ Deno.test(
 );
 
 Deno.test("group requests follow a redirect; later ones go straight to the leader", async () => {
-  const memory = new MemoryBroker();
-  memory.fill("orders", ["a", "b", "c"]);
-  await using leader = await ScriptedBroker.start({}, { memory });
+  await using leader = await brokerWith(["a", "b", "c"]);
+  const { memory } = leader;
   await using entry = await ScriptedBroker.start({
     message(stream, message): boolean {
       if (!message.type.startsWith("group_")) return false;
@@ -191,9 +180,8 @@ Deno.test("group requests follow a redirect; later ones go straight to the leade
 });
 
 Deno.test("an ack or nack follows a redirect", async () => {
-  const memory = new MemoryBroker();
-  memory.fill("orders", ["a", "b"]);
-  await using leader = await ScriptedBroker.start({}, { memory });
+  await using leader = await brokerWith(["a", "b"]);
+  const { memory } = leader;
   let moved = false;
   await using entry = await ScriptedBroker.start({
     message(stream, message): boolean {
@@ -378,14 +366,13 @@ Deno.test("group calls throw NotFoundError, or OutcomeUnknownError if unanswered
 
 Deno.test("acks for different shards are sent on different transport streams", async () => {
   const streams: BrokerStream[] = [];
-  await using broker = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "group_ack") return false;
-      streams.push(stream);
-      stream.send({ type: "cache_ok", request_id: message.request_id });
-      return true;
-    },
-  }, { memory: new MemoryBroker({ orders: 2 }) });
+  const script = on("group_ack", (stream, message) => {
+    streams.push(stream);
+    stream.send({ type: "cache_ok", request_id: message.request_id });
+  });
+  await using broker = await ScriptedBroker.start(script, {
+    memory: new MemoryBroker({ orders: 2 }),
+  });
   await using client = await connectTo(broker);
   for (const shard of [0, 1, 0]) {
     await client.group("orders", "g").claimed({ shard, offset: 0n }).ack();

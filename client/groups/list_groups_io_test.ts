@@ -8,6 +8,7 @@ import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
 
 const entry = (group: string): GroupListEntry => ({
   group,
@@ -56,14 +57,9 @@ Deno.test("the groups of a stream are listed in pages", async () => {
 });
 
 Deno.test("listing groups fails as unsupported on an older broker", async () => {
-  await using broker = await ScriptedBroker.start({
-    message(stream, message): boolean {
-      if (message.type !== "extension") return false;
-      const { type: request_type, name: extension } = message;
-      stream.send({ type: "unsupported", request_type, extension });
-      return true;
-    },
-  });
+  await using broker = await ScriptedBroker.start(on("extension", (stream, { type, name }) => {
+    stream.send({ type: "unsupported", request_type: type, extension: name });
+  }));
   await using client = await connectTo(broker);
   const error = await assertRejects(() => client.stream("orders").groups(), UnsupportedError);
   assertEquals(error.feature, GROUP_LIST);

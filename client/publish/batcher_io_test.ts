@@ -18,12 +18,11 @@ async function counting(memory = new MemoryBroker()) {
       return false;
     },
   }, { memory });
-  return { broker, frames };
+  return Object.assign(broker, { frames });
 }
 
 Deno.test("batched records share frames, and each gets its own offset", async () => {
-  const { broker, frames } = await counting();
-  await using _broker = broker;
+  await using broker = await counting();
   await using client = await connectTo(broker);
   await using batcher = client.stream("orders").batcher({ maxRecords: 4, maxDelayMs: 60_000 });
   const added = Array.from({ length: 10 }, (_, n) => batcher.add(`r${n}`));
@@ -35,27 +34,25 @@ Deno.test("batched records share frames, and each gets its own offset", async ()
     Array.from({ length: 10 }, (_, n) => BigInt(n)),
   );
   assertEquals(results.map(({ count }) => count), Array.from({ length: 10 }, () => 1));
-  assertEquals(frames.map(({ count }) => count), [4, 4, 2]);
+  assertEquals(broker.frames.map(({ count }) => count), [4, 4, 2]);
   assertEquals(batcher.pendingBytes, 0);
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, n) => `r${n}`));
 });
 
 Deno.test("a batcher also sends a frame when it reaches the byte or delay limit", async () => {
-  const { broker, frames } = await counting();
-  await using _broker = broker;
+  await using broker = await counting();
   await using client = await connectTo(broker);
   await using big = client.stream("orders").batcher({ maxBytes: 100, maxDelayMs: 60_000 });
   const added = [60, 30, 20, 500].map((bytes) => big.add(new Uint8Array(bytes)));
   await Promise.all(added);
-  assertEquals(frames.map(({ count }) => count), [2, 1, 1]);
+  assertEquals(broker.frames.map(({ count }) => count), [2, 1, 1]);
   await using timed = client.stream("orders").batcher({ maxDelayMs: 5 });
   await timed.add("alone");
-  assertEquals(frames.length, 4);
+  assertEquals(broker.frames.length, 4);
 });
 
 Deno.test("batches are per shard once the shard count is known, else per key", async () => {
-  const { broker, frames } = await counting(new MemoryBroker({ wide: 2 }));
-  await using _broker = broker;
+  await using broker = await counting(new MemoryBroker({ wide: 2 }));
   await using client = await connectTo(broker);
   const wide = client.stream("wide");
   await using batcher = wide.batcher({ maxDelayMs: 60_000 });
@@ -63,12 +60,12 @@ Deno.test("batches are per shard once the shard count is known, else per key", a
   const before = keys.map((key) => batcher.add("x", key));
   await batcher.flush();
   await Promise.all(before);
-  assertEquals(frames.length, 6);
+  assertEquals(broker.frames.length, 6);
   await wide.routing();
   const after = keys.map((key) => batcher.add("y", key));
   await batcher.flush();
   const shards = (await Promise.all(after)).map(({ shard }) => shard);
-  assertEquals(frames.length, 8);
+  assertEquals(broker.frames.length, 8);
   assertEquals(new Set(shards), new Set([0, 1]));
 });
 

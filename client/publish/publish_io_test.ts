@@ -2,7 +2,6 @@
 // brackets). Scripts inject the faults.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
-import type { PublishFrame } from "@felix/wire";
 import {
   AuthError,
   InvalidArgumentError,
@@ -15,19 +14,18 @@ import { FelixError } from "../errors/felix_error.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { type Advertised, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { onPublish, refusingPublishes } from "../testing/scripts.ts";
 
-/** Publishes that are held until the test answers them. */
-class Held {
-  readonly frames: { stream: BrokerStream; id: bigint; ack: number; stream_: string }[] = [];
-  publish(stream: BrokerStream, frame: PublishFrame): boolean {
-    this.frames.push({ stream, id: frame.requestId, ack: frame.ack, stream_: frame.stream });
-    return true;
-  }
-  answer(index: number, offset?: bigint): void {
-    const { stream, id } = this.frames[index]!;
-    stream.ack({ requestId: id, ...(offset === undefined ? {} : { offset }) });
-  }
+/** Starts a broker that holds every publish in `held` until the test answers it. */
+async function holding(options: Partial<Advertised> = {}) {
+  const held: { stream: BrokerStream; requestId: bigint; ack: number }[] = [];
+  const script = onPublish((stream, { requestId, ack }) => held.push({ stream, requestId, ack }));
+  const answer = (index: number, offset?: bigint): void => {
+    const { stream, requestId } = held[index]!;
+    stream.ack({ requestId, ...(offset === undefined ? {} : { offset }) });
+  };
+  return Object.assign(await ScriptedBroker.start(script, options), { held, answer });
 }
 
 Deno.test(
@@ -67,90 +65,84 @@ Deno.test("a stream without a log gives no offsets", async () => {
 });
 
 Deno.test("ack none does not wait for the broker [ack.none_does_not_wait]", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held);
+  await using broker = await holding();
   await using client = await connectTo(broker);
   const result = await client.stream("orders").publish("a", { ack: "none" });
   assertEquals(result.offset, null);
   await client.flush();
-  await until(() => held.frames.length === 1);
-  assertEquals(held.frames[0]!.ack, 0);
+  await until(() => broker.held.length === 1);
+  assertEquals(broker.held[0]!.ack, 0);
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
 Deno.test("an acked mode waits for the ack [ack.per_message_means_accepted]", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held);
+  await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   let settled = 0;
   const sent = [orders.publish("a"), orders.publishBatch(["b"])];
   for (const one of sent) void one.then(() => settled++);
-  await until(() => held.frames.length === 2);
-  assertEquals(held.frames.map(({ ack }) => ack), [1, 2]);
+  await until(() => broker.held.length === 2);
+  assertEquals(broker.held.map(({ ack }) => ack), [1, 2]);
   assertEquals(settled, 0);
-  held.answer(0, 5n);
+  broker.answer(0, 5n);
   await sent[0];
   assertEquals(settled, 1);
-  held.answer(1, 6n);
+  broker.answer(1, 6n);
   assertEquals((await sent[1]!).offset, 6n);
 });
 
 Deno.test("publishes are sent in order, and acks may arrive in any order", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held);
+  await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   const sent = Array.from({ length: 50 }, (_, n) => orders.publish(String(n)));
-  await until(() => held.frames.length === 50);
-  for (let index = 49; index >= 0; index--) held.answer(index, BigInt(index));
+  await until(() => broker.held.length === 50);
+  for (let index = 49; index >= 0; index--) broker.answer(index, BigInt(index));
   const offsets = (await Promise.all(sent)).map(({ offset }) => offset);
   assertEquals(offsets, Array.from({ length: 50 }, (_, n) => BigInt(n)));
-  assertEquals(new Set(held.frames.map(({ stream }) => stream)).size, 1);
+  assertEquals(new Set(broker.held.map(({ stream }) => stream)).size, 1);
 });
 
 Deno.test("unacknowledged publishes never exceed the window that the broker grants", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held, { publishWindow: 3 });
+  await using broker = await holding({ publishWindow: 3 });
   await using client = await connectTo(broker);
   const sent = Array.from({ length: 10 }, (_, n) => client.stream("orders").publish(String(n)));
   for (let answered = 0; answered < 10; answered++) {
-    await until(() => held.frames.length === Math.min(10, answered + 3));
-    held.answer(answered, BigInt(answered));
+    await until(() => broker.held.length === Math.min(10, answered + 3));
+    broker.answer(answered, BigInt(answered));
     await sent[answered];
   }
 });
 
 Deno.test("with no window from the broker, `publishQueueDepth` limits publishes", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held, { publishWindow: 0, features: 0x800 });
+  await using broker = await holding({ publishWindow: 0, features: 0x800 });
   await using client = await connectTo(broker, { limits: { publishQueueDepth: 4 } });
   const sent = Array.from({ length: 6 }, (_, n) => client.stream("orders").publish(String(n)));
-  await until(() => held.frames.length === 4);
+  await until(() => broker.held.length === 4);
   for (let index = 0; index < 6; index++) {
-    await until(() => held.frames.length > index);
-    held.answer(index);
+    await until(() => broker.held.length > index);
+    broker.answer(index);
   }
   await Promise.all(sent);
 });
 
 Deno.test("in-flight bytes are bounded; an oversized frame is sent alone", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held);
+  await using broker = await holding();
   await using client = await connectTo(broker, { limits: { publishInflightBytes: 1000 } });
   const orders = client.stream("orders");
   const first = orders.publish(new Uint8Array(600));
   const huge = orders.publish(new Uint8Array(5000));
   const last = orders.publish(new Uint8Array(10));
-  await until(() => held.frames.length === 1);
-  held.answer(0);
+  await until(() => broker.held.length === 1);
+  broker.answer(0);
   await first;
-  await until(() => held.frames.length === 2);
+  await until(() => broker.held.length === 2);
   assert(client.metrics().publish.inflightBytes > 5000);
-  held.answer(1);
+  broker.answer(1);
   await huge;
-  await until(() => held.frames.length === 3);
-  held.answer(2);
+  await until(() => broker.held.length === 3);
+  broker.answer(2);
   await last;
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
@@ -198,17 +190,11 @@ Deno.test("an unknown stream gives NotFoundError [error.unknown_stream_is_typed]
 Deno.test(
   "terminal failures are sent once [retry.terminal_failures_are_not_retried]",
   async () => {
-    let frames = 0;
-    await using broker = await ScriptedBroker.start({
-      publish(stream, frame) {
-        frames++;
-        stream.refusePublish(frame.requestId, "forbidden", "fatal");
-        return true;
-      },
-    });
+    const script = refusingPublishes("forbidden", "fatal");
+    await using broker = await ScriptedBroker.start(script);
     await using client = await connectTo(broker);
     const error = await assertRejects(() => client.stream("orders").publish("x"), AuthError);
-    assertEquals([error.code, frames], ["forbidden", 1]);
+    assertEquals([error.code, script.seen], ["forbidden", 1]);
     assertEquals(client.metrics().publish.failed, 1n);
   },
 );
@@ -238,20 +224,14 @@ Deno.test("an unapplied publish is retried, unless retrySafe is false", async ()
 });
 
 Deno.test("an unknown outcome is never sent again [retry.ambiguous_outcomes]", async () => {
-  let frames = 0;
-  await using broker = await ScriptedBroker.start({
-    publish(stream, frame) {
-      frames++;
-      stream.refusePublish(frame.requestId, "quorum_timeout", "outcome_unknown");
-      return true;
-    },
-  });
+  const script = refusingPublishes("quorum_timeout", "outcome_unknown");
+  await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
   const error = await assertRejects(
     () => client.stream("orders").publish("x"),
     OutcomeUnknownError,
   );
-  assertEquals([error.brokerCode, error.retryable, frames], ["quorum_timeout", false, 1]);
+  assertEquals([error.brokerCode, error.retryable, script.seen], ["quorum_timeout", false, 1]);
   assertEquals(client.metrics().publish.outcomeUnknown, 1n);
 });
 
@@ -273,32 +253,20 @@ Deno.test("atLeastOnce resends and flags duplicates [ack.at_least_once]", async 
 Deno.test(
   "a connection lost before the ack fails only that publish as unknown",
   async () => {
-    let frames = 0;
-    await using broker = await ScriptedBroker.start({
-      publish(stream) {
-        if (++frames > 1) return false;
-        stream.connection.close();
-        return true;
-      },
-    });
+    const script = onPublish((stream) => stream.connection.close(), 1);
+    await using broker = await ScriptedBroker.start(script);
     await using client = await connectTo(broker);
     const orders = client.stream("orders");
     const error = await assertRejects(() => orders.publish("a"), OutcomeUnknownError);
     assertInstanceOf(error.cause, FelixError);
     assertEquals((await orders.publish("b")).attempts, 1);
-    assertEquals([frames, broker.connections.length], [2, 2]);
+    assertEquals([script.seen, broker.connections.length], [2, 2]);
   },
 );
 
 Deno.test("an ack with an unknown request id gives the publish an unknown outcome", async () => {
-  let frames = 0;
-  await using broker = await ScriptedBroker.start({
-    publish(stream) {
-      if (++frames > 1) return false;
-      stream.ack({ requestId: 4711n });
-      return true;
-    },
-  });
+  const script = onPublish((stream) => stream.ack({ requestId: 4711n }), 1);
+  await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   const error = await assertRejects(() => orders.publish("a"), OutcomeUnknownError);
@@ -307,14 +275,8 @@ Deno.test("an ack with an unknown request id gives the publish an unknown outcom
 });
 
 Deno.test("a publish error without a code is not retried and retires the connection", async () => {
-  let frames = 0;
-  await using broker = await ScriptedBroker.start({
-    publish(stream, frame) {
-      if (++frames > 1) return false;
-      stream.refusePublish(frame.requestId, undefined);
-      return true;
-    },
-  });
+  const script = refusingPublishes(undefined, undefined, 1);
+  await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   const error = await assertRejects(() => orders.publish("a"), FelixError);
@@ -324,8 +286,7 @@ Deno.test("a publish error without a code is not retried and retires the connect
 });
 
 Deno.test("a timeout gives an unknown outcome, and a late ack is harmless", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held);
+  await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   const error = await assertRejects(
@@ -335,16 +296,15 @@ Deno.test("a timeout gives an unknown outcome, and a late ack is harmless", asyn
   assertInstanceOf(error.cause, TimeoutError);
   assertEquals(client.metrics().publish.inflightBytes, 0);
   const next = orders.publish("b");
-  await until(() => held.frames.length === 2);
-  held.answer(0, 0n);
-  held.answer(1, 1n);
+  await until(() => broker.held.length === 2);
+  broker.answer(0, 0n);
+  broker.answer(1, 1n);
   assertEquals((await next).offset, 1n);
   assertEquals(broker.connections.length, 1);
 });
 
 Deno.test("a publish without its own timeout ends at the client's `requestTimeoutMs`", async () => {
-  const held = new Held();
-  await using broker = await ScriptedBroker.start(held);
+  await using broker = await holding();
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });
   const error = await assertRejects(
     () => client.stream("orders").publish("a"),

@@ -137,7 +137,7 @@ Deno.test("an event carries its key, its headers and its publisher's span", asyn
   const headers = ["first", "last"].map((text) => ({ name: "traceparent", value: utf8(text) }));
   const blocks = [utf8(""), wire.encodeRecordBlock({ key: utf8("k"), headers })];
   const payloads = ["a", "b"].map(utf8);
-  await using broker = (await scripted((events) => events.batch({ payloads, blocks }))).broker;
+  await using broker = await scripted((events) => events.batch({ payloads, blocks }));
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   const [plain, event] = [(await subscription.next())!, (await subscription.next())!];

@@ -12,6 +12,9 @@ import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { on, onPublish, reportingOwner } from "../testing/scripts.ts";
+
+const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 
 Deno.test(
   "the client sends its shard count once, and refetches it when the broker calls it stale",
@@ -43,13 +46,10 @@ Deno.test(
 
 Deno.test("a keyed publish after an unkeyed one still fetches the shard count", async () => {
   const memory = new MemoryBroker({ wide: 4 });
-  await using broker = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "shard_owners") return false;
-      stream.send({ type: "shard_owners_view", owners: [], request_id: message.request_id });
-      return true;
-    },
-  }, { memory, features: (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0 });
+  const script = on("shard_owners", (stream, message) => {
+    stream.send({ type: "shard_owners_view", owners: [], request_id: message.request_id });
+  });
+  await using broker = await ScriptedBroker.start(script, { memory, features: WITH_OWNERS });
   await using client = await connectTo(broker);
   const wide = client.stream("wide");
   const results = await Promise.all([wide.publish("a"), wide.publish("b", { key: "k0" })]);
@@ -79,7 +79,7 @@ Deno.test("shard leaders are looked up again when the entry broker refuses a sha
       stream.refusePublish(frame.requestId, "not_leader", "redirect");
       return true;
     },
-  }, { memory, features: (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0 });
+  }, { memory, features: WITH_OWNERS });
   await using client = await connectTo(broker);
   const keys = Array.from({ length: 8 }, (_, n) => `k${n}`);
   const results = await Promise.all(
@@ -91,17 +91,10 @@ Deno.test("shard leaders are looked up again when the entry broker refuses a sha
 
 Deno.test("other brokers are asked for the leader before a lost one is redialled", async () => {
   const memory = new MemoryBroker();
-  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   const lost = await ScriptedBroker.start({}, { memory });
   let owner = lost.address;
-  await using entry = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "shard_owners") return false;
-      const owners = [{ shard: 0, generation: 1n, node_id: "a", addr: owner }];
-      stream.send({ type: "shard_owners_view", owners, request_id: message.request_id });
-      return true;
-    },
-  }, { memory, features });
+  const script = reportingOwner(() => owner);
+  await using entry = await ScriptedBroker.start(script, { memory, features: WITH_OWNERS });
   await using client = await connectTo(entry, { dialTimeoutMs: 60_000 });
   const orders = client.stream("orders");
   while (lost.connections.length === 0) await orders.publish("x");
@@ -114,7 +107,6 @@ Deno.test("other brokers are asked for the leader before a lost one is redialled
 
 Deno.test("after a quota rejection, a publish is retried on the same shard leader", async () => {
   const memory = new MemoryBroker();
-  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   let refusals = 0;
   await using owner = await ScriptedBroker.start({
     publish(stream, { requestId }) {
@@ -124,14 +116,8 @@ Deno.test("after a quota rejection, a publish is retried on the same shard leade
       return true;
     },
   }, { memory });
-  await using entry = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "shard_owners") return false;
-      const owners = [{ shard: 0, generation: 1n, node_id: "a", addr: owner.address }];
-      stream.send({ type: "shard_owners_view", owners, request_id: message.request_id });
-      return true;
-    },
-  }, { memory, features });
+  const script = reportingOwner(() => owner.address);
+  await using entry = await ScriptedBroker.start(script, { memory, features: WITH_OWNERS });
   await using client = await connectTo(entry);
   const orders = client.stream("orders");
   while ((await orders.publish("x")).broker !== owner.address);
@@ -183,12 +169,10 @@ Deno.test("with `roundRobin`, publishes are spread over all pooled streams", asy
 Deno.test("a per-connection publish window is shared by all its streams", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];
-  await using broker = await ScriptedBroker.start({
-    publish(stream, { requestId }) {
-      held.push(() => stream.ack({ requestId }));
-      return true;
-    },
-  }, {
+  const script = onPublish((stream, { requestId }) => {
+    held.push(() => stream.ack({ requestId }));
+  });
+  await using broker = await ScriptedBroker.start(script, {
     memory,
     publishWindow: 2,
     features: (DEFAULT_FEATURES & ~FEATURE_STREAM_PUBLISH_WINDOW) >>> 0,
@@ -215,15 +199,13 @@ Deno.test("a shard's publishes switch to the leader only once earlier ones are a
     },
   }, { memory });
   const held: (() => void)[] = [];
-  await using entry = await ScriptedBroker.start({
-    publish(stream, frame) {
-      const { requestId } = frame;
-      order.push(`entry ${new TextDecoder().decode(frame.records.subarray(4))}`);
-      const to = { nodeId: "n2", addr: owner.address, generation: 1n };
-      held.push(() => stream.ack({ requestId, offset: 0n, owner: to }));
-      return true;
-    },
-  }, { memory });
+  const script = onPublish((stream, frame) => {
+    const { requestId } = frame;
+    order.push(`entry ${new TextDecoder().decode(frame.records.subarray(4))}`);
+    const to = { nodeId: "n2", addr: owner.address, generation: 1n };
+    held.push(() => stream.ack({ requestId, offset: 0n, owner: to }));
+  });
+  await using entry = await ScriptedBroker.start(script, { memory });
   await using client = await connectTo(entry);
   const orders = client.stream("orders");
   const [a, b] = [orders.publish("a"), orders.publish("b")];

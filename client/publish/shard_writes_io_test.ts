@@ -8,6 +8,7 @@ import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
+import { refusingPublishes } from "../testing/scripts.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
@@ -99,12 +100,8 @@ Deno.test("a shard count is declared again when publishes go to a different stre
 });
 
 Deno.test("a producer stops if the broker rejects its declared shard count as stale", async () => {
-  await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, {
-    publish(stream, { requestId }) {
-      stream.refusePublish(requestId, "stale_width", "retry");
-      return true;
-    },
-  });
+  const script = refusingPublishes("stale_width", "retry");
+  await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, script);
   await using client = await connectTo(broker);
   await using producer = await client.stream("orders").producer();
   await assertRejects(() => producer.publish("p", { key: "k" }), errors.ProducerError);

@@ -7,6 +7,7 @@ import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../e
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { on } from "../testing/scripts.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
 
@@ -16,21 +17,19 @@ Deno.test("a clean end stops iteration [client.subscription_ends_cleanly]", asyn
     events.finish();
   };
   for (const turn of [deleted, (events: EventSender) => events.finish()]) {
-    const { broker, starts } = await scripted(turn);
-    await using _broker = broker;
+    await using broker = await scripted(turn);
     await using client = await connectTo(broker);
     await using subscription = await open(client);
     for await (const _event of subscription) assert(false, "there is nothing");
-    assertEquals(starts.length, 1);
+    assertEquals(broker.starts.length, 1);
   }
 });
 
 Deno.test("a terminal error from the broker is thrown", async () => {
-  const { broker } = await scripted((events) => {
+  await using broker = await scripted((events) => {
     events.send({ type: "error", message: "gone", code: "forbidden", retry: "fatal" });
     events.finish();
   });
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   const error = await assertRejects(() => subscription.next(), AuthError);
@@ -38,7 +37,7 @@ Deno.test("a terminal error from the broker is thrown", async () => {
 });
 
 Deno.test("a resume that times out throws with the resume offset", async () => {
-  const { broker } = await scripted((events) => events.texts(["a"], 0));
+  const broker = await scripted((events) => events.texts(["a"], 0));
   const client = await connectTo(broker, { dialTimeoutMs: 100 });
   const subscription = await open(client, { start: "earliest", resumeDeadlineMs: 300 });
   assertEquals(await read(subscription, 1), ["a"]);
@@ -50,24 +49,21 @@ Deno.test("a resume that times out throws with the resume offset", async () => {
 });
 
 Deno.test("with `follow: false`, a subscription throws when its connection is lost", async () => {
-  const { broker, starts } = await scripted((events) => events.texts(["a"], 0));
-  await using _broker = broker;
+  await using broker = await scripted((events) => events.texts(["a"], 0));
   await using client = await connectTo(broker);
   await using subscription = await open(client, { start: "earliest", follow: false });
   assertEquals(await read(subscription, 1), ["a"]);
   broker.drop();
   await assertRejects(() => subscription.next(), SubscriptionLostError);
-  assertEquals(starts.length, 1);
+  assertEquals(broker.starts.length, 1);
 });
 
 Deno.test("`onCursorError` decides if resuming at a trimmed offset throws or skips", async () => {
   const turn: Turn = (events) => events.texts(["a"], 0);
   for (const onCursorError of ["throw", "nearest"] as const) {
-    const { broker } = await scripted(turn);
-    await using _broker = broker;
-    const shard = broker.memory.shard("orders");
-    shard.records.push(...["a", "b", "c", "d"].map((text) => new TextEncoder().encode(text)));
-    shard.oldest = 3;
+    await using broker = await scripted(turn);
+    broker.memory.fill("orders", ["a", "b", "c", "d"]);
+    broker.memory.shard("orders").oldest = 3;
     await using client = await connectTo(broker);
     await using subscription = await open(client, { start: "earliest", onCursorError });
     assertEquals(await read(subscription, 1), ["a"]);
@@ -83,8 +79,7 @@ Deno.test("`onCursorError` decides if resuming at a trimmed offset throws or ski
 });
 
 Deno.test("closing a subscription resolves reads with null and rejects `caughtUp`", async () => {
-  const { broker } = await scripted(() => undefined);
-  await using _broker = broker;
+  await using broker = await scripted(() => undefined);
   await using client = await connectTo(broker);
   const subscription = await open(client);
   const reading = subscription.next();
@@ -92,14 +87,10 @@ Deno.test("closing a subscription resolves reads with null and rejects `caughtUp
   await subscription.close();
   assertEquals(await reading, null);
   assertEquals(await subscription.next(), null);
-  await using other = await ScriptedBroker.start({
-    async message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      await stream.connection.events(1n);
-      stream.send({ type: "subscribed", subscription_id: 1n, start_offset: 0n, live_offset: 5n });
-      return true;
-    },
-  });
+  await using other = await ScriptedBroker.start(on("subscribe", async (stream) => {
+    await stream.connection.events(1n);
+    stream.send({ type: "subscribed", subscription_id: 1n, start_offset: 0n, live_offset: 5n });
+  }));
   await using second = await connectTo(other);
   const behind = await open(second);
   const caughtUp = assertRejects(() => behind.caughtUp, ClosedError);
@@ -108,18 +99,17 @@ Deno.test("closing a subscription resolves reads with null and rejects `caughtUp
 });
 
 Deno.test("a subscription with `end` resumes until the broker confirms that end", async () => {
-  const { broker, starts } = await scripted((events) => {
+  await using broker = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();
   }, (events) => {
     events.texts(["b"], 1);
     events.send({ type: "subscription_ended", subscription_id: 2n, end: 2n });
   });
-  await using _broker = broker;
   broker.advertised.featuresHigh = FEATURE_HI_SUBSCRIBE_END;
   await using client = await connectTo(broker);
   await using subscription = await open(client, { end: 2n });
   assertEquals(await read(subscription, 3), ["a", "b"]);
-  assertEquals(starts, ["earliest", { offset: 1n }]);
+  assertEquals(broker.starts, ["earliest", { offset: 1n }]);
   assertEquals(broker.of("subscribe").map(({ end }) => end), [2n, 2n]);
 });

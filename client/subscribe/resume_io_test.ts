@@ -4,67 +4,62 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SubscriptionLaggedError } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { refusingSubscribes } from "../testing/scripts.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
 
 Deno.test("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
-  const { broker, starts } = await scripted(
+  await using broker = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["c"], 2),
   );
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   assertEquals(await read(subscription, 2), ["a", "b"]);
   broker.drop();
   assertEquals(await read(subscription, 1), ["c"]);
-  assertEquals(starts, ["earliest", { offset: 2n }]);
+  assertEquals(broker.starts, ["earliest", { offset: 2n }]);
   assertEquals(subscription.stats.resumes, 1);
   assertEquals(client.metrics().subscribe.resumes, 1n);
 });
 
 Deno.test("a resumed subscription does not request the events already in its buffer", async () => {
-  const { broker, starts } = await scripted(
+  await using broker = await scripted(
     (events) => events.texts(["a", "b", "c"], 0),
     (events) => events.texts(["d"], 3),
   );
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   await until(() => subscription.stats.buffered === 3);
   broker.drop();
   await until(() => subscription.stats.resumes === 1);
   assertEquals(await read(subscription, 4), ["a", "b", "c", "d"]);
-  assertEquals(starts, ["earliest", { offset: 3n }]);
+  assertEquals(broker.starts, ["earliest", { offset: 3n }]);
 });
 
 Deno.test("a subscription with no events yet resumes where it first started", async () => {
   for (const [start, again] of [["earliest", "earliest"], [0n, { offset: 0n }]] as const) {
-    const { broker, starts } = await scripted(() => undefined, (events) => events.texts(["x"], 0));
-    await using _broker = broker;
+    await using broker = await scripted(() => undefined, (events) => events.texts(["x"], 0));
     await using client = await connectTo(broker);
     await using subscription = await open(client, { start });
     broker.drop();
     await read(subscription, 1);
-    assertEquals(starts[1], again);
+    assertEquals(broker.starts[1], again);
   }
-  const { broker, starts } = await scripted(() => undefined, (events) => events.texts(["x"], 0));
-  await using _broker = broker;
+  await using broker = await scripted(() => undefined, (events) => events.texts(["x"], 0));
   await using client = await connectTo(broker);
   await using subscription = await open(client, {});
   broker.drop();
   await read(subscription, 1);
-  assertEquals(starts, ["latest", { offset: 0n }]);
+  assertEquals(broker.starts, ["latest", { offset: 0n }]);
 });
 
 Deno.test("a resumed subscription discards events that it has already received", async () => {
-  const { broker } = await scripted(
+  await using broker = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["b", "c"], 1),
   );
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   assertEquals(await read(subscription, 2), ["a", "b"]);
@@ -76,9 +71,8 @@ Deno.test("a resumed subscription discards events that it has already received",
 Deno.test(
   "a stream without offsets resumes at its tail and reports a possible gap",
   async () => {
-    const memory = new MemoryBroker();
-    memory.durable = false;
-    await using broker = await ScriptedBroker.start({}, { memory });
+    await using broker = await ScriptedBroker.start();
+    broker.memory.durable = false;
     const possible: unknown[] = [];
     await using client = await connectTo(broker, {
       hooks: { onGapPossible: (info) => possible.push(info) },
@@ -97,21 +91,19 @@ Deno.test(
 );
 
 Deno.test("a subscription follows a moved shard to its new broker and offset", async () => {
-  const other = await scripted((events) => events.texts(["c"], 5));
-  await using _other = other.broker;
-  const { broker } = await scripted((events) => {
+  await using other = await scripted((events) => events.texts(["c"], 5));
+  await using broker = await scripted((events) => {
     events.texts(["a"], 0);
     events.send({
       type: "shard_moved",
       subscription_id: 1n,
       resume_from: 5n,
       node_id: "n2",
-      addr: other.broker.address,
+      addr: other.address,
       generation: 2n,
     });
     events.finish();
   });
-  await using _broker = broker;
   const moves: unknown[] = [];
   await using client = await connectTo(broker, {
     hooks: { onShardMoved: (info) => moves.push(info) },
@@ -122,24 +114,15 @@ Deno.test("a subscription follows a moved shard to its new broker and offset", a
   assertEquals([next?.text(), next?.offset, next?.skippedBefore], ["c", 5n, 4n]);
   assertEquals(other.starts, [{ offset: 5n }]);
   assertEquals(subscription.stats.moves, 1);
-  const { address } = other.broker;
+  const { address } = other;
   assertEquals(moves, [{ resource: "default/orders/0", shard: 0, addr: address, generation: 2n }]);
 });
 
 Deno.test(
   "after a shard moves, a subscription retries until the new leader serves it",
   async () => {
-    let refusals = 0;
-    const other = await ScriptedBroker.start({
-      message(stream, message) {
-        if (message.type !== "subscribe" || ++refusals > 8) return false;
-        stream.refuse("shard_unavailable", "retry");
-        stream.finish();
-        return true;
-      },
-    });
-    await using _other = other;
-    const { broker } = await scripted(
+    await using other = await ScriptedBroker.start(refusingSubscribes(8));
+    await using broker = await scripted(
       (events) => {
         const { address } = other;
         events.send({ type: "shard_moved", subscription_id: 1n, addr: address, generation: 2n });
@@ -148,7 +131,6 @@ Deno.test(
       (_events, stream) => stream.connection.close(),
       (_events, stream) => stream.connection.close(),
     );
-    await using _broker = broker;
     await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
     await using subscription = await open(client);
     await until(() => subscription.stats.resumes >= 1);
@@ -159,53 +141,50 @@ Deno.test(
 Deno.test(
   "after a lag notice, a subscription resumes after its last event, not at resume_from",
   async () => {
-    const { broker, starts } = await scripted((events) => {
+    await using broker = await scripted((events) => {
       events.texts(["a", "b"], 0);
       events.send({ type: "subscription_lagged", subscription_id: 1n, resume_from: 7n });
       events.finish();
     }, (events) => events.texts(["c"], 2));
-    await using _broker = broker;
     await using client = await connectTo(broker);
     await using subscription = await open(client);
     assertEquals(await read(subscription, 3), ["a", "b", "c"]);
-    assertEquals(starts, ["earliest", { offset: 2n }]);
+    assertEquals(broker.starts, ["earliest", { offset: 2n }]);
   },
 );
 
 Deno.test("missing records are read again before any later event is delivered", async () => {
-  const { broker, starts } = await scripted(
+  await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);
       events.texts(["d"], 3);
     },
     (events) => events.texts(["b", "c", "d"], 1),
   );
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   assertEquals(await read(subscription, 4), ["a", "b", "c", "d"]);
-  assertEquals(starts, ["earliest", { offset: 1n }]);
+  assertEquals(broker.starts, ["earliest", { offset: 1n }]);
   assertEquals(subscription.stats.dropped, 0n);
   assertEquals(client.metrics().subscribe.gaps, 1n);
 });
 
 Deno.test("if records are still missing when read again, a subscription skips them", async () => {
-  const { broker, starts } = await scripted(
+  await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);
       events.texts(["c"], 2);
     },
     (events) => events.texts(["c", "d"], 2),
   );
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   assertEquals(await read(subscription, 3), ["a", "c", "d"]);
-  assertEquals(starts.length, 2);
+  assertEquals(broker.starts.length, 2);
 });
 
 Deno.test("with onGap report, the next event has the number of missing records", async () => {
-  const { broker, starts } = await scripted((events) => {
+  await using broker = await scripted((events) => {
     events.texts(["a"], 0);
     events.texts(["d"], 3);
     events.batch({
@@ -214,7 +193,6 @@ Deno.test("with onGap report, the next event has the number of missing records",
       skippedBefore: 1n,
     });
   });
-  await using _broker = broker;
   const drops: unknown[] = [];
   await using client = await connectTo(broker, { hooks: { onDrop: (info) => drops.push(info) } });
   await using subscription = await open(client, { start: "earliest", onGap: "report" });
@@ -225,7 +203,7 @@ Deno.test("with onGap report, the next event has the number of missing records",
   ];
   assertEquals([a?.droppedBefore, d?.droppedBefore, f?.droppedBefore], [0n, 2n, 0n]);
   assertEquals([d?.text(), f?.skippedBefore], ["d", 1n]);
-  assertEquals(starts.length, 1);
+  assertEquals(broker.starts.length, 1);
   assertEquals(drops, [
     { resource: "default/orders/0", shard: 0, dropped: 2n, from: 1n, to: 3n },
   ]);
@@ -241,8 +219,7 @@ Deno.test("with onGap throw, the next read rejects and the subscription ends", a
     events.texts(["d"], 3);
   };
   for (const turn of [lagged, gapped]) {
-    const { broker } = await scripted(turn);
-    await using _broker = broker;
+    await using broker = await scripted(turn);
     await using client = await connectTo(broker);
     await using subscription = await open(client, { start: "earliest", onGap: "throw" });
     assertEquals(await read(subscription, 1), ["a"]);
@@ -253,16 +230,15 @@ Deno.test("with onGap throw, the next read rejects and the subscription ends", a
 });
 
 Deno.test("an unreadable event stream is abandoned and resumed", async () => {
-  const { broker, starts } = await scripted(
+  await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);
       events.raw(new Uint8Array(64));
     },
     (events) => events.texts(["b"], 1),
   );
-  await using _broker = broker;
   await using client = await connectTo(broker);
   await using subscription = await open(client);
   assertEquals(await read(subscription, 2), ["a", "b"]);
-  assertEquals(starts, ["earliest", { offset: 1n }]);
+  assertEquals(broker.starts, ["earliest", { offset: 1n }]);
 });

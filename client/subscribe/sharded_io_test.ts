@@ -8,8 +8,6 @@ import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import type { ShardedSubscription, ShardItem } from "./sharded_types.ts";
 
-const encoder = new TextEncoder();
-
 async function take(subscription: ShardedSubscription, count: number): Promise<ShardItem[]> {
   const items: ShardItem[] = [];
   while (items.length < count) {
@@ -67,7 +65,7 @@ Deno.test("a checkpoint covers silent shards too [sharded.resumes_per_shard]", a
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
   const first = await stream.subscribeSharded();
-  memory.shard("wide", 0).records.push(encoder.encode("0/2"));
+  memory.fill("wide", ["0/2"]);
   const checkpoint = first.checkpoint();
   assertEquals(checkpoint, { v: 1, stream: "wide", next: { "0": "2", "1": "2" } });
   assertEquals(first.positions(), new Map());

@@ -10,41 +10,30 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
-import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
+import { brokerWith, connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
-import type { Script } from "../testing/scripted_broker.ts";
+import { on, refusingSubscribes } from "../testing/scripts.ts";
 import type { FelixEvent } from "./event.ts";
 
 const encoder = new TextEncoder();
 
-function filled(texts: readonly string[]): MemoryBroker {
-  const memory = new MemoryBroker();
-  memory.shard("orders").records.push(...texts.map((text) => encoder.encode(text)));
-  return memory;
-}
-
-/** A broker script that accepts every `subscribe`; the test then sends the events itself. */
-function manual(offsets: { start_offset?: bigint; live_offset?: bigint } = {}) {
+/** Starts a broker that accepts every `subscribe`; the test sends the events through `opened`. */
+async function manual(offsets: { start_offset?: bigint; live_offset?: bigint } = {}) {
   const opened: EventSender[] = [];
   let id = 1n;
-  const script: Script = {
-    async message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      const subscription_id = id++;
-      opened.push(await stream.connection.events(subscription_id));
-      stream.send({ type: "subscribed", subscription_id, ...offsets });
-      stream.finish();
-      return true;
-    },
-  };
-  return { script, opened };
+  const script = on("subscribe", async (stream) => {
+    const subscription_id = id++;
+    opened.push(await stream.connection.events(subscription_id));
+    stream.send({ type: "subscribed", subscription_id, ...offsets });
+    stream.finish();
+  });
+  return Object.assign(await ScriptedBroker.start(script), { opened });
 }
 
 const texts = (events: readonly FelixEvent[]): string[] => events.map((event) => event.text());
 
 Deno.test("start earliest delivers history, then live events, in order [pubsub.*]", async () => {
-  await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
+  await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   await using subscription = await orders.subscribe({ start: "earliest" });
@@ -68,7 +57,7 @@ Deno.test("start earliest delivers history, then live events, in order [pubsub.*
 });
 
 Deno.test("a subscription starts at the given offset, or by default at the tail", async () => {
-  await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b", "c"]) });
+  await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   await using fromTwo = await orders.subscribe({ start: 2n });
@@ -84,11 +73,10 @@ Deno.test("a subscription starts at the given offset, or by default at the tail"
 });
 
 Deno.test("JSON, legacy and offset-less batches are read; empty ones are skipped", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
-  const events = opened[0]!;
+  const events = broker.opened[0]!;
   const scope = { tenant_id: "t1", namespace: "default", stream: "orders" };
   events.texts([]);
   events.send({ type: "event", ...scope, payload: encoder.encode('{"n":1}') });
@@ -113,26 +101,27 @@ Deno.test("JSON, legacy and offset-less batches are read; empty ones are skipped
 });
 
 Deno.test("events carry their publisher on request", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker, { publishers: true });
   assertEquals(broker.auths[0]!.client_flags! & 0x2000, 0x2000);
   await using subscription = await client.stream("orders").subscribe();
-  opened[0]!.batch({ payloads: [encoder.encode("x")], publisher: "bob" });
-  opened[0]!.texts(["y"]);
+  broker.opened[0]!.batch({ payloads: [encoder.encode("x")], publisher: "bob" });
+  broker.opened[0]!.texts(["y"]);
   assertEquals((await subscription.next())?.publisher, "bob");
   assertEquals((await subscription.next())?.publisher, undefined);
 });
 
 Deno.test("delivered payloads are never overwritten", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker);
   const buffer = { maxEvents: 10_000 };
   await using subscription = await client.stream("orders").subscribe({ buffer });
   const records = Array.from({ length: 2000 }, (_, n) => new Uint8Array(n % 997).fill(n % 251));
   for (let at = 0; at < records.length; at += 50) {
-    await opened[0]!.pushed({ payloads: records.slice(at, at + 50), baseOffset: BigInt(at) });
+    await broker.opened[0]!.pushed({
+      payloads: records.slice(at, at + 50),
+      baseOffset: BigInt(at),
+    });
   }
   const got: FelixEvent[] = [];
   while (got.length < records.length) got.push(...await subscription.readBatch(300));
@@ -141,8 +130,7 @@ Deno.test("delivered payloads are never overwritten", async () => {
 });
 
 Deno.test("cancelling a subscription's read loses no event", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
   await assertRejects(() => subscription.next({ timeoutMs: 20 }), TimeoutError);
@@ -151,18 +139,17 @@ Deno.test("cancelling a subscription's read loses no event", async () => {
   const reading = subscription.next({ signal: abort.signal });
   abort.abort(reason);
   assertEquals(await assertRejects(() => reading), reason);
-  opened[0]!.texts(["a", "b"], 0);
+  broker.opened[0]!.texts(["a", "b"], 0);
   assertEquals((await subscription.next())?.text(), "a");
   assertEquals((await subscription.next({ timeoutMs: 1000 }))?.text(), "b");
 });
 
 Deno.test("concurrent reads of a subscription are served in call order", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
   const reads = [subscription.next(), subscription.readBatch(2), subscription.next()];
-  opened[0]!.texts(["a", "b", "c", "d"], 0);
+  broker.opened[0]!.texts(["a", "b", "c", "d"], 0);
   const [one, two, three] = await Promise.all(reads);
   assertEquals((one as FelixEvent).text(), "a");
   assertEquals(texts(two as FelixEvent[]), ["b", "c"]);
@@ -170,7 +157,7 @@ Deno.test("concurrent reads of a subscription are served in call order", async (
 });
 
 Deno.test("a subscription can be read as a web stream", async () => {
-  await using broker = await ScriptedBroker.start({}, { memory: filled(["a", "b"]) });
+  await using broker = await brokerWith(["a", "b"]);
   await using client = await connectTo(broker);
   const subscription = await client.stream("orders").subscribe({ start: "earliest" });
   const seen: string[] = [];
@@ -183,12 +170,11 @@ Deno.test("a subscription can be read as a web stream", async () => {
 });
 
 Deno.test("with overflow `block`, a full buffer stops reading and loses nothing", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe({ buffer: { maxEvents: 10 } });
   for (let n = 0; n < 100; n += 5) {
-    opened[0]!.texts(Array.from({ length: 5 }, (_, i) => String(n + i)), n);
+    broker.opened[0]!.texts(Array.from({ length: 5 }, (_, i) => String(n + i)), n);
   }
   await until(() => subscription.stats.buffered === 10);
   assertEquals(client.metrics().subscribe.buffered, 10);
@@ -199,13 +185,12 @@ Deno.test("with overflow `block`, a full buffer stops reading and loses nothing"
 });
 
 Deno.test("the buffer is limited in bytes as well as in events", async () => {
-  const { script, opened } = manual();
-  await using broker = await ScriptedBroker.start(script);
+  await using broker = await manual();
   await using client = await connectTo(broker);
   const buffer = { maxBytes: 100 };
   await using subscription = await client.stream("orders").subscribe({ buffer });
   for (let n = 0; n < 5; n++) {
-    opened[0]!.batch({ payloads: [new Uint8Array(60)], baseOffset: BigInt(n) });
+    broker.opened[0]!.batch({ payloads: [new Uint8Array(60)], baseOffset: BigInt(n) });
   }
   await until(() => subscription.stats.buffered === 2);
   for (let n = 0; n < 5; n++) assertEquals((await subscription.next())?.offset, BigInt(n));
@@ -217,18 +202,17 @@ Deno.test("dropNew and dropOld drop live events and report how many", async () =
     dropOld: ["6", "7", "8", "last"],
   };
   for (const overflow of ["dropNew", "dropOld"] as const) {
-    const { script, opened } = manual({ start_offset: 0n, live_offset: 0n });
-    await using broker = await ScriptedBroker.start(script);
+    await using broker = await manual({ start_offset: 0n, live_offset: 0n });
     const drops: bigint[] = [];
     await using client = await connectTo(broker, {
       hooks: { onDrop: ({ dropped }) => drops.push(dropped) },
     });
     const buffer = { maxEvents: 3, overflow };
     await using subscription = await client.stream("orders").subscribe({ buffer });
-    for (let n = 0; n < 9; n++) opened[0]!.texts([String(n)], n);
+    for (let n = 0; n < 9; n++) broker.opened[0]!.texts([String(n)], n);
     await until(() => subscription.stats.dropped === 6n);
     const got = await subscription.readBatch(2);
-    opened[0]!.texts(["last"], 9);
+    broker.opened[0]!.texts(["last"], 9);
     while (got.at(-1)?.text() !== "last") got.push((await subscription.next())!);
     assertEquals(texts(got), expected[overflow]);
     const told = got.reduce((sum, { droppedBefore }) => sum + droppedBefore, 0n);
@@ -238,15 +222,14 @@ Deno.test("dropNew and dropOld drop live events and report how many", async () =
 
 Deno.test("replayed history is never dropped, whatever the buffer's overflow policy", async () => {
   for (const overflow of ["dropNew", "dropOld"] as const) {
-    const { script, opened } = manual({ start_offset: 0n, live_offset: 20n });
-    await using broker = await ScriptedBroker.start(script);
+    await using broker = await manual({ start_offset: 0n, live_offset: 20n });
     await using client = await connectTo(broker);
     const buffer = { maxEvents: 3, overflow };
     await using subscription = await client.stream("orders").subscribe({
       start: "earliest",
       buffer,
     });
-    for (let n = 0; n < 20; n++) opened[0]!.texts([String(n)], n);
+    for (let n = 0; n < 20; n++) broker.opened[0]!.texts([String(n)], n);
     await until(() => subscription.stats.buffered === 3);
     const got: string[] = [];
     while (got.length < 20) got.push(...texts(await subscription.readBatch(10)));
@@ -271,37 +254,28 @@ Deno.test("150 subscriptions on one connection all deliver", async () => {
 });
 
 Deno.test("the subscribe response may arrive before the event stream", async () => {
-  await using broker = await ScriptedBroker.start({
-    async message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      stream.send({ type: "subscribed", subscription_id: 9n });
-      await new Promise((resolve) => setTimeout(resolve, 30));
-      (await stream.connection.events(9n)).texts(["x"]);
-      return true;
-    },
-  });
+  await using broker = await ScriptedBroker.start(on("subscribe", async (stream) => {
+    stream.send({ type: "subscribed", subscription_id: 9n });
+    await new Promise((resolve) => setTimeout(resolve, 30));
+    (await stream.connection.events(9n)).texts(["x"]);
+  }));
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
   assertEquals((await subscription.next())?.text(), "x");
 });
 
 Deno.test("an event stream that never opens fails at the call's timeout", async () => {
-  await using broker = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      stream.send({ type: "subscribed", subscription_id: 9n });
-      return true;
-    },
-  });
+  await using broker = await ScriptedBroker.start(on("subscribe", (stream) => {
+    stream.send({ type: "subscribed", subscription_id: 9n });
+  }));
   await using client = await connectTo(broker);
   await assertRejects(() => client.stream("orders").subscribe({ timeoutMs: 60 }), TimeoutError);
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
 Deno.test("a bad start offset gives CursorError [error.bad_offset_is_typed]", async () => {
-  const memory = filled(["a", "b", "c", "d"]);
-  memory.shard("orders").oldest = 2;
-  await using broker = await ScriptedBroker.start({}, { memory });
+  await using broker = await brokerWith(["a", "b", "c", "d"]);
+  broker.memory.shard("orders").oldest = 2;
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
   const old = await assertRejects(() => orders.subscribe({ start: 0n }), CursorError);
@@ -318,18 +292,11 @@ Deno.test("a bad start offset gives CursorError [error.bad_offset_is_typed]", as
 });
 
 Deno.test("subscribe retries retryable refusals and throws typed errors otherwise", async () => {
-  let times = 0;
-  await using broker = await ScriptedBroker.start({
-    message(stream, message) {
-      if (message.type !== "subscribe" || ++times > 2) return false;
-      stream.refuse("shard_unavailable", "retry");
-      stream.finish();
-      return true;
-    },
-  });
+  const script = refusingSubscribes(2);
+  await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
   await using _subscription = await client.stream("orders").subscribe();
-  assertEquals(times, 3);
+  assertEquals(script.seen, 3);
   await assertRejects(
     () => client.stream("none").subscribe({ timeoutMs: 5000 }),
     NotFoundError,

@@ -1,11 +1,23 @@
-// Shared test helpers: connecting to a scripted broker, and waiting for a condition. Waits poll
-// with a generous deadline, so no test depends on speed.
+// Shared test helpers: starting and connecting to a scripted broker, and waiting for a condition.
+// Waits poll with a generous deadline, so no test depends on speed.
 
 import { assert } from "@std/assert";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
 import type { ConnectOptions } from "../config/options.ts";
-import type { ScriptedBroker } from "./scripted_broker.ts";
+import { MemoryBroker } from "./memory_broker.ts";
+import { type Advertised, type Script, ScriptedBroker } from "./scripted_broker.ts";
+
+/** Starts a broker whose stream `orders` holds these texts. */
+export function brokerWith(
+  texts: readonly string[],
+  options: Partial<Advertised> = {},
+  script: Script = {},
+): Promise<ScriptedBroker> {
+  const memory = new MemoryBroker();
+  memory.fill("orders", texts);
+  return ScriptedBroker.start(script, { memory, ...options });
+}
 
 /** Connects to a broker with quick retries. */
 export function connectTo(

@@ -4,6 +4,7 @@ import type { SubscribeMessage } from "@felix/wire";
 import type { EventSender } from "./broker_stream.ts";
 import { MemoryBroker } from "./memory_broker.ts";
 import type { Script } from "./scripted_broker.ts";
+import { on } from "./scripts.ts";
 
 /** Creates a stream `wide`, whose payloads are their shard and offset: `1/0`, `1/1`. */
 export function wide(shards: number, records: number): MemoryBroker {
@@ -19,14 +20,10 @@ export function accepting(
   serve: (events: EventSender, message: SubscribeMessage, id: bigint) => void | Promise<void>,
 ): Script {
   let last = 0n;
-  return {
-    async message(stream, message) {
-      if (message.type !== "subscribe") return false;
-      const id = ++last;
-      const events = await stream.connection.events(id);
-      stream.send({ type: "subscribed", subscription_id: id });
-      await serve(events, message, id);
-      return true;
-    },
-  };
+  return on("subscribe", async (stream, message) => {
+    const id = ++last;
+    const events = await stream.connection.events(id);
+    stream.send({ type: "subscribed", subscription_id: id });
+    await serve(events, message, id);
+  });
 }

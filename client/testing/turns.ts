@@ -14,9 +14,7 @@ import { ScriptedBroker } from "./scripted_broker.ts";
 export type Turn = (events: EventSender, stream: BrokerStream, message: SubscribeMessage) => void;
 
 /** Starts a broker that answers each `subscribe` with the next script, then from memory. */
-export async function scripted(
-  ...turns: Turn[]
-): Promise<{ broker: ScriptedBroker; starts: unknown[] }> {
+export async function scripted(...turns: Turn[]): Promise<ScriptedBroker & { starts: unknown[] }> {
   const starts: unknown[] = [];
   const broker = await ScriptedBroker.start({
     async message(stream: BrokerStream, message: Message) {
@@ -35,7 +33,7 @@ export async function scripted(
       return true;
     },
   }, { memory: new MemoryBroker({ orders: 1 }) });
-  return { broker, starts };
+  return Object.assign(broker, { starts });
 }
 
 /** Subscribes to the stream of the scripted broker. */

@@ -1,12 +1,13 @@
 // A scripted broker for watches: it records each `cache_watch` and passes it to a test function. An
 // unscripted watch is refused as "not ready".
 
-import type { CacheWatchMessage, Message } from "@felix/wire";
+import type { CacheWatchMessage } from "@felix/wire";
 import type { FelixClient } from "../client_types.ts";
 import type { CacheWatch, WatchItem, WatchOptions } from "../cache/watch_types.ts";
 import type { BrokerStream, EventSender } from "./broker_stream.ts";
 import { ScriptedBroker } from "./scripted_broker.ts";
 import type { Advertised } from "./scripted_broker.ts";
+import { on } from "./scripts.ts";
 
 export interface WatchTurn {
   /** Offset that live changes begin at; default 0. */
@@ -27,38 +28,35 @@ export function inTurn(...turns: WatchTurn[]): WatchPlayer {
   return (_message, index) => turns[index];
 }
 
-/** Starts a broker whose watches are scripted by `player`. */
+/** Starts a broker whose watches are scripted by `player`; it lists their requests and senders. */
 export async function watchBroker(
   player: WatchPlayer,
   options: Partial<Advertised> = {},
-): Promise<{ broker: ScriptedBroker; asked: CacheWatchMessage[]; events: EventSender[] }> {
+): Promise<ScriptedBroker & { asked: CacheWatchMessage[]; events: EventSender[] }> {
   const asked: CacheWatchMessage[] = [];
   const sent: EventSender[] = [];
-  const broker = await ScriptedBroker.start({
-    async message(stream: BrokerStream, message: Message) {
-      if (message.type !== "cache_watch") return false;
-      const turn = player(message, asked.push(message) - 1);
-      if (turn === undefined) {
-        stream.refuse("shard_unavailable", "retry", "not ready");
-        stream.finish();
-        return true;
-      }
-      const id = BigInt(asked.length);
-      const events = await stream.connection.events(id);
-      stream.send({
-        type: "cache_watch_started",
-        subscription_id: id,
-        resume_offset: BigInt(turn.at ?? 0),
-        resnapshot: turn.resnapshot ?? false,
-        ...(message.retained ? { retained_count: BigInt(turn.retained ?? 0) } : {}),
-      });
+  const script = on("cache_watch", async (stream, message) => {
+    const turn = player(message, asked.push(message) - 1);
+    if (turn === undefined) {
+      stream.refuse("shard_unavailable", "retry", "not ready");
       stream.finish();
-      sent.push(events);
-      turn.play?.(events, stream);
-      return true;
-    },
-  }, options);
-  return { broker, asked, events: sent };
+      return;
+    }
+    const id = BigInt(asked.length);
+    const events = await stream.connection.events(id);
+    stream.send({
+      type: "cache_watch_started",
+      subscription_id: id,
+      resume_offset: BigInt(turn.at ?? 0),
+      resnapshot: turn.resnapshot ?? false,
+      ...(message.retained ? { retained_count: BigInt(turn.retained ?? 0) } : {}),
+    });
+    stream.finish();
+    sent.push(events);
+    turn.play?.(events, stream);
+  });
+  const broker = await ScriptedBroker.start(script, options);
+  return Object.assign(broker, { asked, events: sent });
 }
 
 /** Watches the cache of the scripted broker; default all keys. */

@@ -6,26 +6,21 @@ import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } fr
 import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BrokerConnection } from "../../testing/broker_stream.ts";
-import { connectTo, until } from "../../testing/fixture.ts";
+import { brokerWith, connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../testing/memory_broker.ts";
-import type { MemoryGroup } from "../../testing/memory_groups.ts";
-import { ScriptedBroker } from "../../testing/scripted_broker.ts";
+import { type Advertised, ScriptedBroker } from "../../testing/scripted_broker.ts";
+import { on } from "../../testing/scripts.ts";
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n}`);
 
-async function start(
-  texts: readonly string[],
-  options: Parameters<typeof ScriptedBroker.start>[1] = {},
-): Promise<{ broker: ScriptedBroker; group: MemoryGroup }> {
-  const memory = new MemoryBroker();
-  memory.fill("orders", texts);
-  const broker = await ScriptedBroker.start({}, { memory, ...options });
-  return { broker, group: memory.groups.group("orders", "g") };
+/** Starts a broker whose stream `orders` holds these texts; `group` is the state of group `g`. */
+async function start(texts: readonly string[], options: Partial<Advertised> = {}) {
+  const broker = await brokerWith(texts, options);
+  return Object.assign(broker, { group: broker.memory.groups.group("orders", "g") });
 }
 
 Deno.test("a worker drains the backlog, then waits for more records", async () => {
-  const { broker, group } = await start(numbers(200));
-  await using _broker = broker;
+  await using broker = await start(numbers(200));
   await using client = await connectTo(broker);
   const seen: string[] = [];
   let running = 0;
@@ -36,7 +31,7 @@ Deno.test("a worker drains the backlog, then waits for more records", async () =
     seen.push(claim.text());
     running--;
   }, { concurrency: 3 });
-  await until(() => group.committed === 200);
+  await until(() => broker.group.committed === 200);
   assertEquals(seen, numbers(200));
   assert(maxActive <= 3);
   await client.stream("orders").publish("late");
@@ -62,8 +57,7 @@ Deno.test("all shards are consumed, even with more shards than handlers", async 
 });
 
 Deno.test("a failing record is retried after a delay, then dead-lettered", async () => {
-  const { broker, group } = await start(["bad", "good", "odd"]);
-  await using _broker = broker;
+  await using broker = await start(["bad", "good", "odd"]);
   await using client = await connectTo(broker);
   const attempts: number[] = [];
   const reported: unknown[] = [];
@@ -79,20 +73,18 @@ Deno.test("a failing record is retried after a delay, then dead-lettered", async
     retry: { baseMs: 5, maxMs: 10, maxAttempts: 3 },
     onError: (error) => void reported.push(error),
   });
-  await until(() => group.committed === 3);
+  await until(() => broker.group.committed === 3);
   assertEquals([attempts, reported], [[1, 2, 3], [failure, failure, failure]]);
-  assertEquals([...group.dead].sort(), [0, 2]);
+  assertEquals([...broker.group.dead].sort(), [0, 2]);
   await until(() => worker.stats().deadLettered === 2n);
   const { failed, nacked, handled } = worker.stats();
   assertEquals([failed, nacked, handled], [3n, 3n, 3n]);
 });
 
 Deno.test("claims are kept alive while their handlers run", async () => {
-  const { broker, group } = await start(["slow"]);
-  await using _broker = broker;
+  await using broker = await start(["slow"]);
   await using client = await connectTo(broker);
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => release = resolve);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   let runs = 0;
   await using _worker = client.group("orders", "g").consume(async () => {
     runs++;
@@ -100,13 +92,12 @@ Deno.test("claims are kept alive while their handlers run", async () => {
   }, { visibilityMs: 600 });
   await until(() => broker.of("group_extend").length >= 4);
   release();
-  await until(() => group.committed === 1);
+  await until(() => broker.group.committed === 1);
   assertEquals(runs, 1);
 });
 
 Deno.test("claims are extended in time if the broker's default duration is short", async () => {
-  const { broker, group } = await start(["slow", "next"]);
-  await using _broker = broker;
+  await using broker = await start(["slow", "next"]);
   broker.memory.groups.visibilityMs = 2000;
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -114,16 +105,15 @@ Deno.test("claims are extended in time if the broker's default duration is short
   await using _worker = client.group("orders", "g").consume(() => released, options);
   // Wait until the claims of both the running record and the prefetched one were extended.
   const isHeld = (offset: number): boolean =>
-    (group.states.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
+    (broker.group.states.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
   await until(() => isHeld(0) && isHeld(1));
-  assertEquals([...group.attempts.values()], [1, 1]);
+  assertEquals([...broker.group.attempts.values()], [1, 1]);
   release();
-  await until(() => group.committed === 2);
+  await until(() => broker.group.committed === 2);
 });
 
 Deno.test("claims are extended in time if granted for less time than requested", async () => {
-  const { broker, group } = await start(["slow"]);
-  await using _broker = broker;
+  await using broker = await start(["slow"]);
   broker.memory.groups.maxVisibilityMs = 1500;
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -131,14 +121,13 @@ Deno.test("claims are extended in time if granted for less time than requested",
     visibilityMs: 3_600_000,
   });
   await until(() => broker.of("group_extend").length >= 5);
-  assertEquals(group.attempts.get(0), 1);
+  assertEquals(broker.group.attempts.get(0), 1);
   release();
-  await until(() => group.committed === 1);
+  await until(() => broker.group.committed === 1);
 });
 
 Deno.test("claims are still extended after the wall clock is set back", async () => {
-  const { broker, group } = await start(["slow"]);
-  await using _broker = broker;
+  await using broker = await start(["slow"]);
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const { now } = Date;
@@ -149,17 +138,16 @@ Deno.test("claims are still extended after the wall clock is set back", async ()
     await until(() => worker.stats().running === 1);
     Date.now = () => now() - 3_600_000;
     await until(() => broker.of("group_extend").length >= 4);
-    assertEquals(group.attempts.get(0), 1);
+    assertEquals(broker.group.attempts.get(0), 1);
     release();
-    await until(() => group.committed === 1);
+    await until(() => broker.group.committed === 1);
   } finally {
     Date.now = now;
   }
 });
 
 Deno.test("losing a claim aborts the handler's signal, and that attempt is not acked", async () => {
-  const { broker, group } = await start(["a"]);
-  await using _broker = broker;
+  await using broker = await start(["a"]);
   await using client = await connectTo(broker);
   const reasons: unknown[] = [];
   await using worker = client.group("orders", "g").consume(async (claim, { signal }) => {
@@ -169,18 +157,16 @@ Deno.test("losing a claim aborts the handler's signal, and that attempt is not a
   }, { visibilityMs: 600, concurrency: 2 });
   await until(() => worker.stats().running === 1);
   // Another consumer claims the record and abandons it.
-  group.attempts.set(0, 2);
-  await until(() => group.committed === 1);
+  broker.group.attempts.set(0, 2);
+  await until(() => broker.group.committed === 1);
   assertInstanceOf(reasons[0], StaleClaimError);
   assertEquals([worker.stats().staleClaims, broker.of("group_ack").length], [1n, 1]);
 });
 
 Deno.test("stop waits for handlers and releases unstarted records", async () => {
-  const { broker, group } = await start(numbers(10));
-  await using _broker = broker;
+  await using broker = await start(numbers(10));
   await using client = await connectTo(broker);
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => release = resolve);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const abort = new AbortController();
   const worker = client.group("orders", "g").consume(() => released, {
     concurrency: 2,
@@ -192,14 +178,13 @@ Deno.test("stop waits for handlers and releases unstarted records", async () => 
   await until(() => broker.of("group_nack").length === 3);
   release();
   await worker.done;
-  assertEquals([group.committed, worker.stats().nacked], [2, 3n]);
+  assertEquals([broker.group.committed, worker.stats().nacked], [2, 3n]);
   const polled = await client.group("orders", "g").poll();
   assertEquals(polled.map((claim) => claim.text()), numbers(10).slice(2));
 });
 
 Deno.test("a handler that does not end is abandoned after drainMs", async () => {
-  const { broker } = await start(["a"]);
-  await using _broker = broker;
+  await using broker = await start(["a"]);
   await using client = await connectTo(broker);
   let stopped: unknown;
   const worker = client.group("orders", "g").consume((_claim, { signal }) => {
@@ -213,23 +198,20 @@ Deno.test("a handler that does not end is abandoned after drainMs", async () => 
 });
 
 Deno.test("closing the client stops its workers and settles their work", async () => {
-  const { broker, group } = await start(["a"]);
-  await using _broker = broker;
+  await using broker = await start(["a"]);
   const client = await connectTo(broker);
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => release = resolve);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const worker = client.group("orders", "g").consume(() => released);
   await until(() => worker.stats().running === 1);
   const closing = client.close();
   release();
   await closing;
   await worker.done;
-  assertEquals(group.committed, 1);
+  assertEquals(broker.group.committed, 1);
 });
 
 Deno.test("closing releases records whose handlers do not finish in time", async () => {
-  const { broker } = await start(["a"]);
-  await using _broker = broker;
+  await using broker = await start(["a"]);
   const client = await connectTo(broker);
   const worker = client.group("orders", "g").consume(() => new Promise<void>(() => undefined));
   await until(() => worker.stats().running === 1);
@@ -239,37 +221,31 @@ Deno.test("closing releases records whose handlers do not finish in time", async
 });
 
 Deno.test("a permanent failure rejects a worker's `done` promise", async () => {
-  const { broker } = await start([]);
-  await using _broker = broker;
+  await using broker = await start([]);
   await using client = await connectTo(broker);
-  broker.script.message = (stream, message) => {
-    if (message.type === "group_poll") stream.refuse("forbidden", "fatal");
-    return message.type === "group_poll";
-  };
+  Object.assign(broker.script, on("group_poll", (stream) => stream.refuse("forbidden", "fatal")));
   const worker = client.group("orders", "g").consume(() => undefined);
   await assertRejects(() => worker.done, AuthError);
   await worker.stop();
-  const { broker: old } = await start([], { features: FEATURE_ERROR_CODES });
-  await using _old = old;
+  await using old = await start([], { features: FEATURE_ERROR_CODES });
   await using other = await connectTo(old);
   const refused = other.group("orders", "g", { shards: 0 }).consume(() => undefined);
   await assertRejects(() => refused.done, UnsupportedError);
 });
 
 Deno.test("a worker does not reprocess a group that is deleted while it runs", async () => {
-  const { broker, group } = await start(numbers(20));
-  await using _broker = broker;
+  await using broker = await start(numbers(20));
   await using client = await connectTo(broker);
   const orders = client.group("orders", "g");
-  group.committed = 5;
+  broker.group.committed = 5;
   let runs = 0;
   const worker = orders.consume(() => void runs++);
-  await until(() => group.committed === 20 && broker.of("group_describe").length === 1);
+  await until(() => broker.group.committed === 20 && broker.of("group_describe").length === 1);
   await client.stream("orders").publish("more");
-  await until(() => group.committed === 21);
+  await until(() => broker.group.committed === 21);
   // Seeking back must not look like a deleted group to the worker: it just reprocesses records.
   await orders.seek(18n);
-  await until(() => group.committed === 21 && runs === 19);
+  await until(() => broker.group.committed === 21 && runs === 19);
   const ended = assertRejects(() => worker.done, FelixError, "was deleted");
   assertEquals(await orders.delete(), true);
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
@@ -277,22 +253,19 @@ Deno.test("a worker does not reprocess a group that is deleted while it runs", a
 
 Deno.test("a worker retries failed records on a broker that cannot delay a nack", async () => {
   const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
-  const { broker, group } = await start(["a"], { features });
-  await using _broker = broker;
+  await using broker = await start(["a"], { features });
   await using client = await connectTo(broker);
   await using _worker = client.group("orders", "g").consume((claim) => {
     if (claim.attempts < 3) throw new Error("not yet");
   }, { retry: { baseMs: 5 } });
-  await until(() => group.committed === 1);
+  await until(() => broker.group.committed === 1);
   assertEquals(broker.of("group_nack").length, 2);
 });
 
 Deno.test("a record redelivered while it is still held is not run twice", async () => {
-  const { broker, group } = await start(["a"]);
-  await using _broker = broker;
+  await using broker = await start(["a"]);
   await using client = await connectTo(broker);
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => release = resolve);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   let runs = 0;
   const named = client.group("orders", "g", { consumer: "me" });
   await using worker = named.consume(async () => {
@@ -302,15 +275,14 @@ Deno.test("a record redelivered while it is still held is not run twice", async 
   await until(() => worker.stats().running === 1);
   broker.drop();
   // The new connection reclaims the records that the old connection held.
-  await until(() => group.attempts.get(0) === 2);
+  await until(() => broker.group.attempts.get(0) === 2);
   release();
-  await until(() => group.committed === 1);
+  await until(() => broker.group.committed === 1);
   assertEquals(runs, 1);
 });
 
 Deno.test("a worker replaces an unresponsive connection, and resends its acks", async () => {
-  const { broker, group } = await start(numbers(40));
-  await using _broker = broker;
+  await using broker = await start(numbers(40));
   await using client = await connectTo(broker);
   let silent: BrokerConnection | null = null;
   broker.script.message = (stream, message) => {
@@ -323,7 +295,7 @@ Deno.test("a worker replaces an unresponsive connection, and resends its acks", 
   await using worker = client.group("orders", "g").consume((claim) => {
     seen.push(claim.text());
   }, { concurrency: 2 });
-  await until(() => group.committed === 40);
+  await until(() => broker.group.committed === 40);
   assertEquals(new Set(seen).size, 40);
   assert(worker.stats().reconnects > 0n);
 });
