@@ -88,8 +88,7 @@ Deno.test("a cluster restore brings back Kafka topics and the Kafka group store"
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
   const port = await freePortRange(3);
-  const { launcher, dev } = await startDevCluster(state, "--kafka-port", `${port}`);
-  await using _launcher = launcher;
+  await using dev = await startDevCluster(state, "--kafka-port", `${port}`);
   const felix = felixIn(folder.path);
   const { items } = await read(dev, "/v1/nodes");
   const nodes: { spec: { kafka_addr: string }; status: { kafka_id: number } }[] = items

@@ -10,8 +10,7 @@ import { ConsoleTab, launchChromium, MARKUP, printedLink } from "./console_tab.t
 
 testWith("chromium", "the console shows the lag of Kafka groups", async () => {
   await using folder = await temporaryFolder();
-  const { launcher, dev } = await startKafkaDev(`${folder.path}/.felix`);
-  await using _launcher = launcher;
+  await using dev = await startKafkaDev(`${folder.path}/.felix`);
   await done(felixIn(folder.path), "stream create sales --shards 2");
   for (const partition of [0, 1]) {
     await produceAnywhere([dev.kafka], "sales", 10, partition);
@@ -19,7 +18,7 @@ testWith("chromium", "the console shows the lag of Kafka groups", async () => {
   }
   await commitAnywhere([dev.kafka], MARKUP, "sales", 10);
   await using browser = await launchChromium();
-  await using tab = await ConsoleTab.open(browser, await printedLink(() => launcher.stdout));
+  await using tab = await ConsoleTab.open(browser, await printedLink(() => dev.launcher.stdout));
   const cells = () => tab.row("billing").locator("td").allTextContents();
   await tab.sees(/^Connected$/);
   await tab.go("queues");

@@ -12,8 +12,7 @@ import { startNginx } from "./nginx.ts";
 
 testWith("nginx", "a client reaches every broker of a cluster through nginx", async () => {
   await using folder = await temporaryFolder();
-  const { launcher, dev } = await startDevCluster(`${folder.path}/state`, "--memory");
-  await using _launcher = launcher;
+  await using dev = await startDevCluster(`${folder.path}/state`, "--memory");
   const brokers = dev.broker.split(",");
   const nginx = await startNginx(`${folder.path}/nginx`, brokers, dev.caFile);
   await using _nginx = nginx.process;
@@ -51,5 +50,5 @@ testWith("nginx", "a client reaches every broker of a cluster through nginx", as
   // The `ws://` URLs in the development file also work directly, without the proxy or a CA.
   assertEquals(dev.webSocket, brokers.map((address) => `ws://${address}`).join(","));
   await (await connect({ addresses: dev.webSocket, tenant: dev.tenant, token })).close();
-  assertEquals(await launcher.stop(), 0);
+  assertEquals(await dev.launcher.stop(), 0);
 });

@@ -6,7 +6,7 @@ import { AdminClient } from "@felix/client/admin";
 import { issueCertificate } from "@felix/transport/certificates";
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { Machines } from "../support/clusters/machines.ts";
-import { LONG_WAIT } from "../support/clusters/operations_page.ts";
+import { LONG_WAIT, publishDuring } from "../support/clusters/operations_page.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { shellBlocks } from "../support/clusters/shell_page.ts";
@@ -65,13 +65,7 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
     requestTimeoutMs: deadlineMs,
   });
   using admin = new AdminClient(machines.admin);
-  const producer = await client.stream("orders").producer();
   const records: string[] = [];
-  const publish = async (): Promise<void> => {
-    const record = `record ${records.length}`;
-    await producer.publish(record);
-    records.push(record);
-  };
   const replaceCa = async (): Promise<void> => {
     const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
     const id = Number(shard!.leader!.slice(-1));
@@ -98,14 +92,7 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
       return shard!.copies!.filter(({ durableOffset = -1 }) => durableOffset > end).length === 3;
     }, LONG_WAIT);
   };
-  await publish();
-  let isWorking = true;
-  const load = async (): Promise<void> => {
-    while (isWorking) await publish().then(() => new Promise((done) => setTimeout(done, 25)));
-  };
-  const outcomes = await Promise.allSettled([replaceCa().finally(() => isWorking = false), load()]);
-  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
-  await publish();
+  await publishDuring(client, records, replaceCa);
   await machines.expectRecords(records);
 
   const late = "felix --credentials late.credentials.json sub orders --from earliest --count 1";

@@ -47,8 +47,7 @@ async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
 Deno.test("a development cluster serves clients, and stops when its launcher stops", async () => {
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
-  const { launcher, dev } = await startDevCluster(state);
-  await using _launcher = launcher;
+  await using dev = await startDevCluster(state);
   assertEquals(dev.controlplanes.length, 3);
   assertEquals(dev.brokers.map(({ id }) => id), ["broker-1", "broker-2", "broker-3"]);
   assertEquals(dev.brokers.map(({ addr }) => addr).join(","), dev.broker);
@@ -94,7 +93,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
   };
   await poll(isReady, { deadlineMs: 60_000, what: "a broker that serves again" });
 
-  assertEquals(await launcher.stop(), 0);
+  assertEquals(await dev.launcher.stop(), 0);
   const answers = async () => {
     const response = await fetch(`${dev.controlplanes[0]}/v1/system/live`).catch(() => null);
     await response?.body?.cancel();
@@ -105,8 +104,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
 
 Deno.test("an in-memory development cluster has no replicated stream", async () => {
   await using folder = await temporaryFolder();
-  const { launcher, dev } = await startDevCluster(folder.path, "--memory");
-  await using _launcher = launcher;
+  await using dev = await startDevCluster(folder.path, "--memory");
   assertEquals(dev.streams, ["events", "wide"]);
   await using client = await connectToCluster(dev);
   await poll(() => client.stream("events").publish("x"), { what: "a publish" });

@@ -25,8 +25,7 @@ const lagsIn = (json: string) => groupsIn(json).map(({ group, lag }) => [group, 
 Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) => {
   await using folder = await temporaryFolder();
   const state = `${folder.path}/.felix`;
-  const { launcher, dev } = await startKafkaDev(state, { FELIX_TENANT_MAX_STORED_BYTES: "100000" });
-  await using _launcher = launcher;
+  await using dev = await startKafkaDev(state, { FELIX_TENANT_MAX_STORED_BYTES: "100000" });
   const felix = felixIn(folder.path);
   const brokers = [dev.kafka];
   const metrics = async () => await (await fetch(`${dev.metrics}/metrics`)).text();

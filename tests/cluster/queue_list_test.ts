@@ -7,8 +7,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 Deno.test("every broker lists all queues, and metrics count each job only once", async () => {
   await using folder = await temporaryFolder();
-  const { launcher, dev } = await startDevCluster(folder.path);
-  await using _launcher = launcher;
+  await using dev = await startDevCluster(folder.path);
   {
     await using client = await connectToCluster(dev);
     for (const name of dev.streams) await poll(() => client.stream(name).routing());
@@ -30,5 +29,5 @@ Deno.test("every broker lists all queues, and metrics count each job only once",
     }
   }
   assertEquals(waiting, 31);
-  assertEquals(await launcher.stop(), 0);
+  assertEquals(await dev.launcher.stop(), 0);
 });

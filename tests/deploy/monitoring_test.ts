@@ -84,12 +84,11 @@ Deno.test("every alert has a summary and an action, and is evaluated per cluster
 
 Deno.test("alerts and dashboard query only metrics that a cluster reports", async () => {
   await using folder = await temporaryFolder();
-  const { launcher, dev } = await startDevCluster(
+  await using dev = await startDevCluster(
     folder.path,
     "--kafka-port",
     `${await freePortRange(3)}`,
   );
-  await using _launcher = launcher;
   {
     // A shard exports job metrics only after it has had a job.
     await using client = await connectToCluster(dev);
@@ -106,7 +105,7 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
   samples.push({ name: "felix_kafka_group_lag", labels });
   assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);
   assertEquals(await faultsOfDashboard(samples), []);
-  assertEquals(await launcher.stop(), 0);
+  assertEquals(await dev.launcher.stop(), 0);
 });
 
 testWith("promtool", "promtool accepts the alert rules", async () => {

@@ -35,8 +35,7 @@ Deno.test("the state of a 0.1.0 cluster opens completely", async () => {
   await unpack("cluster", folder.path);
   await Deno.remove(`${folder.path}/dev.json`).catch(() => {});
   await moveMembers(`${folder.path}/controlplane`);
-  const { launcher, dev } = await startDevCluster(folder.path);
-  await using _launcher = launcher;
+  await using dev = await startDevCluster(folder.path);
 
   const authorization = `Bearer ${Deno.readTextFileSync(dev.operatorTokenFile).trim()}`;
   for (const [path, answer] of Object.entries(stored.metadata)) {

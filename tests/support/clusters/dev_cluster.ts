@@ -26,11 +26,8 @@ export interface ClusterFile {
   readonly streams: readonly string[];
 }
 
-/** A running launcher and its `dev.json`. The caller must stop the launcher. */
-export interface Launched<File> {
-  readonly launcher: ServerProcess;
-  readonly dev: File;
-}
+/** The contents of `dev.json` and the running launcher, which disposal kills. */
+export type Launched<File> = File & AsyncDisposable & { readonly launcher: ServerProcess };
 
 /** Starts a development cluster; `flags` are extra launcher arguments. */
 export function startDevCluster(
@@ -59,7 +56,8 @@ async function launch<File extends object>(
     env,
   });
   try {
-    return { launcher, dev: await launcher.serving<File>(`${state}/dev.json`) };
+    const file = await launcher.serving<File>(`${state}/dev.json`);
+    return { ...file, launcher, [Symbol.asyncDispose]: () => launcher.kill() };
   } catch (error) {
     await launcher[Symbol.asyncDispose]();
     throw error;

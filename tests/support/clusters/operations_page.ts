@@ -1,6 +1,6 @@
 // The commands of docs/operations.md, and a cluster of `felix server` under load to run them on.
 
-import { connect } from "@felix/client";
+import { connect, type FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
 import { freeBasePort } from "./machines.ts";
@@ -39,6 +39,15 @@ export async function underLoad(
     () => connect({ ...machines.admin, ...timeouts }),
     LONG_WAIT,
   );
+  await publishDuring(client, records, work);
+}
+
+/** Publishes to `orders` with `client` before, during and after `work`, like `underLoad`. */
+export async function publishDuring(
+  client: FelixClient,
+  records: string[],
+  work: () => Promise<unknown>,
+): Promise<void> {
   const producer = await client.stream("orders").producer();
   const publish = async (): Promise<void> => {
     const record = `record ${records.length}`;
