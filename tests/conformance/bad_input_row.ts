@@ -3,19 +3,20 @@
 
 import type { Offer } from "./raw_client.ts";
 
-/** The expected response: a JSON message (listed members only), a failed ack, or nothing. */
+/** The expected response: a JSON message (listed members only), or a failed ack. */
 export type Expected =
   | { readonly json: Readonly<Record<string, unknown>> }
   | { readonly ack: Readonly<Record<string, unknown>> };
 
 export interface BadInputRow {
   readonly name: string;
-  /** The capabilities offered in a preceding `auth` frame; `null` sends no `auth`. */
-  readonly offer: Offer | null;
+  /** What a preceding `auth` frame offers; default `FULL_OFFER`. `null` sends no `auth`. */
+  readonly offer?: Offer | null;
   readonly send: Uint8Array;
   /** Whether to close the sending side of the stream after `send`. */
   readonly finish?: true;
-  readonly answers: readonly Expected[];
+  /** The only response; by default there is none. */
+  readonly answer?: Expected;
   readonly then: "continues" | "ends";
 }
 

@@ -39,7 +39,7 @@ async function runRow(connection: RawConnection, row: BadInputRow): Promise<void
   if (row.then === "ends") await stream.offer(row.send);
   else await stream.send(row.send);
   if (row.finish) await stream.finish();
-  for (const expected of row.answers) assertAnswer(await stream.next(row.name), expected);
+  if (row.answer !== undefined) assertAnswer(await stream.next(row.name), row.answer);
   if (row.then === "continues") {
     await assertContinues(stream);
     await stream.finish();

@@ -1,194 +1,137 @@
 // Rows of the bad-input table about requests that are well-formed but must be refused (spec/wire.md
 // §4.2, §8.2 and §10).
 
-import { type BadInputRow, error } from "./bad_input_row.ts";
+import { type BadInputRow, error, type Expected } from "./bad_input_row.ts";
 import { concat, frame, json, publish, publishBody, uint, utf8 } from "./frames.ts";
-import { FULL_OFFER, NO_OFFER } from "./raw_client.ts";
+import { NO_OFFER } from "./raw_client.ts";
 
 const names = { tenant_id: "t1", namespace: "default" };
+const events = { ...names, stream: "events" };
+const describe = json({ type: "group_describe", ...events, shard: 0, group: "g", request_id: 9 });
+/** The request id 7 and ack mode of an acked binary publish. */
+const ackPrefix = concat(uint(7, 8), uint(1, 1));
+/** The body of a binary publish up to its record count. */
+const beforeCount = publishBody({ payloads: [] }).slice(0, -4);
+const malformedBatch: Expected = {
+  ack: { ok: false, requestId: 7, message: "malformed publish batch", code: 4, retry: 5 },
+};
 
 const unknown: BadInputRow[] = [
   {
     name: "unknown type, UNSUPPORTED offered",
-    offer: FULL_OFFER,
     send: json('{"type":"stream_fork","request_id":18446744073709551615,"x":{"y":[null]}}'),
-    answers: [{ json: { type: "unsupported", request_type: "stream_fork" } }],
+    answer: { json: { type: "unsupported", request_type: "stream_fork" } },
     then: "continues",
   },
   {
     name: "unknown type, a non-u64 request id is treated as absent",
-    offer: FULL_OFFER,
     send: json({ type: "stream_fork", request_id: -1 }),
-    answers: [{
+    answer: {
       json: { type: "unsupported", request_type: "stream_fork", request_id: undefined },
-    }],
+    },
     then: "continues",
   },
   {
     name: "unknown type, UNSUPPORTED not offered",
     offer: NO_OFFER,
     send: json({ type: "stream_fork", request_id: 1 }),
-    answers: [],
     then: "ends",
   },
   {
     name: "extension",
-    offer: FULL_OFFER,
     send: json({ type: "extension", name: "acme.x", request_id: 4, body: { a: 1 } }),
-    answers: [{
+    answer: {
       json: {
         type: "unsupported",
         request_type: "extension",
         extension: "acme.x",
         request_id: 4,
       },
-    }],
+    },
     then: "continues",
   },
   {
     name: "broker-only type",
-    offer: FULL_OFFER,
     send: json({ type: "ok" }),
-    answers: [error("unexpected message type", "invalid_request")],
+    answer: error("unexpected message type", "invalid_request"),
     then: "ends",
   },
   {
     name: "error from a client",
-    offer: FULL_OFFER,
     send: json({ type: "error", message: "you first" }),
-    answers: [],
     then: "ends",
   },
   {
     name: "publish_width is never answered",
-    offer: FULL_OFFER,
     send: json({ type: "publish_width", ...names, stream: "wide", shards: 4 }),
-    answers: [],
     then: "continues",
   },
   {
     name: "request for a disabled feature, UNSUPPORTED offered",
-    offer: FULL_OFFER,
-    send: json({
-      type: "group_describe",
-      ...names,
-      stream: "events",
-      shard: 0,
-      group: "g",
-      request_id: 9,
-    }),
-    answers: [{ json: { type: "unsupported", request_type: "group_describe", request_id: 9 } }],
+    send: describe,
+    answer: { json: { type: "unsupported", request_type: "group_describe", request_id: 9 } },
     then: "continues",
   },
   {
     name: "request for a disabled feature, UNSUPPORTED not offered",
     offer: NO_OFFER,
-    send: json({
-      type: "group_describe",
-      ...names,
-      stream: "events",
-      shard: 0,
-      group: "g",
-      request_id: 9,
-    }),
-    answers: [{ json: { type: "error", code: undefined } }],
+    send: describe,
+    answer: { json: { type: "error", code: undefined } },
     then: "continues",
   },
 ];
 
-const tenancy: BadInputRow[] = [
-  ...["stream_shards", "cache_get", "subscribe"].map((type): BadInputRow => ({
-    name: `tenant mismatch: ${type}`,
-    offer: FULL_OFFER,
-    send: json({
-      type,
-      tenant_id: "t2",
-      namespace: "default",
-      ...(type === "cache_get" ? { cache: "sessions", key: "k" } : { stream: "events" }),
-      request_id: 1,
-    }),
-    answers: [error("tenant mismatch", "forbidden")],
-    then: "ends",
-  })),
-];
+const tenancy = ["stream_shards", "cache_get", "subscribe"].map((type): BadInputRow => ({
+  name: `tenant mismatch: ${type}`,
+  send: json({
+    type,
+    tenant_id: "t2",
+    namespace: "default",
+    ...(type === "cache_get" ? { cache: "sessions", key: "k" } : { stream: "events" }),
+    request_id: 1,
+  }),
+  answer: error("tenant mismatch", "forbidden"),
+  then: "ends",
+}));
 
 const publishes: BadInputRow[] = [
   {
     name: "acked binary: payload under 9 bytes",
-    offer: FULL_OFFER,
     send: frame(0x0009, uint(1, 8)),
-    answers: [],
     then: "ends",
   },
   {
     name: "acked binary: ack mode 3",
-    offer: FULL_OFFER,
     send: publish({ payloads: ["x"], requestId: 1, ackMode: 3 }),
-    answers: [],
     then: "ends",
   },
   ...([
-    ["bad body", concat(uint(7, 8), uint(1, 1), utf8("??"))],
-    [
-      "huge count",
-      concat(
-        uint(7, 8),
-        uint(1, 1),
-        publishBody({ payloads: [] }).slice(0, -4),
-        uint(0xffff_ffff, 4),
-      ),
-    ],
-    [
-      "record longer than the frame",
-      concat(
-        uint(7, 8),
-        uint(1, 1),
-        publishBody({ payloads: [] }).slice(0, -4),
-        uint(1, 4),
-        uint(9, 4),
-        utf8("x"),
-      ),
-    ],
-    [
-      "not UTF-8",
-      concat(
-        uint(7, 8),
-        uint(1, 1),
-        uint(2, 2),
-        new Uint8Array([0xff, 0xfe]),
-        publishBody({ payloads: ["x"] }).slice(4),
-      ),
-    ],
-  ] as const).map(([name, payload]): BadInputRow => ({
+    ["bad body", utf8("??")],
+    ["huge count", concat(beforeCount, uint(0xffff_ffff, 4))],
+    ["record longer than the frame", concat(beforeCount, uint(1, 4), uint(9, 4), utf8("x"))],
+    ["not UTF-8", concat(uint(2, 2), uint(0xfffe, 2), publishBody({ payloads: ["x"] }).slice(4))],
+  ] as const).map(([name, body]): BadInputRow => ({
     name: `acked binary: ${name}`,
-    offer: FULL_OFFER,
-    send: frame(0x0009, payload),
-    answers: [{
-      ack: { ok: false, requestId: 7, message: "malformed publish batch", code: 4, retry: 5 },
-    }],
+    send: frame(0x0009, concat(ackPrefix, body)),
+    answer: malformedBatch,
     then: "continues",
   })),
   {
     name: "acked binary: truncated producer prefix",
-    offer: FULL_OFFER,
     send: frame(0x0109, concat(uint(7, 8), uint(2, 1), uint(1, 4))),
-    answers: [{
-      ack: { ok: false, requestId: 7, message: "malformed publish batch", code: 4, retry: 5 },
-    }],
+    answer: malformedBatch,
     then: "continues",
   },
   {
     name: "acked binary: tenant mismatch",
-    offer: FULL_OFFER,
     send: publish({ tenant: "t2", payloads: ["x"], requestId: 8 }),
-    answers: [{ ack: { ok: false, requestId: 8, message: "forbidden", code: 2, retry: 5 } }],
+    answer: { ack: { ok: false, requestId: 8, message: "forbidden", code: 2, retry: 5 } },
     then: "continues",
   },
   {
     name: "acked binary: unknown stream",
-    offer: FULL_OFFER,
     send: publish({ stream: "nowhere", payloads: ["x"], requestId: 9 }),
-    answers: [{
+    answer: {
       ack: {
         ok: false,
         requestId: 9,
@@ -196,14 +139,14 @@ const publishes: BadInputRow[] = [
         code: 3,
         retry: 2,
       },
-    }],
+    },
     then: "continues",
   },
   {
     name: "acked binary: unknown stream, no codes offered",
     offer: NO_OFFER,
     send: publish({ stream: "nowhere", payloads: ["x"], requestId: 9 }),
-    answers: [{ ack: { ok: false, requestId: 9, code: undefined, retry: undefined } }],
+    answer: { ack: { ok: false, requestId: 9, code: undefined, retry: undefined } },
     then: "continues",
   },
   ...([
@@ -211,77 +154,51 @@ const publishes: BadInputRow[] = [
     ["tenant mismatch", publish({ tenant: "t2", payloads: ["x"] })],
   ] as const).map(([name, send]): BadInputRow => ({
     name: `unacked binary: ${name}`,
-    offer: FULL_OFFER,
     send,
-    answers: [],
     then: "ends",
   })),
   {
     name: "unacked binary: unknown stream",
-    offer: FULL_OFFER,
     send: publish({ stream: "nowhere", payloads: ["x"] }),
-    answers: [],
     then: "continues",
   },
   {
     name: "idempotent bit without the acked bit",
-    offer: FULL_OFFER,
     send: frame(0x0101, concat(uint(1, 8), uint(0, 8), publishBody({ payloads: ["x"] }))),
-    answers: [],
     then: "ends",
   },
   ...(["publish", "publish_batch"] as const).map((type): BadInputRow => ({
     name: `acked ${type} without a request id`,
-    offer: FULL_OFFER,
     send: json({
       type,
-      ...names,
-      stream: "events",
+      ...events,
       ...(type === "publish" ? { payload: "eA==" } : { payloads: ["eA=="] }),
     }),
-    answers: [error(
+    answer: error(
       `missing request_id for acked ${type === "publish" ? "publish" : "publish batch"}`,
       "invalid_request",
-    )],
+    ),
     then: "continues",
   })),
   {
     name: "JSON publish to an unknown stream",
-    offer: FULL_OFFER,
     send: json({ type: "publish", ...names, stream: "nowhere", payload: "eA==", request_id: 3 }),
-    answers: [{
+    answer: {
       json: { type: "publish_error", request_id: 3, code: "not_found", retry: "retry_after" },
-    }],
+    },
     then: "continues",
   },
   {
     name: "JSON publish to a shard beyond the shard count",
-    offer: FULL_OFFER,
-    send: json({
-      type: "publish",
-      ...names,
-      stream: "events",
-      payload: "eA==",
-      shard: 64,
-      request_id: 3,
-    }),
-    answers: [{
+    send: json({ type: "publish", ...events, payload: "eA==", shard: 64, request_id: 3 }),
+    answer: {
       json: { type: "publish_error", request_id: 3, code: "invalid_request", retry: "fatal" },
-    }],
+    },
     then: "continues",
   },
   {
     name: "unacked JSON publish to a shard beyond the shard count",
-    offer: FULL_OFFER,
-    send: json({
-      type: "publish",
-      ...names,
-      stream: "events",
-      payload: "eA==",
-      shard: 64,
-      ack: "none",
-    }),
-    answers: [],
+    send: json({ type: "publish", ...events, payload: "eA==", shard: 64, ack: "none" }),
     then: "continues",
   },
 ];
@@ -289,27 +206,24 @@ const publishes: BadInputRow[] = [
 const lookups: BadInputRow[] = [
   {
     name: "subscribe to an unknown stream",
-    offer: FULL_OFFER,
     send: json({ type: "subscribe", ...names, stream: "nowhere" }),
-    answers: [error(
+    answer: error(
       "stream not found: tenant=t1 namespace=default stream=nowhere",
       "not_found",
       "retry_after",
-    )],
+    ),
     then: "ends",
   },
   {
     name: "unknown cache, with a request id",
-    offer: FULL_OFFER,
     send: json({ type: "cache_get", ...names, cache: "nowhere", key: "k", request_id: 1 }),
-    answers: [error("cache scope not found: t1/default/nowhere", "not_found", "retry_after")],
+    answer: error("cache scope not found: t1/default/nowhere", "not_found", "retry_after"),
     then: "continues",
   },
   {
     name: "unknown cache, without a request id",
-    offer: FULL_OFFER,
     send: json({ type: "cache_get", ...names, cache: "nowhere", key: "k" }),
-    answers: [error("cache scope not found: t1/default/nowhere", "not_found", "retry_after")],
+    answer: error("cache scope not found: t1/default/nowhere", "not_found", "retry_after"),
     then: "ends",
   },
 ];

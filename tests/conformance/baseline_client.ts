@@ -3,6 +3,7 @@
 // codec.
 
 import { assertEquals } from "@std/assert";
+import type { DevBroker } from "../support/servers.ts";
 import { concat, frame, publish, readAck, textOf, uint, utf8 } from "./frames.ts";
 import type { Ack, Publish } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
@@ -80,6 +81,13 @@ export class BaselineClient implements AsyncDisposable {
     const missing = Object.entries(least).map(([word, bits]) => bits & ~Number(answer[word]));
     assertEquals(missing, [0, 0, 0], "bits of the baseline that are missing");
     return new BaselineClient(connection, stream, answer, name);
+  }
+
+  /** Connects with a token that has only one permission. */
+  static async connectWith(broker: DevBroker, permission: string): Promise<BaselineClient> {
+    const { port, ca, tenant, namespace, transport } = broker;
+    const token = await broker.mintToken([permission]);
+    return await BaselineClient.connect({ port, ca, tenant, namespace, token, transport });
   }
 
   /** The `sub` claim of the client's token. */

@@ -6,13 +6,10 @@ import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { BaselineClient } from "./baseline_client.ts";
 import { concat, json, readJson } from "./frames.ts";
-import { FULL_OFFER, RawConnection } from "./raw_client.ts";
+import { offerWithout, RawConnection } from "./raw_client.ts";
 
 /** Client capabilities without entry versions, which only durable caches support. */
-const OFFER = {
-  ...FULL_OFFER,
-  client_features: (FULL_OFFER.client_features! & ~0x0200_0000) >>> 0,
-};
+const OFFER = offerWithout(0x0200_0000);
 const scope = { tenant_id: "t1", namespace: "default", cache: "sessions" };
 
 function put(key: string, value: string, more: Record<string, unknown> = {}): Uint8Array {
@@ -140,29 +137,22 @@ async function widerThanOneShard(connection: RawConnection): Promise<void> {
   await stream.finish();
 }
 
-const KINDS = [{ name: "in-memory caches", durable: false }, {
-  name: "durable caches",
-  durable: true,
-}];
-
-KINDS.forEach(({ name, durable }) =>
-  Deno.test({
-    name: `cache requests behave as specified, ${name}`,
-    fn: async (test) => {
-      await using broker = await DevBroker.start({ durable });
-      await using connection = await RawConnection.connect(broker);
-      await test.step("put, get and delete work", () => putGetDelete(connection));
-      await test.step("pipelined requests are answered in order", () => pipelined(connection));
-      await test.step("unusual keys and values round-trip", () => unusualKeysAndValues(connection));
-      await test.step("request ids past 2^53 round-trip", () => requestIdsPast53Bits(connection));
-      await test.step("values expire", () => expiry(connection));
-      await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
-      await test.step("a sharded cache serves every key", () => widerThanOneShard(connection));
-      await test.step("the connection is still usable after the cache requests", () =>
-        connection.assertServes());
-    },
-  })
-);
+for (const durable of [false, true]) {
+  const kind = durable ? "durable" : "in-memory";
+  Deno.test(`cache requests behave as specified, ${kind} caches`, async (test) => {
+    await using broker = await DevBroker.start({ durable });
+    await using connection = await RawConnection.connect(broker);
+    await test.step("put, get and delete work", () => putGetDelete(connection));
+    await test.step("pipelined requests are answered in order", () => pipelined(connection));
+    await test.step("unusual keys and values round-trip", () => unusualKeysAndValues(connection));
+    await test.step("request ids past 2^53 round-trip", () => requestIdsPast53Bits(connection));
+    await test.step("values expire", () => expiry(connection));
+    await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
+    await test.step("a sharded cache serves every key", () => widerThanOneShard(connection));
+    await test.step("the connection is still usable after the cache requests", () =>
+      connection.assertServes());
+  });
+}
 
 Deno.test("an in-memory cache never reuses an entry version, even after a restart", async () => {
   await using broker = await DevBroker.start();

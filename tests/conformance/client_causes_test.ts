@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { CacheWatch, FelixClient } from "@felix/client";
-import { connectTo } from "../support/dev_client.ts";
+import { connectTo, withClient } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
 
@@ -60,8 +60,7 @@ testsOnOneBroker("the client reports why a record or value was removed", { durab
     assertEquals((await later.stream("events").groups()).map(({ group }) => group), ["jobs"]);
   },
 
-  "a worker gets its attempts, and the last error is stored": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "a worker gets its attempts, and the last error is stored": withClient(async (client) => {
     await client.stream("events").publish("job");
     for (const [expected, limit] of [[10, { maxAttempts: 10 }], [5, {}]] as const) {
       const group = client.group("events", `group-${expected}`);
@@ -71,29 +70,26 @@ testsOnOneBroker("the client reports why a record or value was removed", { durab
       const first = async () => (await Array.fromAsync(group.readDeadLetters()))[0];
       assertEquals((await poll(first, { what: "a dead letter" })).reason, `Error: run ${expected}`);
     }
-  },
+  }),
 
-  "more dead letters than a page are all read": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "more dead letters than a page are all read": withClient(async (client) => {
     const texts = Array.from({ length: 300 }, (_, at) => `${at}`);
     await client.stream("events").publishBatch(texts);
     const claims = await client.group("events", "jobs").poll({ maxRecords: 300 });
     await Promise.all(claims.map((claim) => claim.deadLetter()));
     assertEquals(await lettersOf(client), texts.map((text) => `${text} 1 set aside by a consumer`));
-  },
+  }),
 
-  "a watch distinguishes expiry from deletion, live and from the log": async (
-    broker,
-    namespace,
-  ) => {
-    await using client = await connectTo(broker, { namespace });
-    const sessions = client.cache("sessions");
-    await using live = await sessions.watch({ key: "k" });
-    await sessions.put("k", "a", { ttlMs: 600_000 });
-    await sessions.delete("k");
-    await sessions.put("k", "b", { ttlMs: 1 });
-    assertEquals(await untilExpiry(live), ["a", null, "b", "expired"]);
-    await using past = await sessions.watch({ key: "k", from: 0n });
-    assertEquals(await untilExpiry(past), ["a", null, "b", "expired"]);
-  },
+  "a watch distinguishes expiry from deletion, live and from the log": withClient(
+    async (client) => {
+      const sessions = client.cache("sessions");
+      await using live = await sessions.watch({ key: "k" });
+      await sessions.put("k", "a", { ttlMs: 600_000 });
+      await sessions.delete("k");
+      await sessions.put("k", "b", { ttlMs: 1 });
+      assertEquals(await untilExpiry(live), ["a", null, "b", "expired"]);
+      await using past = await sessions.watch({ key: "k", from: 0n });
+      assertEquals(await untilExpiry(past), ["a", null, "b", "expired"]);
+    },
+  ),
 });

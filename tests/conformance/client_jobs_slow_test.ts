@@ -1,10 +1,10 @@
 // Job queues through this repository's client, on a real broker (spec/jobs.md).
 
-import type { FelixClient, Job, QueueHandle } from "@felix/client";
+import type { Job, QueueHandle } from "@felix/client";
 import { FelixError, InvalidArgumentError, JobError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
-import { connectTo } from "../support/dev_client.ts";
+import { connectTo, onQueue } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll, sleep } from "../support/poll.ts";
@@ -12,13 +12,6 @@ import { DevBroker } from "../support/servers.ts";
 
 const EMPTY = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
 const HOUR_MS = 3_600_000;
-
-const onQueue =
-  (test: (queue: QueueHandle, client: FelixClient) => Promise<void>) =>
-  async (broker: DevBroker, namespace: string) => {
-    await using client = await connectTo(broker, { namespace });
-    await test(client.queue("events"), client);
-  };
 
 const dataIn = (queue: QueueHandle, state: Parameters<QueueHandle["jobs"]>[0]) =>
   Array.fromAsync(queue.jobs(state), ({ data }) => data);

@@ -2,26 +2,17 @@
 // writes.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { connect } from "@felix/client";
-import type { FelixClient } from "@felix/client";
 import {
   CursorError,
   FelixError,
   InvalidArgumentError,
   OffsetMismatchError,
 } from "@felix/client/errors";
-import { routeTo } from "../support/dev_client.ts";
+import { connectTo, withClient } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
-import type { DevBroker } from "../support/servers.ts";
-
-function clientOf(broker: DevBroker, namespace: string, times = false): Promise<FelixClient> {
-  const { broker: addresses, tenant, token } = broker;
-  return connect({ addresses, tenant, namespace, token, ...routeTo(broker), times });
-}
 
 testsOnOneBroker("a durable stream", { durable: true }, {
-  "can be read in pages": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+  "can be read in pages": withClient(async (client) => {
     const events = client.stream("events");
     assertEquals(await events.read(), { records: [], next: 0n });
     await events.publishBatch(["a", "b", "c"]);
@@ -36,10 +27,9 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     await assertRejects(() => events.read({ maxRecords: -1 }), InvalidArgumentError);
     await assertRejects(() => events.read({ shard: 0.5 }), InvalidArgumentError);
     await assertRejects(() => client.stream("passing").read(), FelixError);
-  },
+  }),
 
-  "can be subscribed to up to an end offset": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+  "can be subscribed to up to an end offset": withClient(async (client) => {
     const events = client.stream("events");
     await events.publishBatch(["a", "b", "c"]);
     const all = await Promise.all([1n, 2n, 4n].map((end) => events.subscribe({ start: 1n, end })));
@@ -48,17 +38,16 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     assertEquals(await Promise.all(texts), [[], ["b"], ["b", "c", "d"]]);
     await Promise.all(all.map(({ caughtUp }) => caughtUp));
     await assertRejects(() => client.stream("passing").subscribe({ end: 1n }), FelixError);
-  },
+  }),
 
-  "reports its acknowledgement guarantee": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+  "reports its acknowledgement guarantee": withClient(async (client) => {
     const { copies, fsync } = await client.stream("events").ackDurability();
     assertEquals([copies, fsync], ["leader", "onCommit"]);
     assertEquals((await client.stream("passing").ackDurability()).fsync, null);
-  },
+  }),
 
   "can be searched by time and reports record times": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace, true);
+    await using client = await connectTo(broker, { namespace, times: true });
     const events = client.stream("events");
     const before = new Date();
     await using subscription = await events.subscribe();
@@ -72,8 +61,7 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     assertEquals(await events.offsetAt(new Date(Date.now() + 60_000)), null);
   },
 
-  "accepts a conditional publish only at the expected offset": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+  "accepts a conditional publish only at the expected offset": withClient(async (client) => {
     const events = client.stream("events");
     const { offset } = await events.publish("a", { expectedOffset: 0n });
     assertEquals(offset, 0n);
@@ -82,12 +70,11 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     assertEquals([error.tail, error.retryable], [1n, false]);
     assertEquals((await events.publishBatch(["b", "c"], { expectedOffset: 1n })).offset, 1n);
     assertEquals((await events.read()).records.length, 3);
-  },
+  }),
 });
 
 testsOnOneBroker("versioned cache values", { durable: true }, {
-  "are replaced or removed only with the current version": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+  "are replaced or removed only with the current version": withClient(async (client) => {
     const cache = client.cache("sessions");
     assertEquals(await cache.entry("k"), null);
     const first = await cache.putIf("k", "a", "absent");
@@ -104,5 +91,5 @@ testsOnOneBroker("versioned cache values", { durable: true }, {
     assertEquals(await cache.deleteIf("k", third!), true);
     assertEquals(await cache.get("k"), null);
     await assertRejects(() => cache.putIf("k", "a", "absent", { ttlMs: 0 }), InvalidArgumentError);
-  },
+  }),
 });

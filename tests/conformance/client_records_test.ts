@@ -3,8 +3,8 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { CursorError, FelixError, OffsetMismatchError } from "@felix/client/errors";
-import { connectTo } from "../support/dev_client.ts";
-import { done, fails, felixIn } from "../support/felix_command.ts";
+import { connectTo, withClient } from "../support/dev_client.ts";
+import { done, fails, felixAt } from "../support/felix_command.ts";
 import type { Felix } from "../support/felix_command.ts";
 import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
 import type { DevBroker } from "../support/servers.ts";
@@ -12,14 +12,8 @@ import type { DevBroker } from "../support/servers.ts";
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const codeOf = async (call: Promise<unknown>) => (await assertRejects(() => call, FelixError)).code;
 
-function felixOn({ state, broker, tenant, token, caFile }: DevBroker, namespace: string): Felix {
-  const felix = felixIn(state, {
-    FELIX_BROKERS: broker,
-    FELIX_AUTH_TENANT: tenant,
-    FELIX_AUTH_TOKEN: token,
-    FELIX_CA_FILE: caFile,
-  });
-  return (line) => felix(`${line} -n ${namespace}`);
+function felixOn(broker: DevBroker, namespace: string): Felix {
+  return (line) => felixAt(broker)(`${line} -n ${namespace}`);
 }
 
 testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "true" } }, {
@@ -76,8 +70,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(wide.publish("e", { shard: 999 })), "invalid_request");
   }),
 
-  "a commit stores records and state together": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "a commit stores records and state together": withClient(async (client) => {
     const events = client.stream("events");
     await events.commit("made", { key: "e", changes: { a: "1", b: "2" } });
     const second = () =>
@@ -90,10 +83,9 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(events.trim(1n, { expectedOffset: 2n })), "stream_has_commits");
     assertEquals(await codeOf(events.trim(1n, undefined as never)), "invalid_argument");
     assertEquals(await codeOf(client.stream("passing").commit("e")), "invalid_request");
-  },
+  }),
 
-  "records are trimmed, and late readers are notified": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "records are trimmed, and late readers are notified": withClient(async (client) => {
     const events = client.stream("events");
     await events.publishBatch(["a", "b", "c"]);
     const group = events.group("g");
@@ -111,7 +103,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
       for await (const record of rest) texts.push(record.text());
       assertEquals(texts, ["c"]);
     }
-  },
+  }),
 
   "felix pub --header and stream trim": needingPermissions(async (broker, namespace) => {
     const felix = felixOn(broker, namespace);

@@ -64,17 +64,8 @@ Deno.test("committed state is stored on the shard of its entity key", async () =
   }
   assert(offsets.lastIndexOf(0) > 0, "they are spread");
   assertEquals((await client.commit("", {}, { shard: 99 })).code, "invalid_request");
-  const { port, ca, tenant, namespace, transport } = broker;
   for (const [right, type] of [["publish", "state_get"], ["subscribe", "commit"]] as const) {
-    const token = await broker.mintToken([`stream.${right}:stream:t1/*/*`]);
-    await using other = await BaselineClient.connect({
-      port,
-      ca,
-      tenant,
-      namespace,
-      token,
-      transport,
-    });
+    await using other = await BaselineClient.connectWith(broker, `stream.${right}:stream:t1/*/*`);
     assertEquals(await other.refusal(type, { key: "who", event: "" }), "error forbidden");
   }
 });

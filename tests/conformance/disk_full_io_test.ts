@@ -6,7 +6,7 @@ import type { FelixClient } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { connectTo } from "../support/dev_client.ts";
+import { connectTo, readTexts } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -32,11 +32,7 @@ async function mayMount(): Promise<boolean> {
 
 async function readAll(felix: FelixClient, count: number): Promise<void> {
   await using subscription = await felix.stream("events").subscribe({ start: "earliest" });
-  for (let seen = 0; seen < count;) {
-    for (const event of await subscription.readBatch(count - seen)) {
-      assertEquals([Number(event.offset), event.text()], [seen++, RECORD]);
-    }
-  }
+  assertEquals(await readTexts(subscription, 0, count), Array(count).fill(RECORD));
 }
 
 async function fillAndFree(broker: DevBroker, data: string): Promise<void> {

@@ -99,11 +99,8 @@ test("values, TTLs and deletes survive a restart and a kill [CA4, CA5, CA9]", as
     assertEquals((await stream.ask(remove("deleted")))["value"], btoa("v"));
     await store(stream, "short", "v", { ttl_ms: 1 });
     await stream.finish();
-    if (round === 0) await broker.restart();
-    else {
-      await broker.kill();
-      await broker.restart();
-    }
+    if (round > 0) await broker.kill();
+    await broker.restart();
   }
 });
 

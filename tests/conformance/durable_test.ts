@@ -4,14 +4,13 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
-import { connectTo } from "../support/dev_client.ts";
+import { connectTo, readTexts } from "../support/dev_client.ts";
 import { shardDirectoryName } from "@felix/storage";
 import { felixTaskIn } from "../support/felix_command.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { poll } from "../support/poll.ts";
-import { json, readJson } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
 
 const NAMES = { tenant_id: "t1", namespace: "default", stream: "events" };
@@ -43,14 +42,15 @@ async function readFrom(
   count: number,
 ): Promise<string[]> {
   await using subscription = await felix.stream("events").subscribe({ start });
-  const seen: string[] = [];
-  while (seen.length < count) {
-    for (const event of await subscription.readBatch(count - seen.length)) {
-      assertEquals(Number(event.offset), from + seen.length, "no gap and no duplicate");
-      seen.push(event.text());
-    }
-  }
-  return seen;
+  return await readTexts(subscription, from, count);
+}
+
+/** The response to a `subscribe` from `start`. */
+async function answerTo(connection: RawConnection, start: unknown) {
+  const stream = await connection.stream();
+  const answer = await stream.ask({ type: "subscribe", ...NAMES, start });
+  stream.cancel();
+  return answer;
 }
 
 test("acks and events carry offsets; history comes from the log [ST10, ST13]", async (broker) => {
@@ -62,16 +62,9 @@ test("acks and events carry offsets; history comes from the log [ST10, ST13]", a
   assertEquals(await broker.metric("felix_storage_unsynced_records"), 0);
   assert(await broker.metric("felix_storage_sync_total") > 0);
   await using connection = await RawConnection.connect(broker);
-  const ask = async (start: unknown) => {
-    const stream = await connection.stream();
-    await stream.send(json({ type: "subscribe", ...NAMES, start }));
-    const answer = readJson((await stream.frame())!);
-    stream.cancel();
-    return answer;
-  };
-  const { start_offset, live_offset } = await ask("earliest");
+  const { start_offset, live_offset } = await answerTo(connection, "earliest");
   assertEquals([start_offset, live_offset], [0, 1000]);
-  assertEquals(await ask({ offset: 1001 }), {
+  assertEquals(await answerTo(connection, { offset: 1001 }), {
     type: "subscribe_cursor_error",
     reason: "in_future",
     requested: 1001,
@@ -112,22 +105,12 @@ Deno.test("a subscription resumes by offset after a kill and a restart", async (
   await using felix = await connectTo(broker);
   await publishAll(felix, 0, 500);
   await using subscription = await felix.stream("events").subscribe({ start: "earliest" });
-  const seen: string[] = [];
-  const read = async (count: number) => {
-    while (seen.length < count) {
-      for (const event of await subscription.readBatch(count - seen.length)) {
-        assertEquals(Number(event.offset), seen.length, "no gap and no duplicate");
-        seen.push(event.text());
-      }
-    }
-  };
-  await read(50);
+  assertEquals(await readTexts(subscription, 0, 50), texts(0, 50));
   await broker.kill();
   await broker.restart();
   await using other = await connectTo(broker);
   await publishAll(other, 500, 600);
-  await read(600);
-  assertEquals(seen, texts(0, 600));
+  assertEquals(await readTexts(subscription, 50, 550), texts(50, 600));
 });
 
 Deno.test("retention advances the base offset, which `too_old` reports [ST11, ST12]", async () => {
@@ -141,10 +124,7 @@ Deno.test("retention advances the base offset, which `too_old` reports [ST11, ST
   await publishAll(felix, 0, 4000);
   await using connection = await RawConnection.connect(broker);
   const answer = await poll(async () => {
-    const stream = await connection.stream();
-    await stream.send(json({ type: "subscribe", ...NAMES, start: { offset: 2 } }));
-    const answer = readJson((await stream.frame())!);
-    stream.cancel();
+    const answer = await answerTo(connection, { offset: 2 });
     return answer["type"] === "subscribe_cursor_error" ? answer : null;
   }, { what: "retention" });
   assertEquals([answer["reason"], answer["requested"]], ["too_old", 2]);

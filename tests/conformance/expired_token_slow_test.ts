@@ -2,9 +2,7 @@
 // a failed call (spec/wire.md §3.3).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { connect } from "@felix/client";
-import type { ConnectOptions, FelixClient } from "@felix/client";
-import { routeTo } from "../support/dev_client.ts";
+import { connectTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { json, publish, readEvents, readJson, textOf } from "./frames.ts";
@@ -21,22 +19,10 @@ const PERMISSIONS = [
   "group.consume:group:t1/*/*/*",
 ];
 
-function connectWith(broker: DevBroker, token: ConnectOptions["token"]): Promise<FelixClient> {
-  const { broker: addresses, tenant, namespace } = broker;
-  return connect({
-    addresses,
-    tenant,
-    namespace,
-    token,
-    serverName: "localhost",
-    ...routeTo(broker),
-  });
-}
-
 Deno.test("an expired token ends publishes, reads, polls and watches", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const token = await broker.mintToken(PERMISSIONS, "p", ALMOST_OVER_SECONDS);
-  await using felix = await connectWith(broker, token);
+  await using felix = await connectTo(broker, { token });
   await felix.stream("events").publish("a");
   await felix.cache("sessions").put("a", "1");
   await using events = await felix.stream("events").subscribe({ start: "earliest" });
@@ -64,10 +50,11 @@ Deno.test("a client with a renewed token is unaffected by the expiry", async () 
   ];
   let asked = 0;
   let isNewer = false;
-  await using felix = await connectWith(broker, () => {
+  const token = () => {
     asked++;
     return Promise.resolve(tokens[isNewer ? 1 : 0]!);
-  });
+  };
+  await using felix = await connectTo(broker, { token });
   await using events = await felix.stream("events").subscribe({ start: "earliest" });
   const jobs: string[] = [];
   await using worker = felix.stream("events").group("g").consume((job) => {

@@ -181,9 +181,13 @@ export function readEvents({ flags, payload }: RawFrame): Events {
 }
 
 /** The object of a JSON frame. */
-export function readJson({ flags, payload }: RawFrame): Record<string, unknown> {
-  if (flags !== 0) throw new RangeError(`flags ${flags.toString(16)} on a JSON frame`);
-  return JSON.parse(decoder.decode(payload)) as Record<string, unknown>;
+export function readJson(frame: RawFrame): Record<string, unknown> {
+  return JSON.parse(jsonText(frame)) as Record<string, unknown>;
+}
+
+/** The request id of a response to a publish, binary or JSON. */
+export function requestIdOf(frame: RawFrame): number {
+  return frame.flags === 0 ? readJson(frame)["request_id"] as number : readAck(frame).requestId;
 }
 
 /** The text of a JSON frame, byte for byte. */

@@ -1,7 +1,7 @@
 // Consumer groups over the wire: responses, errors, permissions, and what survives a restart or
 // kill (spec/wire.md §4.7, spec/semantics.md §8, §12).
 
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { SharedTest } from "../support/one_broker.ts";
@@ -130,6 +130,7 @@ test("acks survive a kill [QU6]", async (broker) => {
 const pollsWait = own(async (broker) => {
   await using publisher = await RawConnection.connect(broker);
   const control = await publisher.stream();
+  const connections = () => broker.metric("felix_quic_connections");
   {
     await using gone = await RawConnection.connect(broker);
     const stream = await gone.stream();
@@ -141,13 +142,9 @@ const pollsWait = own(async (broker) => {
       request_id: 1,
     };
     await stream.send(json(request));
-    await poll(async () => (await metric(broker, "felix_quic_connections")) === 2, {
-      what: "two connections",
-    });
+    await poll(async () => await connections() === 2, { what: "two connections" });
   }
-  await poll(async () => (await metric(broker, "felix_quic_connections")) === 1, {
-    what: "the end of one",
-  });
+  await poll(async () => await connections() === 1, { what: "the end of one" });
   await publish(control, "a");
   assertEquals(await ask(control, "poll"), "0=a#1");
   const waiting = ask(control, "poll", { wait_ms: 20_000 });
@@ -157,7 +154,7 @@ const pollsWait = own(async (broker) => {
   const longPoll = ask(half, "poll", { wait_ms: 30_000 });
   await half.finish();
   assertEquals(await longPoll, "", "a poll on a half-closed stream returns at once");
-  assertEquals(await metric(broker, "felix_group_in_flight"), 2);
+  assertEquals(await broker.metric("felix_group_in_flight"), 2);
 });
 
 test("a stopping broker answers pending polls", async (broker) => {
@@ -258,10 +255,3 @@ test("without storage there are no groups [QU52]", async (broker) => {
   const answer = await stream.ask({ type: "group_describe", ...scope, request_id: 1 });
   assertEquals(answer, { type: "unsupported", request_type: "group_describe", request_id: 1 });
 }, false);
-
-async function metric(broker: DevBroker, name: string): Promise<number> {
-  const { text } = await broker.page("/metrics");
-  const line = text.split("\n").find((each) => each.startsWith(`${name} `));
-  assertStringIncludes(line ?? "", name);
-  return Number(line!.split(" ")[1]);
-}

@@ -3,14 +3,20 @@
 // kill.
 
 import { assert, assertEquals } from "@std/assert";
-import { connect } from "@felix/client";
-import { routeTo } from "../support/dev_client.ts";
+import { connectTo } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { SharedTest } from "../support/one_broker.ts";
 import { DevBroker } from "../support/servers.ts";
-import { concat, json, type Publish, publish, type RawFrame, readAck, readJson } from "./frames.ts";
-import { FULL_OFFER, NO_OFFER, type Offer, RawConnection, type RawStream } from "./raw_client.ts";
+import { concat, json, type Publish, publish, readAck, requestIdOf } from "./frames.ts";
+import {
+  FULL_OFFER,
+  NO_OFFER,
+  type Offer,
+  offerWithout,
+  RawConnection,
+  type RawStream,
+} from "./raw_client.ts";
 
 const IDEMPOTENT_PRODUCER = 0x0200;
 const SEQUENCE_REUSED = 0x4000;
@@ -103,10 +109,8 @@ function scenarios(durable: boolean): SharedTest {
     const both = [await stream.message(), await stream.message()];
     assertEquals(both.map(({ offset }) => offset), durable ? [72, 72] : [undefined, undefined]);
     assertEquals(await world.send(8, 0, ["after"]), at(73));
-    const { events } = await world.connection.subscribe({
-      start: "earliest",
-      namespace: world.namespace,
-    });
+    const { connection, namespace } = world;
+    const { events } = await connection.subscribe({ start: "earliest", namespace });
     assertEquals((await events.events(74)).length, 74);
     events.cancel();
   });
@@ -133,8 +137,7 @@ const randomIds = connected(async ({ connection }) => {
 });
 
 const reusedSequences = connected(async (world) => {
-  const { client_features = 0, ...rest } = FULL_OFFER;
-  await world.open({ ...rest, client_features: (client_features & ~SEQUENCE_REUSED) >>> 0 });
+  await world.open(offerWithout(SEQUENCE_REUSED));
   assertEquals(await world.send(7, 0, ["a"]), ok(0));
   assertEquals(await world.send(7, 1, ["b"]), ok(1));
   assertEquals(await world.send(7, 0, ["other"]), ok(0));
@@ -149,39 +152,20 @@ const refusals = connected(async (world) => {
 
 const notWritten = connected(async (world) => {
   const stream = await world.open();
+  const producer = { id: 7n, sequence: 0n };
+  const invalid = { type: "publish_error", code: "invalid_request", retry: "fatal" };
+  const notFound = { type: "publish_error", code: "not_found", retry: "retry_after" };
+  const batch = { type: "publish_idempotent", ...world.names, producer_id: 7, sequence: 0 };
   const answers: [Uint8Array, Record<string, unknown>][] = [
-    [
-      world.publish({ payloads: [], requestId: 1, ackMode: 2, producer: { id: 7n, sequence: 0n } }),
-      { type: "publish_error", code: "invalid_request", retry: "fatal" },
-    ],
-    [
-      world.publish({
-        stream: "nowhere",
-        payloads: ["a"],
-        requestId: 2,
-        producer: { id: 7n, sequence: 0n },
-      }),
-      { type: "publish_error", code: "not_found", retry: "retry_after" },
-    ],
-    [
-      json({
-        type: "publish_idempotent",
-        ...world.names,
-        payloads: ["YQ=="],
-        shard: 9,
-        request_id: 3,
-        producer_id: 7,
-        sequence: 0,
-      }),
-      { type: "publish_error", code: "invalid_request", retry: "fatal" },
-    ],
+    [world.publish({ payloads: [], requestId: 1, ackMode: 2, producer }), invalid],
+    [world.publish({ stream: "nowhere", payloads: ["a"], requestId: 2, producer }), notFound],
+    [json({ ...batch, payloads: ["YQ=="], shard: 9, request_id: 3 }), invalid],
   ];
   for (const [frame, expected] of answers) {
     await stream.send(frame);
     const { request_id: _, message: __, ...answer } = await stream.message();
     assertEquals(answer, expected);
   }
-  const producer = { id: 7n, sequence: 0n };
   await stream.send(world.publish({ tenant: "t2", payloads: ["a"], requestId: 4, producer }));
   const { ok: isOk, requestId, message } = readAck(await stream.frame());
   assertEquals([isOk, requestId, message], [false, 4, "forbidden"]);
@@ -194,37 +178,29 @@ const keepsOrder = connected(async (world) => {
   const COUNT = 400;
   const frames = Array.from({ length: COUNT }, (_, at) => {
     const requestId = at + 1;
-    const sequence = BigInt(Math.floor(at / 4));
+    const producer = { id: 5n, sequence: BigInt(Math.floor(at / 4)) };
     switch (at % 4) {
       case 0:
-        return world.publish({ payloads: [`i${at}`], requestId, producer: { id: 5n, sequence } });
+        return world.publish({ payloads: [`i${at}`], requestId, producer });
       case 1:
         return world.publish({ payloads: [`p${at}`], requestId });
       case 2:
-        return world.publish({
-          payloads: [`i${at - 2}`],
-          requestId,
-          producer: { id: 5n, sequence },
-        });
+        return world.publish({ payloads: [`i${at - 2}`], requestId, producer });
       default:
         return world.publish({ payloads: ["x"], requestId, producer: { id: 6n, sequence: 9n } });
     }
   });
-  const idOf = (frame: RawFrame) =>
-    frame.flags === 0 ? Number(readJson(frame)["request_id"]) : readAck(frame).requestId;
   const reading = (async () => {
     const ids: number[] = [];
-    while (ids.length < COUNT) ids.push(idOf(await stream.frame()));
+    while (ids.length < COUNT) ids.push(requestIdOf(await stream.frame()));
     return ids;
   })();
   for (let from = 0; from < COUNT; from += 50) {
     await stream.send(concat(...frames.slice(from, from + 50)));
   }
   assertEquals(await reading, frames.map((_, at) => at + 1));
-  const { events } = await world.connection.subscribe({
-    start: "earliest",
-    namespace: world.namespace,
-  });
+  const { connection, namespace } = world;
+  const { events } = await connection.subscribe({ start: "earliest", namespace });
   assertEquals((await events.events(COUNT / 2)).length, COUNT / 2);
   events.cancel();
 });
@@ -251,8 +227,7 @@ Deno.test("an idempotent publish is acked after its write, even with acks on enq
   });
   await using connection = await RawConnection.connect(broker);
   const world = new World(connection);
-  const { client_features = 0, ...rest } = FULL_OFFER;
-  await world.open({ ...rest, client_features: (client_features & ~0x0008_0000) >>> 0 });
+  await world.open(offerWithout(0x0008_0000));
   assertEquals(await world.send(7, 0, ["a"]), ok(0));
   assertEquals(await world.send(7, 2, ["c"]), refused({ sequence_gap: { expected: 1 } }));
 });
@@ -284,18 +259,11 @@ Deno.test("a producer writes each record once across restarts and kills", async 
   const port = await freeUdpPort();
   const env = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env, port });
-  const { broker: addresses, tenant, namespace, token } = broker;
   const options = {
-    addresses,
-    tenant,
-    namespace,
-    token,
-    serverName: "localhost",
-    ...routeTo(broker),
     requestTimeoutMs: 60_000,
     reconnect: { attempts: 1000, backoffMs: 20, maxBackoffMs: 100 },
   };
-  await using felix = await connect(options);
+  await using felix = await connectTo(broker, options);
   await using producer = await felix.stream("events").producer();
   const text = (at: number) => `record ${at} ${"x".repeat(at % 300)}`;
   let stopped = false;
@@ -315,7 +283,7 @@ Deno.test("a producer writes each record once across restarts and kills", async 
   }
   await stopping;
   assertEquals(offsets, offsets.map((_, at) => BigInt(at)));
-  await using other = await connect(options);
+  await using other = await connectTo(broker, options);
   await using subscription = await other.stream("events").subscribe({ start: "earliest" });
   const seen: string[] = [];
   while (seen.length < offsets.length) {

@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
-import { done, fails, felixIn } from "../support/felix_command.ts";
+import { done, fails, felixAt } from "../support/felix_command.ts";
 import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
@@ -16,14 +16,6 @@ type Json = Record<string, unknown>;
 const SHARD = { type: "shard_inspect", tenant_id: "t1", kind: "stream", shard: 0, request_id: 1 };
 const LIST = { type: "subscriptions_list", request_id: 2 };
 const STATS = { type: "deno.broker_stats", request_id: 3 };
-
-const felixAt = (broker: DevBroker) =>
-  felixIn(broker.state, {
-    FELIX_BROKERS: broker.broker,
-    FELIX_AUTH_TENANT: broker.tenant,
-    FELIX_AUTH_TOKEN_FILE: `${broker.state}/token`,
-    FELIX_CA_FILE: broker.caFile,
-  });
 
 async function shards(broker: DevBroker, namespace: string): Promise<void> {
   await using connection = await RawConnection.connect(broker);

@@ -1,23 +1,16 @@
 // Timeouts, progress, events, back-offs, batches and bounded schedules on a real broker
 // (spec/jobs.md §3, §4, §9).
 
-import type { Job, QueueHandle } from "@felix/client";
+import type { Job } from "@felix/client";
 import { InvalidArgumentError, JobError, NotFoundError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { connectTo } from "../support/dev_client.ts";
+import { onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
-import type { DevBroker } from "../support/servers.ts";
 
 const HOUR_MS = 3_600_000;
 const SOON = { timeoutMs: 60_000 };
 const YEAR = { baseMs: 4_000_000_000 };
-
-const onQueue =
-  (test: (queue: QueueHandle) => Promise<void>) => async (broker: DevBroker, namespace: string) => {
-    await using client = await connectTo(broker, { namespace });
-    await test(client.queue("events"));
-  };
 
 const aborted = ({ signal }: Job) =>
   new Promise((resolve) => signal.addEventListener("abort", () => resolve(signal.reason.code)));

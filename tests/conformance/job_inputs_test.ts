@@ -4,15 +4,14 @@ import type { JobOptions, JobSchema, QueueHandle } from "@felix/client";
 import { InvalidArgumentError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { z } from "zod";
-import { connectTo } from "../support/dev_client.ts";
+import { connectTo, withClient } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { RawConnection } from "./raw_client.ts";
 
 const WAIT = { timeoutMs: 30_000 };
 
 testsOnOneBroker("job inputs", { durable: true }, {
-  "an integer id or key equals its decimal string": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "an integer id or key equals its decimal string": withClient(async (client) => {
     const queue = client.queue("events");
     assertEquals((await queue.add("a", { id: 42, key: 0 })).id, "42");
     const again = await queue.addMany([{ data: "b", id: "42" }, { data: "c", id: 42n }]);
@@ -23,17 +22,16 @@ testsOnOneBroker("job inputs", { durable: true }, {
     for (const id of [NaN, 0.5, 2 ** 53]) {
       await assertRejects(() => queue.add("e", { id }), InvalidArgumentError, "safe integer");
     }
-  },
+  }),
 
-  "a negative delay is due at once": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "a negative delay is due at once": withClient(async (client) => {
     const queue = client.queue("events");
     assertEquals((await (await queue.add(1, { delayMs: -3.5 })).info())?.state, "waiting");
     assertEquals((await client.stream("events").publish("2", { delayMs: -1 })).offset, 1n);
     const replacing = await queue.add(3, { id: "x", delayMs: -1, replace: true });
     await using _worker = queue.work(({ data }) => data);
     assertEquals(await replacing.result(WAIT), 3);
-  },
+  }),
 
   "AWS cron syntax is refused by client and broker": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
@@ -53,8 +51,7 @@ testsOnOneBroker("job inputs", { durable: true }, {
     }
   },
 
-  "data that fails the schema once it is stored is refused": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "data that fails the schema once it is stored is refused": withClient(async (client) => {
     const rows: [z.ZodType, unknown][] = [
       [z.object({ at: z.date() }), { at: new Date(0) }],
       [z.set(z.string()), new Set(["a"])],
@@ -67,7 +64,7 @@ testsOnOneBroker("job inputs", { durable: true }, {
       await assertRejects(schedule, InvalidArgumentError, "after encoding");
     }
     assertEquals((await client.queue("events").counts()).waiting, 0);
-  },
+  }),
 
   "add takes the schema's input, and the handler gets its output": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
@@ -87,8 +84,7 @@ testsOnOneBroker("job inputs", { durable: true }, {
     const _id = (options: JobOptions): string | undefined => options.id;
   },
 
-  "a validator that throws in the worker is a failed attempt": async (broker, namespace) => {
-    await using client = await connectTo(broker, { namespace });
+  "a validator that throws in the worker is a failed attempt": withClient(async (client) => {
     let calls = 0;
     const validate = (value: unknown) => {
       if (++calls === 1) throw new Error("the database is down");
@@ -99,5 +95,5 @@ testsOnOneBroker("job inputs", { durable: true }, {
     const queue = client.queue("events", { schema });
     await using _worker = queue.work(({ attempts }) => attempts, { retry: { baseMs: 1 } });
     assertEquals(await job.result(WAIT), 3);
-  },
+  }),
 });

@@ -1,23 +1,15 @@
 // The life of a job through this repository's client: reserves, deploys, errors, references and
 // retention (docs/queues.md).
 
-import type { FelixClient, QueueHandle } from "@felix/client";
+import type { QueueHandle } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { connectTo } from "../support/dev_client.ts";
+import { onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
-import type { DevBroker } from "../support/servers.ts";
 
 const DAY_MS = 86_400_000;
 const WAIT = { timeoutMs: 60_000 };
-
-const onQueue =
-  (test: (queue: QueueHandle, client: FelixClient) => Promise<void>) =>
-  async (broker: DevBroker, namespace: string) => {
-    await using client = await connectTo(broker, { namespace });
-    await test(client.queue("events"), client);
-  };
 
 const codeOf = async (call: () => Promise<unknown>) => (await assertRejects(call, FelixError)).code;
 const numbers = (length: number) => Array.from({ length }, (_, data) => ({ data }));

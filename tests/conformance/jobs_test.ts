@@ -4,11 +4,10 @@
 import { FelixError } from "@felix/client/errors";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
-import { done, fails, felixIn } from "../support/felix_command.ts";
+import { done, fails, felixAt } from "../support/felix_command.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 import { BaselineClient } from "./baseline_client.ts";
 
 Deno.test("group_configure makes claims survive a restart", async () => {
@@ -106,9 +105,7 @@ Deno.test("retention waits for unfinished jobs, and a full queue refuses more", 
 
 testWithPermissions("the felix job, queue and schedule commands work", async () => {
   await using broker = await DevBroker.start({ durable: true });
-  await using folder = await temporaryFolder();
-  await Deno.symlink(broker.state, `${folder.path}/.felix`);
-  const felix = felixIn(folder.path);
+  const felix = felixAt(broker);
   const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
 
   assertEquals(await done(felix, 'job add events {"n":1} --attempts 1'), "0@0\n");

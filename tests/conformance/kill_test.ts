@@ -4,7 +4,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
-import { connectTo } from "../support/dev_client.ts";
+import { connectTo, readTexts } from "../support/dev_client.ts";
 import { testVariable } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -45,14 +45,7 @@ async function load(felix: FelixClient, round: number, acked: Map<number, string
 async function readAll(felix: FelixClient, from: number, until: number): Promise<string[]> {
   if (from === until) return [];
   await using subscription = await felix.stream("events").subscribe({ start: BigInt(from) });
-  const seen: string[] = [];
-  while (from + seen.length < until) {
-    for (const event of await subscription.readBatch(until - from - seen.length)) {
-      assertEquals(Number(event.offset), from + seen.length);
-      seen.push(event.text());
-    }
-  }
-  return seen;
+  return await readTexts(subscription, from, until - from);
 }
 
 Deno.test("a broker killed at random moments loses no acknowledged record", async () => {

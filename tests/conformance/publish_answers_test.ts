@@ -5,8 +5,8 @@ import { assertEquals } from "@std/assert";
 import type { DevBroker } from "../support/servers.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { SharedTest } from "../support/one_broker.ts";
-import { concat, publish, readAck, readJson } from "./frames.ts";
-import type { Publish, RawFrame } from "./frames.ts";
+import { concat, publish, requestIdOf } from "./frames.ts";
+import type { Publish } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 import type { Offer } from "./raw_client.ts";
 
@@ -14,9 +14,6 @@ const ON_COMPLETION = 0x40;
 const ACK_DURABILITY = 0x100;
 const PIPELINE = 0x8000;
 const AS_THEY_COME: Offer = { ...FULL_OFFER, client_features_hi: 0x0f | ON_COMPLETION };
-
-const idOf = (frame: RawFrame) =>
-  frame.flags === 0 ? readJson(frame)["request_id"] : readAck(frame).requestId;
 
 /** Sends `publishes` together, numbered from 1; returns the ids in response order. */
 async function answered(
@@ -31,7 +28,7 @@ async function answered(
   );
   await stream.send(concat(...frames));
   const ids: unknown[] = [];
-  while (ids.length < publishes.length) ids.push(idOf(await stream.frame()));
+  while (ids.length < publishes.length) ids.push(requestIdOf(await stream.frame()));
   return ids;
 }
 

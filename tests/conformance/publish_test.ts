@@ -3,15 +3,11 @@
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
-import { concat, json, publish, type RawFrame, readAck, readJson, textOf } from "./frames.ts";
+import { concat, json, publish, readAck, requestIdOf, textOf } from "./frames.ts";
 import { RawConnection, type RawStream } from "./raw_client.ts";
 
 const names = { tenant_id: "t1", namespace: "default" };
 const WITHOUT_WINDOW = { client_flags: 0x1fff, client_features: 0x0800 };
-
-function requestIdOf(frame: RawFrame): number {
-  return frame.flags === 0 ? Number(readJson(frame)["request_id"]) : readAck(frame).requestId;
-}
 
 /** Builds a publish frame whose kind depends on `requestId`: binary, JSON, batch or refused. */
 function mixed(requestId: number): Uint8Array {

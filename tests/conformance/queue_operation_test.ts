@@ -3,11 +3,10 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
-import { done, fails, felixIn } from "../support/felix_command.ts";
+import { done, fails, felixAt } from "../support/felix_command.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
-import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const NONE = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
 const HOUR_MS = 3_600_000;
@@ -113,9 +112,7 @@ Deno.test("finished jobs count in felix_queue_unlimited_bytes only without reten
 
 testWithPermissions("the CLI lists, drains and promotes jobs, and shows job details", async () => {
   await using broker = await DevBroker.start({ durable: true });
-  await using folder = await temporaryFolder();
-  await Deno.symlink(broker.state, `${folder.path}/.felix`);
-  const felix = felixIn(folder.path);
+  const felix = felixAt(broker);
   const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
 
   for (const id of ["a", "b"]) await done(felix, `job add events 1 --id ${id}`);
@@ -164,9 +161,7 @@ testWithPermissions("the CLI lists, drains and promotes jobs, and shows job deta
 
 testWithPermissions("felix shows steps and parked jobs, and cancels an active job", async () => {
   await using broker = await DevBroker.start({ durable: true });
-  await using folder = await temporaryFolder();
-  await Deno.symlink(broker.state, `${folder.path}/.felix`);
-  const felix = felixIn(folder.path);
+  const felix = felixAt(broker);
   const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
   await using client = await connectTo(broker);
   const [queue, parts] = [client.queue("events"), client.queue("wide")];

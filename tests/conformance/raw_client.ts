@@ -31,6 +31,11 @@ export const FULL_OFFER: Offer = {
   client_features_hi: 0x0f,
 };
 
+/** `FULL_OFFER` without these bits of `client_features`. */
+export function offerWithout(features: number): Offer {
+  return { ...FULL_OFFER, client_features: (FULL_OFFER.client_features! & ~features) >>> 0 };
+}
+
 /** The empty offer of a client that predates capability negotiation. */
 export const NO_OFFER: Offer = {};
 

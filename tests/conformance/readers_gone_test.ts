@@ -37,14 +37,10 @@ async function nextEvent(events: FrameStream): Promise<[frame: RawFrame, empty: 
   }
 }
 
-function broker(env: Record<string, string> = {}): Promise<DevBroker> {
-  return DevBroker.start({ durable: true, env });
-}
-
 Deno.test({
   name: "on an idle stream, the broker releases departed readers and keeps live ones",
   fn: async () => {
-    await using dev = await broker();
+    await using dev = await DevBroker.start({ durable: true });
     await using connection = await RawConnection.connect(dev);
     const waiting = {
       events: (await connection.subscribe()).events,
@@ -76,7 +72,8 @@ Deno.test({
 });
 
 Deno.test("abandoned subscriptions are released when a connection hits its limit", async () => {
-  await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
+  const env = { FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" };
+  await using dev = await DevBroker.start({ durable: true, env });
   await using connection = await RawConnection.connect(dev);
   for (let n = 0; n < 5; n++) {
     stop((await connection.subscribe()).events);

@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
-import { FULL_OFFER, RawConnection } from "./raw_client.ts";
+import { offerWithout, RawConnection } from "./raw_client.ts";
 
 const REDIRECT = 0x2;
 const NAMES = { tenant_id: "t1", namespace: "default" };
@@ -30,11 +30,7 @@ Deno.test("a request to a non-leader is redirected to the shard's leader", async
   const other = owners.find(({ addr }) => !addr.endsWith(`:${broker.port}`));
   assert(other !== undefined, "both brokers have shards");
   const { shard, node_id, addr } = other;
-  const { client_features = 0, ...rest } = FULL_OFFER;
-  const plain = await connection.stream({
-    ...rest,
-    client_features: (client_features & ~REDIRECT) >>> 0,
-  });
+  const plain = await connection.stream(offerWithout(REDIRECT));
   for (const request of REQUESTS) {
     const asked = { ...request, ...NAMES, stream: "wide", shard, request_id: 2 };
     assertEquals(await stream.ask(asked), { type: "not_leader", node_id, addr, generation: 0 });

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { SharedTest } from "../support/one_broker.ts";
 import { json, jsonText, publish, readEvents, readJson, textOf } from "./frames.ts";
-import { FULL_OFFER, RawConnection } from "./raw_client.ts";
+import { FULL_OFFER, offerWithout, RawConnection } from "./raw_client.ts";
 import type { FrameStream, Offer } from "./raw_client.ts";
 
 const SUBSCRIBE_END = 0x80;
@@ -85,9 +85,7 @@ const fromDisk = connected(async ({ subscribe, publish }) => {
 
 /** A slow subscriber with an end offset gets `subscription_lagged` without negotiating it. */
 const tooSlow = connected(async ({ subscribe, publish }) => {
-  const { client_features = 0, ...rest } = FULL_OFFER;
-  const offer = { ...rest, client_features: (client_features & ~SUBSCRIPTION_LAGGED) >>> 0 };
-  const events = await subscribe(0, 1000, offer);
+  const events = await subscribe(0, 1000, offerWithout(SUBSCRIPTION_LAGGED));
   const record = "x".repeat(1 << 20);
   for (let at = 0; at < 40; at++) await publish(record);
   const frames = await events.rest();

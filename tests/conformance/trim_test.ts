@@ -54,18 +54,9 @@ Deno.test("a refused or no-op trim appends nothing to the log", async () => {
   await using client = await BaselineClient.connect(broker);
   await client.publish(["a", ""], ["b", ""]);
   const trim = { before: 1, expected_offset: 2 };
-  const { port, ca, tenant, namespace, transport } = broker;
   const answers = { publish: "publish_error forbidden", trim: "trim_ok" };
   for (const [right, answer] of Object.entries(answers)) {
-    const token = await broker.mintToken([`stream.${right}:stream:t1/*/*`]);
-    await using other = await BaselineClient.connect({
-      port,
-      ca,
-      tenant,
-      namespace,
-      token,
-      transport,
-    });
+    await using other = await BaselineClient.connectWith(broker, `stream.${right}:stream:t1/*/*`);
     assertEquals(await other.refusal("trim_before", trim), answer);
     assertEquals((await other.ask("topology")).type, "topology_view", "the stream continues");
   }

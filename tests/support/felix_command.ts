@@ -7,6 +7,7 @@ import { dirname, resolve } from "@std/path";
 import type { CommandHost } from "../../client/cli/host.ts";
 import { runCommand } from "../../client/cli/run_command.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
+import type { DevBroker } from "./servers.ts";
 
 export interface Outcome {
   readonly code: number;
@@ -59,6 +60,16 @@ export function felixIn(directory: string, env: Readonly<Record<string, string>>
     const code = await runCommand(host, line.split(" "));
     return { code, out, err };
   };
+}
+
+/** Runs the command in this process, with environment variables that select `broker`. */
+export function felixAt({ state, broker, tenant, token, caFile }: DevBroker): Felix {
+  return felixIn(state, {
+    FELIX_BROKERS: broker,
+    FELIX_AUTH_TENANT: tenant,
+    FELIX_AUTH_TOKEN: token,
+    FELIX_CA_FILE: caFile,
+  });
 }
 
 /** `deno task felix`, called from `directory`. */

@@ -11,13 +11,11 @@ import {
   type NewRecord,
   RecordKind,
   type SegmentLog,
-  SimulatedCrash,
   SimulatedDisk,
-  StorageError,
 } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { KEY, logsOf } from "./simulated_log.ts";
+import { KEY, logsOf, untilPowerLoss } from "./simulated_log.ts";
 
 const { openLog, openStore } = logsOf(200);
 const LOST = { names: "lost", data: "lost" } as const;
@@ -75,7 +73,7 @@ async function check(log: SegmentLog): Promise<void> {
 /** Runs a scenario until its end or a power loss; returns the end of the acknowledged records. */
 async function run(disk: SimulatedDisk, steps: Step[]): Promise<number> {
   let promised = 0;
-  try {
+  await untilPowerLoss(disk, async () => {
     const log = await openLog(disk);
     for (const step of steps) {
       await step(log);
@@ -83,10 +81,7 @@ async function run(disk: SimulatedDisk, steps: Step[]): Promise<number> {
       await check(log);
     }
     await log.close();
-  } catch (error) {
-    const went = error instanceof SimulatedCrash || error instanceof StorageError;
-    assert(disk.crashed && went, String(error));
-  }
+  });
   return promised;
 }
 

@@ -2,18 +2,11 @@
 // every operation of the recovery. Nothing acknowledged is lost, nothing is invented, and a second
 // opening changes nothing (storage/README.md S3, S4, S5).
 
-import { assert, assertEquals } from "@std/assert";
-import {
-  type NewRecord,
-  RecordKind,
-  type SegmentLog,
-  SimulatedCrash,
-  type SimulatedDisk,
-  StorageError,
-} from "@felix/storage";
+import { assertEquals } from "@std/assert";
+import { type NewRecord, RecordKind, type SegmentLog, type SimulatedDisk } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { History, readAll } from "./history.ts";
-import { everyByte, logsOf } from "./simulated_log.ts";
+import { everyByte, logsOf, untilPowerLoss } from "./simulated_log.ts";
 
 const { openLog } = logsOf(160);
 
@@ -139,14 +132,11 @@ const SCENARIOS: Record<string, Step[]> = {
 
 /** Runs a scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk, steps: Step[], history: History): Promise<void> {
-  try {
+  await untilPowerLoss(disk, async () => {
     const log = await openLog(disk);
     for (const step of steps) await step(log, history);
     await log.close();
-  } catch (error) {
-    assert(disk.crashed, String(error));
-    assert(error instanceof SimulatedCrash || error instanceof StorageError, String(error));
-  }
+  });
 }
 
 /** Recovers, checks the log against the history, reopens it, and writes again. */

@@ -3,17 +3,10 @@
 // §11, §20 I19). The history matches the generation start records, and no promise regresses.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import {
-  LogStore,
-  RecordKind,
-  type SegmentLog,
-  SimulatedCrash,
-  SimulatedDisk,
-  StorageError,
-} from "@felix/storage";
+import { LogStore, RecordKind, type SegmentLog, SimulatedDisk, StorageError } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { everyByte, KEY, logsOf } from "./simulated_log.ts";
+import { everyByte, KEY, logsOf, untilPowerLoss } from "./simulated_log.ts";
 
 const { openLog, openStore } = logsOf(200);
 
@@ -123,17 +116,14 @@ const SCENARIOS: Record<string, Step[]> = {
 
 /** Runs a scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk, steps: Step[], promised: Promised): Promise<void> {
-  try {
+  await untilPowerLoss(disk, async () => {
     const log = await openLog(disk);
     for (const step of steps) {
       await step(log, promised);
       await check(log, promised, false);
     }
     await log.close();
-  } catch (error) {
-    const went = error instanceof SimulatedCrash || error instanceof StorageError;
-    assert(disk.crashed && went, String(error));
-  }
+  });
 }
 
 /** Checks the history against the records, and the persisted state against `promised`. */

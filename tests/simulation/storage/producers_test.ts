@@ -8,13 +8,11 @@ import {
   ProducerTable,
   RecordKind,
   type SegmentLog,
-  SimulatedCrash,
   SimulatedDisk,
-  StorageError,
 } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { everyByte, KEY, logsOf } from "./simulated_log.ts";
+import { everyByte, KEY, logsOf, untilPowerLoss } from "./simulated_log.ts";
 
 const { openLog, openStore } = logsOf(250);
 
@@ -84,17 +82,14 @@ const SCENARIOS: Record<string, Step[]> = {
 
 /** Runs a scenario until its end or a power loss. */
 async function run(disk: SimulatedDisk, steps: Step[]): Promise<void> {
-  try {
+  await untilPowerLoss(disk, async () => {
     const log = await openLog(disk);
     for (const step of steps) {
       await step(log);
       await check(log);
     }
     await log.close();
-  } catch (error) {
-    const went = error instanceof SimulatedCrash || error instanceof StorageError;
-    assert(disk.crashed && went, String(error));
-  }
+  });
 }
 
 /** Checks the producer state against a replay of the records. */

@@ -3,10 +3,10 @@
 // §2.1).
 
 import { assert, assertEquals } from "@std/assert";
-import { SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
+import { SimulatedDisk } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { KEY, logsOf } from "./simulated_log.ts";
+import { KEY, logsOf, untilPowerLoss } from "./simulated_log.ts";
 
 const { openStore } = logsOf(160);
 const RECORDS = 12;
@@ -16,7 +16,7 @@ type Stage = "filled" | "asked" | "removed" | "";
 
 async function live(disk: SimulatedDisk): Promise<Stage> {
   let stage: Stage = "";
-  try {
+  await untilPowerLoss(disk, async () => {
     const store = await openStore(disk);
     const log = await store.openLog("streams", KEY);
     for (let at = 0; at < RECORDS; at++) await log.append([{ payload: new Uint8Array([at]) }]);
@@ -26,10 +26,7 @@ async function live(disk: SimulatedDisk): Promise<Stage> {
     await store.removeLog("streams", KEY);
     stage = "removed";
     await store.close();
-  } catch (error) {
-    const went = error instanceof SimulatedCrash || error instanceof StorageError;
-    assert(disk.crashed && went, String(error));
-  }
+  });
   return stage;
 }
 

@@ -2,10 +2,10 @@
 // records survive a power loss after every operation, and records still in use are never removed.
 
 import { assert, assertEquals } from "@std/assert";
-import { type SegmentLog, SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
+import { type SegmentLog, SimulatedDisk, StorageError } from "@felix/storage";
 import { everyCrash } from "../crash_points.ts";
 import { readAll } from "./history.ts";
-import { KEY, logsOf } from "./simulated_log.ts";
+import { KEY, logsOf, untilPowerLoss } from "./simulated_log.ts";
 
 const { openStore, openLog } = logsOf(1 << 20);
 const RECORDS = 30;
@@ -28,16 +28,13 @@ Deno.test("a crash while retention shortens a segment keeps its newest records",
   const { states } = await everyCrash({
     async live(disk) {
       let isFilled = false;
-      try {
+      await untilPowerLoss(disk, async () => {
         const log = await openLog(disk);
         await fill(log);
         isFilled = true;
         await log.retain(POLICY, 0);
         assert(log.bytes <= POLICY.maxBytes);
-      } catch (error) {
-        const went = error instanceof SimulatedCrash || error instanceof StorageError;
-        assert(disk.crashed && went, String(error));
-      }
+      });
       return isFilled;
     },
     recover: (disk) => openLog(disk),

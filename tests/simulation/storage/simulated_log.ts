@@ -1,7 +1,9 @@
 // One log of a store on a simulated disk, which a simulation can reopen. Its clock advances by a
 // microsecond on each read.
 
-import { type LogSettings, LogStore, type SegmentLog, type SimulatedDisk } from "@felix/storage";
+import { assert } from "@std/assert";
+import { LogStore, SimulatedCrash, StorageError } from "@felix/storage";
+import type { LogSettings, SegmentLog, SimulatedDisk } from "@felix/storage";
 
 /** Key of the log in every storage simulation. */
 export const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
@@ -35,3 +37,16 @@ export function logsOf(segmentBytes: number) {
 /** Every file of a disk, as its path and its bytes in hex. */
 export const everyByte = (disk: SimulatedDisk) =>
   disk.paths().map((path) => `${path} ${disk.bytes(path).toHex()}`);
+
+/** Runs `scenario` until its end or a power loss; any other failure fails the test. */
+export async function untilPowerLoss(
+  disk: SimulatedDisk,
+  scenario: () => Promise<void>,
+): Promise<void> {
+  try {
+    await scenario();
+  } catch (error) {
+    const isDiskError = error instanceof SimulatedCrash || error instanceof StorageError;
+    assert(disk.crashed && isDiskError, String(error));
+  }
+}
