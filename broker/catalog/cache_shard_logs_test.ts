@@ -1,12 +1,12 @@
 // How the logs of a cache shard behave while this broker becomes its leader.
 
 import { assertEquals } from "@std/assert";
-import { localCommitter, LogStore, SimulatedDisk, Throttle, ValueMemory } from "@felix/storage";
+import { localCommitter, Throttle, ValueMemory } from "@felix/storage";
+import { simulatedStore } from "../../tests/support/simulated_store.ts";
 import { CacheShardLogs } from "./cache_shard_logs.ts";
 
 Deno.test("a cache is not served until a new generation's start record is applied", async () => {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const store = await simulatedStore();
   const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
   const throttle = new Throttle(0, () => 0, () => Promise.resolve());
   const logs = {

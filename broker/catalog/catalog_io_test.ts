@@ -21,32 +21,15 @@ tenants:
 `;
 
 Deno.test("a parsed catalog lists its tenants, streams and caches, with defaults filled in", () => {
+  const scope = { tenant: "t1", namespace: "default" };
+  const inMemory = { ...scope, durable: false, retention: {} };
   assertEquals(parseCatalog(YAML), {
     tenants: ["t1", "t2"],
     streams: [
-      {
-        tenant: "t1",
-        namespace: "default",
-        stream: "events",
-        shards: 1,
-        routing: "modulo",
-        durable: false,
-        retention: {},
-      },
-      {
-        tenant: "t1",
-        namespace: "default",
-        stream: "wide",
-        shards: 8,
-        routing: "jump_hash",
-        durable: false,
-        retention: {},
-      },
+      { ...inMemory, stream: "events", shards: 1, routing: "modulo" },
+      { ...inMemory, stream: "wide", shards: 8, routing: "jump_hash" },
     ],
-    caches: [
-      { tenant: "t1", namespace: "default", cache: "sessions", shards: 1 },
-      { tenant: "t1", namespace: "default", cache: "events", shards: 4 },
-    ],
+    caches: [{ ...scope, cache: "sessions", shards: 1 }, { ...scope, cache: "events", shards: 4 }],
   });
   assertEquals(parseCatalog("").tenants, []);
   assertEquals(parseCatalog("tenants:").tenants, []);
@@ -266,33 +249,17 @@ tenants: [{ id: t1, namespaces: [{ name: ns,
   assertEquals([open(), store.logs.length], [[false, false], 1]);
   here.clear();
   here.add("events/1").add("sessions/0");
+  const place = (kind: "stream" | "cache", name: string, shard: number) =>
+    catalog.shards.place({ kind, tenant: "t1", namespace: "ns", name, shard });
   for (const shard of [0, 1]) {
-    await catalog.shards.place({
-      kind: "stream",
-      tenant: "t1",
-      namespace: "ns",
-      name: "events",
-      shard,
-    });
-    await catalog.shards.place({
-      kind: "cache",
-      tenant: "t1",
-      namespace: "ns",
-      name: "sessions",
-      shard,
-    });
+    await place("stream", "events", shard);
+    await place("cache", "sessions", shard);
   }
   assertEquals(served().map(([isServed]) => isServed), [false, true]);
   assertEquals([events.shards[1]!.log === null, ...sessions.elsewhere], [false, 1]);
   assertEquals([open(), store.logs.length], [[true, false], 2]);
   here.delete("sessions/0");
-  await catalog.shards.place({
-    kind: "cache",
-    tenant: "t1",
-    namespace: "ns",
-    name: "sessions",
-    shard: 0,
-  });
+  await place("cache", "sessions", 0);
   assertEquals([open(), store.logs.length], [[false, false], 1]);
   await catalog.close();
   await store.close();

@@ -2,15 +2,15 @@
 // (spec/semantics.md §3.3, spec/replication.md §8.3, §8.5).
 
 import { assertEquals } from "@std/assert";
-import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
+import { simulatedStore } from "../../tests/support/simulated_store.ts";
 import { batchOf, drain, newPipeline, subscribed } from "./testing/core_fixture.ts";
 import { CommitUnknownError } from "./committer.ts";
 import type { QuorumCommitter } from "./committer.ts";
 import type { PublishOutcome } from "./publish/publish_job.ts";
 import { StreamRegistry } from "./stream/stream_registry.ts";
+import { DEFINITION } from "./testing/durable_fixture.ts";
 
-const SCOPE = { tenant: "acme", namespace: "main", stream: "orders" };
 const KEY = { tenant: "acme", namespace: "main", name: "orders", shard: 0 };
 
 /** Commits when the test says so. */
@@ -69,12 +69,10 @@ async function settled(): Promise<void> {
 }
 
 async function open() {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
+  const store = await simulatedStore();
   const log = await store.openLog("streams", KEY);
   const registry = new StreamRegistry();
-  const definition = { ...SCOPE, shards: 1, routing: "modulo", durable: true } as const;
-  const left = registry.register(definition, [null], () => false).shards[0]!;
+  const left = registry.register(DEFINITION, [null], () => false).shards[0]!;
   const committer = new TestCommitter(log);
   const shard = registry.take(left, log, committer);
   const { pipeline, budget } = newPipeline();

@@ -17,6 +17,7 @@ import { CacheRegistry } from "./cache/cache_registry.ts";
 import { CacheMemory, CacheStore } from "./cache/cache_store.ts";
 import { CoreError } from "./core_error.ts";
 import { noDeliveries, StreamRegistry } from "./stream/stream_registry.ts";
+import { DEFINITION } from "./testing/durable_fixture.ts";
 
 Deno.test("ST1: three subscribers get a batch of 5 in order; its frame is encoded once", () => {
   const encodeStats = { encodes: 0, shares: 0 };
@@ -306,30 +307,21 @@ Deno.test("ST31: publishes queued by a disconnected client are still delivered",
   assertEquals([drain(blocker), job.result, budget.used], [["1:x"], "written 1", 0]);
 });
 
-const durable = {
-  tenant: "acme",
-  namespace: "main",
-  stream: "events",
-  shards: 1,
-  routing: "modulo",
-  durable: true,
-} as const;
-
 Deno.test("ST33: a durable stream is refused without durable storage", () => {
   const registry = new StreamRegistry();
-  const error = assertThrows(() => registry.register(durable), CoreError);
+  const error = assertThrows(() => registry.register(DEFINITION), CoreError);
   assertEquals(error.code, "durable_not_available");
   assertEquals(registry.list(), []);
 });
 
 Deno.test("ST34: durability never changes; a removed stream can be created again", () => {
   const registry = new StreamRegistry();
-  const stream = registry.register({ ...durable, durable: false });
+  const stream = registry.register({ ...DEFINITION, durable: false });
   stream.shards[0]!.append([batchOf("x")]);
-  const error = assertThrows(() => registry.register(durable), CoreError);
+  const error = assertThrows(() => registry.register(DEFINITION), CoreError);
   assertEquals(error.code, "definition_changed");
-  registry.remove("acme", "main", "events");
-  const again = registry.register({ ...durable, durable: false });
+  registry.remove("acme", "main", "orders");
+  const again = registry.register({ ...DEFINITION, durable: false });
   assert(again !== stream && again.active && again.shards[0]!.tail === 0);
 });
 

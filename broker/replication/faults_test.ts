@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
 import { ReplicaLog } from "./replica_log.ts";
-import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import { SHARD, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import { neededOf } from "./rules/best_log.ts";
@@ -32,18 +32,10 @@ async function expire(broker: TestDriver): Promise<void> {
 
 /** Three replicas with leader `a`, all holding the record `x`. */
 async function three(isQuorum = true) {
-  const brokers = new TestDrivers();
-  brokers.isQuorum = isQuorum;
-  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
-  await brokers.assign({});
-  await write(a, "x");
-  /** Advances time while the given brokers are partitioned. */
-  const pass = (...cutOff: string[]) => {
-    brokers.cutOff = cutOff;
-    return brokers.elapse();
-  };
-  await pass();
-  return { brokers, pass, a, b, c };
+  const replicas = await threeReplicas(isQuorum, 1);
+  await write(replicas.a, "x");
+  await replicas.pass();
+  return replicas;
 }
 
 Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", async () => {

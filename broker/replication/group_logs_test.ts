@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
-import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import { SHARD, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
 import { refusal } from "./messages.ts";
 
@@ -11,17 +11,6 @@ const CURSORS = "group_cursors";
 const LETTERS = "group_dead_letters";
 const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
 const record = (text: string) => [{ payload: new TextEncoder().encode(text) }];
-
-async function three(isQuorum = true) {
-  const brokers = Object.assign(new TestDrivers(), { isQuorum });
-  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
-  await brokers.assign({});
-  const pass = async (...cutOff: string[]) => {
-    brokers.cutOff = cutOff;
-    for (let time = 0; time < 3; time++) await brokers.elapse();
-  };
-  return { brokers, pass, a, b, c };
-}
 
 /** A broker's cursor log as text, in which `!` is a generation-start record. */
 async function cursorsOf({ driver }: TestDriver): Promise<string> {
@@ -32,14 +21,14 @@ async function cursorsOf({ driver }: TestDriver): Promise<string> {
 }
 
 Deno.test("group logs: a shard without groups creates none, even in a failover", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeReplicas();
   await a.write(record("x"));
   await brokers.assign(LED_BY_B);
   assertEquals([b.leader!.isServing, a.store.logs.length, b.store.logs.length], [true, 1, 1]);
 });
 
 Deno.test("group logs: a write waits for a majority, and the next leader fetches it", async () => {
-  const { brokers, pass, a, b } = await three();
+  const { brokers, pass, a, b } = await threeReplicas();
   await pass("b");
   await a.write(record("x"), CURSORS);
   await pass("a");
@@ -55,7 +44,7 @@ Deno.test("group logs: a write waits for a majority, and the next leader fetches
 });
 
 Deno.test("group logs: entries that only a deposed leader holds never reappear", async () => {
-  const { brokers, pass, a } = await three(false);
+  const { brokers, pass, a } = await threeReplicas(false);
   await a.leader!.open(CURSORS);
   await pass("a");
   for (const text of "xyz") await a.write(record(text), CURSORS);
@@ -66,7 +55,7 @@ Deno.test("group logs: entries that only a deposed leader holds never reappear",
 });
 
 Deno.test("group logs: a rejoining replica discards its abandoned group journal", async () => {
-  const { brokers, pass, a } = await three();
+  const { brokers, pass, a } = await threeReplicas();
   await pass("b");
   await a.write(record("x"), CURSORS);
   await brokers.assign({ ...LED_BY_B, replicas: [] });
@@ -77,7 +66,7 @@ Deno.test("group logs: a rejoining replica discards its abandoned group journal"
 });
 
 Deno.test("group logs: followers of the previous release do not block an election", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeReplicas();
   brokers.intercept = (_, log, { kind }) =>
     log !== "stream" && kind === "fence" ? refusal("malformed", "not taken over") : undefined;
   await a.write(record("x"), CURSORS);
@@ -87,7 +76,7 @@ Deno.test("group logs: followers of the previous release do not block an electio
 });
 
 Deno.test("group logs: a cursor is replicated only after the dead letters before it", async () => {
-  const { brokers, pass, a, b } = await three(false);
+  const { brokers, pass, a, b } = await threeReplicas(false);
   for (const name of [CURSORS, LETTERS] as const) await a.leader!.open(name);
   brokers.intercept = (_, log) => log === LETTERS ? null : undefined;
   await a.write(record("dead"), LETTERS);
@@ -100,7 +89,7 @@ Deno.test("group logs: a cursor is replicated only after the dead letters before
 });
 
 Deno.test("group logs: cursors reach a follower that missed compacted dead letters", async () => {
-  const { pass, a, b } = await three(false);
+  const { pass, a, b } = await threeReplicas(false);
   await pass("b");
   await a.write(record("dead, and discarded"), LETTERS);
   await a.write(record("x"), CURSORS);
@@ -111,7 +100,7 @@ Deno.test("group logs: cursors reach a follower that missed compacted dead lette
 });
 
 Deno.test("group logs: followers drop what the leader has compacted", async () => {
-  const { pass, a, b, c } = await three();
+  const { pass, a, b, c } = await threeReplicas();
   const cursors = await a.leader!.open(CURSORS);
   await pass("c");
   const replica = b.driver.logOf(SHARD, CURSORS)!;

@@ -4,7 +4,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
 import type { SimulatedDisk } from "@felix/storage";
-import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import { SHARD, TestDrivers, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
 import type { ShardLogName } from "./messages.ts";
 
@@ -26,14 +26,8 @@ async function held({ driver }: TestDriver, name?: ShardLogName): Promise<string
 
 /** Three replicas with leader `a`, all holding the record `x`. */
 async function three(isQuorum = true) {
-  const brokers = Object.assign(new TestDrivers(), { isQuorum });
-  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
-  await brokers.assign({});
+  const { brokers, pass, a, b, c } = await threeReplicas(isQuorum);
   await a.write(record("x"));
-  const pass = async (...cutOff: string[]) => {
-    brokers.cutOff = cutOff;
-    for (let time = 0; time < 3; time++) await brokers.elapse();
-  };
   await pass();
   const restart = (id: string, disk: SimulatedDisk) => {
     brokers.stop(id);

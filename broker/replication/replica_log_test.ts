@@ -1,12 +1,12 @@
 // A follower's responses (spec/cluster-tests.md §1.1, I11). More cases are in `testdata/`.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { LogStore, RecordRun, SimulatedDisk, StorageError } from "@felix/storage";
+import { RecordRun, StorageError } from "@felix/storage";
+import { simulatedStore } from "../../tests/support/simulated_store.ts";
 import { ReplicaLog } from "./replica_log.ts";
 
 Deno.test("a follower acknowledges only up to the end of the batch that it was sent", async () => {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const store = await simulatedStore();
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };
   const replica = new ReplicaLog(await store.openLog("streams", key));
   const leader = { node: "a", generation: 1 };
@@ -29,8 +29,7 @@ Deno.test("a former leader's writes are never attributed to its successor", asyn
   // Vary how many of the old leader's writes are waiting for a segment roll when the new leader's
   // batch arrives.
   for (let waiting = 0; waiting < 12; waiting++) {
-    const disk = new SimulatedDisk();
-    const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+    const store = await simulatedStore();
     const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };
     const log = await store.openLog("streams", key);
     const [own, theirs] = [1, 2].map((byte) => [{ payload: new Uint8Array([byte]) }]);

@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { CoreError } from "../core_error.ts";
+import { stepOf } from "../testing/step_arbitrary.ts";
 import { FairQueue, QUANTUM } from "./fair_queue.ts";
 import type { Lane } from "./fair_queue.ts";
 
@@ -148,20 +149,11 @@ type Step =
   | { kind: "unpark"; lane: number };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: fc.record({ kind: fc.constant("push" as const), lane: fc.nat(7), cost: costs }),
-  },
-  {
-    weight: 4,
-    arbitrary: fc.record({ kind: fc.constant("start" as const), more: fc.nat(3) }),
-  },
-  {
-    weight: 4,
-    arbitrary: fc.record({ kind: fc.constant("complete" as const), holder: fc.nat(7) }),
-  },
-  { weight: 1, arbitrary: fc.constant({ kind: "park" as const }) },
-  { weight: 1, arbitrary: fc.record({ kind: fc.constant("unpark" as const), lane: fc.nat(7) }) },
+  stepOf(5, "push", { lane: fc.nat(7), cost: costs }),
+  stepOf(4, "start", { more: fc.nat(3) }),
+  stepOf(4, "complete", { holder: fc.nat(7) }),
+  stepOf(1, "park", {}),
+  stepOf(1, "unpark", { lane: fc.nat(7) }),
 );
 
 Deno.test("B8: a shard queue is FIFO, has one executor at a time, and runs each job once", () => {

@@ -5,6 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { CRASH_SHAPES, type LogRecord, RecordKind, SimulatedDisk } from "@felix/storage";
 import fc from "fast-check";
+import { stepOf } from "../testing/step_arbitrary.ts";
 import { durable, type World } from "./testing/idempotent_fixture.ts";
 
 const PRODUCERS = 3;
@@ -19,35 +20,20 @@ type Step =
   | { kind: "crash"; shape: number; inFlight: number; operations: number };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  {
-    weight: 12,
-    arbitrary: fc.record({
-      kind: fc.constant("send" as const),
-      producer: fc.nat(PRODUCERS - 1),
-      ahead: fc.nat(3),
-      times: fc.integer({ min: 1, max: 2 }),
-    }),
-  },
-  {
-    weight: 4,
-    arbitrary: fc.record({
-      kind: fc.constant("again" as const),
-      producer: fc.nat(PRODUCERS - 1),
-      back: fc.nat(20),
-    }),
-  },
-  { weight: 4, arbitrary: fc.constant({ kind: "plain" as const }) },
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant("full" as const), full: fc.boolean() }) },
-  { weight: 1, arbitrary: fc.constant({ kind: "fail" as const }) },
-  {
-    weight: 3,
-    arbitrary: fc.record({
-      kind: fc.constant("crash" as const),
-      shape: fc.nat(CRASH_SHAPES.length - 1),
-      inFlight: fc.nat(PRODUCERS - 1),
-      operations: fc.nat(4),
-    }),
-  },
+  stepOf(12, "send", {
+    producer: fc.nat(PRODUCERS - 1),
+    ahead: fc.nat(3),
+    times: fc.integer({ min: 1, max: 2 }),
+  }),
+  stepOf(4, "again", { producer: fc.nat(PRODUCERS - 1), back: fc.nat(20) }),
+  stepOf(4, "plain", {}),
+  stepOf(2, "full", { full: fc.boolean() }),
+  stepOf(1, "fail", {}),
+  stepOf(3, "crash", {
+    shape: fc.nat(CRASH_SHAPES.length - 1),
+    inFlight: fc.nat(PRODUCERS - 1),
+    operations: fc.nat(4),
+  }),
 );
 
 /** The records of a producer's batch; a resend with the same sequence number gets the same ones. */

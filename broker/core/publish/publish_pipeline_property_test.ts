@@ -11,6 +11,7 @@ import {
   subscribed,
   TestPublish,
 } from "../testing/core_fixture.ts";
+import { stepOf } from "../testing/step_arbitrary.ts";
 import type { ConnectionBudget } from "./publish_job.ts";
 import type { PublishPipeline } from "./publish_pipeline.ts";
 import { StreamRegistry } from "../stream/stream_registry.ts";
@@ -37,40 +38,18 @@ type Step =
   | { kind: "remove"; shard: number };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  {
-    weight: 50,
-    arbitrary: fc.record({
-      kind: fc.constant("publish" as const),
-      connection: fc.nat(CONNECTIONS - 1),
-      stream: fc.nat(CLIENT_STREAMS - 1),
-      shard: fc.nat(SHARDS - 1),
-      sizes: fc.array(fc.integer({ min: 0, max: 60 }), { maxLength: 3 }),
-      acked: fc.boolean(),
-    }),
-  },
-  { weight: 25, arbitrary: fc.constant({ kind: "turn" as const }) },
-  {
-    weight: 20,
-    arbitrary: fc.record({ kind: fc.constant("read" as const), shard: fc.nat(SHARDS - 1) }),
-  },
-  {
-    weight: 15,
-    arbitrary: fc.record({
-      kind: fc.constant("wait" as const),
-      ms: fc.integer({ min: 1, max: 1200 }),
-    }),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.record({
-      kind: fc.constant("close" as const),
-      connection: fc.nat(CONNECTIONS - 1),
-    }),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.record({ kind: fc.constant("remove" as const), shard: fc.nat(SHARDS - 1) }),
-  },
+  stepOf(50, "publish", {
+    connection: fc.nat(CONNECTIONS - 1),
+    stream: fc.nat(CLIENT_STREAMS - 1),
+    shard: fc.nat(SHARDS - 1),
+    sizes: fc.array(fc.integer({ min: 0, max: 60 }), { maxLength: 3 }),
+    acked: fc.boolean(),
+  }),
+  stepOf(25, "turn", {}),
+  stepOf(20, "read", { shard: fc.nat(SHARDS - 1) }),
+  stepOf(15, "wait", { ms: fc.integer({ min: 1, max: 1200 }) }),
+  stepOf(1, "close", { connection: fc.nat(CONNECTIONS - 1) }),
+  stepOf(1, "remove", { shard: fc.nat(SHARDS - 1) }),
 );
 
 /** A publish and its client stream. Each of its records contains the publish's number. */

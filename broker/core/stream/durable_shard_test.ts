@@ -4,22 +4,11 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { encodeCommitBody, encodeTrimBody, RecordKind, SimulatedDisk } from "@felix/storage";
-import { drain, subscribed } from "../testing/core_fixture.ts";
+import { drain, replayed, subscribed } from "../testing/core_fixture.ts";
 import { durableWorld as world } from "../testing/durable_fixture.ts";
 import type { PublishOutcome } from "../publish/publish_job.ts";
-import type { Subscriber } from "./subscriber.ts";
 
 const written = (offset: number): PublishOutcome => ({ kind: "written", offset, durable: true });
-
-/** Everything a subscriber gets, history included, until it is live and its queue is empty. */
-async function everything(subscriber: Subscriber): Promise<string[]> {
-  const seen: string[] = [];
-  for (;;) {
-    seen.push(...drain(subscriber));
-    if (subscriber.historyFrom === null) return seen;
-    await subscriber.shard.replay(subscriber);
-  }
-}
 
 Deno.test("records are acked with offsets and delivered only after fsync [ST26]", async () => {
   const { disk, shard, publish } = await world();
@@ -47,9 +36,9 @@ Deno.test("after a failed fsync, no record is acked or delivered any more [ST29]
     assert(outcome.kind === "failed" && outcome.code === "storage" && outcome.unsure);
   }
   assertEquals(drain(subscriber), ["0:kept"]);
-  assertEquals(await everything(subscribed(shard, "earliest")), ["0:kept"]);
+  assertEquals(await replayed(subscribed(shard, "earliest")), ["0:kept"]);
   const again = await world(disk.afterCrash({ names: "kept", data: "kept" }));
-  assertEquals((await everything(subscribed(again.shard, "earliest")))[0], "0:kept");
+  assertEquals((await replayed(subscribed(again.shard, "earliest")))[0], "0:kept");
   assertEquals(await again.publish("after"), written(again.shard.tail - 1));
 });
 
@@ -68,7 +57,7 @@ Deno.test("a failed disk write fails only its own publish [CD3]", async () => {
   await publish("kept");
   disk.fail({ operation: "write", code: "io", afterBytes: 9 });
   assertEquals([(await publish("half")).kind, await publish("next")], ["failed", written(1)]);
-  assertEquals(await everything(subscribed(shard, "earliest")), ["0:kept", "1:next"]);
+  assertEquals(await replayed(subscribed(shard, "earliest")), ["0:kept", "1:next"]);
 });
 
 Deno.test("a trailing trim record is not delivered, also after a restart", async () => {
@@ -102,7 +91,7 @@ Deno.test("a replay followed by live delivery yields each offset once [ST10, ST1
     await publish(text);
     if (at % 7 !== 0) continue;
     const start = at % 2 === 0 ? "earliest" : { offset: at >> 1 };
-    seen.push(everything(subscribed(shard, start)));
+    seen.push(replayed(subscribed(shard, start)));
   }
   for (const [index, records] of (await Promise.all(seen)).entries()) {
     const at = index * 7;
@@ -192,7 +181,7 @@ Deno.test("ST31: a client that disconnects between append and flush changes noth
   release();
   await outcome;
   assertEquals(drain(subscriber), ["0:on its way"]);
-  assertEquals(await everything(subscribed(shard, "earliest")), ["0:on its way"]);
+  assertEquals(await replayed(subscribed(shard, "earliest")), ["0:on its way"]);
 });
 
 Deno.test("a subscriber that ends at its first drop gets nothing after it [ST8, ST9]", async () => {
@@ -203,7 +192,7 @@ Deno.test("a subscriber that ends at its first drop gets nothing after it [ST8, 
   assertEquals(drain(subscriber), ["0:a", "1:b"]);
   await publish("d");
   assertEquals([drain(subscriber), subscriber.firstDroppedAt], [[], 2]);
-  assertEquals(await everything(subscribed(shard, { offset: 2 })), ["2:c", "3:d"]);
+  assertEquals(await replayed(subscribed(shard, { offset: 2 })), ["2:c", "3:d"]);
 });
 
 Deno.test("a `block` subscriber with a one-batch queue gets every committed record", async () => {
@@ -227,11 +216,11 @@ Deno.test("a subscriber whose end offset is already reached gets no live records
   const future = subscribed(shard, "earliest", { end: 4 });
   assertEquals([past.isComplete, future.isComplete, shard.subscribers], [true, false, 1]);
   await publish("d");
-  assertEquals(await everything(past), ["0:a", "1:b", "2:c"]);
+  assertEquals(await replayed(past), ["0:a", "1:b", "2:c"]);
   shard.unsubscribe(past);
   const far = subscribed(shard, { offset: 0 }, { end: 1 });
   for (let at = 0; at < 8; at++) await publish("later");
-  assertEquals([await everything(far), far.isComplete], [["0:a"], true]);
+  assertEquals([await replayed(far), far.isComplete], [["0:a"], true]);
 });
 
 Deno.test("ST17: replaying removed history is a typed error, not a silent skip", async () => {
@@ -255,7 +244,7 @@ Deno.test("readers see atomic commit events but not generation-start records [ST
   await first.log.append([{ payload: body, kind: commit }, { payload: bytes("after") }]);
   const image = first.disk.afterCrash({ names: "lost", data: "lost" });
   const { log, shard } = await world(image);
-  assertEquals(await everything(subscribed(shard, "earliest")), ["0:before", "2:event", "3:after"]);
+  assertEquals(await replayed(subscribed(shard, "earliest")), ["0:before", "2:event", "3:after"]);
   await log.append([{ payload: bytes("cut"), kind: commit }]);
   const { shard: again } = await world(image.afterCrash({ names: "lost", data: "lost" }));
   const subscriber = subscribed(again, { offset: 4 });

@@ -5,6 +5,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { batchOf, blankBatch, drain, newShard, subscribed } from "../testing/core_fixture.ts";
 import { CoreError } from "../core_error.ts";
+import { stepOf } from "../testing/step_arbitrary.ts";
 import type { SubscribeStart } from "./stream_shard.ts";
 import type { Subscriber } from "./subscriber.ts";
 
@@ -100,33 +101,15 @@ type Step =
   | { kind: "unsubscribe"; who: number };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: fc.record({
-      kind: fc.constant("append" as const),
-      batches: fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 4 }),
-    }),
-  },
-  {
-    weight: 2,
-    arbitrary: fc.record({
-      kind: fc.constant("subscribe" as const),
-      start: fc.oneof(fc.nat(60), fc.constantFrom("latest" as const, "earliest" as const)),
-      capacity: fc.integer({ min: 1, max: 6 }),
-    }),
-  },
-  {
-    weight: 4,
-    arbitrary: fc.record({
-      kind: fc.constant("take" as const),
-      who: fc.nat(9),
-      events: fc.integer({ min: 1, max: 12 }),
-    }),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.record({ kind: fc.constant("unsubscribe" as const), who: fc.nat(9) }),
-  },
+  stepOf(5, "append", {
+    batches: fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 4 }),
+  }),
+  stepOf(2, "subscribe", {
+    start: fc.oneof(fc.nat(60), fc.constantFrom("latest" as const, "earliest" as const)),
+    capacity: fc.integer({ min: 1, max: 6 }),
+  }),
+  stepOf(4, "take", { who: fc.nat(9), events: fc.integer({ min: 1, max: 12 }) }),
+  stepOf(1, "unsubscribe", { who: fc.nat(9) }),
 );
 
 /** What a subscriber must have seen: every record from its start on that was not dropped. */

@@ -11,6 +11,7 @@ import {
   subscribed,
 } from "../testing/core_fixture.ts";
 import { CoreError } from "../core_error.ts";
+import { stepOf } from "../testing/step_arbitrary.ts";
 import { noDeliveries, StreamRegistry } from "./stream_registry.ts";
 import type { QueuePolicy, Subscriber } from "./subscriber.ts";
 
@@ -126,27 +127,16 @@ type Step =
   | { kind: "unsubscribe"; who: number };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  {
-    weight: 5,
-    arbitrary: fc.record({
-      kind: fc.constant("append" as const),
-      records: fc.integer({ min: 1, max: 6 }),
-      bytes: fc.integer({ min: 0, max: 60 }),
-    }),
-  },
-  {
-    weight: 4,
-    arbitrary: fc.record({
-      kind: fc.constant("take" as const),
-      who: fc.nat(3),
-      events: fc.integer({ min: 1, max: 10 }),
-      bytes: fc.integer({ min: 1, max: 400 }),
-    }),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.record({ kind: fc.constant("unsubscribe" as const), who: fc.nat(3) }),
-  },
+  stepOf(5, "append", {
+    records: fc.integer({ min: 1, max: 6 }),
+    bytes: fc.integer({ min: 0, max: 60 }),
+  }),
+  stepOf(4, "take", {
+    who: fc.nat(3),
+    events: fc.integer({ min: 1, max: 10 }),
+    bytes: fc.integer({ min: 1, max: 400 }),
+  }),
+  stepOf(1, "unsubscribe", { who: fc.nat(3) }),
 );
 
 const queue = fc.record({

@@ -76,6 +76,16 @@ export function drain(subscriber: Subscriber): string[] {
   }
 }
 
+/** Takes everything, like `drain`, and also the history that must be read from the log. */
+export async function replayed(subscriber: Subscriber): Promise<string[]> {
+  const seen = drain(subscriber);
+  while (subscriber.historyFrom !== null) {
+    await subscriber.shard.replay(subscriber);
+    seen.push(...drain(subscriber));
+  }
+  return seen;
+}
+
 /** The payloads of `count` records in an envelope's `storage`, as text. */
 export function textsOf(storage: Uint8Array, count: number): string[] {
   return recordsAt(storage, HEADROOM_BYTES, count).map((record) => decoder.decode(record));

@@ -2,11 +2,10 @@
 
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
-import { batchOf } from "./core_fixture.ts";
+import { batchOf, newPipeline } from "./core_fixture.ts";
 import type { PublishCondition } from "../publish/publish_condition.ts";
-import { PublishCounters } from "../publish/publish_counters.ts";
 import type { PublishOutcome } from "../publish/publish_job.ts";
-import { PublishPipeline } from "../publish/publish_pipeline.ts";
+import type { PublishPipeline } from "../publish/publish_pipeline.ts";
 import { StreamRegistry } from "../stream/stream_registry.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
@@ -32,34 +31,35 @@ export const DEFINITION = {
   durable: true,
 } as const;
 
+/** Opens the log of the only shard of `DEFINITION`. */
+export async function openOrders(
+  disk: SimulatedDisk,
+  segmentBytes: number,
+  nowMicros: () => number = () => 1,
+): Promise<SegmentLog> {
+  const settings = { segmentBytes };
+  const store = await LogStore.open({ disk, root: "/data", settings, nowMicros, owner: "test" });
+  const { tenant, namespace, stream: name } = DEFINITION;
+  return await store.openLog("streams", { tenant, namespace, name, shard: 0 });
+}
+
 /** Opens the shard on `disk`; `nowMicros` is the clock of its log. */
 export async function durableWorld(
   disk: SimulatedDisk = new SimulatedDisk(),
   segmentBytes: number = 1 << 20,
   nowMicros: () => number = () => 1,
 ): Promise<DurableWorld> {
-  const store = await LogStore.open({
-    disk,
-    root: "/data",
-    settings: { segmentBytes },
-    nowMicros,
-    owner: "test",
-  });
-  const key = { tenant: "acme", namespace: "main", name: "orders", shard: 0 };
-  const log = await store.openLog("streams", key);
+  const log = await openOrders(disk, segmentBytes, nowMicros);
   const registry = new StreamRegistry({ ringRecords: 4 });
   const shard = registry.register(DEFINITION, [log]).shards[0]!;
-  const pipeline = new PublishPipeline({
-    executors: 4,
+  const { pipeline, budget } = newPipeline({
     queueDepth: 64,
     inflightBytes: 1 << 20,
     connectionInflightBytes: 1 << 20,
-    ingressWait: false,
     queueWaitMs: 1000,
     ackWaitMs: 1000,
-  }, new PublishCounters());
+  });
   pipeline.onRunnable = () => pipeline.pump();
-  const budget = pipeline.createBudget();
   const publish = (condition: PublishCondition | null, texts: string[]) => {
     const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
     const job = { tenant: "acme", shard, batch: batchOf(...texts), budget, acked: true, condition };

@@ -4,13 +4,13 @@ import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { TransportError } from "@felix/transport";
 import { ByteWriter, FEATURE_REDIRECT } from "@felix/wire";
 import { json, publish, readAck } from "../../../tests/conformance/frames.ts";
-import { FULL_OFFER, NO_OFFER } from "../../../tests/conformance/raw_client.ts";
+import { NO_OFFER, offerWithout } from "../../../tests/conformance/raw_client.ts";
 import type { RawStream } from "../../../tests/conformance/raw_client.ts";
 import { poll } from "../../../tests/support/poll.ts";
 import { drain, subscribed } from "../../core/testing/core_fixture.ts";
 import { encodeFrame, Kind } from "../../peers/protocol/mod.ts";
 import { ALPN } from "../../peers/setup.ts";
-import { clientOf, LinkedBrokers, ORDERS } from "./testing/forwarding_fixture.ts";
+import { clientOf, ledByB, LinkedBrokers, ORDERS } from "./testing/forwarding_fixture.ts";
 import type { LinkedBroker } from "./testing/forwarding_fixture.ts";
 
 const SCOPE = { tenant_id: "t1", namespace: "ns" };
@@ -26,11 +26,10 @@ async function ackOf(stream: RawStream) {
 }
 
 Deno.test("forwarding: records keep their order and get their offsets", async () => {
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  const reader = subscribed(shardOf(b!), "latest", { capacityEnvelopes: 10_000 });
-  await using client = await clientOf(a!);
+  await using all = await ledByB();
+  const { a, b } = all;
+  const reader = subscribed(shardOf(b), "latest", { capacityEnvelopes: 10_000 });
+  await using client = await clientOf(a);
   const stream = await client.stream();
   const count = 500;
   for (let requestId = 0; requestId < count; requestId++) {
@@ -39,18 +38,17 @@ Deno.test("forwarding: records keep their order and get their offsets", async ()
   for (let requestId = 0; requestId < count; requestId++) {
     const ack = await ackOf(stream);
     assertEquals([ack.ok, ack.requestId, ack.offset], [true, requestId, 2 * requestId]);
-    assertEquals(ack.owner, `b at 127.0.0.1:${b!.link.port}, 1`);
+    assertEquals(ack.owner, `b at 127.0.0.1:${b.link.port}, 1`);
   }
   const wanted = Array.from({ length: 2 * count }, (_, at) => `${at}:${at % 2 ? "+" : at / 2}`);
   assertEquals(drain(reader), wanted);
-  assertEquals(a!.link.counters.forwards.refused, 0);
+  assertEquals(a.link.counters.forwards.refused, 0);
 });
 
 Deno.test("forwarding: cache requests behave as they do on the leader", async () => {
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  for (const { map } of [a!, b!]) map.features = new Set(["deno_counter_expiry"]);
+  await using all = await ledByB();
+  const { a, b } = all;
+  for (const { map } of [a, b]) map.features = new Set(["deno_counter_expiry"]);
   const requests = [
     { type: "cache_get" },
     { type: "cache_put", value: valueOf("1"), ttl_ms: null },
@@ -71,7 +69,7 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
     { type: "counter_add", delta: "-9223372036854775807" },
   ];
   const answers: string[][] = [];
-  for (const broker of [a!, b!]) {
+  for (const broker of [a, b]) {
     await using client = await clientOf(broker);
     const stream = await client.stream();
     const key = { ...KEY, key: broker.node };
@@ -85,8 +83,8 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
     answers.push(heard.map((text) => text.replace(/"version":\d+/, "version")));
   }
   assertEquals(answers[0], answers[1]);
-  assertEquals(a!.link.counters.forwards.ok, requests.length - 1);
-  await using client = await clientOf(a!);
+  assertEquals(a.link.counters.forwards.ok, requests.length - 1);
+  await using client = await clientOf(a);
   const stream = await client.stream();
   await stream.ask({ type: "cache_put", ...KEY, value: "", ttl_ms: null, request_id: 1 });
   const { version } = await stream.ask({ type: "cache_get", ...KEY, request_id: 2 });
@@ -95,9 +93,8 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
 });
 
 Deno.test("forwarding: counter expiry and delete require their fleet feature", async () => {
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
+  await using all = await ledByB();
+  const { a, b } = all;
   const add = {
     type: "deno.counter_add_expiring",
     ...KEY,
@@ -105,30 +102,28 @@ Deno.test("forwarding: counter expiry and delete require their fleet feature", a
     ttl_ms: 60_000,
     request_id: 1,
   };
-  for (const broker of [a!, b!]) {
+  for (const broker of [a, b]) {
     await using client = await clientOf(broker);
     const stream = await client.stream();
     for (const request of [add, { type: "deno.counter_delete", ...KEY, request_id: 2 }]) {
       assertEquals((await stream.ask(request))["code"], "feature_not_enabled");
     }
   }
-  for (const { map } of [a!, b!]) map.features = new Set(["deno_counter_expiry"]);
-  await using client = await clientOf(a!);
+  for (const { map } of [a, b]) map.features = new Set(["deno_counter_expiry"]);
+  await using client = await clientOf(a);
   const stream = await client.stream();
   const answer = { type: "counter_value", request_id: 1 };
   assertEquals(await stream.ask(add), { ...answer, value: 1, remaining_ms: 60_000 });
   assertEquals(await stream.ask({ ...add, type: "counter_add" }), { ...answer, value: 2 });
-  const logs = b!.catalog.caches.find("t1", "ns", "kv")!.logs![0]!;
+  const logs = b.catalog.caches.find("t1", "ns", "kv")!.logs![0]!;
   const before = logs.storedBytes;
   await stream.ask({ ...add, key: "brief", ttl_ms: 1 });
   await poll(() => logs.storedBytes === before, { what: "the sweep" });
 });
 
 Deno.test("forwarding: brokers without storage serve each other's caches, too", async () => {
-  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { memory: true });
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  await using client = await clientOf(a!);
+  await using all = await ledByB({ memory: true });
+  await using client = await clientOf(all.a);
   const stream = await client.stream(NO_OFFER);
   const put = { type: "cache_put", ...KEY, value: valueOf("1"), ttl_ms: null, request_id: 1 };
   assertEquals(await stream.ask(put), { type: "cache_ok", request_id: 1 });
@@ -140,11 +135,10 @@ Deno.test("forwarding: brokers without storage serve each other's caches, too", 
 });
 
 Deno.test("forwarding: the leader authorizes the client's token [RO6]", async () => {
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
+  await using all = await ledByB();
+  const { a, b } = all;
   for (const token of ["cache.read", "late"]) {
-    await using client = await clientOf(a!, token);
+    await using client = await clientOf(a, token);
     const stream = await client.stream();
     await stream.send(publish({ ...RECORD, requestId: 1, payloads: ["x"] }));
     const ack = await ackOf(stream);
@@ -154,14 +148,12 @@ Deno.test("forwarding: the leader authorizes the client's token [RO6]", async ()
     const get = await stream.ask({ type: "cache_get", ...KEY, request_id: 2 });
     assertEquals(get["type"], token === "late" ? "error" : "cache_value");
   }
-  assertEquals([shardOf(b!).tail, a!.link.counters.forwards.refused], [0, 5]);
+  assertEquals([shardOf(b).tail, a.link.counters.forwards.refused], [0, 5]);
 });
 
 Deno.test("forwarding: the leader enforces key-scoped permissions", async () => {
-  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  await using client = await clientOf(a!, "keys");
+  await using all = await ledByB();
+  await using client = await clientOf(all.a, "keys");
   const stream = await client.stream();
   const value = valueOf("1");
   for (const [key, expected] of [["own:1", value], ["own:2", null], ["other", "forbidden"]]) {
@@ -174,33 +166,31 @@ Deno.test("forwarding: the leader enforces key-scoped permissions", async () => 
 Deno.test("forwarding: an unanswered write is reported as outcome unknown [RO5]", async () => {
   // Shorten the quorum timeout, because a forwarded request times out somewhat after it.
   const env = { FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "1" };
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  b!.link.forwarding.serveWith(async (...request) => {
-    await b!.serve(...request);
+  await using all = await ledByB({ env });
+  const { a, b } = all;
+  b.link.forwarding.serveWith(async (...request) => {
+    await b.serve(...request);
     // The write is applied, but the forwarding broker gets no response.
     return await new Promise(() => {});
   });
-  await using client = await clientOf(a!);
+  await using client = await clientOf(a);
   const stream = await client.stream();
   await stream.send(publish({ ...RECORD, requestId: 1, payloads: ["x"] }));
   const ack = await ackOf(stream);
   assertEquals([ack.ok, ack.code !== undefined, ack.retry], [false, true, 4]);
-  await poll(() => shardOf(b!).tail === 1, { what: "the record, once" });
-  const { forwards, forwardRetries } = a!.link.counters;
+  await poll(() => shardOf(b).tail === 1, { what: "the record, once" });
+  const { forwards, forwardRetries } = a.link.counters;
   assertEquals([forwards.indeterminate, forwardRetries], [1, 0]);
 });
 
 Deno.test("forwarding: brokers that disagree about the leader do not loop [RO4]", async () => {
-  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b", "c"]);
-  await using _ = all;
+  await using all = await LinkedBrokers.start(["a", "b", "c"]);
   await all.assignLeaders({ a: "b", b: "c", c: "b" });
-  await using client = await clientOf(a!);
+  await using client = await clientOf(all.a);
   const stream = await client.stream();
   const get = { type: "cache_get", ...KEY, request_id: 1 };
   assertEquals((await stream.ask(get))["code"], "shard_unavailable");
-  const { forwards, forwardRetries } = a!.link.counters;
+  const { forwards, forwardRetries } = all.a.link.counters;
   assertEquals([forwards.refused, forwardRetries], [1, 1]);
   // `c` leads at generation 2, and `b` redirects `a`, whose assignment is stale, to it.
   await all.assignLeaders({ a: "b", b: "c 2", c: "c 2" });
@@ -213,13 +203,12 @@ Deno.test("forwarding: brokers that disagree about the leader do not loop [RO4]"
 
 Deno.test("forwarding: the leader refuses a write with another generation [RO3]", async () => {
   const env = { FELIX_SHARD_MOVE_HOLD_MS: "1" };
-  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
-  await using _ = all;
+  await using all = await LinkedBrokers.start(["a", "b"], { env });
   await all.assignLeaders({ a: "b 2", b: "b 2" });
   const bodies = [Uint8Array.of(0, 0, 0, 1, 7)];
   const request = { kind: "publish", isAcked: true, count: 1, bodies } as const;
   const ask = (generation: number) =>
-    a!.link.forwarding.ask({ node: "b", generation }, ORDERS, "all", request, 30_000);
+    all.a.link.forwarding.ask({ node: "b", generation }, ORDERS, "all", request, 30_000);
   assertEquals(await ask(1), { kind: "not_leader", leader: { node: "b", generation: 2 } });
   const detail = "this broker does not have the assignment yet";
   assertEquals(await ask(3), { kind: "refused", code: "stale_route", detail });
@@ -227,16 +216,14 @@ Deno.test("forwarding: the leader refuses a write with another generation [RO3]"
 });
 
 Deno.test("forwarding: readers are redirected in a form that they support [RO9 RO10]", async () => {
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  await using client = await clientOf(a!);
-  const owner = { node_id: "b", addr: `127.0.0.1:${b!.link.port}`, generation: 1 };
-  const client_features = (FULL_OFFER.client_features! & ~FEATURE_REDIRECT) >>> 0;
+  await using all = await ledByB();
+  const { a, b } = all;
+  await using client = await clientOf(a);
+  const owner = { node_id: "b", addr: `127.0.0.1:${b.link.port}`, generation: 1 };
   const subscribe = { type: "subscribe", ...SCOPE, stream: "orders", start: { offset: 7 } };
   for (const request of [subscribe, { type: "cache_watch", ...KEY, from_offset: 7 }]) {
     assertEquals(await (await client.stream()).ask(request), { type: "not_leader", ...owner });
-    const plain = await client.stream({ ...FULL_OFFER, client_features });
+    const plain = await client.stream(offerWithout(FEATURE_REDIRECT));
     const { type, code, retry } = await plain.ask(request);
     assertEquals([type, code, retry], ["error", "not_leader", "redirect"]);
   }
@@ -245,10 +232,9 @@ Deno.test("forwarding: readers are redirected in a form that they support [RO9 R
 for (const isRequired of [false, true]) {
   Deno.test(`a client port refuses peers, with ALPN required: ${isRequired} [PT1]`, async () => {
     const env = { FELIX_TLS_REQUIRE_ALPN: `${isRequired}` };
-    const { all, brokers: [a] } = await LinkedBrokers.start(["a"], { env });
-    await using _ = all;
-    await assertRejects(() => clientOf(a!, "all", ALPN), TransportError);
-    await using client = await clientOf(a!, "all", isRequired ? ["felix/1"] : []);
+    await using all = await LinkedBrokers.start(["a"], { env });
+    await assertRejects(() => clientOf(all.a, "all", ALPN), TransportError);
+    await using client = await clientOf(all.a, "all", isRequired ? ["felix/1"] : []);
     const stream = await client.open();
     const out = new ByteWriter();
     encodeFrame(out, 1, { kind: Kind.hello, node: "b" });
@@ -258,14 +244,12 @@ for (const isRequired of [false, true]) {
 }
 
 Deno.test("forwarding: a request enters another region only if that region allows it", async () => {
-  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  await using client = await clientOf(a!);
+  await using all = await ledByB();
+  await using client = await clientOf(all.a);
   const stream = await client.stream();
-  const [own, leader] = a!.map.save().brokers;
+  const [own, leader] = all.a.map.save().brokers;
   const answerWith = async (toOwn: string[], toLeader: string[]): Promise<string> => {
-    a!.map.setBrokers([
+    all.a.map.setBrokers([
       { ...own!, region: "us", bridged_from: toOwn },
       { ...leader!, region: "eu", bridged_from: toLeader },
     ]);

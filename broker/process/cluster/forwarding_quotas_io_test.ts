@@ -4,7 +4,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { publish, readAck } from "../../../tests/conformance/frames.ts";
 import type { RawStream } from "../../../tests/conformance/raw_client.ts";
-import { clientOf, LinkedBrokers } from "./testing/forwarding_fixture.ts";
+import { clientOf, ledByB } from "./testing/forwarding_fixture.ts";
 
 const KEY = { tenant_id: "t1", namespace: "ns", cache: "kv", key: "k" };
 const PUT = { type: "cache_put", ...KEY, value: "eA==", ttl_ms: null, request_id: 1 };
@@ -16,11 +16,10 @@ async function send(stream: RawStream, payloads: string[]) {
 
 Deno.test("forwarding: only the client's broker counts a write against its rate", async () => {
   const env = { FELIX_PRINCIPAL_PUBLISH_BYTES_PER_SEC: "1" };
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  await using atEntry = await clientOf(a!);
-  await using atLeader = await clientOf(b!);
+  await using all = await ledByB({ env });
+  const { a, b } = all;
+  await using atEntry = await clientOf(a);
+  await using atLeader = await clientOf(b);
   const [forwarded, direct] = [await atEntry.stream(), await atLeader.stream()];
   assertEquals((await send(forwarded, ["x".repeat(1000)])).ok, true);
   assertEquals((await send(forwarded, ["x"])).reason, "tenant_quota");
@@ -30,10 +29,8 @@ Deno.test("forwarding: only the client's broker counts a write against its rate"
 
 Deno.test("forwarding: the leader enforces the storage quota", async () => {
   const env = { FELIX_TENANT_MAX_STORED_BYTES: "1000" };
-  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
-  await using _ = all;
-  await all.assignLeaders({ a: "b", b: "b" });
-  await using client = await clientOf(a!);
+  await using all = await ledByB({ env });
+  await using client = await clientOf(all.a);
   const stream = await client.stream();
   assertEquals((await send(stream, ["x".repeat(2000)])).ok, true);
   const { reason, retryAfterMs, message } = await send(stream, ["x"]);

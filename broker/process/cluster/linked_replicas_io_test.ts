@@ -19,12 +19,9 @@ const shardOf = ({ catalog }: LinkedBroker) =>
   catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
 
 async function three(consistency: "Leader" | "Quorum", env = {}) {
-  const { all, brokers: [a, b, c] } = await LinkedBrokers.start(["a", "b", "c"], {
-    consistency,
-    env,
-  });
-  await lead(all, a!, 1);
-  return { all, a: a!, b: b!, c: c! };
+  const all = await LinkedBrokers.start(["a", "b", "c"], { consistency, env });
+  await lead(all, all.a, 1);
+  return all;
 }
 
 async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation: number) {
@@ -57,8 +54,8 @@ async function produce(broker: LinkedBroker, sequence: bigint, payloads: string[
 
 for (const isOnCommit of [true, false]) {
   Deno.test("forwarded writes need a quorum [FO12 RO1], ack on commit " + isOnCommit, async () => {
-    const { all, a, b, c } = await three("Quorum", { FELIX_ACK_ON_COMMIT: `${isOnCommit}` });
-    await using _ = all;
+    await using all = await three("Quorum", { FELIX_ACK_ON_COMMIT: `${isOnCommit}` });
+    const { a, b, c } = all;
     holdUp(b);
     const release = holdUp(c);
     await using client = await clientOf(b);
@@ -81,8 +78,8 @@ const WRITES = {
 
 for (const log of ["stream", "cache", "counters"] as const) {
   Deno.test(`a stopping leader ships its unreplicated records: ${log} [SD4]`, async () => {
-    const { all, a, b, c } = await three("Leader");
-    await using _ = all;
+    await using all = await three("Leader");
+    const { a, b, c } = all;
     const releases = [holdUp(b), holdUp(c)];
     await using client = await clientOf(a);
     await (await client.stream()).ask(WRITES[log]);
@@ -95,8 +92,8 @@ for (const log of ["stream", "cache", "counters"] as const) {
 }
 
 Deno.test("a stopping leader waits for a majority under Quorum consistency [SD4]", async () => {
-  const { all, a, b, c } = await three("Quorum");
-  await using _ = all;
+  await using all = await three("Quorum");
+  const { a, b, c } = all;
   holdUp(b);
   const release = holdUp(c);
   const offset = produce(a, 0n, ["x"]);
@@ -107,16 +104,16 @@ Deno.test("a stopping leader waits for a majority under Quorum consistency [SD4]
 });
 
 Deno.test("a stopping leader does not wait for its followers indefinitely", async () => {
-  const { all, a, b } = await three("Leader");
-  await using _ = all;
+  await using all = await three("Leader");
+  const { a, b } = all;
   holdUp(b);
   await produce(a, 0n, ["x"]);
   await within(a.link.replicas!.quiesce(1), "the rest");
 });
 
 Deno.test("a batch that is sent again after a failover is stored once [IP1]", async () => {
-  const { all, a, b } = await three("Quorum");
-  await using _ = all;
+  await using all = await three("Quorum");
+  const { a, b } = all;
   // Block replication to `b`, so that as the next leader it has to fetch the producer's state.
   holdUp(b);
   assertEquals([await produce(a, 0n, ["p"]), await produce(a, 1n, ["q", "r"])], [0, 1]);
@@ -127,8 +124,8 @@ Deno.test("a batch that is sent again after a failover is stored once [IP1]", as
 });
 
 Deno.test("no record is duplicated if the leader dies replicating a batch [IP2]", async () => {
-  const { all, a, b, c } = await three("Quorum");
-  await using _ = all;
+  await using all = await three("Quorum");
+  const { a, b, c } = all;
   for (const follower of [b, c]) holdUp(follower, 1);
   const payloads = [..."pqrs"].map((letter) => letter.repeat(400_000));
   const first = produce(a, 0n, payloads);

@@ -3,10 +3,10 @@
 
 import { silentLog } from "@felix/service";
 import { assertEquals, assertRejects } from "@std/assert";
-import { LogStore, SimulatedDisk } from "@felix/storage";
 import { nativeTransport, TransportError } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
 import { poll } from "../../../tests/support/poll.ts";
+import { simulatedStore } from "../../../tests/support/simulated_store.ts";
 import { load } from "../../config/testing/config_fixture.ts";
 import { ALPN } from "../../peers/setup.ts";
 import { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
@@ -15,37 +15,16 @@ import { assignmentOf, QUORUM_STREAM } from "../../cluster/testing/cluster_fixtu
 import { makeParts } from "../assemble.ts";
 import { peerAddressOf } from "./cluster_node.ts";
 import { PeerLink } from "./peer_service.ts";
+import { authority, configurePeer, directory } from "./testing/forwarding_fixture.ts";
 
 const NODES = ["a", "b", "c"];
 const SHARD = { tenant: "t1", namespace: "ns", name: "orders", shard: 0, incarnation: 4 };
-const authority = await createCertificateAuthority("test");
-const directory = Deno.makeTempDirSync();
-Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
 /** A broker whose control plane is at `url`. */
 async function start(node: string, url: string, env: Readonly<Record<string, string>> = {}) {
-  const { cert, key } = await issueCertificate(authority, { names: [node] });
-  const identity = { cert, key, ca: authority.cert };
-  const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
-  Deno.writeTextFileSync(files.cert, cert);
-  Deno.writeTextFileSync(files.key, key);
-  const { settings } = load({
-    env: {
-      FELIX_INTERNAL_BIND: "127.0.0.1:0",
-      FELIX_INTERNAL_TLS_CERT: files.cert,
-      FELIX_INTERNAL_TLS_KEY: files.key,
-      FELIX_INTERNAL_TLS_CA: "ca.pem",
-      FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "10000",
-      FELIX_CONTROLPLANE_SYNC_INTERVAL_MS: "50",
-      ...env,
-    },
-  });
-  const store = await LogStore.open({
-    disk: new SimulatedDisk(),
-    root: "/data",
-    nowMicros: () => 1,
-    owner: null,
-  });
+  const quick = { FELIX_CONTROLPLANE_SYNC_INTERVAL_MS: "50" };
+  const { settings, identity } = await configurePeer(node, { ...quick, ...env });
+  const store = await simulatedStore();
   const map = new ClusterMap({ node_id: node, addr: "127.0.0.1:1" }, `disk of ${node}`);
   const { catalog } = makeParts(settings, store, map, silentLog);
   const link = await PeerLink.open({

@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
 import { CommitUnknownError, NotReadyError } from "../../core/mod.ts";
 import type { CacheOnLogs } from "../../core/mod.ts";
-import { Brokers, CACHE_SHARD, NODES, QUORUM_CACHE } from "./testing/replicas_fixture.ts";
+import { CACHE_SHARD, QUORUM_CACHE, threeBrokers } from "./testing/replicas_fixture.ts";
 import type { Broker } from "./testing/replicas_fixture.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -12,11 +12,8 @@ const bytes = (text: string) => new TextEncoder().encode(text);
 const shardOf = ({ catalog }: Broker): CacheOnLogs =>
   catalog.caches.find("t1", "ns", "prices")!.logs![0]!;
 
-async function three(consistency: "Leader" | "Quorum" = "Quorum") {
-  const brokers = new Brokers();
-  brokers.caches = [{ ...QUORUM_CACHE, consistency }];
-  const [a, b, c] = await Promise.all(NODES.map((node) => brokers.start(node)));
-  return { brokers, a: a!, b: b!, c: c! };
+function three(consistency: "Leader" | "Quorum" = "Quorum") {
+  return threeBrokers([{ ...QUORUM_CACHE, consistency }]);
 }
 
 async function leads(broker: Broker): Promise<void> {

@@ -4,6 +4,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
 import { CommitUnknownError } from "../../core/mod.ts";
+import { everything } from "../../core/publish/testing/idempotent_fixture.ts";
 import {
   batchOf,
   drain,
@@ -11,7 +12,7 @@ import {
   subscribed,
   TestPublish,
 } from "../../core/testing/core_fixture.ts";
-import { Brokers, NODES, SHARD } from "./testing/replicas_fixture.ts";
+import { SHARD, threeBrokers } from "./testing/replicas_fixture.ts";
 import type { Broker } from "./testing/replicas_fixture.ts";
 
 const shardOf = ({ catalog }: Broker) => catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
@@ -30,14 +31,8 @@ function publisher() {
   };
 }
 
-async function three() {
-  const brokers = new Brokers();
-  const [a, b, c] = await Promise.all(NODES.map((node) => brokers.start(node)));
-  return { brokers, a: a!, b: b!, c: c! };
-}
-
 Deno.test("replicas: adding replicas during writes rejects no request", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeBrokers();
   await brokers.assignLeaders({});
   const publish = publisher();
   const publishes: TestPublish[] = [];
@@ -62,7 +57,7 @@ Deno.test("replicas: adding replicas during writes rejects no request", async ()
 });
 
 Deno.test("replicas: the next leader serves every acknowledged record [FE7]", async () => {
-  const { brokers, a, b, c } = await three();
+  const { brokers, a, b, c } = await threeBrokers();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   assertEquals(a.map.ownerOf(SHARD).unavailable, "not_ready");
   await poll(() => shardOf(a).active, { what: "a leader" });
@@ -77,10 +72,9 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   assertEquals([publish(a).result, a.map.ownerOf(SHARD).node_id], ["not_served", "b"]);
   const second = publish(b);
   await poll(() => second.outcomes.length > 0, { what: "an answer of the next leader" });
-  const again = subscribed(shardOf(b), "earliest");
-  while (again.historyFrom !== null) await shardOf(b).replay(again);
+  const again = await everything(shardOf(b));
   // The generation-start record takes offset 1, between the two events.
-  assertEquals([second.result, drain(again)], ["written 2", ["0:0", "2:2"]]);
+  assertEquals([second.result, again], ["written 2", ["0:0", "2:2"]]);
   assertEquals([a.readings.opened, b.readings.opened, c.readings.opened], [1, 1, 0]);
   const { shipped, replicated } = b.replicas.counters;
   assertEquals([replicated.ok > 0, replicated.fence_taken >= 3, shipped.ok > 0], [
@@ -92,7 +86,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
 });
 
 Deno.test("replicas: an uncommitted record does not block a re-elected leader [SH7]", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeBrokers();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
@@ -108,9 +102,8 @@ Deno.test("replicas: an uncommitted record does not block a re-elected leader [S
   await poll(() => shardOf(a).active, { what: "the first leader again" });
   const next = publish(a);
   await poll(() => next.outcomes.length > 0, { what: "an answer" });
-  const again = subscribed(shardOf(a), "earliest");
-  while (again.historyFrom !== null) await shardOf(a).replay(again);
-  assertEquals([next.result, drain(again)], ["written 3", ["0:0", "3:1"]]);
+  const again = await everything(shardOf(a));
+  assertEquals([next.result, again], ["written 3", ["0:0", "3:1"]]);
   await brokers.close();
 });
 
@@ -129,7 +122,7 @@ const groupOf = async (broker: Broker) =>
   (await broker.catalog.groups!.of(shardOf(broker))).group("workers");
 
 Deno.test("replicas: groups get only committed records, from the leader [QU44, QU53]", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeBrokers();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
@@ -156,7 +149,7 @@ Deno.test("replicas: groups get only committed records, from the leader [QU44, Q
 });
 
 Deno.test("replicas: group positions and dead letters survive failover [QU67]", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeBrokers();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
   const publish = publisher();
@@ -184,7 +177,7 @@ Deno.test("replicas: group positions and dead letters survive failover [QU67]", 
 });
 
 Deno.test("replicas: deleting a stream leaves nothing open", async () => {
-  const { brokers, a, b } = await three();
+  const { brokers, a, b } = await threeBrokers();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active && b.store.logs.length === 1, { what: "replicas" });
   await brokers.assignLeaders({ replicas: ["b", "c"] }, []);

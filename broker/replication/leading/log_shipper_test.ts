@@ -1,13 +1,16 @@
 // What a leader sends when its own log fails to be read, while another follower is silent.
 
 import { assertEquals } from "@std/assert";
-import { LogStore, SimulatedDisk, StorageError } from "@felix/storage";
+import { StorageError } from "@felix/storage";
+import { simulatedStore } from "../../../tests/support/simulated_store.ts";
 import { ReplicaLog } from "../replica_log.ts";
 import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
 import type { ReplicationLimits } from "../replication_throttle.ts";
 import { LogShipper } from "./log_shipper.ts";
 
 const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
+/** A log that is shipped from its start and is not compacted, with no listeners. */
+const PLAIN = { start: 0, isCompacted: false, onHighWatermark() {}, onAnswer() {}, onFenced() {} };
 
 /** A log whose next read fails when the test says so. */
 class FailingLog extends ReplicaLog {
@@ -22,16 +25,15 @@ class FailingLog extends ReplicaLog {
 
 /** A leader with one record, whose followers have diverged. */
 async function leadDiverged(limits: ReplicationLimits) {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const store = await simulatedStore();
   const log = await store.openLog("streams", KEY);
   await log.append([{ payload: new Uint8Array(1000) }]);
   const throttle = new ReplicationThrottle(limits);
   const rebuilt = new Set<string>();
   const delays: number[] = [];
   const lead = new LogShipper({
+    ...PLAIN,
     copy: new ReplicaLog(log),
-    start: 0,
     followers: ["a", "b"].map((node) => ({ node, isVoter: true })),
     ask: (node, request) => {
       if (request.kind === "rebuild") rebuilt.add(node);
@@ -43,11 +45,7 @@ async function leadDiverged(limits: ReplicationLimits) {
       delays.push(delayMs);
       return () => {};
     },
-    isCompacted: false,
     pace: throttle,
-    onHighWatermark: () => {},
-    onAnswer: () => {},
-    onFenced: () => {},
   });
   lead.wake();
   for (let turn = 0; turn < 500; turn++) await null;
@@ -69,14 +67,13 @@ Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", asyn
 });
 
 Deno.test("a failed read is retried while other followers are being shipped to", async () => {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const store = await simulatedStore();
   const log = await store.openLog("streams", KEY);
   const replica = new FailingLog(log);
   const waiting: (() => void)[] = [];
   const lead = new LogShipper({
+    ...PLAIN,
     copy: replica,
-    start: 0,
     followers: ["silent", "prompt"].map((node) => ({ node, isVoter: true })),
     ask: (node, request) => {
       if (node === "silent" || request.kind !== "records") return new Promise(() => {});
@@ -87,11 +84,7 @@ Deno.test("a failed read is retried while other followers are being shipped to",
       waiting.push(run);
       return () => {};
     },
-    isCompacted: false,
     pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
-    onHighWatermark: () => {},
-    onAnswer: () => {},
-    onFenced: () => {},
   });
   const write = async () => {
     await log.append([{ payload: new Uint8Array(3) }]);
@@ -111,8 +104,7 @@ Deno.test("a failed read is retried while other followers are being shipped to",
 });
 
 Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before", async () => {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const store = await simulatedStore();
   const log = await store.openLog("streams", KEY);
   await log.append([{ payload: new Uint8Array(3) }]);
   const conflict = { kind: "refused", code: "log_conflict", expected: 0, detail: "" } as const;
@@ -122,8 +114,8 @@ Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before"
   const throttle = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
   const releaseSlot = throttle.begin()!;
   new LogShipper({
+    ...PLAIN,
     copy: new ReplicaLog(log),
-    start: 0,
     followers: [{ node: "a", isVoter: true }],
     ask: () => Promise.resolve(answers.shift() ?? null),
     later: (delayMs, run) => {
@@ -131,11 +123,7 @@ Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before"
       queueMicrotask(answers.length > 0 ? run : resolve);
       return () => {};
     },
-    isCompacted: false,
     pace: throttle,
-    onHighWatermark: () => {},
-    onAnswer: () => {},
-    onFenced: () => {},
   }).wake();
   await promise;
   // Three failed sends, two waits for the slot, two failed rebuilds.

@@ -138,6 +138,18 @@ export class TestDrivers {
   }
 }
 
+/** Starts three replicas with leader `a`. `pass` advances time while brokers are partitioned. */
+export async function threeReplicas(isQuorum = true, ticks = 3) {
+  const brokers = Object.assign(new TestDrivers(), { isQuorum });
+  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
+  await brokers.assign({});
+  const pass = async (...cutOff: string[]) => {
+    brokers.cutOff = cutOff;
+    for (let tick = 0; tick < ticks; tick++) await brokers.elapse();
+  };
+  return { brokers, pass, a, b, c };
+}
+
 /** An assignment with leader `a` and followers `b` and `c`, overridden by `changes`. */
 export function assignmentOf(changes: Partial<ShardAssignment>): ShardAssignment {
   const stores = { a: "disk of a", b: "disk of b", c: "disk of c" };

@@ -1,12 +1,17 @@
 // What tests of idempotent producers share: a stream with a pipeline, durable on a simulated disk
 // or in memory, batches of producers by number, and outcomes as short texts.
 
-import { LogStore, type SegmentLog, SimulatedDisk } from "@felix/storage";
-import { DEFINITION } from "../../testing/durable_fixture.ts";
-import { batchOf, drain, streamIn, subscribed } from "../../testing/core_fixture.ts";
-import { PublishCounters } from "../publish_counters.ts";
+import { type SegmentLog, SimulatedDisk } from "@felix/storage";
+import { DEFINITION, openOrders } from "../../testing/durable_fixture.ts";
+import {
+  batchOf,
+  newPipeline,
+  replayed,
+  streamIn,
+  subscribed,
+} from "../../testing/core_fixture.ts";
+import type { PublishCounters } from "../publish_counters.ts";
 import type { PublishOutcome } from "../publish_job.ts";
-import { PublishPipeline } from "../publish_pipeline.ts";
 import { StreamRegistry } from "../../stream/stream_registry.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
 
@@ -40,39 +45,19 @@ function text(outcome: PublishOutcome): string {
   }
 }
 
-async function openLog(disk: SimulatedDisk, segmentBytes: number): Promise<SegmentLog> {
-  const store = await LogStore.open({
-    disk,
-    root: "/data",
-    settings: { segmentBytes },
-    nowMicros: () => 1,
-    owner: "test",
-  });
-  return await store.openLog("streams", {
-    tenant: "acme",
-    namespace: "main",
-    name: "orders",
-    shard: 0,
-  });
-}
-
 /** A stream on `log`, or in memory. */
 export function worldOf(disk: SimulatedDisk, log: SegmentLog | null): World {
   const registry = new StreamRegistry();
   const stream = log === null ? streamIn(registry) : registry.register(DEFINITION, [log]);
   const shard = stream.shards[0]!;
-  const counters = new PublishCounters();
-  const pipeline = new PublishPipeline({
-    executors: 4,
+  const { pipeline, counters, budget } = newPipeline({
     queueDepth: 8192,
     inflightBytes: 1 << 24,
     connectionInflightBytes: 1 << 24,
-    ingressWait: false,
     queueWaitMs: 1000,
     ackWaitMs: 1000,
-  }, counters);
+  });
   pipeline.onRunnable = () => pipeline.pump();
-  const budget = pipeline.createBudget();
   const run = () => {
     pipeline.pump();
     pipeline.ownPending();
@@ -95,7 +80,7 @@ export function worldOf(disk: SimulatedDisk, log: SegmentLog | null): World {
 }
 
 export async function durable(disk = new SimulatedDisk(), segmentBytes = 1 << 20): Promise<World> {
-  return worldOf(disk, await openLog(disk, segmentBytes));
+  return worldOf(disk, await openOrders(disk, segmentBytes));
 }
 
 /** Reopens the stream after a power loss. */
@@ -103,12 +88,6 @@ export const restarted = (disk: SimulatedDisk, segmentBytes?: number): Promise<W
   durable(disk.afterCrash({ names: "lost", data: "lost" }), segmentBytes);
 
 /** Every record that a subscriber receives when it starts at the beginning. */
-export async function everything(shard: StreamShard): Promise<string[]> {
-  const subscriber = subscribed(shard, "earliest");
-  const seen: string[] = [];
-  for (;;) {
-    seen.push(...drain(subscriber));
-    if (subscriber.historyFrom === null) return seen;
-    await shard.replay(subscriber);
-  }
+export function everything(shard: StreamShard): Promise<string[]> {
+  return replayed(subscribed(shard, "earliest"));
 }

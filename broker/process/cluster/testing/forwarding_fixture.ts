@@ -2,12 +2,12 @@
 // cache `kv` have one shard each.
 
 import { silentLog } from "@felix/service";
-import { LogStore, SimulatedDisk } from "@felix/storage";
 import { nativeTransport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
 import { RawConnection } from "../../../../tests/conformance/raw_client.ts";
 import type { RawTarget } from "../../../../tests/conformance/raw_client.ts";
 import { testCertificates } from "../../../../tests/support/certificates.ts";
+import { simulatedStore } from "../../../../tests/support/simulated_store.ts";
 import { AuthRefused } from "../../../auth/grants.ts";
 import type { TokenVerifier } from "../../../auth/grants.ts";
 import { load } from "../../../config/testing/config_fixture.ts";
@@ -24,8 +24,11 @@ export const ORDERS = { ...FIRST, kind: "stream", name: "orders" } as const;
 export const KV = { ...FIRST, kind: "cache", name: "kv" } as const;
 
 const CACHE = { tenant_id: "t1", namespace: "ns", cache: "kv", shards: 1, incarnation: 5 };
-const authority = await createCertificateAuthority("test");
-const directory = Deno.makeTempDirSync();
+
+/** The CA of all peer certificates. */
+export const authority = await createCertificateAuthority("test");
+/** Holds each broker's peer certificate and key, as `NODE.pem` and `NODE.key`. */
+export const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
 /**
@@ -64,22 +67,18 @@ interface LinkedOptions {
 }
 
 /** Creates a broker's peer certificate and settings. */
-async function configure(node: string, { memory, env }: LinkedOptions) {
+export async function configurePeer(node: string, env: Readonly<Record<string, string>>) {
   const { cert, key } = await issueCertificate(authority, { names: [node] });
   const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
   Deno.writeTextFileSync(files.cert, cert);
   Deno.writeTextFileSync(files.key, key);
   const { settings } = load({
     env: {
-      FELIX_QUIC_BIND: "127.0.0.1:0",
       FELIX_INTERNAL_BIND: "127.0.0.1:0",
       FELIX_INTERNAL_TLS_CERT: files.cert,
       FELIX_INTERNAL_TLS_KEY: files.key,
       FELIX_INTERNAL_TLS_CA: "ca.pem",
       FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "10000",
-      FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "30000",
-      FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "20000",
-      ...(memory ? {} : { FELIX_DURABLE_STORAGE_DIR: "/data" }),
       ...env,
     },
   });
@@ -87,11 +86,14 @@ async function configure(node: string, { memory, env }: LinkedOptions) {
 }
 
 async function startLinked(node: string, options: LinkedOptions) {
-  const { settings, identity } = await configure(node, options);
-  const disk = new SimulatedDisk();
-  const store = options.memory
-    ? null
-    : await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const { settings, identity } = await configurePeer(node, {
+    FELIX_QUIC_BIND: "127.0.0.1:0",
+    FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "30000",
+    FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "20000",
+    ...(options.memory ? {} : { FELIX_DURABLE_STORAGE_DIR: "/data" }),
+    ...options.env,
+  });
+  const store = options.memory ? null : await simulatedStore();
   const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, node);
   const parts = makeParts(settings, store, map, silentLog, (shard) => !!map.replicas?.has(shard));
   const link = await PeerLink.open({
@@ -140,17 +142,19 @@ export class LinkedBrokers implements AsyncDisposable {
     this.#brokers = brokers;
   }
 
-  static async start(
-    nodes: readonly string[],
+  /** Starts the brokers; each is a property of the result, named after its node. */
+  static async start<Node extends string>(
+    nodes: readonly Node[],
     options: LinkedOptions = {},
-  ): Promise<{ all: LinkedBrokers; brokers: LinkedBroker[] }> {
+  ): Promise<LinkedBrokers & Record<Node, LinkedBroker>> {
     const brokers = await Promise.all(nodes.map((node) => startLinked(node, options)));
     const known = brokers.map(({ node, link: { port } }) => {
       const addr = `127.0.0.1:${port}`;
       return { node_id: node, addr, peer_addr: addr, isRoutable: true };
     });
     for (const { map } of brokers) map.setBrokers(known);
-    return { all: new LinkedBrokers(brokers, options), brokers };
+    const named = Object.fromEntries(brokers.map((broker) => [broker.node, broker]));
+    return Object.assign(new LinkedBrokers(brokers, options), named as Record<Node, LinkedBroker>);
   }
 
   /** Tells each broker who leads both shards: `"b"` is `b` at generation 1, `"b 2"` at 2. */
@@ -186,6 +190,13 @@ export class LinkedBrokers implements AsyncDisposable {
       await store?.close();
     }
   }
+}
+
+/** Starts the brokers `a` and `b`, which both know that `b` leads. */
+export async function ledByB(options: LinkedOptions = {}) {
+  const all = await LinkedBrokers.start(["a", "b"], options);
+  await all.assignLeaders({ a: "b", b: "b" });
+  return all;
 }
 
 /** Connects to a broker as a client with this token. */

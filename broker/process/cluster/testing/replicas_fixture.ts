@@ -120,3 +120,10 @@ export class Brokers {
     }
   }
 }
+
+/** Starts the brokers `a`, `b` and `c`, whose catalog has these caches. */
+export async function threeBrokers(caches: readonly ControlPlaneCache[] = []) {
+  const brokers = Object.assign(new Brokers(), { caches });
+  const [a, b, c] = await Promise.all(NODES.map((node) => brokers.start(node)));
+  return { brokers, a: a!, b: b!, c: c! };
+}
