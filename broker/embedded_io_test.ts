@@ -30,7 +30,7 @@ Deno.test("grants without allowsGroup derive group access from stream permission
   assertEquals(grants.sees("stream", "t1/ns/others"), true);
 });
 
-Deno.test("grants for broad actions such as stream.publish decide the narrower ones", () => {
+Deno.test("a permission for stream.publish also decides the narrower stream.append", () => {
   const who = { tenant: "t1", subject: "s", expiresAtSeconds: 1 };
   const own = allGrants({ ...who, allows: (action) => action !== "stream.publish" });
   const { grants } = grantsFrom({ ...who, permissions: ["stream.read:stream:t1/ns/a"] });

@@ -67,7 +67,7 @@ Deno.test("--print-config and --check bind nothing and warn on stderr", async ()
   assertStringIncludes(stderr, `warning: ${empty} lists no stream and no cache`);
 });
 
-Deno.test("the broker serves, reloads, drains and cleans up after itself", async () => {
+Deno.test("a broker process serves, reloads, drains, and removes its dev file", async () => {
   const devFile = `${directory}/dev.json`;
   const env = {
     ...BASE,

@@ -209,7 +209,7 @@ Deno.test("malformed keys are skipped and counted", async () => {
   );
 });
 
-Deno.test("tenant ids are checked before anything else", async () => {
+Deno.test("a malformed tenant id is refused before any key is fetched", async () => {
   const { verifier, server } = createLab();
   const token = await labToken(key);
   const long = "é".repeat(128);

@@ -25,7 +25,7 @@ export class CacheShardLogs implements CacheOnLogs {
   /** Whether the counter log (`#sums`) has been replayed and accepts writes. */
   #areSumsOpen = false;
   #turn: Promise<void> = Promise.resolve();
-  /** Resolves when the last write pause requested while the shard was not served yet has ended. */
+  /** Resolves when the latest write pause ends, of those requested before the shard was served. */
   #pauseEnd: Promise<void> | null = null;
 
   /** Creates the shard's state without opening its logs. */

@@ -9,7 +9,7 @@ import { freshCatalog } from "./testing/catalog_fixture.ts";
 const withNamespace = (namespace: object) =>
   catalogOf({ tenants: [{ id: "t1", namespaces: [namespace] }] });
 
-Deno.test("default retention does not apply to a compacted stream or an unlimited setting", () => {
+Deno.test("default retention limits skip compacted streams and limits set to unlimited", () => {
   const { streams } = withNamespace({
     name: "ns",
     streams: [
@@ -26,7 +26,7 @@ Deno.test("default retention does not apply to a compacted stream or an unlimite
   ]);
 });
 
-Deno.test("with the Kafka listener enabled, every tenant gets the hidden group cache", () => {
+Deno.test("enabling Kafka gives each tenant a hidden cache that stores its consumer groups", () => {
   const catalog = freshCatalog();
   const tenants = () => catalog.caches.list().map(({ definition }) => definition.tenant);
   const empty = { streams: [], caches: [] };

@@ -35,7 +35,7 @@ Deno.test("an hourly pattern follows elapsed time through both daylight-saving c
   }
 });
 
-Deno.test("lists, ranges and steps denote local times, unless they cover every hour", () => {
+Deno.test("across daylight saving, only every-hour patterns ignore local clock time", () => {
   const rows: [string, string, string][] = [
     ["30 2,14 * * *", "03-29T01:00 03-29T12:30", "10-25T00:30 10-25T13:30"],
     ["0 2-4 * * *", "03-29T01:00 03-29T02:00", "10-25T00:00 10-25T02:00"],

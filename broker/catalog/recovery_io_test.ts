@@ -63,7 +63,7 @@ for (const when of ["listed", "placed"] as const) {
   });
 }
 
-Deno.test("the live offset ignores trailing trim and generation-start records", async () => {
+Deno.test("after a restart, a subscriber's live offset is just after the last event", async () => {
   const trim = { kind: RecordKind.trim, payload: encodeTrimBody({ before: 1, headers: null }) };
   // Each letter is one step: `t` a trim, `g` a generation start, `e` an event, `r` a segment roll.
   for (

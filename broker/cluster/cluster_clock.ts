@@ -97,8 +97,9 @@ export class ClusterClock implements BrokerClock {
   }
 
   /**
-   * Applies a heartbeat response. `offsetMs` is how far the wall clock was ahead of the majority at
-   * `sent`; `null` if no majority agrees, `undefined` if the control plane does not compare clocks.
+   * Checks this broker's clock against a heartbeat response. `offsetMs` is how far it was ahead of
+   * most brokers' clocks when the heartbeat was `sent`; `null` if no majority of the clocks agree,
+   * `undefined` if the control plane does not compare clocks.
    */
   compare(sent: Instant, offsetMs: number | null | undefined): void {
     const now = { wallMs: this.#wallMs(), monotonicMs: this.#monotonicMs() };

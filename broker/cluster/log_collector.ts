@@ -60,7 +60,7 @@ export class LogCollector {
     this.#options = options;
   }
 
-  /** Notes a shard's new assignment; resolves when its logs may be opened. */
+  /** Tracks whether a shard is still assigned here; resolves when its logs may be opened. */
   async observe(shard: CatalogShard): Promise<void> {
     const { map } = this.#options;
     const label = labelOf(shard);
@@ -166,15 +166,17 @@ export class LogCollector {
   async #isContinued(shard: CatalogShard, listed: Assignment & ShardAssignment): Promise<boolean> {
     const { store, map } = this.#options;
     const kind = `${shard.kind}s` as const;
-    // Logs of earlier releases are not in the replica registry, and those releases did not record
-    // abandoned shards, so the new replicas may lack records.
+    // Do not treat a log of an earlier release, which the store's list of replicas lacks, as safe
+    // to delete. Those releases did not record when an operator abandoned a shard's records, so the
+    // new replicas may lack them.
     if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
     if (map.replicas?.inspect(shard)?.failure) return false;
     try {
       const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
       const written = history.at(-1)?.generation ?? 0;
-      // Also compare the generation and the committed offset, in case the control plane's metadata
-      // was restored from an older backup.
+      // Also require that the assignment is newer than any this log has seen, and that a new
+      // replica has reached this log's commit offset. Either can fail if the control plane was
+      // restored from an older backup.
       return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
         listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
     } catch (error) {

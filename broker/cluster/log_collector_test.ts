@@ -50,7 +50,7 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
   return { after, warned, log, store };
 }
 
-Deno.test("collector: a moved shard's old log is deleted once the new leader reports", async () => {
+Deno.test("collector: a moved log is deleted once the new leader reports its offsets", async () => {
   const { after, warned } = await broker();
   assertEquals(await after({ replicas: ["b"], successor: "b", state: "draining" }), [2, 0]);
   assertEquals(await after(AT_B, false), [2, 0]);
@@ -74,7 +74,7 @@ Deno.test("collector: a log is moved aside if the new replicas may lack its reco
   }
 });
 
-Deno.test("collector: logs stay if their directory is assigned to another broker id", async () => {
+Deno.test("collector: logs stay if this disk is a replica under another broker id", async () => {
   const { after } = await broker();
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });

@@ -128,7 +128,7 @@ Deno.test("replica reporter: reports repeat before they go stale, for any timeou
   }
 });
 
-Deno.test("replica reporter: urgent changes are sent at once, offset changes are not", async () => {
+Deno.test("replica reporter: only generation or drain changes are sent at once", async () => {
   await using reporter = play();
   const { state } = reporter;
   for (const changes of [{}, { leaderOffset: 9 }, { isDrained: true }, { generation: 4 }]) {
@@ -138,7 +138,7 @@ Deno.test("replica reporter: urgent changes are sent at once, offset changes are
   assertEquals(reporter.shards(), [[0], [0], [0]]);
 });
 
-Deno.test("replica reporter: many shards go in several requests", async () => {
+Deno.test("replica reporter: a report of over 256 shards is split across requests", async () => {
   await using reporter = play();
   reporter.state.reports = Array.from({ length: 300 }, (_, shard) => report(shard));
   await reporter.reportAll();
@@ -155,7 +155,7 @@ Deno.test("replica reporter: a failed report is sent again, a refused one is not
   assertEquals(reporter.shards(), [[0], [0]]);
 });
 
-Deno.test("replica reporter: it reports periodically, and at once when woken", async () => {
+Deno.test("replica reporter: reports go out periodically, and at once on request", async () => {
   await using told = play();
   const { state, reporter } = told;
   const stopping = new AbortController();

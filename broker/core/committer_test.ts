@@ -117,7 +117,7 @@ Deno.test("a duplicate batch is acknowledged only once the original is committed
   assertEquals(outcomes, [written, written]);
 });
 
-Deno.test("on leadership loss, a pending publish gets outcome unknown, undelivered", async () => {
+Deno.test("a publish pending at leadership loss is undelivered, its outcome unknown", async () => {
   const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -140,7 +140,7 @@ Deno.test("a write that failed with lost leadership does not also report a timeo
   assertEquals(outcomes, Array(2).fill({ kind: "unknown", code: "leadership_lost" }));
 });
 
-Deno.test("a record that commits after its timeout is delivered without an ack", async () => {
+Deno.test("a publish that timed out still reaches subscribers if it commits later", async () => {
   const { committer, shard, outcomes, publish, pipeline } = await open();
   const subscriber = subscribed(shard);
   publish("a");

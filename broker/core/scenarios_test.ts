@@ -78,7 +78,7 @@ Deno.test("ST4: dropping a batch of 10 records adds 10 to the drop count", () =>
   assertEquals([slow.dropped, counters.dropped, counters.dropOldEmulated], [10, 10, 0]);
 });
 
-Deno.test("ST5: a blocked `block` subscriber holds up its shard and no other", () => {
+Deno.test("ST5: a full `block` subscriber delays publishes to its own shard only", () => {
   const registry = new StreamRegistry();
   const [held, free] = streamIn(registry, "events", { shards: 2 }).shards;
   const { pipeline, budget } = newPipeline();
@@ -217,7 +217,7 @@ Deno.test("ST23: a publish waits up to 2 s for queue capacity, then fails as ove
   assertEquals(jobs[1]!.result, "written 2");
 });
 
-Deno.test("ST24: while one tenant floods, another is admitted and served within one round", () => {
+Deno.test("ST24: a tenant that floods the publish queue delays another by one turn at most", () => {
   const { pipeline, budget } = newPipeline({ queueDepth: 8, executors: 4 });
   const registry = new StreamRegistry();
   const flood = streamIn(registry, "events", { tenant: "a", shards: 4 });

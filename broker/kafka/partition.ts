@@ -42,7 +42,10 @@ export class Partition implements Watchable {
     for (const wake of this.#waiting) wake();
   };
 
-  /** Shares one wait for replication among all requests, so none pile up if followers are down. */
+  /**
+   * Wakes waiting requests once a majority has the newest event. All share this one wait, so none
+   * pile up if followers are down.
+   */
   #followReplication(): void {
     const { eventsEnd } = this.shard;
     if (this.#isReplicating || this.log.replicated >= eventsEnd) return;

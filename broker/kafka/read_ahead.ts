@@ -34,7 +34,7 @@ export class ReadAhead {
     this.#listener = listener;
   }
 
-  /** Plans a follow-up for each read of a response that a size limit cut short. */
+  /** Plans to prefetch the next records of each partition whose read a size limit cut short. */
   plan(reads: readonly PartitionRead[]): void {
     this.#planned = reads.flatMap(({ continuation: fetchOffset, wanted, partition }) =>
       fetchOffset === null ? [] : new PartitionRead({ ...wanted, fetchOffset }, partition!)

@@ -35,7 +35,7 @@ Deno.test("a machine learns of its removal from a busy peer that responds late",
   assertMatch(await check([2], 1500) ?? "", /node-2 was removed/);
 });
 
-Deno.test("a machine may start if only another one was removed", async () => {
+Deno.test("another machine's removal from the cluster does not stop this one's start", async () => {
   assertEquals(await check([3], 0), null);
 });
 

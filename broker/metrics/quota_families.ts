@@ -1,5 +1,5 @@
-// The metric families of quotas (spec/operations.md §9.3). Rule: no label names a principal, so the
-// number of series is bounded by the tenants that have a label.
+// The metric families of quotas (spec/operations.md §9.3). Rule: metrics are labelled by tenant,
+// never by principal, so the limit on tenant labels also bounds the number of series.
 
 import { samples } from "@felix/service";
 import type { Family } from "@felix/service";

@@ -28,7 +28,7 @@ interface Waiter {
 
 /** A connection that this broker dialled. */
 export class Link {
-  /** Resolves to whether the peer's certificate was verified, so that it may be challenged. */
+  /** Resolves to whether the peer's certificate was verified, so it may be sent a challenge. */
   readonly reached: Promise<boolean>;
   /** Resolves to whether both ends authenticated, so that any request may be sent. */
   readonly ready: Promise<boolean>;

@@ -89,7 +89,7 @@ clusterTest("tcp: brokers connect if TCP is blocked in one direction", async (cl
   assertEquals([b.peers.counters.inbound, b.peers.counters.overTcp], [1, 1]);
 });
 
-clusterTest("tcp: a peer that refused the first TCP dial is reached by TCP", async (cluster) => {
+clusterTest("tcp: a refused first TCP dial is retried before QUIC is used", async (cluster) => {
   let dials = 0;
   const options = overTcp((options) =>
     dials++ === 0

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { isProof, newChallenge, proofOf, Tickets } from "./tickets.ts";
 
-Deno.test("a ticket can be redeemed only once, and passes the challenge to its issuer", () => {
+Deno.test("a peer authentication ticket works once, and gives its issuer the challenge", () => {
   const tickets = new Tickets();
   const heard: Uint8Array[] = [];
   const ticket = tickets.issue((challenge) => void heard.push(challenge));

@@ -9,7 +9,7 @@ import { groupEnvironment } from "./group_environment.ts";
 
 const HOUR_MS = 3_600_000;
 
-Deno.test("one-hour wall clock steps do not affect claims", async () => {
+Deno.test("a one-hour jump of the wall clock neither expires nor extends a claim", async () => {
   const settings = {
     visibilityMs: 300,
     maxVisibilityMs: HOUR_MS,

@@ -17,7 +17,7 @@ const first = await issueCertificate(authority, { names: ["localhost"] });
 
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-Deno.test("a generated certificate is renewed in time under the same CA", async () => {
+Deno.test("a generated certificate is renewed before it expires, under the same CA", async () => {
   const exported = path("export.pem");
   let passedMs = 0;
   const read = await generatedCertificates(exported, () => Date.now() + passedMs);

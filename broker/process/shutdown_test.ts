@@ -149,7 +149,7 @@ Deno.test("an interrupted sleep leaves no timer", async () => {
   await interruptibleSleep(0, new AbortController().signal);
 });
 
-Deno.test("the maximum drain timeout plus grace does not overflow the timer", async () => {
+Deno.test("a shutdown wait longer than the maximum timer delay does not end at once", async () => {
   const controller = new AbortController();
   let isOver = false;
   const sleeping = interruptibleSleep(2 ** 31 + 2000, controller.signal).then(() => isOver = true);

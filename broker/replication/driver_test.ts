@@ -41,7 +41,7 @@ Deno.test("driver: a shard's leader reports the offsets of all its replicas", as
   assertEquals(a!.driver.takeReports(), [], "nothing has changed since");
 });
 
-Deno.test("driver: it opens no replica of an unreplicated or another broker's shard", async () => {
+Deno.test("driver: unreplicated shards and those of other brokers are not managed", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({ replicas: [] });
   await brokers.assign({ replicas: ["c"], generation: 2 }, { ...SHARD, shard: 1 });
@@ -49,7 +49,7 @@ Deno.test("driver: it opens no replica of an unreplicated or another broker's sh
   await assertRejects(() => a!.write([record("x")]), NotLeadingError);
 });
 
-Deno.test("driver: a replica in another data directory is not opened or reported", async () => {
+Deno.test("driver: a broker that returns with another disk neither opens nor votes", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({ stores: { a: "disk of a", b: "the one before", c: "disk of c" } });
   assertEquals([a!.done, b!.done], [["open"], []]);
@@ -58,7 +58,7 @@ Deno.test("driver: a replica in another data directory is not opened or reported
   assertEquals((await a!.write([record("x")])).next, 1, "two of three are enough");
 });
 
-Deno.test("driver: a broker refuses a new leader for a shard that it does not know", async () => {
+Deno.test("driver: a broker votes only on shards whose assignment it has received", async () => {
   const [brokers, , b] = await three();
   assertEquals(await refusalOf(b!, "a", 1), "unavailable");
   await brokers.assign({});
@@ -66,7 +66,7 @@ Deno.test("driver: a broker refuses a new leader for a shard that it does not kn
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
 });
 
-Deno.test("driver: a candidate may fetch after a vote, before its assignment arrives", async () => {
+Deno.test("driver: a voter serves a candidate's fetch before it sees the assignment", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -92,7 +92,7 @@ Deno.test("driver: a removed replica closes its log and still refuses old leader
   assertEquals((await c!.write([record("x")])).next, 1, "the last copy is led on");
 });
 
-Deno.test("driver: after its log fails, a leader resumes only in a new generation", async () => {
+Deno.test("driver: after a failed fsync, a leader writes only in a new generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -140,7 +140,7 @@ Deno.test("driver: a leader that lost its generation history reports itself halt
   assertEquals(again.report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
 });
 
-Deno.test("driver: a damaged replica is left untouched until it no longer votes", async () => {
+Deno.test("driver: a corrupt replica is rebuilt only once it is demoted to a learner", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -163,7 +163,7 @@ Deno.test("driver: a damaged replica is left untouched until it no longer votes"
   assertEquals(a!.report?.caughtUp.includes("b"), true);
 });
 
-Deno.test("driver: a moving shard is drained once the destination has every record", async () => {
+Deno.test("driver: a move reports drained only once the destination has all records", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -178,7 +178,7 @@ Deno.test("driver: a moving shard is drained once the destination has every reco
   assertEquals([report?.isDrained, report?.caughtUp], [true, ["b", "c"]]);
 });
 
-Deno.test("driver: a replica whose write failed is not reported until it recovers", async () => {
+Deno.test("driver: a follower whose write failed is left out of reports until fixed", async () => {
   const [brokers, a, , c] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -191,7 +191,7 @@ Deno.test("driver: a replica whose write failed is not reported until it recover
   assertEquals(a!.report?.offsets, { a: 2, b: 2, c: 2 });
 });
 
-Deno.test("driver: a restarted leader writes nothing in its old generation", async () => {
+Deno.test("driver: a restarted leader refuses writes until it gets a new generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   brokers.stop("a");

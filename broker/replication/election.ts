@@ -19,8 +19,9 @@ import { takeLead } from "./reconcile_logs.ts";
 export type LostElection = "superseded" | "no_majority";
 
 /**
- * Fences `voters` and starts the generation of `set` in each log; a leader that continues needs no
- * voters. @throws {StorageError} a log of this broker cannot be written
+ * Runs an election among `voters` and starts the generation of `set` in each log. `voters` is empty
+ * if this broker leads on from the previous generation without a break.
+ * @throws {StorageError} a log of this broker cannot be written
  */
 export async function elect(
   { self, askAbout, later }: ReplicaSetup,
@@ -66,8 +67,9 @@ export async function elect(
 }
 
 /**
- * Starts this generation in a consumer group log that the election found empty. @throws
- * {StorageError}
+ * Creates a consumer group log that no voter had at the election, and starts the leader's
+ * generation in it.
+ * @throws {StorageError}
  */
 export async function startGroupLog(
   logs: ShardLogs,

@@ -51,7 +51,7 @@ Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", as
   assertEquals([phase, ends?.committed, await held(b)], ["active", 3, "xy!"]);
 });
 
-Deno.test("faults: a lagging replica can lead if retention emptied the longest log", async () => {
+Deno.test("faults: a lagging replica can lead if retention removed what it lacks", async () => {
   const { brokers, pass, a, b, c } = await three();
   await pass("b");
   await write(a, "y");
@@ -77,7 +77,7 @@ Deno.test("faults: a former leader truncates its unreplicated tail [FO11 SH2]", 
   assertEquals(await held(a), "x!y");
 });
 
-Deno.test("faults: a vote survives a crash between writing its two files [FE3]", async () => {
+Deno.test("faults: a vote survives a crash that persisted only part of it [FE3]", async () => {
   const { brokers, c } = await three();
   const path = c.disk.paths().find((path) => path.endsWith("/replica"))!;
   const before = c.disk.bytes(path).slice();
@@ -105,14 +105,15 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
     await pass();
     assertEquals([replica.leader?.isServing, replica.leader?.set.generation], [true, 3]);
     for (const node of ["a", "b"]) {
-      // The stored vote alone must refuse the old leader, without a newer assignment.
+      // Bypass the assignment check: the vote stored in the log must refuse the old leader by
+      // itself.
       const answer = await new ReplicaLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
       assertEquals(answer.kind === "refused" && answer.code, "fenced_epoch");
     }
   }
 });
 
-Deno.test("faults: a batch racing a vote is refused, or the vote includes it [FE8]", async () => {
+Deno.test("faults: a batch acked during a vote shows in the vote's log end [FE8]", async () => {
   const seen = new Set<string>();
   for (let turns = 0; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
@@ -177,7 +178,7 @@ Deno.test("faults: a learner that waits for a rebuild slot is not reported as ha
   assertEquals(await held(c), await held(a));
 });
 
-Deno.test("faults: a replica that has committed different records stays halted [SH3]", async () => {
+Deno.test("faults: a follower with conflicting committed records stays halted [SH3]", async () => {
   const { pass, a, c } = await three();
   await logOf(c).append(RecordRun.of(recordOf("u")));
   await logOf(c).generations.advance(2);
@@ -188,7 +189,7 @@ Deno.test("faults: a replica that has committed different records stays halted [
   assertEquals([tail, c.logged, a.throttle.rebuilding], [2, ["replica_damaged"], 0]);
 });
 
-Deno.test("faults: only Quorum shards retain records until a majority has them [SH6]", async () => {
+Deno.test("faults: retention spares unreplicated records only on Quorum shards [SH6]", async () => {
   for (const isQuorum of [true, false]) {
     const { pass, a } = await three(isQuorum);
     await pass("a");
@@ -246,7 +247,7 @@ Deno.test("faults: a follower counts only for records that it has fsynced [CD6]"
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });
 
-Deno.test("faults: on a switch to Quorum, records removed by retention are committed", async () => {
+Deno.test("faults: a switch to Quorum counts already deleted records as committed", async () => {
   const { brokers, pass, a } = await three(false);
   await pass("a");
   await write(a, "y");
@@ -267,7 +268,7 @@ Deno.test("faults: replication continues after retention deletes unshipped recor
   assertEquals([await held(b), await held(c)], ["z", "z"]);
 });
 
-Deno.test("faults: rebuilding a replica from an empty log frees the rebuild slot", async () => {
+Deno.test("faults: a rebuild that has no records to copy still frees its slot", async () => {
   const { pass, a, c } = await three();
   await pass("c");
   await write(a, "y");

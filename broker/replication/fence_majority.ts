@@ -7,7 +7,7 @@ import type { LogAnswer } from "./messages.ts";
 import { isShort } from "./rules/best_log.ts";
 import type { LogEnd, Needed } from "./rules/best_log.ts";
 
-/** The end of the log of a replica that accepted the fence. */
+/** A replica that has promised to reject older leaders, and where its log ends. */
 export interface Fenced extends LogEnd {
   readonly node: string;
 }
@@ -24,7 +24,10 @@ export interface Stragglers {
   readonly except: string | null;
 }
 
-/** Fences `voters` until enough have accepted; returns the ends of their logs and of `own`. */
+/**
+ * Asks `voters` to reject older leaders, until enough have agreed. Returns where their logs end,
+ * along with this broker's own log end (`own`).
+ */
 export async function fenceMajority(
   own: Fenced,
   voters: readonly string[],
@@ -37,7 +40,8 @@ export async function fenceMajority(
   const pending = new Set(voters);
   let cancel: (() => void) | undefined;
   const decide = (): void => {
-    // Once every voter has answered there is no better log to wait for.
+    // Count replicas that may have lost records only once every voter has answered, when there is
+    // no better log to wait for.
     const isComplete = fenced.length > voters.length;
     const known = fenced.filter(({ lastGeneration, isUnverified }) =>
       lastGeneration !== null && (isComplete || !isUnverified)

@@ -1,5 +1,6 @@
-// Tests that a shard's group logs are replicated like its main log: fenced, taken from the most
-// advanced replica and committed at the shard's consistency (spec/replication.md §14).
+// Tests that the logs of a shard's consumer groups are replicated like its stream: old leaders are
+// rejected, a new leader takes the most advanced replica's log, and writes commit at the shard's
+// consistency (spec/replication.md §14).
 
 import { assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
@@ -54,7 +55,7 @@ Deno.test("group logs: entries that only a deposed leader holds never reappear",
   assertEquals(await cursorsOf(a), "!!!");
 });
 
-Deno.test("group logs: a rejoining replica discards its abandoned group journal", async () => {
+Deno.test("group logs: a rejoining replica drops group state that the leader lacks", async () => {
   const { brokers, pass, a } = await threeReplicas();
   await pass("b");
   await a.write(record("x"), CURSORS);
@@ -65,7 +66,7 @@ Deno.test("group logs: a rejoining replica discards its abandoned group journal"
   assertEquals(await cursorsOf(a), "!");
 });
 
-Deno.test("group logs: followers of the previous release do not block an election", async () => {
+Deno.test("group logs: an election succeeds if older brokers cannot vote on them", async () => {
   const { brokers, a, b } = await threeReplicas();
   brokers.intercept = (_, log, { kind }) =>
     log !== "stream" && kind === "fence" ? refusal("malformed", "not taken over") : undefined;
@@ -75,7 +76,7 @@ Deno.test("group logs: followers of the previous release do not block an electio
   assertEquals(await cursorsOf(a), "!x!y");
 });
 
-Deno.test("group logs: a cursor is replicated only after the dead letters before it", async () => {
+Deno.test("group logs: a follower gets a cursor only after the dead letters below it", async () => {
   const { brokers, pass, a, b } = await threeReplicas(false);
   for (const name of [CURSORS, LETTERS] as const) await a.leader!.open(name);
   brokers.intercept = (_, log) => log === LETTERS ? null : undefined;
@@ -88,7 +89,7 @@ Deno.test("group logs: a cursor is replicated only after the dead letters before
   assertEquals([await cursorsOf(b), b.driver.logOf(SHARD, LETTERS)!.tail], ["!x", 2]);
 });
 
-Deno.test("group logs: cursors reach a follower that missed compacted dead letters", async () => {
+Deno.test("group logs: dead letters compacted before shipping do not block cursors", async () => {
   const { pass, a, b } = await threeReplicas(false);
   await pass("b");
   await a.write(record("dead, and discarded"), LETTERS);
@@ -99,7 +100,7 @@ Deno.test("group logs: cursors reach a follower that missed compacted dead lette
   assertEquals([await cursorsOf(b), a.report!.caughtUp], ["!x", ["b", "c"]]);
 });
 
-Deno.test("group logs: followers drop what the leader has compacted", async () => {
+Deno.test("group logs: followers delete the records that the leader compacted away", async () => {
   const { pass, a, b, c } = await threeReplicas();
   const cursors = await a.leader!.open(CURSORS);
   await pass("c");

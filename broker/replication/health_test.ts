@@ -90,13 +90,14 @@ Deno.test("health: replicas that were all restored from backup can elect a leade
   assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
 });
 
-Deno.test("health: after a metadata restore, a leader waits for an unused generation", async () => {
+Deno.test("health: a leader refuses generations that a metadata restore has reused", async () => {
   const { brokers, pass, restart } = await three();
   brokers.stop("a");
   const { disk } = await restart("b", brokers.of("b").disk);
   await brokers.assign({ generation: 3, leader: "b", replicas: ["a", "c"] });
   await pass();
-  // Restore the metadata to generation 1, and `a` to an even older state.
+  // Simulate a metadata restore: `a` is assigned as leader in generation 1 again, and returns with
+  // an empty disk.
   await restart("b", disk);
   await restart("c", brokers.of("c").disk);
   await brokers.start("a");
@@ -144,7 +145,7 @@ for (const name of ["stream", "group_cursors"] as const) {
   }
 }
 
-Deno.test("health: committed records that a leader contradicts are set aside", async () => {
+Deno.test("health: a follower backs up committed records that its leader contradicts", async () => {
   const { brokers, pass, a, b } = await three();
   const log = b.driver.logOf(SHARD)!;
   await log.append(RecordRun.of(record("precious")));
@@ -158,7 +159,7 @@ Deno.test("health: committed records that a leader contradicts are set aside", a
   assertEquals([await held(b), b.logged.includes("log_set_aside")], ["xy", true]);
 });
 
-Deno.test("health: a sole replica's damaged group journal does not block a move", async () => {
+Deno.test("health: a shard can move even if its only replica's journal is corrupt", async () => {
   const brokers = new TestDrivers();
   const [a] = [await brokers.start("a"), await brokers.start("b")];
   await (await a.store.openLog("groups", SHARD)).append(record("cursor"));
@@ -184,7 +185,7 @@ for (const fault of ["full", "io", "hung"] as const) {
   });
 }
 
-Deno.test("health: a leader that cannot be replaced serves reads from its full disk", async () => {
+Deno.test("health: a leader with a full disk keeps serving if none can replace it", async () => {
   const { pass, a } = await three();
   await pass("c");
   a.disk.capacityBytes = 0;
@@ -193,7 +194,7 @@ Deno.test("health: a leader that cannot be replaced serves reads from its full d
   assertEquals(a.leader?.isServing, true);
 });
 
-Deno.test("a restarted leader awaits a new generation, also with Leader consistency", async () => {
+Deno.test("even a Leader-consistency leader needs a new generation after a restart", async () => {
   const { brokers, pass, restart, a, b } = await three(false);
   const synced = a.disk.afterCrash(WHOLE);
   await pass("c");

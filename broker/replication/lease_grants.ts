@@ -33,7 +33,7 @@ export class LeaseGrants {
     this.#grants.set(labelOf(shard), { holder, untilMs: this.#nowMs() + GRANT_MS });
   }
 
-  /** Ends a grant to `sender`, unless it is for a later generation. */
+  /** Ends the read lease granted to `sender`, unless it was granted for a later generation. */
   release(shard: ReplicatedShard, sender: Leadership): void {
     const holder = this.#grants.get(labelOf(shard))?.holder;
     if (holder?.node !== sender.node || holder.generation > sender.generation) return;
@@ -46,7 +46,7 @@ export class LeaseGrants {
     return this.#remainingMs(shard, candidate) > 0;
   }
 
-  /** Resolves to true once `blocks` is false, or to false if the broker stops first. */
+  /** Waits until no read lease blocks `candidate`'s election; false if the broker stops first. */
   async waitOut(shard: ReplicatedShard, candidate: string): Promise<boolean> {
     while (!this.#isStopped && this.blocks(shard, candidate)) {
       await this.#sleep(Math.ceil(this.#remainingMs(shard, candidate)));

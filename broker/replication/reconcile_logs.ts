@@ -1,6 +1,6 @@
-// Makes a replica the leader of a log (spec/replication.md §9.2): it fences a majority, adopts the
-// most advanced of their logs, and writes a record of the new generation. Rule: only a majority is
-// sure to include a log with every acknowledged record.
+// Makes a replica the leader of a log (spec/replication.md §9.2). It makes a majority reject older
+// leaders, copies the most advanced of their logs, and writes a record of the new generation. Rule:
+// only a majority is sure to include a log with every acknowledged record.
 
 import { StorageError } from "@felix/storage";
 import type { ReplicaLog } from "./replica_log.ts";
@@ -24,10 +24,10 @@ export type TakenLead =
   | { readonly kind: "failed"; readonly reason: string };
 
 export interface TakeOptions {
-  /** This replica may lack records that it once confirmed. */
+  /** Whether this replica may have lost records that it once acknowledged to a leader. */
   readonly isUnverified?: boolean;
   readonly stragglers?: Stragglers;
-  /** Whether to write a generation-start record even if the log is empty. */
+  /** Whether the winner writes a record that marks its generation's start even to an empty log. */
   readonly needsRecord?: boolean;
 }
 
@@ -43,7 +43,8 @@ export async function takeLead(
   { isUnverified = false, stragglers, needsRecord = false }: TakeOptions = {},
 ): Promise<TakenLead> {
   const { log } = replica;
-  // A newer leader may store records here at any await, and those must not be truncated.
+  // Checked after each await: a newer leader may have stored records here meanwhile, and those must
+  // not be truncated.
   const isCurrent = (): boolean => log.generations.accepts(self.generation, self.node);
   try {
     await log.generations.accept(self.generation, self.node);
@@ -77,7 +78,7 @@ export async function takeLead(
   }
 }
 
-/** Makes the local log equal to `best`; returns why that failed, or `null`. */
+/** Makes the local log equal to the most advanced replica's; returns an error text or `null`. */
 async function takeOver(
   replica: ReplicaLog,
   self: Leadership,
@@ -118,7 +119,8 @@ async function takeOver(
 }
 
 /**
- * Records where the generation begins. An empty log needs no start record, unless `needsRecord`.
+ * Records the offset at which the generation begins, and returns it. It appends a generation-start
+ * record, except to an empty log, which gets one only with `needsRecord`.
  */
 async function beginGeneration(
   { log }: ReplicaLog,

@@ -35,7 +35,7 @@ const RETRY_MS = 200;
 const MAX_RETRY_MS = 2000;
 /** Ticks after a storage error during which a replica does not offer to lead again. */
 const FAULT_TICKS = 3;
-/** Ticks for which a deposed leader blocks a moving stream's writers, until it can redirect. */
+/** Seconds for which a deposed leader holds a moving stream's writers, to learn the new leader. */
 const HOLD_TICKS = 3;
 
 type State =
@@ -48,7 +48,7 @@ type State =
   /** Assigned as leader, and electing: fences a majority and fetches the most advanced logs. */
   | { readonly kind: "candidate"; readonly logs: ShardLogs }
   | { readonly kind: "leader"; readonly logs: ShardLogs; readonly leader: Leader }
-  /** Assigned as leader at a generation that it must not lead; it requests a new generation. */
+  /** Assigned as leader in a generation that it must not lead, so it asks for a new one. */
   | { readonly kind: "resigned"; readonly logs: ShardLogs }
   /** The broker is shutting down, or the shard was deleted. Final. */
   | { readonly kind: "stopped"; readonly logs: ShardLogs | null };
@@ -218,7 +218,8 @@ export class Replica {
     if (refused !== null) return refused;
     // Step down first, so that local writers stop before the newer leader writes to the logs.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
-    // Grant the read lease synchronously with the leader check, so every later election sees it.
+    // Record the read lease in the same turn as the check that the sender leads, so that any later
+    // election sees it.
     const isLeaseGranted = lease === "request" && this.#grants !== null &&
       logs.main.log.generations.accepts(sender.generation, sender.node);
     if (isLeaseGranted) this.#grants.grant(this.shard, sender);
@@ -236,8 +237,8 @@ export class Replica {
       if (answer.kind !== "fenced") return answer;
       const fenced = logs.isUnverified ? { ...answer, isUnverified: true } : answer;
       if (isLeaseGranted) return { ...fenced, isLeaseGranted };
-      // P8: withhold the vote until an earlier leader's read lease ends; it can no longer be
-      // renewed.
+      // P8: delay the vote until the read lease granted to an earlier leader has ended. That leader
+      // can no longer renew it.
       if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;
       const hasEnded = await this.#grants.waitOut(this.shard, sender.node);
       return hasEnded ? fenced : refusal("unavailable", "this broker is shutting down");
@@ -277,7 +278,7 @@ export class Replica {
     else this.#hold ??= { release: this.#setup.server.hold(this.shard), ticks: HOLD_TICKS };
   }
 
-  /** After `quiesce`: whether the next leader will find everything that was accepted. */
+  /** After `quiesce` stopped writes: whether any next leader will have all accepted writes. */
   get isQuiesced(): boolean {
     return this.#leaving === 0 && this.leader?.isReplicated !== false;
   }
@@ -307,7 +308,7 @@ export class Replica {
     return this.set.leader === this.#setup.self && this.isMember;
   }
 
-  /** Whether another voter holds the shard. */
+  /** Whether a broker other than this one has a voting replica of the shard. */
   get #hasPeers(): boolean {
     return this.set.leader !== this.#setup.self || votingFollowers(this.set).length > 0;
   }
@@ -449,8 +450,8 @@ export class Replica {
       if (this.#state === before) this.#fail(logs.fault(true) ?? { name: this.shard.kind, error });
     }
     if (this.#state !== before) return await logs.close();
-    // P4: never lead again in the generation that was last accepted; followers may hold records of
-    // it that this replica has lost.
+    // P4: after reopening, never lead in the last generation that this replica voted in. Followers
+    // may hold records of that generation that this replica has lost.
     const { accepted, leader } = logs.main.log.generations;
     const led = accepted > 0 || leader !== null ? accepted : -1;
     this.#spentGeneration = Math.max(led, logs.isUnverified ? generation : -1);
@@ -461,7 +462,8 @@ export class Replica {
   async #apply(logs: ShardLogs): Promise<void> {
     const { set } = this;
     const { self } = this.#setup;
-    // P8: wait until a read lease granted to another leader ends, without blocking queued work.
+    // P8: before leading, wait out any read lease that this broker granted to another leader. The
+    // wait does not block the replica's other work.
     if (this.#isNamedLeader && this.#hasPeers && this.#grants?.blocks(this.shard, self)) {
       return void this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
     }
@@ -483,7 +485,7 @@ export class Replica {
     this.#cancelRetry = this.#setup.later(delayMs, () => this.#reconcile());
   }
 
-  /** Starts leading `set`, or resigns if this replica must not lead. `false` means retry later. */
+  /** Starts leading the replica set `set`, or resigns if it must not. `false` means retry later. */
   async #lead(logs: ShardLogs, set: ReplicaSet): Promise<boolean> {
     const before = this.leader?.set;
     if (before?.generation === set.generation) {
@@ -558,8 +560,8 @@ export class Replica {
 }
 
 /**
- * Answers a request about one of a shard's other logs, if the vote stored in its main log accepts
- * the sender as leader. A missing log counts as empty.
+ * Answers a request about a shard's counter or consumer group log. The sender must be the leader
+ * that this replica voted for in the stream's or cache's own log. A missing log counts as empty.
  */
 async function answerUnderMainBallot(
   logs: ShardLogs,
@@ -576,7 +578,8 @@ async function answerUnderMainBallot(
   const replica = logs.all.get(name) ?? await logs.open(name);
   const answer = isObeyed() ? await replica.answer(sender, request) : null;
   if (answer !== null && isObeyed()) return answer;
-  // Distinguish a late request of the current leader from one of a deposed leader.
+  // Tell an outdated request of the current leader (retryable) from one of a deposed leader
+  // (final).
   return logs.main.log.generations.leader === sender.node
     ? refusal("stale_route", "the sender leads at a newer generation")
     : refusal("fenced_epoch", "another leader was accepted");

@@ -43,12 +43,12 @@ export class ReplicaLog {
     this.#isCompacted = isCompacted;
   }
 
-  /** The last generation, end and commit offset, by which an election compares replicas' logs. */
+  /** What an election compares logs by: last record's generation, end offset, commit offset. */
   get end(): LogEnd {
     const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
     const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;
-    // If retention deletes only records that a majority has, everything below the log's start
-    // counts as committed.
+    // On a shard whose retention deletes only committed records (`floor` is set), everything below
+    // the log's start is known to be committed.
     const known = floor === Infinity ? commit : Math.max(commit, base);
     return { lastGeneration, end: tail, commit: known };
   }
@@ -71,7 +71,7 @@ export class ReplicaLog {
     const { generations } = this.log;
     try {
       if (request.kind === "fetch") return await this.#send(from, request.from, request.maxBytes);
-      // Stop local writes first, or they would be attributed to the new leader.
+      // Stop this broker's own appends first, or they would count as records of the new generation.
       if (this.#accepts(from)) this.log.isFollowing = true;
       await generations.accept(from.generation, from.node);
       return await this.#serially(async () => {
@@ -96,8 +96,9 @@ export class ReplicaLog {
   }
 
   /**
-   * Reads about `maxBytes` of the records in [from, until), with their generations. With `isWhole`
-   * it includes the whole generation history, for a follower whose log has not been compared yet.
+   * Reads about `maxBytes` of the records in [from, until), with the generations that wrote them.
+   * `isWhole` lists all of the log's generations, for a follower that has yet to compare its log
+   * with this one.
    */
   async read(
     from: number,
@@ -145,8 +146,9 @@ export class ReplicaLog {
     if (verdict.kind === "gap") {
       return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
     }
-    // A generation that began on an empty log has no start record, so use the generation history to
-    // detect that the leader's log replaces this one from offset 0.
+    // Detect from the batch's list of generations that the leader's log replaces this one from
+    // offset 0. A generation that began on an empty log wrote no generation-start record that would
+    // reveal it.
     const [oldest] = batch.epochs;
     const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
       oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
@@ -213,11 +215,11 @@ export class ReplicaLog {
       await log.reset(base);
     }
     const { commit, verified, newest } = this.#held(generation, []);
-    // Records below the leader's start offset cannot be compared, so accept that offset only if
-    // they are already known to match.
+    // Records below the leader's start offset can no longer be compared with the leader's. So
+    // accept that start offset only if this replica's records below it are already known to match.
     const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
-    // Accept if this log is already compacted past the leader's start offset, and the records that
-    // compaction rewrote are committed.
+    // Accept a leader's start offset below this log's own if compaction removed the records in
+    // between and they were committed.
     if (this.#isCompacted && base < log.base && log.base <= Math.max(commit, verified)) {
       return { kind: "stored", durable: log.tail };
     }
@@ -228,7 +230,7 @@ export class ReplicaLog {
     return refusal("log_conflict", `the log holds ${log.base} to ${log.tail}`);
   }
 
-  /** Removes whole segments below `base`, and rolls so that the next call can remove the rest. */
+  /** Removes whole segments below `base`, and starts a new one so a later call removes the rest. */
   async #trim(base: number): Promise<void> {
     const { log } = this;
     await log.trimBefore(base);

@@ -5,7 +5,7 @@ import { RecordRun, StorageError } from "@felix/storage";
 import { simulatedStore } from "../../tests/support/simulated_store.ts";
 import { ReplicaLog } from "./replica_log.ts";
 
-Deno.test("a follower acknowledges only up to the end of the batch that it was sent", async () => {
+Deno.test("a follower acks the end of a resent batch, not the end of its longer log", async () => {
   const store = await simulatedStore();
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };
   const replica = new ReplicaLog(await store.openLog("streams", key));
@@ -25,7 +25,7 @@ Deno.test("a follower acknowledges only up to the end of the batch that it was s
   });
 });
 
-Deno.test("a former leader's writes are never attributed to its successor", async () => {
+Deno.test("a deposed leader's pending writes never land in the next generation", async () => {
   // Vary how many of the old leader's writes are waiting for a segment roll when the new leader's
   // batch arrives.
   for (let waiting = 0; waiting < 12; waiting++) {

@@ -34,7 +34,7 @@ export interface ShardLeader {
   readonly isQuorum: boolean;
   /** A log that is being replicated. */
   logOf(name: ShardLogName): SegmentLog;
-  /** Creates a group log if there is none, and resolves when it may be written to. */
+  /** Creates a consumer group log if there is none, and resolves when it may be written to. */
   open(name: ShardLogName): Promise<SegmentLog>;
   /** One past the last record of a log that may be acknowledged. */
   committed(name: ShardLogName): number;

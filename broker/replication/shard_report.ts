@@ -32,7 +32,10 @@ export interface ReportedShard {
   readonly report: ShardReport;
 }
 
-/** The report of a leader over all its logs. `isIdle`: no accepted request can still append. */
+/**
+ * Builds a leader's replication report for the control plane, covering all logs of its shard.
+ * `isIdle`: no request that the leader has accepted can still append.
+ */
 export function reportOf(
   { shard, successor }: AssignedShard,
   { set, shippers, state }: Leader,
@@ -104,8 +107,8 @@ export function reportOfLost(
 }
 
 /**
- * The report of an assigned leader that can lead only in a new generation. Unlike the report of one
- * that cannot lead at all, it includes the log's end offset.
+ * The report with which a restarted leader asks the control plane for a new generation. It includes
+ * the log's end offset, unlike the report of a broker that cannot lead at all.
  */
 export function reportOfRestart(assigned: AssignedShard, tail: number): ShardReport {
   return { ...reportOfLost(assigned), offsets: { [assigned.set.leader]: tail } };

@@ -41,7 +41,7 @@ export class LogIdentity {
     return `${this.#incarnation}${sent === undefined ? "" : `.${sent.generation}.${sent.start}`}`;
   }
 
-  /** The message that must precede further events if a new generation has begun. */
+  /** The `log_id` message to send before more events if a new generation has begun, or `null`. */
   update(): Message | null {
     const latest = this.#generations?.latest;
     if (latest?.generation === this.#sent?.generation) return null;
@@ -62,7 +62,10 @@ export class LogIdentity {
     return id === this.id || offset < (this.#commonEnd(id) ?? 0);
   }
 
-  /** The error for a reader that cannot resume log `id` at offset `next`; `null` if it can. */
+  /**
+   * The error for a reader whose saved position, offset `next` of the log identified by `id`, is
+   * not valid in this log; `null` if it is valid.
+   */
   refusal(id: string, next: bigint | undefined, readsCodes: boolean): Message | null {
     const end = this.#commonEnd(id);
     if (end === null) return errorMessage(RECREATED, readsCodes);
@@ -72,8 +75,8 @@ export class LogIdentity {
   }
 
   /**
-   * The offset from which the log `id` may differ from this log; `null` if `id` belongs to another
-   * incarnation.
+   * The offset from which the log that a client knows as `id` may differ from this log; `null` if
+   * `id` is from another incarnation of the stream or cache.
    */
   #commonEnd(id: string): number | null {
     if (id === "") return Infinity;

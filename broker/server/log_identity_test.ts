@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { LogIdentity } from "./log_identity.ts";
 
-Deno.test("an earlier generation's offsets are valid until the next generation starts", () => {
+Deno.test("an offset saved in an old generation is resumable up to that generation's end", () => {
   const history = [{ generation: 2, start: 3 }, { generation: 5, start: 8 }];
   const identity = new LogIdentity(7, { history, latest: history[1] });
   const ends = { "7.5.8": -1, "7": -1, "7.2.3": 8, "7.4.6": 6, "7.1.0": 3, "9.5.8": 0, "7.x": 0 };
@@ -14,7 +14,7 @@ Deno.test("an earlier generation's offsets are valid until the next generation s
   assertEquals(identity.refusal("7.2.3", 8n, true), null);
 });
 
-Deno.test("a reader that went past the end of a restored log learns where it diverges", () => {
+Deno.test("a saved offset beyond a restored log's end is refused with the restore point", () => {
   const history = [{ generation: 0, start: 0 }, { generation: 1_800_000_000, start: 10 }];
   const restored = new LogIdentity(undefined, { history, latest: history[1] });
   const divergence = (id: string, next: bigint) => {

@@ -83,7 +83,7 @@ export interface ClientInfo {
   readonly privateFeatures: number;
   /** The granted publish window; with 0, acks are sent in completion order. */
   readonly publishWindow: number;
-  /** Whether non-idempotent publishes are acked in completion order despite a window. */
+  /** Whether non-idempotent publishes are acked as they complete, even with a publish window. */
   readonly answersOnCompletion: boolean;
   /** Whether `error` may carry code, retry class and detail. */
   readonly readsCodes: boolean;

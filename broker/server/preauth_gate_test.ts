@@ -39,7 +39,7 @@ Deno.test("the pre-auth limits no longer apply once a token is accepted", () => 
   assertEquals([gate.isShut, excesses], [false, []]);
 });
 
-Deno.test("repeated refused tokens close an unauthenticated connection, only once", () => {
+Deno.test("too many refused tokens close an unauthenticated connection exactly once", () => {
   const { gate, excesses } = gateOf(16);
   for (let index = 1; index < MAX_REFUSED_TOKENS; index++) gate.refused();
   assertEquals([gate.isShut, excesses], [false, []]);

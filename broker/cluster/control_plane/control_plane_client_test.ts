@@ -37,7 +37,7 @@ Deno.test("control plane: a request that one instance fails goes to the next", a
   assertEquals([away.status, asked.slice(4)], [null, ["b/z", "a/z"]]);
 });
 
-Deno.test("keys come from any instance, or for a limited time from the local cache", async () => {
+Deno.test("token keys come from any control plane, else from a cache that expires", async () => {
   const hosts: Record<string, number | null> = { a: null, b: 200 };
   let saved: string | null = null;
   let nowMs = 0;

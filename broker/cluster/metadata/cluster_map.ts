@@ -94,7 +94,7 @@ export interface SavedMap {
 /** This broker's replicas of replicated shards. */
 export interface LocalReplicas {
   /**
-   * Whether the replication driver manages the shard here, even if this broker has since left the
+   * Whether this broker has a replica object for the shard, which it keeps after leaving the
    * replica set.
    */
   has(shard: NamedShard): boolean;
@@ -148,7 +148,8 @@ export class ClusterMap implements ClusterView {
     const { kind, tenant_id, namespace, stream } = assignment;
     const isDurable = kind === "cache" ||
       this.streams.get({ tenant_id, namespace, stream })?.durable === true;
-    // Assignments of earlier releases name no data directory.
+    // If the assignment names no data directory, as in earlier releases, assume the one that this
+    // broker had at its previous registration.
     const store = assignment.stores?.[this.self.node_id] ?? this.#storeBefore ?? this.#storeId;
     return !isDurable || store === this.#storeId;
   }

@@ -78,8 +78,8 @@ Deno.test("a table that follows a change feed ends up with the feed's state", as
           } else if (kind === "evict") server.evicted = Math.max(0, server.next - id);
           else if (kind === "follow") await followFeed(server.ask, "tenants", table, 0);
           else if (server.next > (table.next ?? 0) || server.next === 0) {
-            // Do not reset the feed now: the table detects a reset only if the new sequence numbers
-            // stay below its position.
+            // Skip this reset. The consumer detects a reset only if the feed's next sequence number
+            // falls below its own position, so resets are simulated only while it is caught up.
             continue;
           } else {
             server.changes = [];

@@ -10,7 +10,7 @@ interface SavedKeys {
   readonly atMs: number;
 }
 
-/** Unchanged keys are written this often, so that their age is right after a restart. */
+/** Unchanged token keys are saved this often, so that their fetch time survives a restart. */
 const REWRITE_KEYS_MS = 60_000;
 
 interface Contents {

@@ -202,7 +202,7 @@ Deno.test("a shard that cannot be opened is tried again", async () => {
   assertEquals(placed, [shard(0), shard(1), shard(0), shard(1)]);
 });
 
-Deno.test("no file is removed if the control plane has lost its state", async () => {
+Deno.test("a stream missing from a metadata snapshot does not have its files deleted", async () => {
   const { start, state } = world();
   for (const incarnation of [7, 7, 8]) {
     state.answers["streams"] = [{ ...STREAM, incarnation }];
@@ -235,7 +235,7 @@ Deno.test("a broker refuses to serve shards assigned to another data directory",
   assertEquals(await refused("disk 2"), [true, 0, "served"], "there is nothing on disk of it");
 });
 
-Deno.test("a stream's assignments are reapplied when it changes to Quorum", async () => {
+Deno.test("a stream's shards are reconfigured once when it changes to Quorum", async () => {
   const { start, change } = world();
   const { placed, follow } = await start();
   for (const expected of [[shard(0), shard(1)], []]) {

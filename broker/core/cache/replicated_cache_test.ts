@@ -22,7 +22,7 @@ function newCache(isInMemory: boolean) {
   return { cache, state };
 }
 
-Deno.test("a read from memory under a read lease needs no timer and no quorum check", async () => {
+Deno.test("a leader with a read lease reads from memory without asking followers", async () => {
   const { cache, state } = newCache(true);
   assertEquals([await cache.get("key", 0), state.calls], [FOUND, []]);
 });

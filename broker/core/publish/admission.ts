@@ -25,7 +25,7 @@ export class Admission {
   #waiters: QueuedPublish[] = [];
   #waitingForProcessBytes = 0;
 
-  /** `limitBytes`: budget of the whole process. */
+  /** `limitBytes`: maximum bytes of pending publishes in the whole broker process. */
   constructor(queue: FairQueue<QueuedPublish>, limitBytes: number) {
     this.#queue = queue;
     this.#limitBytes = limitBytes;
@@ -124,7 +124,7 @@ export class Admission {
     return admitted;
   }
 
-  /** Records which budget a publish waits for, so that later ones cannot overtake it. */
+  /** Records which budget a publish waits for, so that later publishes cannot overtake it. */
   #note(publish: QueuedPublish, missing: AdmissionResult): void {
     if (missing === "connection_bytes") publish.job.budget.waiting++;
     else if (missing === "process_bytes") this.#waitingForProcessBytes++;

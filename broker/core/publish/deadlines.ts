@@ -23,7 +23,7 @@ export class Deadlines {
     if (this.#timed.length >= this.#sweepAt) this.#sweep();
   }
 
-  /** No deadline is before this time; `null` = there is none. */
+  /** A lower bound on the earliest deadline of a pending publish; `null` if none has a deadline. */
   nextMs(): number | null {
     if (this.#earliestMs === Infinity) return null;
     const last = this.#timed.at(-1);

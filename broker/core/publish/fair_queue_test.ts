@@ -21,7 +21,7 @@ function runNext(queue: FairQueue<TestJob>): { lane: Lane<TestJob>; job: TestJob
   return { lane, job };
 }
 
-Deno.test("a tenant may exceed its queue share, but leaves one share free for others", () => {
+Deno.test("a tenant may use spare queue slots, but must leave one tenant's share free", () => {
   const queue = new FairQueue<TestJob>({ share: 3, executors: 3 });
   const [noisy, quiet] = [queue.lane("noisy"), queue.lane("quiet")];
   let admitted = 0;
@@ -35,7 +35,7 @@ Deno.test("a tenant may exceed its queue share, but leaves one share free for ot
   assertEquals(queue.queued, 9);
 });
 
-Deno.test("B8: a shard's queue is not handed out again until it is released", () => {
+Deno.test("B8: a shard's publish queue is given to only one executor at a time", () => {
   const queue = new FairQueue<TestJob>({ share: 8, executors: 2 });
   const lane = queue.lane("a");
   for (let id = 0; id < 3; id++) queue.push(lane, { id, cost: 1 });
@@ -54,7 +54,7 @@ Deno.test("B8: a shard's queue is not handed out again until it is released", ()
   assertEquals([queue.next(), queue.peek(lane), queue.queued], [null, undefined, 0]);
 });
 
-Deno.test("a paused shard queue is skipped, keeps its order, and gains no extra turns", () => {
+Deno.test("a paused shard queue is skipped, stays in order, and earns its tenant no credit", () => {
   const queue = new FairQueue<TestJob>({ share: 64, executors: 2 });
   const [parked, other, rival] = [queue.lane("a"), queue.lane("a"), queue.lane("b")];
   for (let id = 0; id < 3; id++) queue.push(parked, { id, cost: QUANTUM });
@@ -156,7 +156,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   stepOf(1, "unpark", { lane: fc.nat(7) }),
 );
 
-Deno.test("B8: a shard queue is FIFO, has one executor at a time, and runs each job once", () => {
+Deno.test("B8: a shard's publishes each run once, in order, and by one executor at a time", () => {
   fc.assert(fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
     const queue = new FairQueue<TestJob>({ share: 4, executors: 3 });
     const lanes = Array.from({ length: 8 }, (_, at) => queue.lane(`tenant ${at >> 1}`));

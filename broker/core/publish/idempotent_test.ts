@@ -100,7 +100,7 @@ Deno.test("ID7: a producer's sequence numbers survive a restart", async () => {
   assertEquals(shard.tail, 4);
 });
 
-Deno.test("ID7: producers are recovered across segments, with or without a snapshot", async () => {
+Deno.test("ID7: duplicates are detected even if the producer state file is damaged", async () => {
   const first = await durable(new SimulatedDisk(), 300);
   for (let at = 0; at < 40; at++) await first.send(1 + at % 3, Math.floor(at / 3), `r${at}`);
   assert(first.log!.segments > 5);
@@ -149,7 +149,7 @@ Deno.test("ID10: resending a partly stored batch appends only the rest", async (
   assertEquals(await again.send(7, 2, "too far"), "sequence_gap 1");
 });
 
-Deno.test("ID10: a resent batch is appended whole if records followed its first part", async () => {
+Deno.test("ID10: a half-stored batch is stored again whole if others came between", async () => {
   const first = await durable();
   const tag = { producerId: 7n, sequence: 0n, length: 2 };
   await first.log!.append([{ payload: new TextEncoder().encode("half"), tag }]);
@@ -172,7 +172,7 @@ Deno.test("a failed append does not consume its sequence number", async () => {
   assertEquals(await everything(shard), ["0:a", "1:other"]);
 });
 
-Deno.test("a duplicate waits for the flush of the original", async () => {
+Deno.test("a duplicate batch is not answered until the original is fsynced", async () => {
   const { disk, queue, run } = await durable();
   let release = () => {};
   disk.beforeSync = () => new Promise((resolve) => release = resolve);

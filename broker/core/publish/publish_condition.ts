@@ -13,9 +13,9 @@ import type { AppendDone } from "../stream/shard_log.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
 /**
- * A write to a durable shard that must begin at offset `expected`. For an atomic commit or a trim,
- * the batch holds that one record's payload. A trim hides the records below `before`, which is at
- * most `expected`.
+ * The condition that a write to a durable shard begins at offset `expected`. The write is a batch,
+ * an atomic commit (an event with state changes), or a trim, which hides the records below `before`
+ * (at most `expected`). For the last two, the batch holds that one record's payload.
  */
 export type LogCondition =
   | { readonly kind: "batch"; readonly expected: number }

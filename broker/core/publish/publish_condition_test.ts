@@ -21,7 +21,7 @@ Deno.test("a batch is written at its expected offset, or not at all", async () =
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("only one of several publishes that expect an offset is written", async () => {
+Deno.test("of concurrent publishes that expect the same offset, only one is written", async () => {
   const { publish, publishAt, shard } = await durableWorld(new SimulatedDisk(), 300);
   for (let round = 0; round < 20; round++) {
     const expected = shard.log!.tail;
@@ -52,7 +52,7 @@ Deno.test("an offset mismatch is reported only once the conflicting record commi
   assertEquals([await first, await second], [written(0), refused(1)]);
 });
 
-Deno.test("a generation-start record takes an offset like any record", async () => {
+Deno.test("a conditional publish must count generation-start records in its offset", async () => {
   const { log, shard, publish, publishAt } = await durableWorld();
   await publish("a");
   shard.log!.pause();

@@ -29,7 +29,7 @@ export class PublishCounters {
   connBytesFull = 0;
   /** Publishes that were still waiting for capacity when their connection ended. */
   backpressureCancelled = 0;
-  /** Number of appends or callbacks that threw without stopping the shard's publishes. */
+  /** Exceptions in appends or outcome callbacks that the publish pipeline caught and survived. */
   workerRestarts = 0;
   /** Histogram of appends, indexed by the number of publishes that each combined (1 to 64). */
   readonly claimJobs: Float64Array = new Float64Array(MAX_APPEND_JOBS + 1);

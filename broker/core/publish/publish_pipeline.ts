@@ -46,7 +46,7 @@ export class PublishPipeline {
   readonly #deadlines = new Deadlines();
   readonly #lanes: ShardLanes<QueuedPublish>;
   readonly #backpressure: SubscriberBackpressure;
-  /** Publishes submitted since `ownPending`: their bodies may be views of a read buffer. */
+  /** Publishes submitted since the last `ownPending`; their bodies may be in a read buffer. */
   #recent: QueuedPublish[] = [];
   /** The publishes of the next append. */
   readonly #taken: QueuedPublish[] = [];
@@ -149,7 +149,8 @@ export class PublishPipeline {
         // A publish that waited for admission has a deadline already.
         if (publish.job.acked && !publish.waited) this.#deadlines.add(publish);
       }
-      // Request a pump so that the caller arms its deadline timer even if no other publish arrives.
+      // Request a pipeline run so that the caller sets its deadline timer even if no other publish
+      // arrives.
       if (isFirst && this.#deadlines.nextMs() !== null) this.#askForPump();
     }
     this.#recent = [];
@@ -351,7 +352,7 @@ export class PublishPipeline {
     }
   }
 
-  /** Appends the publishes in `#taken`; returns their outcome if that failed, otherwise `null`. */
+  /** Appends the gathered publishes (`#taken`); returns `null`, or their outcome if it failed. */
   #append(shard: StreamShard, first: number): PublishOutcome | null {
     const taken = this.#taken;
     if (taken[0]!.count === 0) return null;

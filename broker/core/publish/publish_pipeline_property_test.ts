@@ -1,5 +1,5 @@
-// The publish pipeline under random publishes, reads, waits, closings and removals: every job gets
-// one outcome that is true, every byte is given back, and order holds (B9, B10).
+// Tests the publish pipeline under random publishes, reads, waits, disconnects and stream removals:
+// every publish gets one accurate outcome, its bytes are released, and order holds (B9, B10).
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -193,7 +193,7 @@ function checkOutcomes(world: World): void {
   });
 }
 
-Deno.test("B9, B10: in any run, each publish gets one correct outcome and frees its budget", () => {
+Deno.test("B9, B10: every publish gets one accurate outcome and releases its byte budget", () => {
   const steps = fc.array(step, { maxLength: 150, size: "max" });
   const wait = fc.constantFrom(0, 1000, 2000);
   fc.assert(

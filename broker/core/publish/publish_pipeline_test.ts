@@ -1,4 +1,5 @@
-// The publish pipeline one rule at a time: batching, shard queues, removal, faults (B8, B10).
+// Tests the publish pipeline's batching, per-shard queues, stream removal and error handling (B8,
+// B10).
 
 import { assertEquals, assertStrictEquals, assertThrows } from "@std/assert";
 import {
@@ -31,7 +32,7 @@ Deno.test("an append takes at most 64 publishes", () => {
   assertEquals([pipeline.queuedJobs, pipeline.queuedBytes, budget.used], [0, 0, 0]);
 });
 
-Deno.test("an append takes at most 1 MiB after its first publish", () => {
+Deno.test("publishes merged into one append add at most 1 MiB to the first one", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   // With its four-byte length prefix, a record of this size takes exactly half a MiB.
@@ -58,7 +59,7 @@ Deno.test("empty records count against byte budgets and the size limit of an app
   assertEquals([counters.claimJobs[2], counters.claimJobs[1]], [1, 2]);
 });
 
-Deno.test("a publish without records keeps its place in order and takes no offset", () => {
+Deno.test("an empty publish is acked in order, and does not advance the offset", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const subscriber = subscribed(shard);
@@ -72,7 +73,7 @@ Deno.test("a publish without records keeps its place in order and takes no offse
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
 });
 
-Deno.test("a blocked shard's queue resumes when it has capacity, and blocks no other", () => {
+Deno.test("a blocked shard's publishes resume when it unblocks, and delay no other shard", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const shards = ["a", "b"].map((name) => streamIn(registry, name).shards[0]!);
@@ -90,7 +91,7 @@ Deno.test("a blocked shard's queue resumes when it has capacity, and blocks no o
   assertEquals(results(jobs), ["written 1", "written 0"]);
 });
 
-Deno.test("a pending body is copied before its read buffer is reused", () => {
+Deno.test("a waiting publish keeps its records when the socket's read buffer is reused", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -128,7 +129,7 @@ Deno.test("publishes to a removed stream are refused, even those that were block
   assertEquals([pipeline.queuedJobs, budget.used], [0, 0]);
 });
 
-Deno.test("a new shard does not inherit the publish queue of a removed one with its handle", () => {
+Deno.test("a new shard that reuses a removed shard's index gets its own publish queue", () => {
   const { pipeline, budget } = newPipeline();
   const registry = new StreamRegistry();
   const old = streamIn(registry, "old").shards[0]!;
@@ -195,7 +196,7 @@ Deno.test("a publish whose outcome callback throws does not affect the others", 
   pipeline.pump();
 });
 
-Deno.test("a publish submitted from another's outcome callback runs in the same pump", () => {
+Deno.test("a publish submitted from an outcome callback runs once that callback returns", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   const second = new TestPublish(shard, batchOf("b"), budget);

@@ -45,7 +45,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   /** When the publish times out, if it expects an ack; `Infinity` = never. */
   deadlineMs: number;
 
-  /** Wraps a job that will wait in `lane`, its shard's queue. */
+  /** Wraps a submitted publish (`job`) that will wait in `lane`, its shard's queue. */
   constructor(
     readonly job: PublishJob,
     readonly lane: Lane<QueuedPublish>,
@@ -84,7 +84,8 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   }
 
   /**
-   * Releases the body once the log has a copy. Clears the deadline if the log has its own timeout.
+   * Frees the records once the log has a copy. Also clears this publish's deadline if the shard is
+   * replicated, since the quorum timeout then applies.
    */
   releaseBody(): void {
     this.owned = true;

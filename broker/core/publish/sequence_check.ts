@@ -32,7 +32,7 @@ export interface OffsetRefusal {
   readonly tail: number;
 }
 
-/** A trim was not appended: it would hide no more records, or would drop atomic-commit state. */
+/** A trim was refused: it hides no further record, or would lose state set by atomic commits. */
 export interface TrimRefusal {
   readonly kind: "trim_refused";
   readonly reason: "hides_nothing" | "has_commits";

@@ -1,5 +1,6 @@
-// Maps each shard to its publish queue (lane). Rule: lanes are found by the shard's numeric handle,
-// and a shard that reuses a handle gets a new lane (B7, B8).
+// Maps each shard to its publish queue (lane). Rule: lanes are indexed by a small integer that
+// identifies the shard (its handle). A new shard that reuses a removed shard's integer gets a new
+// lane (B7, B8).
 
 import { invariant } from "../core_error.ts";
 import type { FairQueue, Lane, QueuedJob } from "./fair_queue.ts";

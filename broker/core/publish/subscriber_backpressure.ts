@@ -22,7 +22,7 @@ export class SubscriberBackpressure {
     this.#minLeftMs = settings.ackWaitMs / 2;
   }
 
-  /** Whether the first publish in a shard's queue must wait. If so, the caller parks the queue. */
+  /** Whether a shard's next publish must wait for a slow subscriber. If so, park `lane`. */
   holds(lane: Lane<QueuedPublish>): boolean {
     const first = lane.jobs.front!;
     if (!first.job.shard.heldUp || !this.#canWait(first)) return false;
@@ -30,7 +30,7 @@ export class SubscriberBackpressure {
     return true;
   }
 
-  /** Resumes the shard queues whose publish has waited long enough; true if there were any. */
+  /** Resumes shard queues that a slow subscriber has delayed long enough; true if it found any. */
   release(nowMs: number): boolean {
     this.nowMs = nowMs;
     let released = false;

@@ -69,7 +69,7 @@ test("an operator's command is fsynced before it is answered", 4, async (world) 
 });
 
 test(
-  "a cursor moved back after a log truncation survives a second power loss",
+  "a cursor rewound to a truncated log's end stays there after another power loss",
   0,
   async (world) => {
     await world.append(2);

@@ -22,7 +22,7 @@ async function replicatedShard() {
   return { world, asked };
 }
 
-Deno.test("a record that was never delivered uses no attempts", async () => {
+Deno.test("a poll that fails its leadership check uses up no delivery attempt", async () => {
   const { world, asked } = await replicatedShard();
   for (let attempt = 0; attempt < 3; attempt++) {
     const refused = assertRejects(() => world.poll(1, { visibilityMs: 100 }), CommitUnknownError);
@@ -39,7 +39,7 @@ Deno.test("a record that was never delivered uses no attempts", async () => {
   await world.close();
 });
 
-Deno.test("a claim's timeout starts when the leadership is confirmed", async () => {
+Deno.test("a claim's visibility timeout starts only after the poll's quorum check", async () => {
   const { world, asked } = await replicatedShard();
   const first = world.poll(1, { visibilityMs: 100 });
   await settled();

@@ -106,7 +106,7 @@ groupTest("a claim is dropped when retention removes its record", 10, async (wor
   assertEquals(await resultOf(() => world.group().nack(0, 1, 0)), "ok", "it is finished");
 }, SMALL);
 
-groupTest("QU54 generation-start records are skipped", 3, async (world) => {
+groupTest("QU54 a group skips a new leader's internal start record", 3, async (world) => {
   await world.log.beginGeneration(7);
   await world.appendRaw([{ payload: new TextEncoder().encode("4") }]);
   await world.restart();
@@ -123,7 +123,7 @@ groupTest("a poll for one job skips generation-start records to find one", 1, as
   assertEquals([await world.poll(1), await world.poll(1)], ["0#1", "3#1+2"]);
 });
 
-groupTest("readers skip a generation-start record added while serving", 2, async (world) => {
+groupTest("readers skip a new leader's internal record on a live shard", 2, async (world) => {
   const subscriber = subscribed(world.shard, "earliest");
   world.shard.log!.pause();
   await world.log.beginGeneration(7);

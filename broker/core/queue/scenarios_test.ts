@@ -71,7 +71,7 @@ groupTest("QU9, QU10 only the first ack or nack of a record takes effect", 2, as
 });
 
 groupTest(
-  "QU11, QU12, QU13 a late nack does not take a record from its holder",
+  "QU11, QU12, QU13 a nack of an expired claim leaves the newer claim intact",
   2,
   async (world) => {
     await world.poll(2);
@@ -119,7 +119,7 @@ for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
   );
 }
 
-groupTest("a resent nack waits until the first one's dead letter is written", 1, async (world) => {
+groupTest("a repeated last nack also fails if the dead letter write fails", 1, async (world) => {
   await world.poll(1);
   world.disk.capacityBytes = 0;
   const nack = (attempts: number) => resultOf(() => world.group().nack(0, attempts, 0));

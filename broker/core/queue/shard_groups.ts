@@ -161,7 +161,7 @@ export class ShardGroups {
     return names;
   }
 
-  /** Names of the shard's job queues. Once the shard is used for jobs, every group is one. */
+  /** Names of the shard's job queues: all its groups once it is used for jobs, otherwise none. */
   queueNames(): string[] {
     return this.#on.journal.jobs.checkpoint === null ? [] : [...this.names()];
   }

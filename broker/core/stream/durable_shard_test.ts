@@ -60,7 +60,7 @@ Deno.test("a failed disk write fails only its own publish [CD3]", async () => {
   assertEquals(await replayed(subscribed(shard, "earliest")), ["0:kept", "1:next"]);
 });
 
-Deno.test("a trailing trim record is not delivered, also after a restart", async () => {
+Deno.test("subscribers skip a trim record at the log's end, also after a restart", async () => {
   const { disk, shard, publish } = await world();
   await publish("a", "b");
   const trim = encodeTrimBody({ before: 1, headers: null });
@@ -151,7 +151,7 @@ Deno.test("ST16: records that overflow the queue during replay are read from the
   assertEquals(seen, Array.from({ length: published }, (_, at) => text(at)));
 });
 
-Deno.test("ST16: a subscriber's first 8 overflows are replayed; the 9th drops data", async () => {
+Deno.test("ST16: a subscriber recovers from 8 queue overflows, but drops on the 9th", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b"]) await publish(text);
   const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 1 });
@@ -266,7 +266,7 @@ Deno.test("a publish that waits for a stuck shard move is refused and never writ
   assertEquals(await later, written(0));
 });
 
-Deno.test("a publish is refused if another record takes its offset [B12]", async () => {
+Deno.test("a publish fails if a generation-start record took its offset first [B12]", async () => {
   const { log, publish } = await world();
   const starting = log.beginGeneration(1);
   const outcome = await publish("a");

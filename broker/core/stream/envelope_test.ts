@@ -37,7 +37,7 @@ Deno.test("B2: an envelope copies the appended records, after space for a frame 
   assertEquals([envelope.from, envelope.bodyStart], [0, HEADROOM_BYTES]);
 });
 
-Deno.test("an envelope's tail view holds the records from a given index on", () => {
+Deno.test("a view of a batch from its nth record has the right offset, count and payloads", () => {
   const shard = newShard();
   shard.append([batchOf("x")]);
   const tail = new EnvelopeTail(shard.append([batchOf("a", "bc", "def")]), 1);

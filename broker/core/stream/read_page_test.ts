@@ -79,7 +79,7 @@ Deno.test("reading records that retention removed fails as too old", async () =>
   assertEquals(await offsetForTime(world.shard, 1), 5);
 });
 
-Deno.test("nothing is read before it is committed", async () => {
+Deno.test("a page read does not return a record that is not fsynced yet", async () => {
   const world = await filled();
   let release = () => {};
   world.disk.beforeSync = () => new Promise((resolve) => release = resolve);

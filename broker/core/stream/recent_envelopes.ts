@@ -42,7 +42,7 @@ export class RecentEnvelopes {
     return first === undefined ? tail : Math.max(first.base, tail - this.#bounds.ringRecords);
   }
 
-  /** Adds the newest envelope, after which the shard ends at `tail`. */
+  /** Adds the newest batch and evicts those over the limits. `tail`: the shard's new end offset. */
   keep(envelope: Envelope, tail: number): void {
     const { ringRecords, ringBytes } = this.#bounds;
     const ring = this.#ring;

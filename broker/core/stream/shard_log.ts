@@ -1,6 +1,6 @@
-// The log of a durable shard: pending appends, in order, and reads of history. Rules: an append is
-// published to readers only when it is committed and all earlier ones are published (B12); an
-// append that the log refused or may have lost never is.
+// The log of a durable shard: pending appends, in order, and reads of history. Rules: readers see
+// an append only once it is committed and they can see all earlier ones (B12); they never see one
+// that the log refused or may have lost.
 
 import { CommitState, RecordKind, StorageError, TrimmedError } from "@felix/storage";
 import type {
@@ -39,7 +39,7 @@ export type AppendDone = (failure: CommitFailure | null) => void;
 
 interface Append {
   readonly content: Envelope | Trim;
-  /** The outcome callback; `null` after it reported a timeout. Readers still get a late commit. */
+  /** The publisher's callback; `null` after a timeout. A later commit still reaches readers. */
   done: AppendDone | null;
   committed: boolean;
 }
@@ -120,7 +120,7 @@ export class ShardLog {
     return isShared(this.#committer) && this.#committer.isQuorum;
   }
 
-  /** No failover removes an offset below this, even with `Leader` consistency. */
+  /** The offset below which no failover can lose a record, even with `Leader` consistency. */
   get replicated(): number {
     return (isShared(this.#committer) ? this.#committer.replicated : undefined) ?? Infinity;
   }
@@ -141,8 +141,8 @@ export class ShardLog {
   }
 
   /**
-   * Resolves once no other broker can have led the shard at the time of the call; `null`: the shard
-   * is not replicated.
+   * Resolves once a majority confirms that this broker led the shard at the time of the call;
+   * `null`: the shard is not replicated.
    * @throws {CommitUnknownError} another broker may have led the shard
    */
   confirm(work?: Promise<unknown>): Promise<void> | null {
@@ -213,8 +213,8 @@ export class ShardLog {
   }
 
   /**
-   * The end offset to report to a reader at `tail`: the end of the log if everything is committed
-   * and only records without events follow, otherwise `tail`.
+   * The end offset to report to a reader that has reached `tail`. It is the end of the log if only
+   * committed internal records, such as generation starts, follow `tail`; otherwise `tail`.
    */
   endAfter(tail: number): number {
     const isSettled = this.#appends.length === 0 && !this.#isRolling &&
@@ -356,7 +356,7 @@ export class ShardLog {
       );
   }
 
-  /** Waits for the commit of a written batch, or of a trim if `envelope` is `null`. */
+  /** Waits for a written batch to commit; for a trim record, `envelope` is `null`. */
   #commit(staged: StagedAppend, envelope: Envelope | null, done: AppendDone): void {
     if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
     const append: Append = { content: envelope ?? this.landmarks.trim!, done, committed: false };
@@ -388,10 +388,11 @@ export class ShardLog {
     for (let append = this.#appends.shift(); append !== undefined; append = this.#appends.shift()) {
       unsure.push(append);
     }
-    // Appends that were committed before the failure are still published, in order.
+    // Appends that were committed before the failure still become visible to readers, in order.
     while (unsure.length > 0 && unsure[0]!.committed) this.#appends.push(unsure.shift()!);
     for (const append of unsure) {
-      // Clear `done` first, so that this append's own timeout cannot call it again.
+      // Clear the outcome callback first, so that this append's timeout cannot call it a second
+      // time.
       const { done } = append;
       append.done = null;
       done?.(failure);

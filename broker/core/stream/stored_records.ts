@@ -6,7 +6,7 @@ import type { BatchTag, NewRecord, RecordColumns } from "@felix/storage";
 import type { Envelope } from "./envelope.ts";
 import { NO_BLOCK, recordsAt } from "./record_batch.ts";
 
-/** The part of an idempotent batch to append: all but the first `held` records, already stored. */
+/** What remains to append of an idempotent batch whose first `held` records are already stored. */
 export interface BatchPart {
   readonly tag: BatchTag;
   readonly held: number;
@@ -25,7 +25,10 @@ export function markedRecords(
 /** How an append is stored: as part of an idempotent batch, or as one atomic commit record. */
 export type StoredForm = BatchPart | { readonly commit: Uint8Array };
 
-/** The record kinds, producer tag and extensions to store with a batch; `undefined` if none. */
+/**
+ * The metadata to store with a batch's records: their kinds, the idempotent producer's id and
+ * sequence (tag), and extensions such as keys and headers. `undefined` if there is none.
+ */
 export function columnsOf(envelope: Envelope, part: BatchPart | null): RecordColumns | undefined {
   const extensions = extensionsOf(envelope);
   if (part === null) return extensions === null ? undefined : { kinds: null, tags: [], extensions };

@@ -108,9 +108,9 @@ export class StreamRegistry {
   }
 
   /**
-   * Starts serving a shard that was served elsewhere, and returns the object that replaces `left`.
-   * It begins with its log's records, or empty if it is in memory. Pass a `committer` if it is
-   * replicated.
+   * Starts serving a shard that another broker served. `left` is its inactive object, which the
+   * returned one replaces. The shard starts with its log's records, or empty if it is in memory.
+   * Pass a `committer` if it is replicated.
    */
   take(left: StreamShard, log: SegmentLog | null, committer: Committer | null = log): StreamShard {
     const { index, handle, stream: { definition: { tenant, namespace, stream: name } } } = left;

@@ -48,7 +48,7 @@ Deno.test("a changed shard count, routing or durability is refused, as is a bad 
   assertEquals(registry.list().length, 1);
 });
 
-Deno.test("B7: shard handles are consecutive, and a reused one has a new generation", () => {
+Deno.test("B7: a removed shard's index is reused, with a counter that reveals the reuse", () => {
   const registry = new StreamRegistry();
   const first = registry.register(definition);
   const second = registry.register({ ...definition, stream: "second" });
@@ -97,7 +97,7 @@ Deno.test("an in-memory shard is inactive once it moves away, and empty when it 
   assertEquals([back.handle, back.generation], [left.handle, left.generation + 1]);
 });
 
-Deno.test("a durable stream needs logs only for the shards served here", () => {
+Deno.test("registering a durable stream requires logs only for this broker's shards", () => {
   const registry = new StreamRegistry();
   const durable = { ...definition, durable: true };
   assertThrows(() => registry.register(durable, [], (shard) => shard === 1), CoreError);

@@ -149,7 +149,7 @@ export class StreamShard implements SubscribedShard {
     return this.#recent.bytes;
   }
 
-  /** The idempotent producers: from the log, or for an in-memory stream since the start. */
+  /** The sequence state of idempotent producers: the log's, or for an in-memory stream its own. */
   get producers(): ProducerTable {
     return this.log?.producers ?? (this.#producers ??= new ProducerTable());
   }
@@ -220,8 +220,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Advances the tail past a committed trim record, so that the oldest offset that the trim sets is
-   * never beyond the tail.
+   * Advances the tail past a committed trim record. The trim raises the shard's oldest offset,
+   * which must never exceed the tail.
    */
   #pass(next: number): void {
     this.tail = next;
@@ -229,8 +229,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   /**
-   * Registers a subscriber in the steps of spec/semantics.md §4.5: it gets every record from its
-   * start on, each in its backlog or live, never both. Its queue holds the backlog on return.
+   * Registers a subscriber (spec/semantics.md §4.5). It gets every record from `start` on exactly
+   * once, either replayed or live. On return, its queue holds the records replayed from memory.
    */
   subscribe(start: SubscribeStart, options: SubscriberOptions): SubscribeResult {
     const { base: oldest, tail } = this;
@@ -346,7 +346,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   #notifyCapacity(): void {
-    // Defer the callback during a fan-out, when nothing may be appended.
+    // While subscribers are being handed a batch, nothing may be appended, so defer the callback
+    // that resumes job appends.
     if (!this.#fanningOut) this.onJobCapacity?.();
     else void Promise.resolve().then(this.onJobCapacity);
     this.onCapacity?.();

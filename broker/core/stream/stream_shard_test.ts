@@ -9,7 +9,7 @@ import { stepOf } from "../testing/step_arbitrary.ts";
 import type { SubscribeStart } from "./stream_shard.ts";
 import type { Subscriber } from "./subscriber.ts";
 
-Deno.test("an append takes the next offsets, and its batches are merged into one", () => {
+Deno.test("batches appended together get consecutive offsets and are delivered as one", () => {
   const shard = newShard();
   const subscriber = subscribed(shard);
   shard.append([batchOf("a"), batchOf("b", "c"), batchOf("d")], 2);
@@ -19,7 +19,7 @@ Deno.test("an append takes the next offsets, and its batches are merged into one
   assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:e"]);
 });
 
-Deno.test("B1, B2: an empty or inconsistent batch is not appended", () => {
+Deno.test("B1, B2: appending an empty batch, or one with a wrong byte count, throws", () => {
   const shard = newShard();
   assertThrows(() => shard.append([]), CoreError, "B1");
   assertThrows(() => shard.append([batchOf()]), CoreError, "B1");
@@ -35,7 +35,7 @@ Deno.test("the in-memory buffer holds exactly the newest records", () => {
   assertEquals(drain(subscribed(shard, "earliest")), ["4:b", "5:b", "6:c", "7:c", "8:c"]);
 });
 
-Deno.test("the in-memory buffer keeps its byte limit and drops a batch that exceeds it", () => {
+Deno.test("the buffer of recent records stays within its byte limit, even for a huge batch", () => {
   const shard = newShard({ ringBytes: 1000 });
   for (let at = 0; at < 10; at++) shard.append([blankBatch(300)]);
   assertEquals([shard.oldest, shard.ringBytes], [7, 3 * (24 + 4 + 300)]);
@@ -65,7 +65,7 @@ Deno.test("a start offset outside the buffered range is refused as too_old or in
   assertEquals([at.start, at.live, at.subscriber.queuedEnvelopes], [10, 10, 0]);
 });
 
-Deno.test("B5: a backlog larger than the subscriber's queue is delivered without drops", () => {
+Deno.test("B5: replayed history is delivered in full, even beyond the subscriber's limits", () => {
   const shard = newShard();
   for (let at = 0; at < 20; at++) shard.append([batchOf(`${at}`)]);
   const policies = ["drop_new", "block"] as const;
@@ -82,7 +82,7 @@ Deno.test("B5: a backlog larger than the subscriber's queue is delivered without
   assert(shard.mayAppend());
 });
 
-Deno.test("B5: queue bounds apply to live batches once the backlog is read", () => {
+Deno.test("B5: a subscriber's queue limits count live batches but not replayed history", () => {
   const shard = newShard();
   for (const text of ["a", "b", "c"]) shard.append([batchOf(text, text)]);
   const subscriber = subscribed(shard, { offset: 2 }, { capacityEnvelopes: 2, budgetBytes: 12 });
@@ -127,7 +127,7 @@ function takeInto({ subscriber, seen }: Expected, events: number): void {
   seen.push(...all);
 }
 
-Deno.test("B5: each subscriber sees its records once, in order, without an uncounted gap", () => {
+Deno.test("B5: a subscriber gets each record once and in order, or it counts as dropped", () => {
   fc.assert(fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
     const shard = newShard({ ringRecords: 16 });
     const live: Expected[] = [];

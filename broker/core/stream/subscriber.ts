@@ -1,6 +1,7 @@
-// The queue of one subscription, bounded in appended batches (envelopes) and in bytes. Every
-// offered record is taken, queued, dropped, or discarded at the close (B4). A backlog of history
-// precedes the live batches; it is outside the bounds, and never dropped.
+// The queue of one subscription, limited in appended batches (envelopes) and in bytes. Every record
+// passed to it is delivered, still queued, dropped, or discarded at the close (B4). Replayed
+// history (the backlog) precedes the live batches; it does not count against the limits, and is
+// never dropped.
 
 import { invariant } from "../core_error.ts";
 import type { Delivery, Envelope } from "./envelope.ts";
@@ -63,7 +64,7 @@ export interface DeliveryCounters {
   queueLength: number;
 }
 
-/** The shard, as its subscribers use it. */
+/** The operations that a subscriber needs from its shard. */
 export interface SubscribedShard {
   readonly stream: RegisteredStream;
   readonly index: number;
@@ -89,7 +90,7 @@ export interface SubscribedShard {
 export class Subscriber {
   /** Called when the queue goes from empty to not empty. It must not publish. */
   onReady: (() => void) | null = null;
-  /** Records offered so far, backlog included. */
+  /** Records passed to this subscriber so far, whether queued or dropped, history included. */
   offered = 0;
   /** Number of records dequeued for delivery so far. */
   taken = 0;
@@ -167,7 +168,7 @@ export class Subscriber {
       this.queuedRecords < HISTORY_AHEAD_RECORDS;
   }
 
-  /** Queues a delivery from history. The shard calls it only while no live event is queued. */
+  /** Queues replayed records. The shard calls it only while no live event is queued. */
   addBacklog(delivery: Delivery): void {
     invariant(
       this.#queue.length === this.#backlogEnvelopes,
@@ -245,8 +246,9 @@ export class Subscriber {
   }
 
   /**
-   * Switches an overflowing subscriber back to replay: the queued batches stop counting against its
-   * limits, and `envelope` and later batches will be read from the log.
+   * Makes a subscriber whose queue overflows catch up from the log instead of dropping records. Its
+   * queued batches stop counting against its limits; `envelope` and later ones are read from the
+   * log.
    */
   #return(envelope: Envelope): void {
     this.#returns++;

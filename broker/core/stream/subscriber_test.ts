@@ -57,7 +57,7 @@ Deno.test("B3: a batch over the byte budget is dropped, unless the queue is empt
   assertEquals(subscriber.firstDroppedAt, 1);
 });
 
-Deno.test("B3: empty records count towards the byte budget by their length prefixes", () => {
+Deno.test("B3: an empty record still counts 4 bytes against a subscriber's byte limit", () => {
   const shard = newShard();
   const subscriber = subscribed(shard, "latest", { budgetBytes: 16 });
   shard.append([batchOf("", "")]);

@@ -80,7 +80,7 @@ export class PeerFrameReader {
     };
   }
 
-  /** Buffer capacity needed from `#start` on. */
+  /** The buffer size needed for the `pending` unparsed bytes plus the next read. */
   #wanted(pending: number): number {
     if (pending < HEADER_BYTES) return MIN_READ_BYTES;
     const bytes = this.#frameBytes();

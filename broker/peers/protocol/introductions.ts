@@ -48,8 +48,8 @@ export interface Introduce {
 }
 
 /**
- * Returns a ticket to the broker that issued it, together with a secret. The issuer must prove on
- * its original connection that it received the secret.
+ * Authenticates a broker that dialled in: sends its random ticket back to it with a secret. That
+ * broker must then prove, on the connection that it dialled, that it received the secret.
  */
 export interface Challenge {
   readonly kind: typeof Kind.challenge;

@@ -40,7 +40,7 @@ async function start(node: string, url: string, env: Readonly<Record<string, str
   return { node, store, map, link, catalog };
 }
 
-Deno.test("peer link: a leader's records are replicated and reported", async () => {
+Deno.test("peer link: records reach followers, which are then reported as caught up", async () => {
   let caughtUp: readonly string[] = [];
   const controlPlane = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
@@ -113,7 +113,7 @@ Deno.test("peer link: a reloaded certificate is presented to other brokers", asy
   await store.close();
 });
 
-Deno.test("peer link: the default port is skipped if taken or used for clients", async () => {
+Deno.test("peer link: the peer listener skips ports that are taken or serve clients", async () => {
   const env = { FELIX_INTERNAL_BIND: "127.0.0.1:5001", FELIX_QUIC_BIND: "127.0.0.1:5002" };
   const brokers = [await start("a", "http://127.0.0.1", env)];
   brokers.push(await start("b", "http://127.0.0.1", env));

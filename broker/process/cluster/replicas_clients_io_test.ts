@@ -85,7 +85,7 @@ Deno.test("clients: a write waits while the new leader's election is running [FE
   assertEquals(all.a.replicas.logOf(SHARD)!.tail, 1);
 });
 
-Deno.test("clients: the live offset ignores trailing generation-start records [FE7]", async () => {
+Deno.test("clients: a subscriber's live offset is just after the last event [FE7]", async () => {
   await using all = await three(60_000);
   const lead = async (generation: number) => {
     await all.brokers.assignLeaders({ generation, replicas: ["b", "c"] });
@@ -143,7 +143,7 @@ Deno.test("clients: writes stop when the lease is lost and resume on renewal [FO
   assertEquals(a.replicas.logOf(SHARD)!.tail, 4);
 });
 
-Deno.test("clients: a change to Quorum consistency applies immediately [FO13]", async () => {
+Deno.test("clients: a change to Quorum applies without a new generation [FO13]", async () => {
   await using all = await three(0);
   const { brokers, a } = all;
   for (const consistency of ["Leader", "Quorum"] as const) {

@@ -16,8 +16,8 @@ Deno.test("replicas: a move completes only once group state is replicated [MO13]
   await brokers.assignLeaders({ ...move, generation: 2, state: "draining" });
   const report = () => a.replicas.reports()[0]!.report;
   await poll(() => report().generation === 2, { what: "a leader that has stopped" });
-  // Only the group journal is unreplicated, since the stream is empty, yet no follower counts as
-  // caught up.
+  // The stream is empty, so only the group journal is unreplicated. That alone must keep the
+  // followers from counting as caught up.
   assertEquals([report().isDrained, report().caughtUp], [false, []]);
   brokers.isSilent = false;
   await poll(() => a.replicas.takeReports()[0]?.report.isDrained, { what: "a drained shard" });

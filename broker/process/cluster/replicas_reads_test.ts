@@ -36,7 +36,7 @@ async function read(broker: Broker) {
   return [...records, page.next];
 }
 
-Deno.test("replicas: one publish wins an expected offset; failover keeps timestamps", async () => {
+Deno.test("replicas: conditional publishes and reads stay correct across a failover", async () => {
   const brokers = new Brokers();
   const [a, b] = await Promise.all(NODES.map((node) => brokers.start(node)));
   await brokers.assignLeaders({ replicas: ["b", "c"] });

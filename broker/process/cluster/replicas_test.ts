@@ -85,7 +85,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   await brokers.close();
 });
 
-Deno.test("replicas: an uncommitted record does not block a re-elected leader [SH7]", async () => {
+Deno.test("replicas: a leader deposed mid-write accepts writes when reelected [SH7]", async () => {
   const { brokers, a, b } = await threeBrokers();
   await brokers.assignLeaders({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });

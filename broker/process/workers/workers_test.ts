@@ -54,7 +54,7 @@ Deno.test("only serving workers are scraped", async () => {
   await three.close();
 });
 
-Deno.test("a worker that cannot serve fails the start", async () => {
+Deno.test("startup fails if one of the workers exits before it serves", async () => {
   const ends = 'postMessage({ type: "ended", code: 1, forced: [] }); close();';
   const three = workers(`if (start?.number === 2) { ${ends} } else { ${SERVES} ${ends} }`);
   assertEquals(await three.start(7000, PREPARED, TLS), false);

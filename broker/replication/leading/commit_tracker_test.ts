@@ -1,4 +1,5 @@
-// When a write to a replicated shard is answered. The test controls the leader and the time.
+// Tests when a write to a replicated shard is acknowledged, times out or fails. The test controls
+// the leader and the time.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { CommitUnknownError } from "../../core/mod.ts";
@@ -35,7 +36,7 @@ function committer() {
   return { committer, commits, stalls, timers, elapse, failed };
 }
 
-Deno.test("commit tracker: a promptly committed write neither stalls nor times out", async () => {
+Deno.test("commit tracker: a write that commits in time leaves no timer or stall", async () => {
   const { committer: its, commits, stalls, timers } = committer();
   const done = its.commit({ next: 8 });
   commits[0]!.resolve();
@@ -43,7 +44,7 @@ Deno.test("commit tracker: a promptly committed write neither stalls nor times o
   assertEquals([its.durable, stalls, timers], [7, [], []]);
 });
 
-Deno.test("commit tracker: a slow write stalls the shard, and then times out", async () => {
+Deno.test("commit tracker: a slow commit marks the shard stalled, then times out", async () => {
   const { committer: its, commits, stalls, elapse, failed } = committer();
   const late = its.commit({ next: 8 });
   assertEquals([elapse(), elapse()], [1000, 4000]);
@@ -66,7 +67,7 @@ Deno.test("commit tracker: an ignored late outcome causes no unhandled rejection
   await new Promise((resolve) => setTimeout(resolve));
 });
 
-Deno.test("commit tracker: after a lost leadership the outcome is unknown", async () => {
+Deno.test("commit tracker: a write pending at leadership loss has an unknown outcome", async () => {
   const { committer: its, commits, timers, failed } = committer();
   const lost = its.commit({ next: 8 });
   commits[0]!.reject(new NotLeadingError(true));

@@ -35,7 +35,7 @@ export interface StartedLog {
 export interface LeadState {
   readonly generation: number;
   readonly isDraining: boolean;
-  /** The offset after the leader's last record that is durable under the fsync mode. */
+  /** The end of the leader's fsynced records; of all its records unless it fsyncs on commit. */
   readonly kept: number;
   /** High watermark: one past the last record that a majority holds; 0: none. */
   readonly mark: number;
@@ -61,7 +61,7 @@ export interface LeaderEvents {
   onProgress(): void;
   /** A follower has accepted a newer leader. */
   onDeposed(): void;
-  /** Starts this generation in a group log, and passes that log to `Leader.add`. */
+  /** Creates a consumer group log, starts this generation in it, and calls `Leader.add` with it. */
   start(name: ShardLogName): Promise<void>;
 }
 
@@ -83,7 +83,10 @@ export class Leader implements ShardLeader {
   /** Followers with a probe in flight. */
   readonly #probed = new Set<string>();
   #set: ReplicaSet;
-  /** In `settling` no majority has the logs yet; in `suspended` another broker may be leading. */
+  /**
+   * `settling`: no majority has the records found at the election yet. `suspended`: another broker
+   * may be leading. `draining`: the shard is being handed over.
+   */
   #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
   /**
    * Set while the broker's control plane lease is lapsed: when the last successful leadership
@@ -146,7 +149,10 @@ export class Leader implements ShardLeader {
     return voters.filter(({ isReached }) => isReached).length >= majorityOf(voters.length + 1);
   }
 
-  /** Starts a generation on every log, the main one first. Waiting writes continue to wait. */
+  /**
+   * Starts replicating a new generation of `logs`, the stream's or cache's own log first. Writes
+   * that await a quorum continue to wait.
+   */
   begin(set: ReplicaSet, logs: readonly StartedLog[]): void {
     invariant(this.#phase !== "ended", "P4: a leadership that has ended never resumes");
     this.#set = set;
@@ -160,8 +166,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Keeps the shard from being served until the returned function is called. Otherwise new writers
-   * would bypass the write pause that protects the append of a generation-start record.
+   * Keeps the shard from being served until the returned function is called. Writers admitted now
+   * would escape the write pause that is in force while a generation-start record is appended.
    */
   deferOpening(): () => void {
     this.#isOpeningDeferred = true;
@@ -346,14 +352,15 @@ export class Leader implements ShardLeader {
       pace,
       isCompacted: name !== "stream",
       isUrgent: isDraining,
-      // Ship a group's cursor only after the dead letters that it has moved past.
+      // Send a follower the log of group cursors only once it has all dead letters. Otherwise it
+      // could hold a cursor that has passed a dead letter that it lacks.
       mayShip: (node) =>
         name !== "group_cursors" || this.isQuorum ||
         this.#logs.get("group_dead_letters")?.shipper.isInSync(node) !== false,
       onHighWatermark: (watermark) => {
         invariant(watermark <= log.tail, "P2: the leader holds every committed record");
-        // Store the commit offset, except for group logs: a leader running the previous release
-        // overwrites those logs.
+        // Persist the high watermark as the log's commit offset. Skip consumer group logs: a leader
+        // running the previous release overwrites those, committed or not.
         if (!isGroupLog(name)) log.generations.advance(watermark).catch(() => {});
         waiters.raise(watermark);
         this.#settle();
@@ -393,8 +400,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Asks the followers until a majority confirms this leader. The main log suffices, because any
-   * successor must fence it.
+   * Asks the followers until a majority confirms this leader. It asks only about the stream's or
+   * cache's own log, because any new leader must first win that log's election.
    */
   async #askMajority(): Promise<void> {
     const { kind } = this.#shard;

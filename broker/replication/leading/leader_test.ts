@@ -23,7 +23,7 @@ async function open({ isQuorum = true, cutOff = [] as string[] } = {}) {
   return { brokers, a, log: a.driver.logOf(SHARD)!, serves };
 }
 
-Deno.test("a write is acknowledged by a majority that has accepted the leader", async () => {
+Deno.test("a leader serves writes only once a majority has voted for it", async () => {
   const { a } = await open();
   assertEquals(await a.write(RECORD), { first: 0, next: 1 });
   assertEquals(a.leader!.state.mark, 1);
@@ -31,7 +31,7 @@ Deno.test("a write is acknowledged by a majority that has accepted the leader", 
   assertEquals([alone.a.leader, alone.a.driver.inspect(SHARD)!.phase], [null, "fencing"]);
 });
 
-Deno.test("a leader that accepts a newer leader's fence steps down at once [FO11]", async () => {
+Deno.test("a leader steps down at once when it votes for a newer leader [FO11]", async () => {
   const { brokers, a, log } = await open();
   brokers.cutOff = ["a"];
   const waiting = assertRejects(() => a.write(RECORD), NotLeadingError);
@@ -103,7 +103,7 @@ for (const isQuorum of [true, false]) {
   });
 }
 
-Deno.test("lease: a suspended leader resumes only once its whole log is committed", async () => {
+Deno.test("lease: a leader paused by a lapsed lease resumes once its log commits", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   const waiting = a.write(RECORD);
@@ -118,7 +118,7 @@ Deno.test("lease: a suspended leader resumes only once its whole log is committe
   assert(await serves(7000, true));
 });
 
-Deno.test("lease: a shard suspended by a lapsed lease is served after a new election", async () => {
+Deno.test("lease: a leader that its lapsed lease suspended serves again if reelected", async () => {
   const { brokers, serves } = await open({ isQuorum: false });
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);
@@ -127,7 +127,7 @@ Deno.test("lease: a shard suspended by a lapsed lease is served after a new elec
   assert(await serves(60_000));
 });
 
-Deno.test("a shard is not served while its generation-start record is being appended", async () => {
+Deno.test("a suspended leader does not resume while it is starting a new generation", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);
@@ -141,7 +141,7 @@ Deno.test("a shard is not served while its generation-start record is being appe
   assert(await serves(7000, true));
 });
 
-Deno.test("a shard is not served while a second generation-start record is unsynced", async () => {
+Deno.test("a re-elected leader does not serve until its new generation is fsynced", async () => {
   const { brokers, a } = await open();
   await a.write(RECORD);
   brokers.intercept = (_, __, { kind }) => kind === "records" ? null : undefined;

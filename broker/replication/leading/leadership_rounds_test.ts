@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { LeadershipRounds } from "./leadership_rounds.ts";
 
-Deno.test("a leadership check requested during a running one waits for the next", async () => {
+Deno.test("a leadership check does not reuse one that began before it was requested", async () => {
   const rounds: PromiseWithResolvers<boolean>[] = [];
   const its = new LeadershipRounds(() => {
     rounds.push(Promise.withResolvers<boolean>());

@@ -92,7 +92,7 @@ export type FollowerState =
 
 /** Ships a log at one generation. It must be ended before the replica accepts another leader. */
 export class LogShipper {
-  /** The log's end offset just after this leader's generation started. */
+  /** The log's end offset when this generation began: the records that the leader inherited. */
   readonly inherited: number;
   readonly #setup: ShipperSetup;
   readonly #followers: readonly Follower[];
@@ -103,7 +103,10 @@ export class LogShipper {
   #ended = false;
   /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
-  /** The log's first offset after the last compaction, and the end of the rewritten records. */
+  /**
+   * For a compacted log: its first offset after the last compaction, and the offset that a follower
+   * must reach before it may delete the records below that.
+   */
   #trimmed = { base: 0, until: 0 };
 
   /** Creates the shipper, which sends nothing until the first `wake`. */
@@ -135,7 +138,7 @@ export class LogShipper {
     return this.#watermark;
   }
 
-  /** One past the last local record that is durable under the fsync mode. */
+  /** The end of the leader's fsynced records; of all its records unless it fsyncs on commit. */
   get kept(): number {
     const { log } = this.#setup.copy;
     return log.isSynced ? log.durable : log.tail;
@@ -160,7 +163,7 @@ export class LogShipper {
   holds(node: string, offset: number): boolean {
     const cursor = this.#followers.find((each) => each.node === node)?.cursor;
     const { base, tail } = this.#setup.copy.log;
-    // An empty log has no record to confirm, so compare the follower's position instead.
+    // A follower confirms nothing for an empty log, so use the next offset to send it instead.
     return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= offset;
   }
 
@@ -204,8 +207,8 @@ export class LogShipper {
       } else if (end !== null && end.end < log.tail) {
         follower.cursor = { next: end.end, confirmed: 0, halted: null };
       } else if (end !== null && end.commit < commit && log.base < log.tail) {
-        // Resend the last record, because only records carry the commit offset, which the
-        // follower's retention needs.
+        // Resend the last record to tell the follower the commit offset, which only record batches
+        // carry. The follower's retention needs that offset.
         follower.cursor = { ...cursor, next: log.tail - 1 };
       }
       this.wake();
@@ -243,7 +246,7 @@ export class LogShipper {
     this.#dropShipped();
   };
 
-  /** Drops the in-memory records that every follower reading from memory has stored. */
+  /** Drops cached records once all active followers that are served from the cache have them. */
   #dropShipped(): void {
     const { first } = this.#recent;
     let needed = Infinity;
@@ -294,7 +297,7 @@ export class LogShipper {
     return true;
   }
 
-  /** Whether a follower can drop compacted records, because it has the rewritten ones. */
+  /** Whether to tell a follower to delete compacted records: once it has their rewritten copies. */
   #isToTrim({ cursor, base }: Follower): boolean {
     const { copy: { log }, isCompacted } = this.#setup;
     if (!isCompacted || base >= log.base) return false;
@@ -314,7 +317,8 @@ export class LogShipper {
       if (follower.isQueued) return null;
     }
     if (halted !== null || next < base) {
-      // Never make a follower start its log at an offset that is not committed.
+      // Wait until the leader's start offset is committed before telling a follower to restart its
+      // log there.
       if (base > Math.max(this.#watermark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
@@ -326,7 +330,7 @@ export class LogShipper {
     try {
       return { kind: "records", batch: await batch };
     } catch (error) {
-      // Drop the failed read, or it would be shared again while other followers are shipping.
+      // Forget the failed read, or other followers at this offset would reuse it and fail too.
       this.#read = null;
       if (error instanceof StorageError) return null;
       throw error;
@@ -427,7 +431,7 @@ function movedBy(cursor: Cursor, request: LogRequest, durable: number): Cursor {
       return { next: durable, confirmed: 0, halted: null };
     default:
       // If the follower was already at or past the leader's first offset, the request only told it
-      // to trim, so its cursor stays.
+      // to delete older records, so the next offset to send it is unchanged.
       return "base" in request && cursor.next >= request.base
         ? cursor
         : afterBootstrap(cursor, durable);

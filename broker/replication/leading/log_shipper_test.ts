@@ -103,7 +103,7 @@ Deno.test("a failed read is retried while other followers are being shipped to",
   assertEquals(lead.isInSync("prompt"), true);
 });
 
-Deno.test("the back-off of a rebuild starts at 5 s, whatever was retried before", async () => {
+Deno.test("a failed rebuild is retried after 5 s, regardless of earlier retries", async () => {
   const store = await simulatedStore();
   const log = await store.openLog("streams", KEY);
   await log.append([{ payload: new Uint8Array(3) }]);

@@ -26,7 +26,10 @@ export class ReadLease {
   #isRenewing = false;
   #isReleased = false;
 
-  /** `runRound` asks the followers to confirm the leadership; it must send via `requesting`. */
+  /**
+   * `runRound` asks the followers to confirm the leadership. It must wrap its requests with
+   * `requesting`, which adds the lease request.
+   */
   constructor(clocks: Clocks, runRound: () => Promise<void>) {
     this.#clocks = clocks;
     this.#runRound = runRound;
@@ -48,8 +51,8 @@ export class ReadLease {
   }
 
   /**
-   * Wraps `ask` so that a leadership check also requests the lease from `needed` voters, if a read
-   * wants it.
+   * Wraps `ask` so that a leadership check also requests the read lease, if a read has missed it.
+   * The lease is valid once `needed` followers grant it.
    */
   requesting(ask: AskReplica, needed: number): AskReplica {
     if (!this.#isWanted || this.#isReleased) return ask;
@@ -69,7 +72,7 @@ export class ReadLease {
     };
   }
 
-  /** Forgets all grants, because the voters may have changed. */
+  /** Ends the current lease and ignores pending grants, because the voters may have changed. */
   reset(): void {
     this.#resets++;
     this.#sentMs = -Infinity;

@@ -67,7 +67,7 @@ for (const end of ["reset", "release"] as const) {
   });
 }
 
-Deno.test("a leadership check that serves no read does not request a read lease", () => {
+Deno.test("a leader requests a read lease only when a read needs one", () => {
   const lease = new ReadLease({ nowMs: () => 0, wallMs: () => 0 }, () => Promise.resolve());
   assertEquals([lease.requesting(granting, 1), lease.release()], [granting, false]);
 });

@@ -47,7 +47,7 @@ export class RecentRecords {
     this.#dropWhile(() => this.#bytes > MAX_LOG_BYTES || this.#total.bytes > MAX_BROKER_BYTES);
   }
 
-  /** Reads about `maxBytes` of whole appends from offset `from`; `null` if none begins there. */
+  /** Returns about `maxBytes` of cached appends from offset `from`; `null` if none begins there. */
   read(from: number, maxBytes: number): RecordRun | null {
     const appends = this.#appends;
     const runs: RecordRun[] = [];

@@ -26,9 +26,9 @@ export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefi
 }
 
 /**
- * Whether the most advanced of these logs may lack committed records. That is so if an empty
- * (reset) log knows of a commit offset beyond its end, or if the majority depends on a log with a
- * damaged history and one such log is longer.
+ * Whether the most advanced of these logs may lack committed records, so that no leader may start
+ * from it. That is so if an emptied log reports a commit offset beyond it, or if a log with a
+ * damaged generation history is longer and the undamaged logs are not a majority.
  */
 export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const reached = furthest(logs)?.end ?? 0;
@@ -42,7 +42,7 @@ function isAhead(one: LogEnd, other: LogEnd): boolean {
   return newest > others || newest === others && one.end > other.end;
 }
 
-/** How many replicas have to answer before one can lead. */
+/** How many replicas must respond to an election before the candidate may lead. */
 export interface Needed {
   /**
    * Replicas that must promise to reject older leaders: a majority, so that no older leader can
@@ -50,8 +50,8 @@ export interface Needed {
    */
   readonly promises: number;
   /**
-   * Replicas whose logs must be compared: enough to overlap every majority that may have
-   * acknowledged a write.
+   * How many replicas' logs an election must compare: enough to overlap every majority that may
+   * have acknowledged a write.
    */
   readonly logs: number;
 }

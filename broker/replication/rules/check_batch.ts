@@ -1,6 +1,6 @@
-// Decides what a follower does with a batch (spec/replication.md §7.1). Pure. Rule: records of an
-// older generation that are not known to match the leader's are compared before anything is
-// appended after them, and only those may be truncated.
+// Decides what a follower does with a batch (spec/replication.md §7.1). Pure. Rule: if the follower
+// has records of an older generation that are not known to match the leader's, it compares them
+// before it appends after them. It may truncate no other records.
 
 export interface HeldLog {
   /** The offset of the oldest record in the follower's log. */
@@ -16,7 +16,7 @@ export interface HeldLog {
 }
 
 export type BatchVerdict =
-  /** The batch does not connect to the log: the leader must continue at `expected`. */
+  /** The batch does not continue the follower's log: the leader must resend from `expected`. */
   | { readonly kind: "gap"; readonly expected: number }
   /** The follower already has the offsets [from, to): compare those, then append the rest. */
   | { readonly kind: "compare"; readonly from: number; readonly to: number };
@@ -56,7 +56,7 @@ export function checkDifference(held: HeldLog, generation: number, offset: numbe
 export type RebuildVerdict =
   /** The log has no committed record at or after `base`, so it is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
-  /** Keep committed records, truncate at `cut`, and compare with the leader's from `next` on. */
+  /** Keep the committed records, truncate at `cut`, and compare from `next` with the leader's. */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
 /** Decides how to rebuild when the leader's log begins at `base` (spec/replication.md §7.3). */

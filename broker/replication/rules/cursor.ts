@@ -21,22 +21,22 @@ export interface Cursor {
 }
 
 /**
- * A follower's initial cursor in a generation that begins at `start`. It starts one record earlier,
- * so that the follower compares that record.
+ * A follower's initial replication position in a generation that begins at offset `start`. It is
+ * one record earlier, so that the follower checks that record against its own.
  */
 export function freshCursor(start: number): Cursor {
   return { next: Math.max(0, start - 1), confirmed: 0, halted: null };
 }
 
-/** The cursor after the follower stored the records below `durable` of a batch ending at `end`. */
+/** A follower's position after it confirms offset `durable`, capped at the sent batch's `end`. */
 export function afterStored(cursor: Cursor, durable: number, end: number): Cursor {
   const held = Math.min(durable, end);
   return { ...cursor, next: held, confirmed: held };
 }
 
 /**
- * The cursor after the follower was told where the leader's log starts, and either reset its log to
- * that offset or already covered it.
+ * The follower's replication position after it was told where the leader's log starts, and either
+ * reset its log to that offset or already had it.
  */
 export function afterBootstrap(cursor: Cursor, durable: number): Cursor {
   return { ...cursor, next: durable };
@@ -52,8 +52,9 @@ export function afterRefusal(
     case "log_gap":
       return { ...cursor, next: expected, confirmed: Math.min(cursor.confirmed, expected) };
     case "log_conflict":
-      // A follower that refuses to reset its log (`bootstrap`) needs a rebuild. Any other conflict,
-      // including a refused rebuild, means that the follower has diverged.
+      // A follower that refuses to restart its log at the leader's first offset (`bootstrap`) needs
+      // a rebuild. Any other conflict, including a refused rebuild, means that its records differ
+      // from the leader's.
       if (cursor.halted === "diverged") return cursor;
       return { ...cursor, halted: asked === "bootstrap" ? "needs_bootstrap" : "diverged" };
     case "fenced_epoch":

@@ -2,13 +2,13 @@
 // generations commit only together with one of the leader's own, or a later leader could still
 // replace them (Raft §5.4.2).
 
-/** The log ends of the voters. */
+/** The inputs of the high watermark: how much of the log each voter holds. */
 export interface HeldByVoters {
   /** The offset that each voter has confirmed at this generation. */
   readonly confirmed: readonly number[];
   /** The number of voters, including those that have confirmed nothing. */
   readonly voters: number;
-  /** Where the leader's own generation begins; `Infinity`: it has not begun. */
+  /** The offset at which the leader's own generation begins; `Infinity`: it has not begun. */
   readonly start: number;
 }
 
@@ -17,7 +17,7 @@ export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** One past the last record that every future leader will have; 0 when there is none. */
+/** The offset below which every future leader will have all records; 0 if none is committed. */
 export function highWatermark({ confirmed, voters, start }: HeldByVoters): number {
   const needed = majorityOf(voters);
   if (confirmed.length < needed) return 0;

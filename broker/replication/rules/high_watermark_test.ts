@@ -15,7 +15,7 @@ Deno.test("the high watermark needs a majority of all voters, including silent o
   assertEquals(highWatermark({ confirmed: [9], voters: 1, start: 0 }), 9);
 });
 
-Deno.test("an older generation's record commits only with a current one (figure 8) [FE6]", () => {
+Deno.test("an old generation's record commits only once a current one does (Raft) [FE6]", () => {
   // The record at 5 came from an older generation: a later leader may still replace it.
   const held = { voters: 5, start: 6 };
   assertEquals(highWatermark({ ...held, confirmed: [6, 6, 6] }), 0);

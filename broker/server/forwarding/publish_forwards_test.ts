@@ -59,7 +59,7 @@ function newForwards() {
   return { pipeline, budget, forwards, shard, sent, heard, publish, answer };
 }
 
-Deno.test("publish forwards: one batch is in flight, and waiting ones are merged", async () => {
+Deno.test("publishes that queue behind a forwarded batch are forwarded as one batch", async () => {
   const { pipeline, budget, forwards, shard, sent, heard, publish, answer } = newForwards();
   publish(1, batchOf("a", "b"));
   publish(2, batchOf("c"));

@@ -58,7 +58,7 @@ Deno.test("pending response bytes are counted across a connection's streams", as
   assertEquals(budget.owedBytes, 0);
 });
 
-Deno.test("waiting for the response byte budget resolves at once below the limit", async () => {
+Deno.test("a wait for the response byte budget ends at once if it is not exhausted", async () => {
   const budget = new AnswerBudget(10);
   budget.change(9);
   await budget.room();

@@ -1,4 +1,5 @@
-// A connection counts once for each principal, and for a bounded number of them.
+// Tests that a connection counts once against the connection quota of each principal that uses it,
+// and that it tracks a bounded number of principals.
 
 import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
@@ -8,7 +9,7 @@ import { makeParts } from "../../process/assemble.ts";
 import { ConnectionSeats, MAX_PRINCIPALS } from "./connection_seats.ts";
 import { Quotas } from "./quotas.ts";
 
-Deno.test("a multi-user connection counts once per tenant and once per recent principal", () => {
+Deno.test("a shared connection counts once against each tenant's and recent user's quota", () => {
   const env = { FELIX_TENANT_MAX_CONNECTIONS: "2", FELIX_PRINCIPAL_MAX_CONNECTIONS: "1" };
   const quotas = Quotas.create(makeParts(load({ env }).settings, null, null, silentLog), () => 0)!;
   const takes = (seats: ConnectionSeats, user: number, tenant = "t1") =>

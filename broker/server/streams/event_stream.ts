@@ -194,7 +194,7 @@ export class EventStream implements Deliverer, Feed {
     this.#finish();
   }
 
-  /** Whether everything below the end of the subscription has been written. */
+  /** Whether the subscription has reached its end offset, so that nothing is left to send. */
   get #isOver(): boolean {
     const { end, isComplete, queuedEnvelopes, firstDroppedAt } = this.#subscriber;
     return this.#next >= end || isComplete && queuedEnvelopes === 0 || firstDroppedAt >= end;

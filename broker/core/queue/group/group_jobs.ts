@@ -51,7 +51,8 @@ export class GroupJobs {
     const progress = this.#progress;
     const open = this.#openStatusOf(offset);
     if (open === null) await progress.commit();
-    // An open job's state comes from memory, so its errors must not lag behind in the journal.
+    // Include the failed attempts that are not journaled yet. An unfinished job's state comes from
+    // memory, and its errors must match that state.
     const pending = progress.pendingFailuresOf(offset);
     const record = await this.#on.history.recordOf(progress.owner, offset, pending);
     if (open !== null) return { ...failuresOf(record), ...open };

@@ -31,7 +31,7 @@ export class KeyRate {
 
   constructor(readonly max: number, readonly perMs: number) {}
 
-  /** How many more deliveries can be remembered before `MAX_DELIVERIES` is reached. */
+  /** How many more deliveries the limiter can track in its window, over all keys. */
   get allowance(): number {
     return MAX_DELIVERIES - this.#keys.length;
   }

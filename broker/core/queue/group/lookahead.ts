@@ -51,13 +51,13 @@ export interface LaneTarget {
 export interface OrderCheck {
   /** The offset at which the pass ends. */
   readonly end: number;
-  /** Call for each waiting job, in ascending order. */
+  /** Checks one waiting job against the held-back jobs. Call it in ascending offset order. */
   visit(job: LaneJob): void;
-  /** Call once the pass has reached `end`. */
+  /** Ends the search for earlier jobs. Call it once all waiting jobs below `end` are visited. */
   finish(): void;
 }
 
-/** The high-priority jobs that one group has found beyond its main scan of the log. */
+/** Finds one group's high-priority jobs in the part of the log that it has not loaded yet. */
 export class Lookahead {
   readonly #lanes: LaneTarget;
   readonly #quota: number;
@@ -130,8 +130,8 @@ export class Lookahead {
   }
 
   /**
-   * Starts a pass that looks for earlier jobs with the same keys as the `unchecked` jobs. Only one
-   * pass may run at a time.
+   * Starts a pass over the log that looks for earlier jobs with the same keys as the held-back
+   * high-priority jobs. Only one pass may run at a time.
    */
   check(isWaiting: (offset: number) => boolean): OrderCheck {
     const batch = new Set(this.#unchecked);

@@ -70,7 +70,7 @@ function model(limits: LaneLimits) {
 
 const JOB = fc.tuple(fc.option(fc.nat(9)), fc.constantFrom(0, 0, 3, 7));
 
-Deno.test("the highest priority that key order allows runs next, despite any backlog", async () => {
+Deno.test("a backlog never hides the highest-priority job that key order lets run", async () => {
   const steps = fc.array(fc.option(JOB, { freq: 3 }), { size: "large" });
   await fc.assert(fc.asyncProperty(steps, fc.boolean(), async (steps, isBoundByLanes) => {
     const [waiting, lanes] = isBoundByLanes ? [1000, 2] : [2, 1000];
@@ -90,7 +90,7 @@ Deno.test("the highest priority that key order allows runs next, despite any bac
   }));
 });
 
-Deno.test("key order holds and no job is lost with tiny queues, retries and cancels", async () => {
+Deno.test("key order holds and no job is lost when the in-memory job queues are tiny", async () => {
   const action = fc.constantFrom("add", "add", "add", "take", "take", "finish", "retry", "cancel");
   const steps = fc.array(fc.tuple(action, JOB, fc.nat(99)), { size: "large" });
   await fc.assert(fc.asyncProperty(steps, async (steps) => {

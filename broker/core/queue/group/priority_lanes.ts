@@ -108,7 +108,7 @@ export class Lanes {
     return key === null || this.perKey === Infinity ? -1 - priority : hashOf(key);
   }
 
-  /** Puts an unfinished job into its lane. */
+  /** Puts an unfinished job into the in-memory queue (lane) for its key and priority. */
   place(offset: number, key: Uint8Array | null, priority: number, isHeld: boolean): void {
     const isPlaced = !this.unplaced.delete(offset) && this.ahead.has(offset);
     if (!isPlaced && !this.#held.has(offset)) {

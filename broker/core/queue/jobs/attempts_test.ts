@@ -81,7 +81,7 @@ Deno.test("a job that crashes its worker never gets another job dead-lettered", 
   }
 });
 
-Deno.test("after a crash, a slow job briefly delays redeliveries, but not new jobs", async () => {
+Deno.test("redeliveries after a worker crash are spaced out, but new jobs are not", async () => {
   const world = await worldWith(2);
   await claim(world, 2);
   await world.time.pass(CLAIM_MS);
@@ -154,7 +154,7 @@ Deno.test("a late ack completes a job that was dead-lettered when its claim expi
   assertEquals([state, result], ["completed", Uint8Array.of(7)]);
 });
 
-Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pause", async () => {
+Deno.test("a job that a worker prefetched is waiting, cancellable and delays a pause", async () => {
   const world = await worldWith(3);
   const { token } = await claim(world, 3, { free: 1 });
   const group = world.group();

@@ -15,7 +15,7 @@ const STEP = { jobs: 16_384, bytes: 64 * 1024 * 1024 };
 const TURN_BYTES = 1024 * 1024;
 /** Maximum number of job copies that one `sweep` call checks for deletion. */
 const SWEEP_JOBS = 4096;
-/** Jobs are copied only if retention can then remove at least this many records per copied job. */
+/** Unfinished jobs are copied to the journal only if that frees this many log records per job. */
 const MIN_GAIN = 2;
 
 /** Copies the jobs that block retention on one shard into its journal. */

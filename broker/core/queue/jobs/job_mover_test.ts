@@ -5,7 +5,7 @@ import { GroupWorld } from "../testing/group_fixture.ts";
 import { add, addNumbered, claim, keyed, listed } from "../testing/job_fixture.ts";
 import { floorIn } from "./retention_floor.ts";
 
-/** Runs a retention pass that would remove every record. */
+/** Runs a retention pass that removes every record, except those that jobs still need. */
 async function retain(world: GroupWorld, maxBytes = Infinity): Promise<void> {
   await world.time.pass(1000);
   const until = await world.log.roll();
@@ -55,7 +55,7 @@ for (const restarts of [false, true]) {
   });
 }
 
-Deno.test("a job copied to the journal is queued for its retry after a crash", async () => {
+Deno.test("a retrying job that retention moved to the journal runs after a crash", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
   await add(world, keyed("due", "a"));
@@ -68,7 +68,7 @@ Deno.test("a job copied to the journal is queued for its retry after a crash", a
   assertEquals(await world.poll(1), "0=due#2");
 });
 
-Deno.test("retention copies dead jobs to the journal up to a limit, not waiting ones", async () => {
+Deno.test("retention moves dead jobs to the journal, within a limit, but no backlog", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 10);
   await retain(world);

@@ -54,7 +54,7 @@ Deno.test("a suspended job resumes the same attempt once all its children wake i
   assertEquals((await claim(world, 1)).got, "0#1", "both arrived while it was running");
 });
 
-Deno.test("a parent job is not delayed by child wake-ups that a failover lost", async () => {
+Deno.test("a parent job does not wait for child completions that a crash has lost", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().wake(0, 1);
@@ -115,7 +115,7 @@ Deno.test("only the last thousand finished jobs retain their steps", async () =>
   assertEquals([await stepsOf(world, 199), await stepsOf(world, 200)], [[], [1]]);
 });
 
-Deno.test("a child's outcome outlasts its TTL until the parent releases it", async () => {
+Deno.test("a child job's result outlives its TTL until the parent job releases it", async () => {
   const world = await GroupWorld.open();
   const [done, cancelled] = [`${CHILD_ID_PREFIX}0`, `${CHILD_ID_PREFIX}1`];
   await add(world, ...[done, "other", cancelled].map((id) => job(id, { id, dedupeMs: HOUR_MS })));
@@ -135,7 +135,7 @@ Deno.test("a child's outcome outlasts its TTL until the parent releases it", asy
   assertEquals(await states(), ["expired", "expired", "expired"]);
 });
 
-Deno.test("a read of job state changes reports that some were missed", async () => {
+Deno.test("a reader of job state changes is told when it has missed some", async () => {
   const world = await GroupWorld.open();
   const read = (after?: string) =>
     world.groups.queries.changes("workers", world.group(), after, 0, new AbortController().signal);

@@ -21,7 +21,10 @@ import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 /** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
-/** Maximum consecutive checkpoints skipped in a burst of due jobs, whose cost they would double. */
+/**
+ * Maximum checkpoints skipped in a row while many delayed jobs come due at once. Checkpointing
+ * during such a burst would double its cost.
+ */
 const MAX_SKIPPED_UPKEEPS = 3;
 /**
  * Maximum total size of uncommitted requests. Each job counts `JOB_BYTES` on top of its own size.
@@ -301,7 +304,7 @@ export class ShardJobs {
     return true;
   }
 
-  /** Journals the lowest offset that retention must spare. Call it when that may have dropped. */
+  /** Journals the lowest offset that retention must spare. Call it if that offset may be lower. */
   async protect(): Promise<void> {
     if (this.#isStarted) await this.ledger.writeCheckpoint();
   }

@@ -120,7 +120,7 @@ Deno.test("a delayed job that is due on a full disk fires once space is free", a
   assertEquals([await streamOf(world), world.groups.jobs.lateMs], [["timer"], 0]);
 });
 
-Deno.test("a burst of due delayed jobs postpones the checkpoint by at most 4 s", async () => {
+Deno.test("a burst of due delayed jobs delays the job state's checkpoint 4 s at most", async () => {
   const world = await GroupWorld.open();
   const seconds = [0, 1, 2, 3];
   for (const second of seconds) {
@@ -220,7 +220,7 @@ Deno.test("a key with 100,000 waiting jobs does not starve the others", async ()
   assertEquals([await world.poll(1), await world.poll(1)], ["1=hot#1", "100002=a2#1"]);
 });
 
-Deno.test("a key's next job waits through a back-off, a restart and a stale ack", async () => {
+Deno.test("a job waits for its key's previous job, even across retries and restarts", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { key_concurrency: 1 });
   await add(world, keyed("0", "k"), keyed("1", "k"));

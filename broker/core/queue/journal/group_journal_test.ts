@@ -125,7 +125,7 @@ groupTest(
   },
 );
 
-groupTest("an ack sent together with a seek does not survive the seek", 3, async (world) => {
+groupTest("a seek to the start undoes an ack that was sent just before it", 3, async (world) => {
   await Promise.all([ack(world, 1, 3), world.group().seek("earliest", false)]);
   await world.crash();
   assertEquals(await world.poll(3), "0#1 1#1 2#1");
@@ -222,7 +222,7 @@ Deno.test("a journal conversion survives a crash after any record", () =>
     assertEquals([await observe(world), world.openedLogs], ["4#1 | ", ["group_cursors"]]);
   }));
 
-Deno.test("converting an open journal preserves in-memory and in-flight state", async () => {
+Deno.test("a journal format conversion loses no group state and no pending write", async () => {
   const world = await busyWorld({ mayConvert: false });
   assertEquals(world.journalLog.tail, 0, "nothing that a released broker cannot read");
   const inFlight = world.group().deadLetter(1, "late");

@@ -44,8 +44,8 @@ export interface Timer {
 }
 
 /**
- * The journal entry of a job id. Its job is in the stream (`placed`), or was cancelled while
- * delayed.
+ * The journal entry of a job id: `placed` if its job is in the stream, `cancelled` if the job was
+ * cancelled while still delayed.
  */
 export interface IdEntry {
   readonly type: "placed" | "cancelled";
@@ -143,8 +143,8 @@ export interface Checkpoint {
    */
   readonly recorded?: number;
   /**
-   * Age at which retention removes finished jobs' records, those below `floor`. Needs journal
-   * version 4.
+   * Age at which retention removes the records of finished jobs, which are those below offset
+   * `floor`. Needs journal version 4.
    */
   readonly retention_ms?: number;
 }

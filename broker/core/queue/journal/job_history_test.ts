@@ -63,7 +63,7 @@ Deno.test("a job's times, attempts and last five errors survive a crash", async 
   assertEquals((await texts()).length, 5);
 });
 
-Deno.test("a retrying job shows its error before the nack is committed", async () => {
+Deno.test("a job's status shows its error even before the nack is committed", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 1);
   const { token } = await claim(world, 1);

@@ -152,7 +152,7 @@ export class JournalState {
     }
   }
 
-  /** Drops the earlier bitmap pages whose offsets page `index` already marks as finished. */
+  /** Drops a group's bitmaps of finished offsets that the later bitmap `index` makes redundant. */
   #dropCovered(name: string, group: StoredGroup, index: number): void {
     const page = group.pages.get(index);
     if (page !== undefined) this.#dropPages(name, group, pageOf(page.from - 1) + 1, index);
