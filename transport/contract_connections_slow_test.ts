@@ -1,6 +1,6 @@
 // The connection and listener contract of all engines: closing, admission and error codes.
 
-import { assert, assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
+import { assertEquals, assertGreater, assertLess, assertMatch, assertThrows } from "@std/assert";
 import { issueCertificate } from "./certificates.ts";
 import { TransportError } from "./mod.ts";
 import type { Connection, Listener, Transport } from "./mod.ts";
@@ -9,10 +9,13 @@ import {
   acceptOne,
   bytesOf,
   connect,
+  connectBoth,
   eachEngine,
+  eachPair,
   eachTransport,
   failureOf,
   listen,
+  opened,
   pause,
   readExactly,
   textOf,
@@ -53,6 +56,14 @@ async function acceptAll(listener: Listener): Promise<Connection[]> {
   }
 }
 
+/** Checks that the connection still carries data on a new stream. */
+async function assertCarries(client: Connection, server: Connection): Promise<void> {
+  const near = await client.openBidirectional();
+  await near.write(bytesOf("still here"));
+  const far = await server.acceptBidirectional();
+  assertEquals(textOf(await readExactly(far!, 10)), "still here");
+}
+
 eachEngine("an outgoing connection binds to localHostname", async (transport) => {
   await withPair(transport, async ({ listener, server }) => {
     assertMatch(server.remoteAddress, /^127\.0\.1\.7:/);
@@ -79,44 +90,36 @@ eachTransport("close delivers its code and reason to the peer", async (transport
   }
 });
 
-eachTransport(
+eachPair(
   "the end of a connection ends its streams with connection_closed",
-  (transport) =>
-    withPair(transport, async ({ client, server }) => {
-      const near = await client.openBidirectional();
-      await near.write(bytesOf("x"));
-      const far = await server.acceptBidirectional();
-      assert(far !== null);
-      await readExactly(far, 1);
-      const failures = [
-        failureOf(near.read(new Uint8Array(8))),
-        failureOf(far.read(new Uint8Array(8))),
-      ];
-      server.close(3, "done");
-      for (const failure of await Promise.all(failures)) {
-        assertEquals(failure.code, "connection_closed");
-        assertEquals(failure.applicationCode, 3);
-      }
-      await client.closed;
-      for (const connection of [client, server]) {
-        assertEquals((await failureOf(connection.openBidirectional())).code, "connection_closed");
-        assertEquals((await failureOf(connection.openUnidirectional())).code, "connection_closed");
-      }
-      assertEquals((await failureOf(near.write(bytesOf("y")))).code, "connection_closed");
-      assertEquals((await failureOf(far.write(bytesOf("y")))).code, "connection_closed");
-      near.cancel();
-      far.reset(0);
-    }),
+  async ({ client, server }) => {
+    const [near, far] = await opened(client, server);
+    const failures = [
+      failureOf(near.read(new Uint8Array(8))),
+      failureOf(far.read(new Uint8Array(8))),
+    ];
+    server.close(3, "done");
+    for (const failure of await Promise.all(failures)) {
+      assertEquals(failure.code, "connection_closed");
+      assertEquals(failure.applicationCode, 3);
+    }
+    await client.closed;
+    for (const connection of [client, server]) {
+      assertEquals((await failureOf(connection.openBidirectional())).code, "connection_closed");
+      assertEquals((await failureOf(connection.openUnidirectional())).code, "connection_closed");
+    }
+    assertEquals((await failureOf(near.write(bytesOf("y")))).code, "connection_closed");
+    assertEquals((await failureOf(far.write(bytesOf("y")))).code, "connection_closed");
+    near.cancel();
+    far.reset(0);
+  },
 );
 
 eachTransport(
   "closing the listener closes its connections with the given code",
   async (transport) => {
     const listener = await listen(transport);
-    const [server, client] = await Promise.all([
-      acceptOne(listener),
-      connect(transport, listener.port),
-    ]);
+    const [server, client] = await connectBoth(transport, listener);
     const accepting = listener.accept();
     await Promise.all([listener.close(0, "broker shutting down"), listener.close(1, "ignored")]);
     assertEquals(await accepting, null);
@@ -127,26 +130,21 @@ eachTransport(
   },
 );
 
-eachTransport(
+eachPair(
   "a listener that stopped accepting keeps its connections",
-  (transport) =>
-    withPair(transport, async ({ client, server, listener }) => {
-      const accepting = listener.accept();
-      listener.stopAccepting();
-      listener.stopAccepting();
-      assertEquals(await accepting, null);
-      assertEquals(await listener.accept(), null);
-      const refused = await failureOf(
-        connect(transport, listener.port, { handshakeTimeoutMs: 400 }),
-      );
-      if (isOverTcp(transport)) assertEquals(refused.code, "dial_failed");
-      else assertMatch(refused.code, /^(timeout|handshake_failed)$/);
-      const near = await client.openBidirectional();
-      await near.write(bytesOf("still here"));
-      const far = await server.acceptBidirectional();
-      assert(far !== null);
-      assertEquals(textOf(await readExactly(far, 10)), "still here");
-    }),
+  async ({ client, server, listener, transport }) => {
+    const accepting = listener.accept();
+    listener.stopAccepting();
+    listener.stopAccepting();
+    assertEquals(await accepting, null);
+    assertEquals(await listener.accept(), null);
+    const refused = await failureOf(
+      connect(transport, listener.port, { handshakeTimeoutMs: 400 }),
+    );
+    if (isOverTcp(transport)) assertEquals(refused.code, "dial_failed");
+    else assertMatch(refused.code, /^(timeout|handshake_failed)$/);
+    await assertCarries(client, server);
+  },
 );
 
 eachTransport(
@@ -160,10 +158,7 @@ eachTransport(
     const failure = await failureOf(connect(transport, listener.port));
     await refusing;
     assertEquals(failure.code, "handshake_failed");
-    const [server, client] = await Promise.all([
-      acceptOne(listener),
-      connect(transport, listener.port),
-    ]);
+    const [server, client] = await connectBoth(transport, listener);
     client.close();
     await Promise.all([client.closed, server.closed]);
     await listener.close();
@@ -269,11 +264,7 @@ eachEngine("both sides detect a silent peer as lost", async (transport) => {
   const accepting = acceptOne(listener);
   const client = await connect(transport, relay.port, { idleTimeoutMs: 1000, keepAliveMs: 200 });
   const server = await accepting;
-  const stream = await client.openBidirectional();
-  await stream.write(bytesOf("x"));
-  const far = await server.acceptBidirectional();
-  assert(far !== null);
-  await readExactly(far, 1);
+  const [stream, far] = await opened(client, server);
   await pause(1500); // The idle connection must have been kept alive.
   await far.write(bytesOf("y"));
   assertEquals(textOf(await readExactly(stream, 1)), "y");
@@ -305,35 +296,27 @@ eachEngine("by default a dead peer is noticed after six seconds of silence", asy
   await relay.close();
 });
 
-eachEngine(
-  "timeouts beyond the runtime's timer limit do not fire early",
-  (transport) => {
-    const long = 2 ** 33;
-    const times = { idleTimeoutMs: long, keepAliveMs: long / 4 };
-    return withPair(transport, async ({ client, server }) => {
-      const near = await client.openBidirectional();
-      await near.write(bytesOf("still here"));
-      const far = await server.acceptBidirectional();
-      assertEquals(textOf(await readExactly(far!, 10)), "still here");
-    }, { client: { ...times, handshakeTimeoutMs: long }, server: times });
-  },
-);
+eachEngine("timeouts beyond the runtime's timer limit do not fire early", (transport) => {
+  const long = 2 ** 33;
+  const times = { idleTimeoutMs: long, keepAliveMs: long / 4 };
+  const options = { client: { ...times, handshakeTimeoutMs: long }, server: times };
+  return withPair(transport, ({ client, server }) => assertCarries(client, server), options);
+});
 
 eachEngine("a renewed certificate applies only to new connections", async (transport) => {
   const { server, otherAuthority } = certificates;
   const renewed = await issueCertificate(otherAuthority, { names: ["localhost"] });
   const options = { client: { keepAliveMs: 100 } };
   await withPair(transport, async ({ listener, client, server: far }) => {
-    assertEquals(thrown(() => listener.renewCertificate!("none", "none")), "bad_certificate");
+    const invalid = assertThrows(() => listener.renewCertificate!("none", "none"), TransportError);
+    assertEquals(invalid.code, "bad_certificate");
     listener.renewCertificate!(renewed.cert, renewed.key);
     const accepting = acceptAll(listener);
     const { port } = listener;
     assertEquals((await failureOf(connect(transport, port))).code, "handshake_failed");
     const caCerts = [otherAuthority.cert];
     const next = await connect(transport, port, { caCerts });
-    const stream = await client.openBidirectional();
-    await stream.write(bytesOf("still here"));
-    assertEquals(textOf(await readExactly((await far.acceptBidirectional())!, 10)), "still here");
+    await assertCarries(client, far);
     listener.renewCertificate!(server.cert, server.key);
     const last = await connect(transport, port);
     listener.stopAccepting();
@@ -343,12 +326,3 @@ eachEngine("a renewed certificate applies only to new connections", async (trans
     }
   }, options);
 });
-
-function thrown(run: () => void): string | null {
-  try {
-    run();
-    return null;
-  } catch (error) {
-    return error instanceof TransportError ? error.code : String(error);
-  }
-}

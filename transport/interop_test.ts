@@ -6,8 +6,10 @@ import { type Connection, nativeTransport, quicheTransport, type Transport } fro
 import { certificates } from "./test_support/certificates.ts";
 import {
   acceptOne,
+  assertStopped,
   bytesOf,
   connect,
+  connectBoth,
   eachEngine,
   failureOf,
   listen,
@@ -16,7 +18,6 @@ import {
   readAll,
   readExactly,
   textOf,
-  until,
 } from "./test_support/pair.ts";
 
 const alpn = ["felix/1"];
@@ -40,10 +41,7 @@ function each(name: string, fn: (pair: Pair) => Promise<void>): void {
   for (const [dialling, listening] of pairs) {
     Deno.test(`${dialling.name} to ${listening.name}: ${name}`, async () => {
       const listener = await listen(listening, { alpn });
-      const [server, client] = await Promise.all([
-        acceptOne(listener),
-        connect(dialling, listener.port, { alpn }),
-      ]);
+      const [server, client] = await connectBoth(dialling, listener, { alpn });
       await greet(server, client);
       await fn({ transport: dialling, listener, client, server });
       client.close(5, "over");
@@ -76,12 +74,7 @@ each("the writer notices that the reader cancelled", async ({ client, server }) 
   assert(far !== null);
   await readExactly(far, 1);
   far.cancel();
-  let code: string | undefined;
-  await until(async () => {
-    await near.write(bytesOf("more")).catch((error) => code = error.code);
-    return code !== undefined;
-  }, "the writer learns of the cancel");
-  assertEquals(code, "stream_stopped");
+  await assertStopped(near);
 });
 
 each(

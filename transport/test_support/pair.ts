@@ -1,7 +1,7 @@
 // Test helpers: a listener with one connection, and functions that move bytes. Waits poll with a
 // generous deadline, so no test depends on speed.
 
-import { assert, assertInstanceOf, fail } from "@std/assert";
+import { assert, assertEquals, assertInstanceOf, fail } from "@std/assert";
 import {
   nativeTransport,
   quicheTransport,
@@ -10,12 +10,14 @@ import {
   webSocketTransport,
 } from "../mod.ts";
 import type {
+  ByteStream,
   CommonOptions,
   Connection,
   ConnectOptions,
   Listener,
   ListenOptions,
   ReceiveStream,
+  SendStream,
   Transport,
 } from "../mod.ts";
 import { MemoryNetwork } from "../memory.ts";
@@ -101,6 +103,15 @@ export async function acceptOne(listener: Listener): Promise<Connection> {
   return await incoming.accept();
 }
 
+/** Dials `listener` and accepts the connection. */
+export function connectBoth(
+  transport: Transport,
+  listener: Listener,
+  options: Partial<ConnectOptions> = {},
+): Promise<[server: Connection, client: Connection]> {
+  return Promise.all([acceptOne(listener), connect(transport, listener.port, options)]);
+}
+
 /** Both ends of one connection. */
 export interface Pair {
   readonly transport: Transport;
@@ -122,10 +133,7 @@ export async function withPair(
 ): Promise<void> {
   const listener = await listen(transport, options.server);
   try {
-    const [server, client] = await Promise.all([
-      acceptOne(listener),
-      connect(transport, listener.port, options.client),
-    ]);
+    const [server, client] = await connectBoth(transport, listener, options.client);
     try {
       await fn({ transport, listener, client, server });
     } finally {
@@ -135,6 +143,35 @@ export async function withPair(
   } finally {
     await listener.close();
   }
+}
+
+/** Like `eachTransport`, for tests that run in `withPair`. */
+export function eachPair(
+  name: string,
+  fn: (pair: Pair) => Promise<void>,
+  options: PairOptions = {},
+): void {
+  eachTransport(name, (transport) => withPair(transport, fn, options));
+}
+
+/** Opens a bidirectional stream and sends one byte, so that the peer can accept it. */
+export async function opened(from: Connection, to: Connection): Promise<[ByteStream, ByteStream]> {
+  const near = await from.openBidirectional();
+  await near.write(bytesOf("."));
+  const far = await to.acceptBidirectional();
+  assert(far !== null);
+  assertEquals(textOf(await readExactly(far, 1)), ".");
+  return [near, far];
+}
+
+/** Writes until a write fails, which must be with `stream_stopped`. */
+export async function assertStopped(stream: SendStream): Promise<void> {
+  let code: string | undefined;
+  await until(async () => {
+    await stream.write(bytesOf("more")).catch((error) => code = error.code);
+    return code !== undefined;
+  }, "the writer learns of the cancel");
+  assertEquals(code, "stream_stopped");
 }
 
 export async function readAll(stream: ReceiveStream, bufferBytes = 16_384): Promise<Uint8Array> {
