@@ -9,7 +9,14 @@ import { LogDump } from "./dump_log.ts";
 import type { DumpRange } from "./dump_log.ts";
 import { inspectLog } from "./inspect_log.ts";
 import type { LogInspection } from "./inspect_log.ts";
-import { contents, flipBit, lengthen, segmentPath, writeTestLog } from "./testing/log_fixture.ts";
+import {
+  contents,
+  flipBit,
+  lengthen,
+  segmentPath,
+  simulatedLog,
+  writeTestLog,
+} from "./testing/log_fixture.ts";
 
 async function inspect(disk: SimulatedDisk, directory: string): Promise<LogInspection> {
   const before = contents(disk);
@@ -34,8 +41,7 @@ const upTo = (from: number, until: number) =>
   Array.from({ length: until - from }, (_, at) => from + at);
 
 Deno.test("an intact log has contiguous segments and needs no repair", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const found = await inspect(disk, directory);
   assertEquals(
     found.segments.map(({ segment, base, next, version, state }) => [
@@ -54,8 +60,7 @@ Deno.test("an intact log has contiguous segments and needs no repair", async () 
 });
 
 Deno.test("a torn tail is reported with the bytes that opening would truncate", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const path = segmentPath(directory, 3);
   const position = disk.fileSize(path)!;
   lengthen(disk, path, 11);
@@ -69,8 +74,7 @@ Deno.test("a torn tail is reported with the bytes that opening would truncate", 
 });
 
 Deno.test("fsynced records that have disappeared are reported as missing", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   lengthen(disk, segmentPath(directory, 3), -31);
   let found = await inspect(disk, directory);
   assertEquals([found.sound, found.repairs, found.damage], [false, [], []]);
@@ -81,8 +85,7 @@ Deno.test("fsynced records that have disappeared are reported as missing", async
 });
 
 Deno.test("a failed segment roll and a lost index are repairable, not damage", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   disk.setBytes(segmentPath(directory, 4), new Uint8Array(5));
   disk.unlink(`${directory}/${indexFileName(1)}`);
   let found = await inspect(disk, directory);
@@ -98,8 +101,7 @@ Deno.test("a failed segment roll and a lost index are repairable, not damage", a
 });
 
 Deno.test("a flipped bit is reported with its segment, position and kind", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   flipBit(disk, segmentPath(directory, 1), 32 + 28);
   const found = await inspect(disk, directory);
   assertEquals(states(found), ["sound", "damaged", "sound", "sound"]);
@@ -121,8 +123,7 @@ Deno.test("inspection finds damage in a sealed segment that opening does not rea
 });
 
 Deno.test("a missing segment and a lost header are damage", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   flipBit(disk, segmentPath(directory, 0), 0);
   disk.unlink(segmentPath(directory, 2));
   const found = await inspect(disk, directory);
@@ -142,8 +143,7 @@ Deno.test("a missing segment and a lost header are damage", async () => {
 });
 
 Deno.test("a dump returns the requested range", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   for (let from = 0; from <= 11; from++) {
     for (let until = from; until <= 11; until++) {
       const end = Math.min(10, until);
@@ -156,8 +156,7 @@ Deno.test("a dump returns the requested range", async () => {
 });
 
 Deno.test("a dump stops at damage, reports it, and can start after it", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   flipBit(disk, segmentPath(directory, 1), 32 + 28);
   const damage = { segment: 1, position: 32, kind: "RecordChecksum" as const, detail: "" };
   assertEquals(await dump(disk, directory), { offsets: upTo(0, 3), damage });
@@ -167,8 +166,7 @@ Deno.test("a dump stops at damage, reports it, and can start after it", async ()
 });
 
 Deno.test("a dump stops at a torn tail, an empty segment file or an offset gap", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   lengthen(disk, segmentPath(directory, 3), -1);
   assertEquals((await dump(disk, directory)).damage, {
     segment: 3,
@@ -185,8 +183,7 @@ Deno.test("a dump stops at a torn tail, an empty segment file or an offset gap",
 });
 
 Deno.test("a headerless file between contiguous segments does not end a log dump", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   disk.rename(segmentPath(directory, 3), segmentPath(directory, 5));
   disk.setBytes(segmentPath(directory, 4), new Uint8Array(3));
   assertEquals(await dump(disk, directory), { offsets: upTo(0, 10), damage: null });

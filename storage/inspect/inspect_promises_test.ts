@@ -14,6 +14,7 @@ import {
   lengthen,
   ROOT,
   segmentPath,
+  simulatedLog,
   writeTestLog,
 } from "./testing/log_fixture.ts";
 import { recordJson } from "./record_text.ts";
@@ -44,8 +45,7 @@ async function hold(
   what: string,
   maxLost = Infinity,
 ) {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const written = (await dump(disk, directory)).lines;
   spoil(disk, directory);
   const before = contents(disk);

@@ -14,6 +14,7 @@ import {
   lengthen,
   ROOT,
   segmentPath,
+  simulatedLog,
   textRecord,
   writeTestLog,
 } from "./testing/log_fixture.ts";
@@ -34,16 +35,14 @@ async function run(disk: Disk, ...args: string[]) {
 }
 
 async function tornLog() {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const bytes = disk.fileSize(segmentPath(directory, 3))!;
   lengthen(disk, segmentPath(directory, 3), 11);
   return { disk, directory, bytes };
 }
 
 Deno.test("dump prints a line for each record", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const { code, lines, err } = await run(disk, "dump", directory, "--from", "5");
   assertEquals([code, err], [0, ""]);
   assertEquals(lines, [
@@ -58,8 +57,7 @@ Deno.test("dump prints a line for each record", async () => {
 });
 
 Deno.test("dump --json prints an object for each record, and the damage last", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const sound = await run(disk, "dump", directory, "--json", "--from=6");
   const time = "2026-03-01T09:00:00.010500Z";
   const timestampMicros = Date.UTC(2026, 2, 1, 9) * 1000 + 10_500;
@@ -126,8 +124,7 @@ Deno.test("repair --yes runs recovery and leaves the log intact", async () => {
 });
 
 Deno.test("repair lists the damaged records and drops them only with --yes", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   flipBit(disk, segmentPath(directory, 1), 40);
   const before = contents(disk);
   const planned = await run(disk, "repair", directory, "--dry-run");
@@ -167,8 +164,7 @@ Deno.test("repair keeps record metadata and uses the oldest segment format that 
 });
 
 Deno.test("repairing a replicated log requires --last-copy", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   flipBit(disk, segmentPath(directory, 1), 80);
   disk.setBytes(`${directory}/replica`, encodeReplica({ generation: 1, commit: 3 }));
   const before = contents(disk);
@@ -240,8 +236,7 @@ Deno.test("a directory that is not a log is rejected and not created", async () 
 });
 
 Deno.test("invalid arguments are rejected with the usage text", async () => {
-  const disk = new SimulatedDisk();
-  const directory = await writeTestLog(disk);
+  const { disk, directory } = await simulatedLog();
   const { operations } = disk;
   const wrong = [
     [],

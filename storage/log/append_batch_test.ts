@@ -8,23 +8,12 @@ import { MAX_PAYLOAD_BYTES, type NewRecord, RecordKind } from "../format/record.
 import { RecordRun } from "../format/record_run.ts";
 import { CorruptionError, OffsetMismatchError, StorageError } from "../storage_error.ts";
 import { bodyOf } from "./testing/body_fixture.ts";
-import { EncodeBuffer } from "./encode_buffer.ts";
-import { OpenSegments } from "./open_segments.ts";
+import { environmentOn } from "./testing/environment_fixture.ts";
 import { SegmentLog } from "./segment_log.ts";
-import { DEFAULT_LOG_SETTINGS } from "./settings.ts";
 import type { LogSettings } from "./settings.ts";
-import { StorageCounters } from "./storage_counters.ts";
 
 function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}): Promise<SegmentLog> {
-  const environment = {
-    disk,
-    settings: { ...DEFAULT_LOG_SETTINGS, ...settings },
-    nowMicros: () => 1_700_000_000_000_123,
-    encodeBuffer: new EncodeBuffer(),
-    openSegments: new OpenSegments(disk, 2),
-    counters: new StorageCounters(),
-  };
-  return SegmentLog.open(environment, "/log", "l", 0, true);
+  return SegmentLog.open(environmentOn(disk, settings), "/log", "l", 0, true);
 }
 
 const files = (disk: SimulatedDisk) => disk.paths().map((path) => [path, disk.bytes(path)]);

@@ -44,26 +44,28 @@ class World {
   heldUp(): number {
     return this.#syncs.splice(0).filter((isNow) => isNow).length;
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.store.close();
+  }
 }
 
 const PAYLOAD = new Uint8Array(10);
 
 Deno.test("a disk that turns slow blocks the main thread for at most one fsync", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   assertEquals(await world.append(104), 100, "a quick one is known after 4");
   world.syncMicros = 10_000;
   assertEquals(await world.append(100), 1);
   world.syncMicros = 300;
   assertEquals(await world.append(116), 100, "then after 16");
-  await world.store.close();
-  const slow = await World.open();
+  await using slow = await World.open();
   slow.syncMicros = 10_000;
   assertEquals(await slow.append(100), 0);
-  await slow.store.close();
 });
 
 Deno.test("recurring slow fsyncs soon stop blocking the main thread", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   let slow = 0;
   for (let round = 0; round < 200; round++) {
     world.syncMicros = 300;
@@ -72,11 +74,10 @@ Deno.test("recurring slow fsyncs soon stop blocking the main thread", async () =
     slow += await world.append(1);
   }
   assertEquals(slow, 2);
-  await world.store.close();
 });
 
 Deno.test("a fast disk with rare slow fsyncs still fsyncs on the main thread", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   let quick = 0;
   for (let round = 0; round < 8; round++) {
     world.syncMicros = 10_000;
@@ -85,11 +86,10 @@ Deno.test("a fast disk with rare slow fsyncs still fsyncs on the main thread", a
     quick = await world.append(628);
   }
   assertEquals(quick, 500);
-  await world.store.close();
 });
 
 Deno.test("a slightly slow fsync moves only the next few off the main thread", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {
     world.syncMicros = 3000;
@@ -97,23 +97,20 @@ Deno.test("a slightly slow fsync moves only the next few off the main thread", a
     world.syncMicros = 300;
     assertEquals(await world.append(104), 100);
   }
-  await world.store.close();
 });
 
 Deno.test("the main thread fsyncs only when a single append is waiting", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   await world.append(4);
   const together = async (other: number): Promise<number[]> =>
     await Promise.all([world.append(1), world.append(1, other)]);
   assertEquals(await together(0), [0, 0], "two appends to a log");
   assertEquals(await together(1), [0, 0], "two logs");
   assertEquals([await world.append(1), await world.append(1, 1)], [1, 1], "one after the other");
-  await world.store.close();
-  const periodic = await World.open("periodic");
+  await using periodic = await World.open("periodic");
   for (let tick = 0; tick < 20; tick++) {
     await periodic.append(1);
     await periodic.store.flush();
   }
   assertEquals(periodic.heldUp(), 0, "a timer");
-  await periodic.store.close();
 });

@@ -9,26 +9,15 @@ import { BODY_HEADROOM_BYTES, RecordKind } from "../format/record.ts";
 import type { NewRecord } from "../format/record.ts";
 import { CorruptionError, StorageError, TrimmedError } from "../storage_error.ts";
 import { payloadsOf } from "./testing/body_fixture.ts";
-import { EncodeBuffer } from "./encode_buffer.ts";
+import { environmentOn } from "./testing/environment_fixture.ts";
 import type { LogBody } from "./log_bodies.ts";
-import { OpenSegments } from "./open_segments.ts";
 import { SegmentLog } from "./segment_log.ts";
-import { DEFAULT_LOG_SETTINGS } from "./settings.ts";
 import type { LogSettings } from "./settings.ts";
-import { StorageCounters } from "./storage_counters.ts";
 
 const SHAPE = { maxRecords: 4, maxBytes: 300 };
 
 function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}) {
-  const environment = {
-    disk,
-    settings: { ...DEFAULT_LOG_SETTINGS, ...settings },
-    nowMicros: () => 1,
-    encodeBuffer: new EncodeBuffer(),
-    openSegments: new OpenSegments(disk, 2),
-    counters: new StorageCounters(),
-  };
-  return SegmentLog.open(environment, "/log", "l");
+  return SegmentLog.open(environmentOn(disk, settings), "/log", "l");
 }
 
 /** Reads pages up to `until`, checking that each makes progress and respects the limits. */

@@ -9,7 +9,8 @@ import { Throttle } from "./throttle.ts";
 
 const KEY = { tenant: "t1", namespace: "default", name: "hits", shard: 0 };
 
-async function open(disk: SimulatedDisk): Promise<{ counters: CounterLog; store: LogStore }> {
+/** Opens the counter log on `disk`; `close` also closes its store. */
+async function open(disk = new SimulatedDisk()) {
   const store = await LogStore.open({
     disk,
     root: "/data",
@@ -23,11 +24,16 @@ async function open(disk: SimulatedDisk): Promise<{ counters: CounterLog; store:
     throw error;
   };
   const environment = { pace: throttle, compactionFloorBytes: 2000, onCompactionFailed };
-  return { counters: await CounterLog.open(log, environment), store };
+  const counters = await CounterLog.open(log, environment);
+  const close = async () => {
+    await counters.close();
+    await store.close();
+  };
+  return { counters, close };
 }
 
 Deno.test("CA29: an add returns the new sum; an untouched key has none", async () => {
-  const { counters, store } = await open(new SimulatedDisk());
+  const { counters, close } = await open();
   assertEquals(await counters.add("k", 5n), 5n);
   assertEquals(await counters.add("k", -2n), 3n);
   assertEquals(counters.get("k"), 3n);
@@ -38,13 +44,12 @@ Deno.test("CA29: an add returns the new sum; an untouched key has none", async (
     counters.add("k", 1n),
   ]);
   assertEquals(many, [4n, 1n, 5n]);
-  await counters.close();
-  await store.close();
+  await close();
 });
 
 Deno.test("CA30: sums are exact over compactions and restarts", async () => {
   const disk = new SimulatedDisk();
-  let { counters, store } = await open(disk);
+  let { counters, close } = await open(disk);
   const expected = new Map<string, bigint>();
   let compactions = 0;
   for (let round = 0; round < 100; round++) {
@@ -59,36 +64,32 @@ Deno.test("CA30: sums are exact over compactions and restarts", async () => {
     if (round % 25 !== 24) continue;
     await counters.compacted();
     compactions += counters.compactions;
-    await counters.close();
-    await store.close();
-    ({ counters, store } = await open(disk));
+    await close();
+    ({ counters, close } = await open(disk));
     for (const [key, sum] of expected) assertEquals(counters.get(key), sum, key);
   }
   assert(compactions > 5, `${compactions} compactions`);
-  await counters.close();
-  await store.close();
+  await close();
 });
 
 Deno.test("an add that overflows 64 bits is rejected and writes nothing", async () => {
   const disk = new SimulatedDisk();
-  const { counters, store } = await open(disk);
+  const { counters, close } = await open(disk);
   const top = 2n ** 63n - 1n;
   assertEquals(await counters.add("k", top), top);
   const adds = [counters.add("k", 1n), counters.add("k", -1n), counters.add("k", 1n)];
   assertEquals(await Promise.all(adds), [null, top - 1n, top]);
   assertEquals(await counters.add("low", -(2n ** 63n)), -(2n ** 63n));
   assertEquals(await counters.add("low", -1n), null);
-  await counters.close();
-  await store.close();
+  await close();
   const again = await open(disk);
   assertEquals(again.counters.get("k"), top);
-  await again.counters.close();
-  await again.store.close();
+  await again.close();
 });
 
 Deno.test("an add that the disk refuses leaves the sums as they were", async () => {
   const disk = new SimulatedDisk();
-  const { counters, store } = await open(disk);
+  const { counters, close } = await open(disk);
   await counters.add("k", 1n);
   disk.capacityBytes = 1;
   for (const add of [counters.add("k", 5n), counters.add("k", 5n)]) {
@@ -96,12 +97,11 @@ Deno.test("an add that the disk refuses leaves the sums as they were", async () 
   }
   disk.capacityBytes = Infinity;
   assertEquals(await counters.add("k", 1n), 2n);
-  await counters.close();
-  await store.close();
+  await close();
 });
 
 Deno.test("an ordered get sees earlier adds and no later ones", async () => {
-  const { counters, store } = await open(new SimulatedDisk());
+  const { counters, close } = await open();
   const work = [
     counters.getInOrder("k"),
     counters.add("k", 1n),
@@ -110,13 +110,12 @@ Deno.test("an ordered get sees earlier adds and no later ones", async () => {
     counters.getInOrder("k"),
   ];
   assertEquals(await Promise.all(work), [null, 1n, 1n, 2n, 2n]);
-  await counters.close();
-  await store.close();
+  await close();
 });
 
 Deno.test("the first TTL fixes the expiry, and an expired counter starts from 0", async () => {
   const disk = new SimulatedDisk();
-  let { counters, store } = await open(disk);
+  let { counters, close } = await open(disk);
   const adds = [[null, 0], [100, 10], [100, 109], [null, 109], [100, 110], [null, 210]] as const;
   const states = await Promise.all(adds.map(([ttl, now]) => counters.addAt("k", 1n, ttl, now)));
   assertEquals(
@@ -127,18 +126,16 @@ Deno.test("the first TTL fixes the expiry, and an expired counter starts from 0"
   await counters.add("gone", 3n);
   const work = [counters.delete("gone", 0), counters.delete("gone", 0), counters.add("gone", 1n)];
   assertEquals(await Promise.all([...work, counters.delete("gone", 0)]), [3n, null, 1n, 1n]);
-  await counters.close();
-  await store.close();
-  ({ counters, store } = await open(disk));
+  await close();
+  ({ counters, close } = await open(disk));
   assertEquals([counters.get("k", 1e9), counters.get("gone")], [1n, null]);
   assertEquals([counters.get("window", 99), await counters.getInOrder("window", 100)], [7n, null]);
-  await counters.close();
-  await store.close();
+  await close();
 });
 
 Deno.test("expired and deleted counters free memory and disk; others keep their TTL", async () => {
   const disk = new SimulatedDisk();
-  let { counters, store } = await open(disk);
+  let { counters, close } = await open(disk);
   await counters.addAt("kept", 5n, 1000, 0);
   for (let at = 0; at < 300; at++) await counters.addAt(`k${at}`, 1n, at % 2 ? 10 : null, 0);
   for (let at = 0; at < 300; at += 2) await counters.delete(`k${at}`, 0);
@@ -150,11 +147,9 @@ Deno.test("expired and deleted counters free memory and disk; others keep their 
   await counters.compacted();
   assertEquals(counters.size, 2);
   assert(counters.compactions > 0 && counters.projection.compactor.logBytes < 2000);
-  await counters.close();
-  await store.close();
-  ({ counters, store } = await open(disk));
+  await close();
+  ({ counters, close } = await open(disk));
   assertEquals([counters.size, counters.get("k1", 999), counters.get("kept", 999)], [2, 2n, 5n]);
   assertEquals(counters.get("kept", 1000), null);
-  await counters.close();
-  await store.close();
+  await close();
 });

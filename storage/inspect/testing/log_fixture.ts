@@ -1,7 +1,7 @@
 // A small deterministic log of four segments on a simulated disk, for the tests in this folder.
 
 import type { Disk } from "../../disk/disk.ts";
-import type { SimulatedDisk } from "../../disk/simulated_disk.ts";
+import { SimulatedDisk } from "../../disk/simulated_disk.ts";
 import { RecordKind } from "../../format/record.ts";
 import type { NewRecord } from "../../format/record.ts";
 import type { LogSettings } from "../../log/settings.ts";
@@ -40,6 +40,12 @@ export async function writeTestLog(
   const directory = store.directoryOf(kind, key);
   await store.close();
   return directory;
+}
+
+/** Writes the test log to a new simulated disk. */
+export async function simulatedLog(): Promise<{ disk: SimulatedDisk; directory: string }> {
+  const disk = new SimulatedDisk();
+  return { disk, directory: await writeTestLog(disk) };
 }
 
 export function segmentPath(directory: string, segment: number): string {

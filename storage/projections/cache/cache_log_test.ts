@@ -6,7 +6,7 @@ import { StorageError } from "../../storage_error.ts";
 import { string, T0, text, World } from "./testing/cache_world.ts";
 
 Deno.test("CA1-CA3: a put is readable until it expires", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   assertEquals(await world.put("k", "v"), 0);
   assertEquals(await world.get("k"), "v");
   assertEquals(await world.get("other"), null);
@@ -20,11 +20,10 @@ Deno.test("CA1-CA3: a put is readable until it expires", async () => {
   assertEquals(await world.get("at once"), null, "a life of 0 has passed");
   await world.put("", "", null);
   assertEquals(await world.get(""), "", "the empty key and the empty value are legal");
-  await world.stop();
 });
 
 Deno.test("CA4, CA5: a restart does not reset a TTL", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   await world.put("k", "v", 60_000);
   world.now = T0 + 30_000;
   await world.restart();
@@ -35,11 +34,10 @@ Deno.test("CA4, CA5: a restart does not reset a TTL", async () => {
   world.now = T0 + 120_000;
   await world.restart();
   assertEquals(await world.get("k"), null);
-  await world.stop();
 });
 
 Deno.test("CA6, CA7: a put replaces the TTL, and expiry sweeps skip renewed keys", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   await world.put("for ever", "1", 10_000);
   await world.put("renewed", "1", 10_000);
   world.now = T0 + 5_000;
@@ -54,11 +52,10 @@ Deno.test("CA6, CA7: a put replaces the TTL, and expiry sweeps skip renewed keys
   assertEquals(await world.get("renewed"), null);
   world.now = T0 + 3_600_000;
   assertEquals(await world.get("for ever"), "2");
-  await world.stop();
 });
 
 Deno.test("CA8, CA9: a delete returns the old value and survives a restart", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   await world.put("k", "v");
   await world.put("expired", "v", 10);
   world.now = T0 + 10;
@@ -71,22 +68,20 @@ Deno.test("CA8, CA9: a delete returns the old value and survives a restart", asy
   await world.restart();
   assertEquals(await world.get("k"), null);
   assertEquals(world.cache.size, 0);
-  await world.stop();
 });
 
 Deno.test("a delete after a put in the same tick returns that put's value", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const put = world.put("k", "v");
   const removed = world.delete("k");
   const again = world.delete("k");
   const late = world.put("k", "w");
   assertEquals([await put, await removed, await again, await late], [0, "v", null, 2]);
   assertEquals(await world.get("k"), "w");
-  await world.stop();
 });
 
 Deno.test("values that do not fit in memory are read from the log", async () => {
-  const world = await World.open({ valueBytes: 1000 });
+  await using world = await World.open({ valueBytes: 1000 });
   for (let at = 0; at < 50; at++) await world.put(`k${at}`, `value ${at} ${"x".repeat(100)}`);
   assert(world.values.bytes <= 1000);
   for (let at = 0; at < 50; at++) {
@@ -94,11 +89,10 @@ Deno.test("values that do not fit in memory are read from the log", async () => 
   }
   assertEquals(await world.delete("k0"), `value 0 ${"x".repeat(100)}`);
   assert(world.values.bytes <= 1000);
-  await world.stop();
 });
 
 Deno.test("CA10: a compaction keeps newest values and versions, and removes the rest", async () => {
-  const world = await World.open({ floor: 2000 });
+  await using world = await World.open({ floor: 2000 });
   const versions = new Map<string, number>();
   for (let round = 0; round < 100; round++) {
     for (let key = 0; key < 5; key++) {
@@ -124,11 +118,10 @@ Deno.test("CA10: a compaction keeps newest values and versions, and removes the 
     assertEquals(world.cache.sizes, { logBytes, liveBytes });
     await world.restart();
   }
-  await world.stop();
 });
 
 Deno.test("CA12: a put during compaction wins over the rewritten value", async () => {
-  const world = await World.open({ floor: 500 });
+  await using world = await World.open({ floor: 500 });
   const written: Promise<number>[] = [];
   for (let round = 0; round < 500; round++) {
     written.push(world.put(`k${round % 3}`, `${round}`));
@@ -145,11 +138,10 @@ Deno.test("CA12: a put during compaction wins over the rewritten value", async (
     ]);
     await world.restart();
   }
-  await world.stop();
 });
 
 Deno.test("CA27, CA28: write conditions are evaluated in log order", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const putIf = (value: string, condition: "absent" | { version: number }, ttl: number | null) =>
     world.cache.putIf("k", text(value), ttl, condition, world.now);
   const both = [putIf("1", "absent", null), putIf("2", "absent", null)];
@@ -167,11 +159,10 @@ Deno.test("CA27, CA28: write conditions are evaluated in log order", async () =>
   const last = await world.cache.deleteIf("k", 2, world.now);
   assertEquals([last.applied, last.version], [true, null]);
   assertEquals(await world.get("k"), null);
-  await world.stop();
 });
 
 Deno.test("a full disk rejects writes without effect, and writes resume later", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   await world.put("k", "1");
   world.disk.capacityBytes = 1;
   const refused = [
@@ -189,11 +180,10 @@ Deno.test("a full disk rejects writes without effect, and writes resume later", 
   world.disk.capacityBytes = Infinity;
   assertEquals(await world.put("k", "3"), 1, "no offset was lost");
   assertEquals(await world.get("k"), "3");
-  await world.stop();
 });
 
 Deno.test("an ordered get sees earlier writes and no later ones", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const read = async () => string((await world.cache.getInOrder("k", T0))?.value ?? null);
   const reads = [read()];
   const writes: Promise<unknown>[] = [world.put("k", "1")];
@@ -206,5 +196,4 @@ Deno.test("an ordered get sees earlier writes and no later ones", async () => {
   await Promise.all(writes);
   await world.put("k", "4");
   assertEquals(await read(), "4");
-  await world.stop();
 });

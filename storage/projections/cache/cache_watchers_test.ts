@@ -22,14 +22,13 @@ function shown({ key, value, offset }: CacheChange): string {
 }
 
 Deno.test("CA13: of concurrent puts the later one wins; watches see both in order", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const watch = world.watch({ key: "k" });
   const both = [world.put("k", "1"), world.put("k", "2")];
   assertEquals(await world.get("k"), null, "nothing is visible before it is kept");
   assertEquals(await Promise.all(both), [0, 1]);
   assertEquals(await world.get("k"), "2");
   assertEquals(await taken(watch), ["0 k=1", "1 k=2"]);
-  await world.stop();
 });
 
 Deno.test("CA14: an uncommitted write fails, is invisible and emits no event", async () => {
@@ -44,7 +43,7 @@ Deno.test("CA14: an uncommitted write fails, is invisible and emits no event", a
 });
 
 Deno.test("CA16, CA17: key and prefix watches work; deletes carry no value", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const key = world.watch({ key: "k" });
   const prefix = world.watch({ prefix: "u:" });
   for (const name of ["k", "j", "k", "u:1", "x"]) await world.put(name, "v");
@@ -54,11 +53,10 @@ Deno.test("CA16, CA17: key and prefix watches work; deletes carry no value", asy
   key.close();
   prefix.close();
   assertEquals(world.cache.watches, 0);
-  await world.stop();
 });
 
 Deno.test("CA18: a watch from an offset gets every later change once, under writes", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   for (let at = 0; at < 10; at++) await world.put(`k${at % 2}`, `${at}`);
   const watch = world.watch({ key: "k1" }, { kind: "from", offset: 3, nowMs: T0 });
   assertEquals(watch.resumeOffset, 10);
@@ -69,11 +67,10 @@ Deno.test("CA18: a watch from an offset gets every later change once, under writ
   assertEquals(seen, ["3 k1=3", "5 k1=5", "7 k1=7", "9 k1=9", "10 k1=10", "12 k1=12"]);
   const ahead = world.cache.watch({ key: "k" }, { kind: "from", offset: 14, nowMs: T0 }, 1000);
   assertEquals(ahead, { kind: "in_future", available: 13 });
-  await world.stop();
 });
 
 Deno.test("CA19: a watch from a compacted offset receives the current values instead", async () => {
-  const world = await World.open({ floor: 500 });
+  await using world = await World.open({ floor: 500 });
   for (let at = 0; at < 200; at++) await world.put(`k${at % 2}`, `${at}`);
   await world.put("expired", "v", 1);
   world.now += 10;
@@ -86,11 +83,10 @@ Deno.test("CA19: a watch from a compacted offset receives the current values ins
   assertEquals(values, ["k0=198", "k1=199"]);
   await world.put("k0", "new");
   assertEquals((await taken(watch)).map((change) => change.split(" ")[1]), ["k0=new"]);
-  await world.stop();
 });
 
 Deno.test("CA20: a watch delivers the current values, if any, before live changes", async () => {
-  const world = await World.open({ valueBytes: 0 });
+  await using world = await World.open({ valueBytes: 0 });
   await world.put("a", "1");
   await world.put("b", "2");
   await world.put("a", "3");
@@ -104,11 +100,10 @@ Deno.test("CA20: a watch delivers the current values, if any, before live change
   assertEquals(await taken(all), ["1 b=2", "2 a=3", "4 zz=4"]);
   assertEquals(await taken(none), ["4 zz=4"]);
   assertEquals(await taken(one), ["1 b=2"]);
-  await world.stop();
 });
 
 Deno.test("CA23: a queue overflow ends a watch; a new watch resumes without a gap", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const watch = world.watch({ prefix: "k" });
   await world.put("other", "v");
   await Promise.all(Array.from({ length: 1030 }, (_, at) => world.put(`k${at}`, "v")));
@@ -124,22 +119,20 @@ Deno.test("CA23: a queue overflow ends a watch; a new watch resumes without a ga
     "1029 k1028",
     "1030 k1029",
   ]);
-  await world.stop();
 });
 
 Deno.test("a watch whose reader is slow holds no more bytes than its budget", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   const result = world.cache.watch({ prefix: "" }, { kind: "live" }, 10_000);
   assert(result.kind === "watching");
   for (let at = 0; at < 30; at++) await world.put(`k${at}`, "x".repeat(1000));
   const count = (await taken(result.watch)).length;
   assert(count > 5 && count < 11, `${count} changes`);
   assertEquals(result.watch.missed, count);
-  await world.stop();
 });
 
 Deno.test("CA25: the sweep turns an expiry into a delete that watches see", async () => {
-  const world = await World.open();
+  await using world = await World.open();
   for (let at = 0; at < 5; at++) await world.put(`k${at}`, "v", 1000 + at);
   const watch = world.watch({ prefix: "" });
   world.now = T0 + 1002;
@@ -154,5 +147,4 @@ Deno.test("CA25: the sweep turns an expiry into a delete that watches see", asyn
   world.cache.sweep(world.now, 1000);
   await put;
   assertEquals(await world.get("k3"), "new");
-  await world.stop();
 });

@@ -17,7 +17,7 @@ export const string = (value: Uint8Array | null): string | null =>
   value === null ? null : new TextDecoder().decode(value);
 
 /** One cache shard on a simulated disk. */
-export class World {
+export class World implements AsyncDisposable {
   readonly disk = new SimulatedDisk();
   values = new ValueMemory(1 << 20);
   now = T0;
@@ -52,11 +52,11 @@ export class World {
   }
 
   async restart(floor?: number): Promise<void> {
-    await this.stop();
+    await this[Symbol.asyncDispose]();
     await this.start(floor);
   }
 
-  async stop(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await this.cache.close();
     await this.store.close();
   }
