@@ -39,10 +39,12 @@ function read(reader: FrameReader, source: Uint8Array, max: number): number {
   return count;
 }
 
+function* framesOf(reader: FrameReader): Generator<Frame> {
+  for (let frame = reader.next(); frame !== null; frame = reader.next()) yield frame;
+}
+
 function drain(reader: FrameReader, into: Frame[]): void {
-  for (let frame = reader.next(); frame !== null; frame = reader.next()) {
-    into.push({ flags: frame.flags, payload: frame.payload.slice() });
-  }
+  for (const { flags, payload } of framesOf(reader)) into.push({ flags, payload: payload.slice() });
 }
 
 const sizes = fc.oneof(
@@ -93,10 +95,7 @@ Deno.test("payload views stay valid until the next call of `space` (W3)", () => 
       let index = 0;
       for (let at = 0, turn = 0; at < bytes.length; turn++) {
         at += read(reader, bytes.subarray(at), Math.max(least, lengths[turn % lengths.length]!));
-        const views: Uint8Array[] = [];
-        for (let frame = reader.next(); frame !== null; frame = reader.next()) {
-          views.push(frame.payload);
-        }
+        const views = Array.from(framesOf(reader), ({ payload }) => payload);
         for (const view of views) assertEquals(view, frames[index++]!.payload);
       }
       assertEquals(index, frames.length);
@@ -114,16 +113,13 @@ Deno.test("views stay valid after `keep` (W3)", () => {
       (frames, lengths, choices) => {
         const reader = new FrameReader();
         const bytes = encode(frames);
-        const retained: [Uint8Array, number][] = [];
+        const retained: (readonly [Uint8Array, number])[] = [];
         let index = 0;
         const least = bytes.length >> 10;
         for (let at = 0, turn = 0; at < bytes.length; turn++) {
           const max = Math.max(least, lengths[turn % lengths.length]!);
           at += read(reader, bytes.subarray(at), max);
-          const views: [Uint8Array, number][] = [];
-          for (let frame = reader.next(); frame !== null; frame = reader.next()) {
-            views.push([frame.payload, index++]);
-          }
+          const views = Array.from(framesOf(reader), ({ payload }) => [payload, index++] as const);
           if (views.length === 0 || choices[turn % choices.length]!) continue;
           reader.keep();
           retained.push(...views);

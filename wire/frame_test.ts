@@ -1,21 +1,11 @@
 // Single frames: header fields, and the error code for each kind of invalid frame.
 
-import { assertEquals, assertInstanceOf } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { ByteWriter } from "./byte_writer.ts";
 import * as features from "./features.ts";
 import * as flags from "./flags.ts";
 import { assertKnownFlags, beginFrame, decodeFrame, endFrame, writeFrameHeader } from "./frame.ts";
-import { WireError } from "./wire_error.ts";
-
-function codeOf(read: () => unknown): string {
-  try {
-    read();
-  } catch (error) {
-    assertInstanceOf(error, WireError);
-    return error.code;
-  }
-  return "read";
-}
+import { errorCodeOf } from "./testing/error_fixture.ts";
 
 Deno.test("a frame header is twelve bytes, and its length field can be filled in later", () => {
   const out = new ByteWriter(1);
@@ -44,10 +34,10 @@ Deno.test("each invalid frame yields a specific error code", () => {
     ["464c5831000100000000000000", "read"],
   ];
   for (const [hex, code] of cases) {
-    assertEquals(codeOf(() => decodeFrame(Uint8Array.fromHex(hex))), code, hex);
+    assertEquals(errorCodeOf(() => decodeFrame(Uint8Array.fromHex(hex))), code, hex);
   }
-  assertEquals(codeOf(() => assertKnownFlags(0x8010)), "unknown_flags");
-  assertEquals(codeOf(() => assertKnownFlags(0x7fff)), "read");
+  assertEquals(errorCodeOf(() => assertKnownFlags(0x8010)), "unknown_flags");
+  assertEquals(errorCodeOf(() => assertKnownFlags(0x7fff)), "read");
 });
 
 Deno.test("flag bits match the specification and are distinct", () => {

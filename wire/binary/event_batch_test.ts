@@ -1,7 +1,7 @@
 // Event batches: every combination of fields round-trips, and writing a header before existing
 // records gives the same frame as encoding them.
 
-import { assert, assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter } from "../byte_writer.ts";
 import {
@@ -14,7 +14,7 @@ import type { EventBatchInput } from "./event_batch.ts";
 import { decodeFrame } from "../frame.ts";
 import type { Frame } from "../frame.ts";
 import { decodePublish, encodePublish } from "./publish.ts";
-import { WireError } from "../wire_error.ts";
+import { errorCodeOf } from "../testing/error_fixture.ts";
 
 const u64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const payloads = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 6 });
@@ -46,13 +46,7 @@ function frameOf(batch: EventBatchInput): Frame {
 }
 
 function codeOf(flags: number, payload: Uint8Array): string {
-  try {
-    decodeEventBatch(flags, payload);
-  } catch (error) {
-    assertInstanceOf(error, WireError);
-    return error.code;
-  }
-  return "read";
+  return errorCodeOf(() => decodeEventBatch(flags, payload));
 }
 
 Deno.test("any event batch round-trips, and decoding does not copy its events", () => {

@@ -1,6 +1,6 @@
 // Publish acks: every combination of fields round-trips, and every truncation is detected.
 
-import { assertEquals, assertInstanceOf } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter } from "../byte_writer.ts";
 import { DEFAULT_RETRY } from "../error_codes.ts";
@@ -8,7 +8,7 @@ import { decodeFrame } from "../frame.ts";
 import type { Frame } from "../frame.ts";
 import { decodePublishAck, encodePublishAck } from "./publish_ack.ts";
 import type { PublishAck } from "./publish_ack.ts";
-import { WireError } from "../wire_error.ts";
+import { errorCodeOf } from "../testing/error_fixture.ts";
 
 const u64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const text = fc.oneof(fc.string(), fc.string({ unit: "binary" }));
@@ -50,13 +50,7 @@ function frameOf(ack: PublishAck): Frame {
 }
 
 function codeOf(flags: number, payload: Uint8Array): string {
-  try {
-    decodePublishAck(flags, payload);
-  } catch (error) {
-    assertInstanceOf(error, WireError);
-    return error.code;
-  }
-  return "read";
+  return errorCodeOf(() => decodePublishAck(flags, payload));
 }
 
 Deno.test("any ack round-trips", () => {

@@ -9,6 +9,13 @@ import { WireError } from "../wire_error.ts";
 const encoder = new TextEncoder();
 const decode = (text: string): Message => decodeMessage(encoder.encode(text));
 
+/** Decodes a message, which must be of the given type. */
+function decodeAs<T extends Message["type"]>(type: T, text: string): Extract<Message, { type: T }> {
+  const message = decode(text);
+  assertEquals(message.type, type);
+  return message as Extract<Message, { type: T }>;
+}
+
 function failure(text: string | Uint8Array): WireError {
   try {
     decodeMessage(typeof text === "string" ? encoder.encode(text) : text);
@@ -32,27 +39,11 @@ const nested = (levels: number): string =>
 
 Deno.test("unsigned integers are exact and in range", () => {
   for (const id of ["0", "9", "999999999999999", "1000000000000000", "18446744073709551615"]) {
-    const message = decode(hello(id));
-    assert(message.type === "event_stream_hello");
-    assertEquals(message.subscription_id, BigInt(id));
+    assertEquals(decodeAs("event_stream_hello", hello(id)).subscription_id, BigInt(id));
   }
   const bad = ["18446744073709551616", "99999999999999999999", "100000000000000000000", "-1"];
-  bad.push(
-    "-0",
-    "1.0",
-    "1e3",
-    "1E3",
-    "01",
-    "00",
-    "+1",
-    '"1"',
-    "null",
-    "true",
-    "[]",
-    "{}",
-    "0x1",
-    "",
-  );
+  bad.push("-0", "1.0", "1e3", "1E3", "01", "00", "+1", "0x1");
+  bad.push('"1"', "null", "true", "[]", "{}", "");
   bad.push("1 2", "1a", ".5", "1.", "NaN", "Infinity", "--1");
   for (const id of bad) assertMalformed(hello(id));
 });
@@ -61,27 +52,16 @@ Deno.test("signed integers are exact and in range", () => {
   const counter = (value: string): string =>
     `{"type":"counter_value","value":${value},"request_id":1}`;
   for (const value of ["0", "-1", "9223372036854775807", "-9223372036854775808"]) {
-    const message = decode(counter(value));
-    assert(message.type === "counter_value");
-    assertEquals(message.value, BigInt(value));
+    assertEquals(decodeAs("counter_value", counter(value)).value, BigInt(value));
   }
-  const bad = [
-    "9223372036854775808",
-    "-9223372036854775809",
-    "-0",
-    "-",
-    "- 1",
-    "1.0",
-    "-1e1",
-    "-01",
-  ];
-  for (const value of bad) assertMalformed(counter(value));
+  const outOfRange = ["9223372036854775808", "-9223372036854775809"];
+  const misspelled = ["-0", "-", "- 1", "1.0", "-1e1", "-01"];
+  for (const value of [...outOfRange, ...misspelled]) assertMalformed(counter(value));
 });
 
 Deno.test("16- and 32-bit integers are checked against their own range", () => {
   const auth = (member: string): string => `{"type":"auth","tenant_id":"t","token":"x",${member}}`;
-  const message = decode(auth('"client_flags":65535,"client_features":4294967295'));
-  assert(message.type === "auth");
+  const message = decodeAs("auth", auth('"client_flags":65535,"client_features":4294967295'));
   assertEquals([message.client_flags, message.client_features], [65535, 4294967295]);
   for (const member of ['"client_flags":65536', '"client_features":4294967296']) {
     assertMalformed(auth(member));
@@ -91,9 +71,7 @@ Deno.test("16- and 32-bit integers are checked against their own range", () => {
 
 Deno.test("any u64 decodes exactly", () => {
   fc.assert(fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (id) => {
-    const message = decode(hello(String(id)));
-    assert(message.type === "event_stream_hello");
-    assertEquals(message.subscription_id, id);
+    assertEquals(decodeAs("event_stream_hello", hello(String(id))).subscription_id, id);
   }));
 });
 
@@ -111,9 +89,7 @@ Deno.test("strings follow the JSON grammar strictly", () => {
     [`"${"a".repeat(1000)}"`, "a".repeat(1000)],
   ];
   for (const [json, value] of good) {
-    const message = decode(error(json));
-    assert(message.type === "error");
-    assertEquals(message.message, value);
+    assertEquals(decodeAs("error", error(json)).message, value);
     decode(topology(`"unread":${json}`));
   }
   const bad = ['"\\ud83d"', '"\\ude00"', '"\\ude00\\ud83d"', '"\\ud83dx"', '"\\ud83d\\u0041"'];
@@ -180,28 +156,15 @@ Deno.test("the outer value is one object and nothing follows it", () => {
     '{type:"ok"}',
     '{"type":"ok" "x":1}',
   );
-  bad.push(
-    '{"type":"ok"]',
-    '{"type":"ok","x":[1}',
-    '{"type":"ok","x":[1,]}',
-    '{"type":"ok","x":tru}',
-  );
-  bad.push(
-    '{"type":"ok","x":01}',
-    '{"type":"ok","x":1.}',
-    '{"type":"ok","x":-}',
-    '{"type":"ok","x":1e}',
-  );
+  const values = ["[1", "[1,]", "tru", "01", "1.", "-", "1e"];
+  bad.push('{"type":"ok"]', ...values.map((value) => `{"type":"ok","x":${value}}`));
   for (const text of bad) assertMalformed(text);
-  for (
-    const text of [
-      '\n\t {"type" : "ok"}\r\n ',
-      '{"\\u0074ype":"\\u006fk"}',
-      '{"type":"ok","x":-1.5e-3}',
-    ]
-  ) {
-    assertEquals(decode(text), { type: "ok" });
-  }
+  const good = [
+    '\n\t {"type" : "ok"}\r\n ',
+    '{"\\u0074ype":"\\u006fk"}',
+    '{"type":"ok","x":-1.5e-3}',
+  ];
+  for (const text of good) assertEquals(decode(text), { type: "ok" });
 });
 
 Deno.test("null counts as absent for an optional member and is malformed otherwise", () => {
@@ -212,14 +175,12 @@ Deno.test("null counts as absent for an optional member and is malformed otherwi
   const poll = (members: string): string =>
     `{"type":"group_poll","tenant_id":"t","namespace":"n","stream":"s","shard":0,"group":"g",` +
     `"max_records":1,"request_id":1${members}}`;
-  const message = decode(poll(""));
-  assert(message.type === "group_poll");
+  const message = decodeAs("group_poll", poll(""));
   assertEquals([message.wait_ms, message.reclaim, message.visibility_ms], [0n, false, 0n]);
   for (const name of ["wait_ms", "reclaim", "visibility_ms"]) {
     assertMalformed(poll(`,"${name}":null`));
   }
-  const extension = decode('{"type":"extension","name":"n","body":null}');
-  assert(extension.type === "extension");
+  const extension = decodeAs("extension", '{"type":"extension","name":"n","body":null}');
   assertEquals(extension.body, null);
 });
 
@@ -227,25 +188,21 @@ Deno.test("a required nullable member may be null, but not missing", () => {
   const value = (members: string): string =>
     `{"type":"cache_value","tenant_id":"t","namespace":"n","cache":"c","key":"k"${members}}`;
   assertMalformed(value(',"request_id":1'));
-  const miss = decode(value(',"value":null'));
-  assert(miss.type === "cache_value");
+  const miss = decodeAs("cache_value", value(',"value":null'));
   assertEquals(miss.value, null);
-  const put = decode(
+  const put = decodeAs(
+    "cache_put",
     '{"type":"cache_put","tenant_id":"t","namespace":"n","cache":"c","key":"k","value":""}',
   );
-  assert(put.type === "cache_put");
   assertEquals([put.ttl_ms, put.value.length], [null, 0]);
 });
 
 Deno.test("an object that selects one of several variants must have exactly one member", () => {
   const subscribe = (start: string): string =>
     `{"type":"subscribe","tenant_id":"t","namespace":"n","stream":"s","start":${start}}`;
-  const message = decode(subscribe('{ "offset" : 7 }'));
-  assert(message.type === "subscribe");
-  assertEquals(message.start, { offset: 7n });
+  assertEquals(decodeAs("subscribe", subscribe('{ "offset" : 7 }')).start, { offset: 7n });
   // An enum string may also be written as a member whose value is null.
-  const latest = decode(subscribe('{"latest" : null}'));
-  assert(latest.type === "subscribe");
+  const latest = decodeAs("subscribe", subscribe('{"latest" : null}'));
   assertEquals(latest.start, "latest");
   const words = ['{"latest":1}', '{"latest":null,"x":1}', '{"latest":null,"latest":null}'];
   words.push('{"Latest":null}', '{"x":null}', '{"latest":{}}', '{"latest":"latest"}');
@@ -260,28 +217,25 @@ Deno.test("each state change in a `commit` is decoded by its `op`, in any member
   const commit = (change: string): string =>
     `{"type":"commit","tenant_id":"t","namespace":"n","stream":"s","entity_key":"","event":"",` +
     `"changes":[${change}],"request_id":1}`;
-  const message = decode(
+  const message = decodeAs(
+    "commit",
     commit('{"value":"AA==","x":[],"key":"k","op":"put"},{"op":"delete","key":"k"}'),
   );
-  assert(message.type === "commit");
   assertEquals(message.changes, [
     { op: "put", value: Uint8Array.of(0), key: "k" },
     { op: "delete", key: "k" },
   ]);
-  for (
-    const change of [
-      '{"key":"k"}',
-      '{"op":"put","key":"k"}',
-      '{"op":"toString","key":"k"}',
-      "{}",
-      '"put"',
-    ]
-      .concat([
-        '{"op":"delete","key":"k","op":"delete"}',
-        '{"op":"delete","key":"k","key":"k"}',
-        '{"op":1}',
-      ])
-  ) assertMalformed(commit(change));
+  const bad = [
+    '{"key":"k"}',
+    '{"op":"put","key":"k"}',
+    '{"op":"toString","key":"k"}',
+    "{}",
+    '"put"',
+    '{"op":"delete","key":"k","op":"delete"}',
+    '{"op":"delete","key":"k","key":"k"}',
+    '{"op":1}',
+  ];
+  for (const change of bad) assertMalformed(commit(change));
 });
 
 Deno.test("an unknown type is reported with its request id, if valid", () => {
@@ -333,7 +287,8 @@ Deno.test("a number that overflows a double is rejected in an extension body", (
 });
 
 Deno.test("a `subscriptions_list` without a filter matches all subscriptions", () => {
-  const message = decode('{"type":"subscriptions_list","request_id":1}');
-  assert(message.type === "subscriptions_list");
-  assertEquals(message.filter, { dropping: false });
+  assertEquals(
+    decodeAs("subscriptions_list", '{"type":"subscriptions_list","request_id":1}').filter,
+    { dropping: false },
+  );
 });

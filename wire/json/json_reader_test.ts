@@ -1,10 +1,10 @@
 // `JsonReader` accepts the same input as JSON.parse, apart from the protocol's extra restrictions
 // (spec/wire.md §4.1), and consumes exactly what it reads.
 
-import { assert, assertEquals, assertInstanceOf } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { JsonReader } from "./json_reader.ts";
-import { WireError } from "../wire_error.ts";
+import { errorCodeOf } from "../testing/error_fixture.ts";
 
 const encoder = new TextEncoder();
 const readerOf = (text: string): JsonReader => new JsonReader(encoder.encode(text));
@@ -12,15 +12,12 @@ const readerOf = (text: string): JsonReader => new JsonReader(encoder.encode(tex
 /** Whether the reader accepts `bytes` as exactly one value. */
 function isRead(bytes: Uint8Array): boolean {
   const reader = new JsonReader(bytes);
-  try {
+  const code = errorCodeOf(() => {
     reader.skip();
     reader.end();
-    return true;
-  } catch (error) {
-    assertInstanceOf(error, WireError);
-    assertEquals(error.code, "malformed");
-    return false;
-  }
+  });
+  if (code !== "read") assertEquals(code, "malformed");
+  return code === "read";
 }
 
 /** Whether JSON.parse and the protocol's extra restrictions accept `bytes`. */
@@ -144,14 +141,7 @@ Deno.test("each reader method rejects values of other types", () => {
   ];
   for (const [read, texts] of rows) {
     for (const text of texts) {
-      let code = "read";
-      try {
-        read(readerOf(text));
-      } catch (error) {
-        assertInstanceOf(error, WireError);
-        code = error.code;
-      }
-      assertEquals(code, "malformed", `${read}: ${text}`);
+      assertEquals(errorCodeOf(() => read(readerOf(text))), "malformed", `${read}: ${text}`);
     }
   }
 });
