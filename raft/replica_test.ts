@@ -62,7 +62,7 @@ Deno.test("raft bug 20: a snapshot holds the sessions and the membership", () =>
 });
 
 Deno.test("raft bug 20: nothing is applied while a snapshot is taken", () => {
-  const [machine] = machines(1) as [KeyValueMachine];
+  const machine = new KeyValueMachine();
   const group = new ReplicaGroup([machine], EVERY_TEN);
   const replica = group.elect(1);
   const value = "x".repeat(700_000);
@@ -100,7 +100,7 @@ Deno.test("raft bug 26: a retry after a timeout is applied once and answered the
 });
 
 Deno.test("raft bug 27: a retry from an evicted client is not applied", () => {
-  const [machine] = machines(1) as [KeyValueMachine];
+  const machine = new KeyValueMachine();
   const group = new ReplicaGroup([machine], EVERY_TEN);
   const leader = group.elect(1);
   const first = { client: { member: 9, start: 1, born: leader.applied } };
@@ -116,7 +116,7 @@ Deno.test("raft bug 27: a retry from an evicted client is not applied", () => {
 });
 
 Deno.test("raft bug 27: a retry after 4096 newer responses is not applied", () => {
-  const [machine] = machines(1) as [KeyValueMachine];
+  const machine = new KeyValueMachine();
   const group = new ReplicaGroup([machine], NEVER);
   group.elect(1);
   for (let sequence = 1; sequence <= 4097; sequence++) {
@@ -294,7 +294,7 @@ Deno.test("replica: proposals have an unknown outcome after leadership is lost",
   group.stop(2);
   group.stop(3);
   assertEquals(group.propose(1, sealed(put("a", "1"))), undefined);
-  const [two] = machines(1) as [KeyValueMachine];
+  const two = new KeyValueMachine();
   group.start(2, two);
   group.start(3, new KeyValueMachine());
   group.elect(2);
@@ -305,7 +305,7 @@ Deno.test("replica: proposals have an unknown outcome after leadership is lost",
 });
 
 Deno.test("replica: a read is answered once its read index is applied", () => {
-  const [machine] = machines(1) as [KeyValueMachine];
+  const machine = new KeyValueMachine();
   const group = new ReplicaGroup([machine], NEVER);
   const replica = group.elect(1);
   // Propose more entries than the 512 that one call of `take` applies.

@@ -27,6 +27,7 @@ const snapshot = (index: number): JournalRecord => ({
   snapshot: encodeSnapshot({ index, term: 1 }, configuration, bytes(`as of ${index}`)),
 });
 const purge = (index: number): JournalRecord => ({ kind: "purge", upTo: { index, term: 1 } });
+const truncate = (from: number, term: number): JournalRecord => ({ kind: "truncate", from, term });
 
 let ids = 0;
 const open = (disk: Disk, options: Partial<JournalOptions> = {}): Promise<Journal> =>
@@ -96,7 +97,7 @@ Deno.test("journal: every write is durable after exactly one flush", async () =>
     const last = 3 * write;
     await journal.write([
       { kind: "hard_state", term: write + 1, vote: 0 },
-      { kind: "truncate", from: last + 1, term: write + 1 },
+      truncate(last + 1, write + 1),
       ...entries(last + 1, last + 3),
       { kind: "commit_hint", index: last },
     ]);
@@ -126,7 +127,7 @@ Deno.test("journal: a write refused by a full disk succeeds once space is freed"
   const journal = await open(disk, { segmentBytes: 600 });
   await journal.write(entries(1, 4));
   const writes = [
-    [{ kind: "truncate", from: 3, term: 2 }, entry(3, "x".repeat(100)), entry(4)],
+    [truncate(3, 2), entry(3, "x".repeat(100)), entry(4)],
     [snapshot(3)],
     [...entries(5, 9), purge(2)],
   ] satisfies JournalRecord[][];
@@ -163,15 +164,7 @@ Deno.test("journal: an inconsistent record rejects its whole write", async () =>
   const journal = await open(disk);
   await journal.write([...entries(1, 4), snapshot(2)]);
   await assertFails("corrupt", () => journal.write([entry(5), entry(7)]));
-  await assertFails(
-    "log_matching",
-    () =>
-      journal.write([{ kind: "truncate", from: 4, term: 2 }, {
-        kind: "truncate",
-        from: 2,
-        term: 2,
-      }]),
-  );
+  await assertFails("log_matching", () => journal.write([truncate(4, 2), truncate(2, 2)]));
   await assertFails("corrupt", () => journal.write([purge(3)]));
   await assertFails("lost_records", () => journal.write([{ kind: "commit_hint", index: 5 }]));
   await journal.write([entry(5), snapshot(1)]);

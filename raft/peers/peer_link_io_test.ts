@@ -20,10 +20,19 @@ async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
   return connection;
 }
 
-Deno.test("messages arrive in order, including those sent before connecting", async () => {
-  const hearer = new Receiver();
-  const listener = await hearer.listen();
-  const link = new CountingLink(listener.port);
+/** Defines a test with a link to a listening member. */
+function test(name: string, run: (hearer: Receiver, link: CountingLink) => Promise<void>): void {
+  Deno.test(name, async () => {
+    const hearer = new Receiver();
+    const listener = await hearer.listen();
+    const link = new CountingLink(listener.port);
+    await run(hearer, link);
+    link.close();
+    await listener.close();
+  });
+}
+
+test("messages arrive in order, including those sent before connecting", async (hearer, link) => {
   link.send([messageOf(1), messageOf(2)]);
   link.send([messageOf(3)]);
   await poll(() => hearer.messages.length === 3);
@@ -31,47 +40,33 @@ Deno.test("messages arrive in order, including those sent before connecting", as
   await poll(() => hearer.messages.length === 5);
   assertEquals(hearer.messages, [1, 2, 3, 4, 5].map((term) => messageOf(term)));
   assertEquals(link.lost, 0);
-  link.close();
-  await listener.close();
 });
 
-Deno.test("concurrent requests get their own responses, in any order", async () => {
-  const hearer = new Receiver();
+test("concurrent requests get their own responses, in any order", async (hearer, link) => {
   const first = Promise.withResolvers<void>();
   hearer.answer = async (route, body, from) => {
     if (route === "0") await first.promise;
     if (route === "4") first.resolve();
     return { status: 200 + Number(route), body: new Uint8Array([...body, from]) };
   };
-  const listener = await hearer.listen();
-  const link = new CountingLink(listener.port);
   const questions = [0, 1, 2, 3, 4].map((n) => link.request(`${n}`, new Uint8Array([n]), 30_000));
   const answers = await Promise.all(questions);
   assertEquals(answers.map((answer) => answer?.status), [200, 201, 202, 203, 204]);
-  assertEquals(answers.map((answer) => [...answer!.body]), [[0, 1], [1, 1], [2, 1], [3, 1], [
-    4,
-    1,
-  ]]);
-  link.close();
-  await listener.close();
+  const bodies = answers.map((answer) => [...answer!.body]);
+  assertEquals(bodies, [[0, 1], [1, 1], [2, 1], [3, 1], [4, 1]]);
 });
 
-Deno.test("an unanswered request resolves to null at its timeout", async () => {
-  const hearer = new Receiver();
+test("an unanswered request resolves to null at its timeout", async (hearer, link) => {
   const late = Promise.withResolvers<void>();
   hearer.answer = async (route, body) => {
     if (route === "slow") await late.promise;
     return { status: 200, body };
   };
-  const listener = await hearer.listen();
-  const link = new CountingLink(listener.port);
   assertEquals(await link.request("slow", NOTHING, 50), null);
   // The late response is ignored.
   late.resolve();
   assertEquals((await link.request("quick", NOTHING, 30_000))?.status, 200);
   assertEquals(link.lost, 0);
-  link.close();
-  await listener.close();
 });
 
 Deno.test("without a listener, messages are reported lost and requests fail fast", async () => {
