@@ -117,14 +117,10 @@ Deno.test("dev tokens, if enabled, carry the principal's permissions", async () 
   const { status, body } = await send("sys/dev-token", asked);
   assertEquals(status, 200);
   assertEquals((await api.ask("GET /v1/tenants", body.felix_token)).status, 200);
-  const refreshed = await api.ask("POST /v1/tenants/sys/token/refresh", null, {
-    refresh_token: body.refresh_token,
-  });
-  assertEquals(refreshed.status, 200);
-  const again = await api.ask("POST /v1/tenants/sys/token/refresh", null, {
-    refresh_token: body.refresh_token,
-  });
-  assertEquals(again.status, 200, "an answer may be lost");
+  const { refresh_token } = body;
+  const refresh = () => api.ask("POST /v1/tenants/sys/token/refresh", null, { refresh_token });
+  assertEquals((await refresh()).status, 200);
+  assertEquals((await refresh()).status, 200, "an answer may be lost");
   assertEquals((await send("sys/dev-token", asked, "wrong")).status, 401);
   assertEquals((await send("sys/dev-token", { principal: "p:nobody" })).status, 403);
   assertEquals((await send("t1/dev-token", asked)).status, 404, "it has not been initialized");

@@ -6,7 +6,7 @@ import { poll } from "../../tests/support/poll.ts";
 import { NOW } from "../auth/testing/token_lab.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
-import { streamOf } from "../state/testing/machine_fixture.ts";
+import { shardOf, specOf, streamOf } from "../state/testing/machine_fixture.ts";
 import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 import { StateWaiters } from "./state_waiters.ts";
@@ -28,23 +28,17 @@ async function open(): Promise<{ api: TestApi; store: LaggingStore; viewer: stri
 
 /** Assigns shard 0 of a stream that uses jump-hash routing to a broker. */
 async function assign({ store }: TestApi): Promise<void> {
-  const spec = {
-    advertise_addr: "10.0.0.1:5001",
-    region: "local",
-    labels: {},
-    capacity: { max_shards: null, weight: 1 },
-  };
+  const spec = specOf("10.0.0.1:5001");
   const features = ["jump_hash_routing"];
   await store.write({ op: "register_node", node_id: "n1", spec, features });
   await store.write({ op: "finalize_fleet_feature", feature: "jump_hash_routing" });
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await store.write({ op: "create_namespace", namespace });
   await store.write({ op: "create_resources", streams: [streamOf("a")], caches: [] });
-  const key = { tenant_id: "t1", namespace: "ns", stream: "a", shard: 0, kind: "stream" } as const;
   await store.write({
     op: "put_shard_assignments",
     writes: [{
-      assignment: { ...key, leader: "n1", replicas: [], state: "assigning" },
+      assignment: { ...shardOf("a"), leader: "n1", replicas: [], state: "assigning" },
       expected_generation: null,
     }],
     fence: store.state.placement.token,

@@ -7,6 +7,7 @@ import { parseSeed } from "../process/seed_file.ts";
 import { levelOf } from "../state/command_level.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { MemoryStore } from "../store/memory_store.ts";
+import { specOf } from "../state/testing/machine_fixture.ts";
 import { ask, TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 
@@ -48,8 +49,7 @@ Deno.test("the first stream waits for initial brokers and gets default replicati
     return body.code ?? `${body.replication_factor} ${body.consistency}`;
   };
   assertEquals(await create("a"), "not_ready");
-  const capacity = { max_shards: null, weight: 1 };
-  const spec = { advertise_addr: "127.0.0.1:5001", region: "local", labels: {}, capacity };
+  const spec = specOf("127.0.0.1:5001");
   const features = ["replicated_streams"];
   await api.store.write({ op: "register_node", node_id: "n1", features, spec });
   assertEquals(await create("a"), "3 Quorum");
@@ -62,9 +62,8 @@ Deno.test("the workers of one machine count as one initial broker", async () => 
   const api = await TestApi.open();
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await api.store.write({ op: "create_namespace", namespace });
-  const capacity = { max_shards: null, weight: 1 };
   for (const [at, node_id] of ["node-1", "node-1.worker-2"].entries()) {
-    const spec = { advertise_addr: `127.0.0.1:50${at}1`, region: "local", labels: {}, capacity };
+    const spec = specOf(`127.0.0.1:50${at}1`);
     await api.store.write({ op: "register_node", node_id, features: [], spec });
   }
   const app = createApp({ ...api.options, closing: AbortSignal.abort(), initialBrokers: 2 });

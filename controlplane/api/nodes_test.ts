@@ -2,19 +2,14 @@
 
 import { assertEquals } from "@std/assert";
 import type { NodeSpec } from "../model/records.ts";
+import { specOf } from "../state/testing/machine_fixture.ts";
 import { TestApi } from "./testing/api_fixture.ts";
 
 async function open(): Promise<{ api: TestApi; viewer: string; manager: string }> {
   const api = await TestApi.open();
-  const register = async (at: number, spec: Partial<NodeSpec>, ...features: string[]) => {
-    const capacity = { max_shards: null, weight: 1 };
-    const advertise_addr = `10.0.0.${at}:5001`;
-    await api.store.write({
-      op: "register_node",
-      node_id: `n${at}`,
-      features,
-      spec: { advertise_addr, region: "local", labels: {}, capacity, ...spec },
-    });
+  const register = async (at: number, more: Partial<NodeSpec>, ...features: string[]) => {
+    const spec = specOf(`10.0.0.${at}:5001`, more);
+    await api.store.write({ op: "register_node", node_id: `n${at}`, features, spec });
   };
   await register(1, { labels: { rack: "a", disk: "ssd" } }, "jump_hash_routing");
   await register(2, { region: "west", labels: { rack: "a" } }, "jump_hash_routing");
@@ -68,10 +63,8 @@ Deno.test("filters on the broker listing combine, also across pages", async () =
   assertEquals(await listed("lifecycle=LIVE&region=local"), ["n1", "n3"]);
   assertEquals(await listed("label=rack%3Da"), ["n1", "n2"]);
   assertEquals(await listed("label=rack%3Da&label=disk%3Dssd"), ["n1"]);
-  assertEquals([await listed("lifecycle=gone"), await listed("label=rack")], [
-    "validation_error",
-    "validation_error",
-  ]);
+  assertEquals(await listed("lifecycle=gone"), "validation_error");
+  assertEquals(await listed("label=rack"), "validation_error");
   const { body } = await api.ask("GET /v1/nodes?region=local&limit=1", viewer);
   assertEquals(await listed(`region=local&cursor=${body.next_cursor}`), ["n3"]);
   const regions = (await api.ask("GET /v1/regions", null)).body.items;
@@ -86,14 +79,10 @@ Deno.test("a node patch is validated, and allowed with the node's own token", as
   };
   const own = await api.token("ops", "node.manage:node:n1");
   const other = await api.token("ops", "node.manage:node:n2");
-  assertEquals([await patch({ lifecycle: "draining" }, own), await patch({}, other)], [
-    "draining",
-    403,
-  ]);
-  assertEquals([await patch({ lifecycle: "live" }), await patch({ lifecycle: "left" })], [
-    "live",
-    409,
-  ]);
+  assertEquals(await patch({ lifecycle: "draining" }, own), "draining");
+  assertEquals(await patch({}, other), 403);
+  assertEquals(await patch({ lifecycle: "live" }), "live");
+  assertEquals(await patch({ lifecycle: "left" }), 409);
   const wrong = [
     { region: " " },
     { labels: { "": "x" } },

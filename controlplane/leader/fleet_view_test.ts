@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
+import { specOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { LeaderRequests } from "./leader_requests.ts";
@@ -20,8 +21,7 @@ async function open(brokers: number) {
     clocks,
   );
   for (let at = 0; at < brokers; at++) {
-    const capacity = { max_shards: null, weight: 1 };
-    const spec = { advertise_addr: `10.0.0.${at}:1`, region: "local", labels: {}, capacity };
+    const spec = specOf(`10.0.0.${at}:1`);
     await store.write({ op: "register_node", node_id: `n${at}`, features: [], spec });
   }
   /** Sends one heartbeat per broker, with these clock offsets; returns the responses. */

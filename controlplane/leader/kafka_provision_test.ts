@@ -7,6 +7,7 @@ import { createSigningKey } from "../auth/signing_keys.ts";
 import type { Command } from "../state/command.ts";
 import { levelOf } from "../state/command_level.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
+import { specOf } from "../state/testing/machine_fixture.ts";
 import { provisionKafka } from "./kafka_provision.ts";
 
 const STREAMS = "/v1/tenants/t1/namespaces/ns/streams";
@@ -20,13 +21,7 @@ const TOPIC = {
 };
 
 function registration(at: number, hasListener: boolean, features = [KAFKA_FEATURE]): Command {
-  const spec = {
-    advertise_addr: `10.0.0.${at}:1`,
-    ...hasListener && { kafka_addr: `b${at}.example:9092` },
-    region: "local",
-    labels: {},
-    capacity: { max_shards: null, weight: 1 },
-  };
+  const spec = specOf(`10.0.0.${at}:1`, hasListener ? { kafka_addr: `b${at}.example:9092` } : {});
   return { op: "register_node", node_id: `n${at}`, features, spec, store_id: `${at}` };
 }
 

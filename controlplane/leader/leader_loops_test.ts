@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
-import { streamOf } from "../state/testing/machine_fixture.ts";
+import { specOf, streamOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { LeaderRequests } from "./leader_requests.ts";
@@ -35,16 +35,10 @@ async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS)
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await store.write({ op: "create_namespace", namespace });
   for (const at of [1, 2, 3]) {
-    const capacity = { max_shards: null, weight: 1 };
-    const spec = { advertise_addr: `10.0.0.${at}:1`, region: "local", labels: {}, capacity };
+    const node_id = `n${at}`;
+    const spec = specOf(`10.0.0.${at}:1`);
     const features = ["replicated_streams"];
-    await store.write({
-      op: "register_node",
-      node_id: `n${at}`,
-      features,
-      spec,
-      store_id: `${at}`,
-    });
+    await store.write({ op: "register_node", node_id, features, spec, store_id: `${at}` });
   }
   const streams = [streamOf("a", { replication_factor: 3, consistency: "Quorum" })];
   await store.write({ op: "create_resources", streams, caches: [] });

@@ -2,15 +2,15 @@
 
 import { assertEquals } from "@std/assert";
 import type { Node } from "../model/records.ts";
+import { specOf } from "../state/testing/machine_fixture.ts";
 import { NodeLiveness } from "./node_liveness.ts";
 
 const SETTINGS = { heartbeatIntervalMs: 5000, expiryTimeoutMs: 15_000, regrantMarginMs: 3750 };
 
 function nodeOf(node_id: string, lifecycle: Node["status"]["lifecycle"], incarnation = 1): Node {
-  const capacity = { max_shards: null, weight: 1 };
   return {
     node_id,
-    spec: { advertise_addr: "10.0.0.1:5001", region: "local", labels: {}, capacity },
+    spec: specOf("10.0.0.1:5001"),
     status: {
       lifecycle,
       incarnation,

@@ -2,26 +2,18 @@
 // (spec/controlplane.md §9).
 
 import { assertEquals } from "@std/assert";
+import type { Stream } from "../model/records.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
 import { countLacking, listReplication } from "../placement/listings.ts";
+import { cacheOf } from "../placement/testing/placement_fixture.ts";
 import type { Command } from "../state/command.ts";
-import { streamOf } from "../state/testing/machine_fixture.ts";
+import { specOf, streamOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { NodeLiveness } from "./node_liveness.ts";
 import { ShardPlacement } from "./shard_placement.ts";
 
 const LIVENESS = { heartbeatIntervalMs: 5000, expiryTimeoutMs: 15_000, regrantMarginMs: 3750 };
-
-const CACHE = {
-  tenant_id: "t1",
-  namespace: "ns",
-  cache: "c",
-  display_name: "",
-  shards: 1,
-  replication_factor: 1,
-  consistency: "Leader",
-} as const;
 
 async function fleet(...nodes: readonly string[]): Promise<MemoryStore> {
   const store = new MemoryStore(() => 1_000_000);
@@ -39,10 +31,12 @@ async function register(
   node_id: string,
   features: readonly string[] = [],
 ): Promise<void> {
-  const advertise_addr = `10.0.0.${node_id.slice(1)}:5001`;
-  const capacity = { max_shards: null, weight: 1 };
-  const spec = { advertise_addr, region: "local", labels: {}, capacity };
+  const spec = specOf(`10.0.0.${node_id.slice(1)}:5001`);
   await store.write({ op: "register_node", node_id, features, spec, store_id: node_id });
+}
+
+async function create(store: MemoryStore, ...streams: Stream[]): Promise<void> {
+  await store.write({ op: "create_resources", streams, caches: [] });
 }
 
 function passes(store: MetadataStore) {
@@ -64,8 +58,7 @@ const leadersOf = (store: MemoryStore) =>
 
 Deno.test("new shards are spread over the fleet, then placement is idle", async () => {
   const store = await fleet("n1", "n2", "n3");
-  const streams = [streamOf("a", { shards: 600, durable: false })];
-  await store.write({ op: "create_resources", streams, caches: [] });
+  await create(store, streamOf("a", { shards: 600, durable: false }));
   const { pass, counters } = passes(store);
   await pass();
   assertEquals([counters.written, store.state.placement.holder], [600, "1"]);
@@ -77,8 +70,7 @@ Deno.test("new shards are spread over the fleet, then placement is idle", async 
 
 Deno.test("in-memory shards move off an expired broker; durable ones wait for it", async () => {
   const store = await fleet("n1");
-  const streams = [streamOf("kept"), streamOf("memory", { durable: false })];
-  await store.write({ op: "create_resources", streams, caches: [] });
+  await create(store, streamOf("kept"), streamOf("memory", { durable: false }));
   const { pass, counters } = passes(store);
   await pass();
   assertEquals(leadersOf(store), ["n1", "n1"]);
@@ -90,7 +82,7 @@ Deno.test("in-memory shards move off an expired broker; durable ones wait for it
 
 Deno.test("a placement pass without brokers places nothing", async () => {
   const store = await fleet();
-  await store.write({ op: "create_resources", streams: [streamOf("a")], caches: [] });
+  await create(store, streamOf("a"));
   const { pass, counters } = passes(store);
   await pass();
   assertEquals([counters.written, counters.unplaceable], [0, 1]);
@@ -98,8 +90,7 @@ Deno.test("a placement pass without brokers places nothing", async () => {
 
 Deno.test("without replication support, shards get no followers and do not move", async () => {
   const store = await fleet("n1");
-  const streams = [streamOf("a", { shards: 4, replication_factor: 3 })];
-  await store.write({ op: "create_resources", streams, caches: [] });
+  await create(store, streamOf("a", { shards: 4, replication_factor: 3 }));
   const { pass, counters } = passes(store);
   await pass();
   await register(store, "n2");
@@ -111,22 +102,20 @@ Deno.test("without replication support, shards get no followers and do not move"
 
 Deno.test("placement is idle until the state changes", async () => {
   const store = await fleet("n1");
-  const streams = [streamOf("a")];
-  await store.write({ op: "create_resources", streams, caches: [] });
+  await create(store, streamOf("a"));
   const { pass, counters } = passes(store);
   await pass();
   await pass();
   const key = { tenant_id: "t1", namespace: "ns", stream: "a" };
   await store.write({ op: "delete_stream", key });
-  await store.write({ op: "create_resources", streams, caches: [] });
+  await create(store, streamOf("a"));
   await pass();
   assertEquals([leadersOf(store), counters.written], [["n1"], 2]);
 });
 
 Deno.test("a placement plan is discarded on a Raft leader change or a pause", async () => {
   const store = await fleet("n1");
-  const streams = [streamOf("a", { shards: 600, durable: false })];
-  await store.write({ op: "create_resources", streams, caches: [] });
+  await create(store, streamOf("a", { shards: 600, durable: false }));
   const { state } = store;
   const seen = {
     state,
@@ -151,8 +140,7 @@ Deno.test("a placement plan is discarded on a Raft leader change or a pause", as
       return answer;
     },
   };
-  const more = [streamOf("b", { shards: 600, durable: false })];
-  await store.write({ op: "create_resources", streams: more, caches: [] });
+  await create(store, streamOf("b", { shards: 600, durable: false }));
   await passes(pausing as unknown as MetadataStore).pass();
   assertEquals(state.assignments.size, 1000);
 });
@@ -164,7 +152,7 @@ Deno.test("replication is enabled by default only if all brokers support it", as
   const { pass, counters, lacking } = passes(store);
   await pass();
   assertEquals([...store.state.features.entries()], [], "nothing is to be placed yet");
-  const cache = { ...CACHE, replication_factor: 2 };
+  const cache = cacheOf("c", { replication_factor: 2 });
   const stream = streamOf("a", { replication_factor: 3 });
   await store.write({ op: "create_resources", streams: [stream], caches: [cache] });
   await pass();

@@ -3,22 +3,26 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { ReplicaReport, Stream } from "../model/records.ts";
+import { shardOf } from "../state/testing/machine_fixture.ts";
 import { trackJoins } from "./join_progress.ts";
 import { listReplication } from "./listings.ts";
 import { keepReplica, requestMove } from "./operator_moves.ts";
-import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
+import {
+  cacheOf,
+  Cluster,
+  placed,
+  QUORUM,
+  replicasOf,
+  streamOf,
+} from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
-const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };
-const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const other = (cluster: Cluster) =>
   [...cluster.nodes.keys()].find((id) => !replicasOf(cluster).includes(id))!;
 
 /** A cluster with one shard whose leader is draining; also returns that leader's id. */
 function draining(brokers: number, changes: Partial<Stream> = {}): [Cluster, string] {
-  const cluster = new Cluster(["a", "b", "c", "d", "e"].slice(0, brokers));
-  cluster.streams = [streamOf("s", changes)];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c", "d", "e"].slice(0, brokers), changes);
   cluster.report("s");
   const { leader } = cluster.at("s");
   cluster.set("draining", [leader]);
@@ -96,9 +100,8 @@ Deno.test("moves: moving a Quorum shard replaces its leader and keeps its follow
   cluster.report("s", { caught_up: [] });
   cluster.streams = [...cluster.streams, streamOf("x"), streamOf("y")];
   const place = (name: string, leader: string) => {
-    const key = { tenant_id: "t1", namespace: "ns", stream: name, shard: 0, kind: "stream" };
     cluster.assignments.set(`t1/ns/${name}/0/stream`, {
-      ...key as { tenant_id: string; namespace: string; stream: string; shard: 0; kind: "stream" },
+      ...shardOf(name),
       leader,
       replicas: [],
       generation: 1,
@@ -327,9 +330,7 @@ Deno.test("moves: limits and pauses block new moves, not running ones", () => {
 });
 
 Deno.test("failover: a Quorum shard changes its leader, not its set of replicas", () => {
-  const cluster = new Cluster(["a", "b", "c", "d"]);
-  cluster.streams = [streamOf("s", QUORUM)];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c", "d"], QUORUM);
   const before = replicasOf(cluster);
   const [old, behind, ahead] = before as [string, string, string];
   cluster.report("s", { caught_up: [], offsets: { [behind]: 10, [ahead]: 11 } });
@@ -359,9 +360,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   cluster.kill(old);
   assertEquals(cluster.pass(), { "s/0": "unplaceable: owner unavailable" });
 
-  const growing = new Cluster(["a", "b"]);
-  growing.streams = [streamOf("s", QUORUM)];
-  growing.pass();
+  const growing = placed(["a", "b"], QUORUM);
   growing.report("s");
   const [leader, follower] = replicasOf(growing) as [string, string];
   growing.join("new");
@@ -374,9 +373,10 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
 
 Deno.test("failover: a joining replica is kept only if a majority may have depended on it", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
-    const cluster = new Cluster(["a", "b", "c", "d"].slice(0, factor - 1));
-    cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
-    cluster.pass();
+    const cluster = placed(["a", "b", "c", "d"].slice(0, factor - 1), {
+      consistency: "Quorum",
+      replication_factor: factor,
+    });
     cluster.report("s");
     const [old] = replicasOf(cluster);
     cluster.join("new");
@@ -418,9 +418,7 @@ Deno.test("failover: with Leader consistency, a sole follower must be recently i
 });
 
 Deno.test("failover: a live leader is replaced if its followers cannot reach it", () => {
-  const cluster = new Cluster(["a", "b", "c"]);
-  cluster.streams = [streamOf("s", QUORUM)];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c"], QUORUM);
   cluster.report("s");
   const [old, first, second] = replicasOf(cluster) as [string, string, string];
   cluster.suspects = { [first]: [old] };
@@ -432,9 +430,7 @@ Deno.test("failover: a live leader is replaced if its followers cannot reach it"
 });
 
 Deno.test("failover: an unreachable leader is replaced during a join, as is a halted one", () => {
-  const cluster = new Cluster(["a", "b", "c"]);
-  cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c"], { ...QUORUM, replication_factor: 4 });
   cluster.report("s");
   const [old, first, second] = replicasOf(cluster) as [string, string, string];
   cluster.join("new");
@@ -453,9 +449,7 @@ Deno.test("failover: an unreachable leader is replaced during a join, as is a ha
 
 Deno.test("failover: a three-replica shard replaces a deregistered leader at once", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
-    const cluster = new Cluster(["a", "b", "c"]);
-    cluster.streams = [streamOf("s", { ...QUORUM, consistency })];
-    cluster.pass();
+    const cluster = placed(["a", "b", "c"], { ...QUORUM, consistency });
     cluster.report("s");
     const [old] = replicasOf(cluster) as [string];
     cluster.set("left", [old]);

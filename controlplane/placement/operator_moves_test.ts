@@ -1,6 +1,6 @@
 // Operators' requests for moves: which are refused, with which code, and what is listed.
 
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import type { ShardKey } from "../model/records.ts";
 import type { PlacementInput } from "./input.ts";
 import { listMoves, listReplication } from "./listings.ts";
@@ -11,28 +11,20 @@ import { PlacementRefusal, type RefusalCode } from "./refusal.ts";
 const KEY: ShardKey = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" };
 
 function assertRefused(code: RefusalCode, request: () => unknown): void {
-  try {
-    request();
-  } catch (error) {
-    assert(error instanceof PlacementRefusal, String(error));
-    assertEquals(error.code, code);
-    return;
-  }
-  assert(false, `not refused with ${code}`);
+  assertEquals(assertThrows(request, PlacementRefusal).code, code);
+}
+
+/** Assigns the shard to the leader `a` and the followers `replicas`. */
+function assign(cluster: Cluster, replicas: string[], generation: number): void {
+  const assignment = { ...KEY, leader: "a", replicas, generation, state: "assigning" } as const;
+  cluster.assignments.set("t1/ns/s/0/stream", assignment);
 }
 
 /** Creates a shard with replicas on `a` (its leader) and `b`; brokers `c` and `d` have none. */
 function start(): Cluster {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", { replication_factor: 2 })];
-  const leader = "a";
-  cluster.assignments.set("t1/ns/s/0/stream", {
-    ...KEY,
-    leader,
-    replicas: ["b"],
-    generation: 1,
-    state: "assigning",
-  });
+  assign(cluster, ["b"], 1);
   cluster.report("s");
   return cluster;
 }
@@ -193,13 +185,7 @@ Deno.test("operator: listed replica counts include only healthy, serving voters 
 Deno.test("operator: after losing a majority, a shard can be forced onto its last replica", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", { replication_factor: 3, consistency: "Quorum" })];
-  cluster.assignments.set("t1/ns/s/0/stream", {
-    ...KEY,
-    leader: "a",
-    replicas: ["b", "c"],
-    generation: 4,
-    state: "assigning",
-  });
+  assign(cluster, ["b", "c"], 4);
   cluster.report("s");
   const keep = (id: string) => keepReplica(cluster.input(), KEY, id);
   assertRefused("not_stranded", () => keep("c"));

@@ -2,7 +2,7 @@
 // individual steps of a move are tested in `moves_test.ts`.
 
 import { assert, assertEquals } from "@std/assert";
-import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
+import { cacheOf, Cluster, placed, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const names = (count: number) => Array.from({ length: count }, (_, index) => `s${index}`);
@@ -98,9 +98,7 @@ Deno.test("plan: a stream gains followers even while leader moves are disabled",
 
 Deno.test("plan: an in-memory shard moves at once off a draining or stopped broker", () => {
   for (const lifecycle of ["draining", "left", "down"] as const) {
-    const cluster = new Cluster(["a", "b", "c"]);
-    cluster.streams = [streamOf("s", { durable: false, replication_factor: 2 })];
-    cluster.pass();
+    const cluster = placed(["a", "b", "c"], { durable: false, replication_factor: 2 });
     const { leader } = cluster.at("s");
     cluster.set(lifecycle, [leader]);
     assertEquals(cluster.pass(), { "s/0": "place" });
@@ -112,9 +110,7 @@ Deno.test("plan: an in-memory shard moves at once off a draining or stopped brok
 });
 
 Deno.test("plan: an in-memory shard stays on a draining broker when there is no other", () => {
-  const cluster = new Cluster(["a"]);
-  cluster.streams = [streamOf("s", { durable: false })];
-  cluster.pass();
+  const cluster = placed(["a"], { durable: false });
   cluster.set("draining", ["a"]);
   assertEquals(cluster.pass(), { "s/0": "waiting: no destination" });
   cluster.kill("a");

@@ -2,20 +2,15 @@
 // spec/replication.md §13).
 
 import { assert, assertEquals } from "@std/assert";
-import type { Stream } from "../model/records.ts";
 import type { JoinPosition } from "./input.ts";
 import { trackJoins } from "./join_progress.ts";
-import { Cluster, streamOf } from "./testing/placement_fixture.ts";
+import { placed, QUORUM, replicasOf, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
-const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };
-const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const WAITS = { "s/0": "waiting: destination catching up" };
 
 Deno.test("restore: a new replica joins as a learner, and votes once it catches up", () => {
-  const cluster = new Cluster(["a", "b"]);
-  cluster.streams = [streamOf("s", QUORUM)];
-  cluster.pass();
+  const cluster = placed(["a", "b"], QUORUM);
   cluster.report("s");
   const [, old] = replicasOf(cluster) as [string, string];
   cluster.join("new");
@@ -38,9 +33,7 @@ Deno.test("restore: a new replica joins as a learner, and votes once it catches 
 });
 
 Deno.test("restore: a single-replica shard gains replicas while it is written to", () => {
-  const cluster = new Cluster(["a", "b"]);
-  cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 1 })];
-  cluster.pass();
+  const cluster = placed(["a", "b"], { ...QUORUM, replication_factor: 1 });
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "restore" });
@@ -62,9 +55,7 @@ Deno.test("restore: a single-replica shard gains replicas while it is written to
 });
 
 Deno.test("restore: a joining replica that makes no progress for two minutes is dropped", () => {
-  const cluster = new Cluster(["a", "b", "c", "d"]);
-  cluster.streams = [streamOf("s", QUORUM)];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c", "d"], QUORUM);
   const lost = cluster.at("s").replicas[0]!;
   cluster.kill(lost);
   cluster.wait(300_000);
@@ -85,9 +76,7 @@ Deno.test("restore: a joining replica that makes no progress for two minutes is 
 });
 
 Deno.test("restore: a wiped replica is rebuilt on its own broker if no other is available", () => {
-  const cluster = new Cluster(["a", "b", "c"]);
-  cluster.streams = [streamOf("s", QUORUM)];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c"], QUORUM);
   const empty = cluster.at("s").replicas[0]!;
   const halt = {
     reason: "needs_bootstrap",
@@ -112,9 +101,7 @@ Deno.test("restore: a wiped replica is rebuilt on its own broker if no other is 
 });
 
 Deno.test("restore: a joining replica that dies is kept if it may hold committed records", () => {
-  const cluster = new Cluster(["a", "b"]);
-  cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
-  cluster.pass();
+  const cluster = placed(["a", "b"], { ...QUORUM, replication_factor: 2 });
   cluster.report("s");
   const [, lost] = replicasOf(cluster) as [string, string];
   cluster.kill(lost);
@@ -137,9 +124,7 @@ Deno.test("restore: a joining replica that dies is kept if it may hold committed
 });
 
 Deno.test("lowering the replication factor drops replicas one at a time, keeping a quorum", () => {
-  const cluster = new Cluster(["a", "b", "c"]);
-  cluster.streams = [streamOf("s", QUORUM)];
-  cluster.pass();
+  const cluster = placed(["a", "b", "c"], QUORUM);
   const [leader, inSync, behind] = replicasOf(cluster) as [string, string, string];
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 1 })];
   assertEquals(cluster.pass(), {}, "the leader has not reported");
@@ -157,9 +142,7 @@ Deno.test("lowering the replication factor drops replicas one at a time, keeping
 
 Deno.test("restore: the survivor of two replicas continues if it has every record", () => {
   for (const isSettled of [true, false]) {
-    const cluster = new Cluster(["a", "b"]);
-    cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
-    cluster.pass();
+    const cluster = placed(["a", "b"], { ...QUORUM, replication_factor: 2 });
     const [lost, left] = replicasOf(cluster) as [string, string];
     cluster.report("s", { caught_up: [], offsets: { [left]: isSettled ? 5000 : 4999 } });
     cluster.kill(lost);

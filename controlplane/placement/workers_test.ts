@@ -38,11 +38,13 @@ function resize(cluster: Cluster, { hasZones }: Layout, at: number, count: numbe
   }
 }
 
-function open(given: Layout): Cluster {
+/** A cluster with the layout `given`, after placement has converged. */
+function settled(given: Layout): Cluster {
   const cluster = new Cluster();
   cluster.policy = { ...cluster.policy, maxConcurrentMoves: given.maxConcurrentMoves };
   given.machines.forEach((count, at) => resize(cluster, given, at, count));
   cluster.streams = given.streams.map((changes, at) => streamOf(`s${at}`, changes));
+  settle(cluster);
   return cluster;
 }
 
@@ -75,8 +77,7 @@ Deno.test("workers: no sequence of changes puts two voters of a shard on one mac
     passes: fc.constantFrom(1, 2, 3, 5, 40),
   });
   const property = fc.property(layout, fc.array(change, { maxLength: 8 }), (given, changes) => {
-    const cluster = open(given);
-    settle(cluster);
+    const cluster = settled(given);
     for (const { what, at, count, stream, passes } of changes) {
       const ids = workersOf(cluster, `node-${at + 1}`);
       const one = ids[count % ids.length];
@@ -126,8 +127,7 @@ function checkSpread(cluster: Cluster, given: Layout, counts: readonly number[])
 Deno.test("workers: each stream's leaders stay spread when worker counts change", () => {
   const after = fc.array(workers, { minLength: 4, maxLength: 4 });
   const property = fc.property(layout, after, (given, after) => {
-    const cluster = open(given);
-    settle(cluster);
+    const cluster = settled(given);
     checkSpread(cluster, given, given.machines);
     const counts = after.slice(0, given.machines.length);
     counts.forEach((count, at) => resize(cluster, given, at, count));
@@ -145,12 +145,10 @@ const THREE: Layout = {
 };
 
 Deno.test("workers: leaders and followers are spread evenly, also over added workers", () => {
-  const raised = open(THREE);
-  settle(raised);
+  const raised = settled(THREE);
   for (const at of [0, 1, 2]) resize(raised, THREE, at, 4);
   settle(raised);
-  const fresh = open({ ...THREE, machines: [4, 4, 4] });
-  settle(fresh);
+  const fresh = settled({ ...THREE, machines: [4, 4, 4] });
   for (const cluster of [raised, fresh]) {
     assertEquals(Object.values(cluster.leads()), Array(12).fill(1));
     assertEquals(Object.values(cluster.roles()), Array(12).fill(3));
@@ -159,8 +157,7 @@ Deno.test("workers: leaders and followers are spread evenly, also over added wor
 });
 
 Deno.test("with one worker each, a rolling restart leaves every stream's leaders spread", () => {
-  const cluster = open({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
-  settle(cluster);
+  const cluster = settled({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
   for (const at of [0, 1, 2]) {
     cluster.set("draining", [`node-${at + 1}`]);
     advance(cluster, 200);
@@ -173,8 +170,7 @@ Deno.test("with one worker each, a rolling restart leaves every stream's leaders
 });
 
 Deno.test("balancing never leaves a broker leading most of a stream's shards", () => {
-  const cluster = open({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
-  settle(cluster);
+  const cluster = settled({ ...THREE, streams: Array(4).fill({ ...THREE.streams[0], shards: 6 }) });
   // `node-3` leads nothing, as after its restart, and each other broker leads all of one stream.
   for (const [key, assignment] of cluster.assignments) {
     const { stream, shard } = assignment;
@@ -188,8 +184,7 @@ Deno.test("balancing never leaves a broker leading most of a stream's shards", (
 });
 
 Deno.test("workers: a machine can be evicted even if no other can take its replicas", () => {
-  const cluster = open({ ...THREE, machines: [2, 2, 2] });
-  settle(cluster);
+  const cluster = settled({ ...THREE, machines: [2, 2, 2] });
   const leaving = workersOf(cluster, "node-3");
   cluster.set("draining", leaving);
   for (const id of leaving) {
@@ -200,8 +195,7 @@ Deno.test("workers: a machine can be evicted even if no other can take its repli
 });
 
 Deno.test("workers: taking over a data directory never gives a machine two replicas", () => {
-  const cluster = open({ ...THREE, streams: [{ ...THREE.streams[0]!, shards: 1 }] });
-  settle(cluster);
+  const cluster = settled({ ...THREE, streams: [{ ...THREE.streams[0]!, shards: 1 }] });
   cluster.kill("node-3");
   const node = workerId("node-1", 2);
   cluster.join(node);

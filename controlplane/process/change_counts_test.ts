@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { MemoryStore } from "../store/memory_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
+import { specOf } from "../state/testing/machine_fixture.ts";
 import { countChanges } from "./change_counts.ts";
 
 Deno.test("the leader counts changes and broker lifecycle transitions", async () => {
@@ -21,12 +22,7 @@ Deno.test("the leader counts changes and broker lifecycle transitions", async ()
       op: "register_node",
       node_id: "n1",
       features: [],
-      spec: {
-        advertise_addr: "10.0.0.1:5001",
-        region: "local",
-        labels: {},
-        capacity: { max_shards: null, weight: 1 },
-      },
+      spec: specOf("10.0.0.1:5001"),
     }) as Promise<{ status: { incarnation: number } }>;
   await register();
   countChanges(store, into(counted));

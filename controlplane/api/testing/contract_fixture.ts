@@ -4,6 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { providerKey, ProviderLab, providerToken } from "../../auth/testing/provider_lab.ts";
 import type { MetadataStore } from "../../store/metadata_store.ts";
+import { specOf } from "../../state/testing/machine_fixture.ts";
 import type { Answer } from "./api_fixture.ts";
 import { TestApi } from "./api_fixture.ts";
 import { CONSENSUS, NAMES, ROWS } from "./contract_rows_fixture.ts";
@@ -21,12 +22,7 @@ export async function checkContract(store: MetadataStore, nowMs: number): Promis
     op: "register_node",
     node_id: "n1",
     features: ["jump_hash_routing"],
-    spec: {
-      advertise_addr: "10.0.0.1:5001",
-      region: "local",
-      labels: {},
-      capacity: { max_shards: null, weight: 1 },
-    },
+    spec: specOf("10.0.0.1:5001"),
   });
   const rows = store.consensus === null ? ROWS : [...ROWS, CONSENSUS];
   await checkCoverage(api);

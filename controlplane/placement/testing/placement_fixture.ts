@@ -24,6 +24,9 @@ import { keyText } from "../shard.ts";
 
 export { streamOf };
 
+/** The settings of a stream with three replicas and Quorum consistency. */
+export const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };
+
 export interface BrokerOptions {
   readonly zone?: string;
   readonly region?: string;
@@ -214,6 +217,19 @@ export class Cluster {
     }
     return counts;
   }
+}
+
+/** A cluster of `brokers` after the pass that first places its only stream, `s`. */
+export function placed(brokers: readonly string[], changes: Partial<Stream> = {}): Cluster {
+  const cluster = new Cluster(brokers);
+  cluster.streams = [streamOf("s", changes)];
+  cluster.pass();
+  return cluster;
+}
+
+/** The leader and then the followers of the first shard of `s`. */
+export function replicasOf(cluster: Cluster): string[] {
+  return [cluster.at("s").leader, ...cluster.at("s").replicas];
 }
 
 /** Checks the state machine's invariants for an assignment (spec/controlplane.md §3). */

@@ -13,18 +13,19 @@ const BOOTSTRAP = {
   groupings: [{ user: "p:admin", role: "role:tenant-admin" }],
 } as const;
 
+const issuerOf = (issuer: string, audience: string) => ({
+  issuer,
+  audiences: [audience],
+  discovery_url: null,
+  jwks_url: null,
+  claim_mappings: { subject_claim: "sub", groups_claim: null },
+});
+
 Deno.test("a tenant can be bootstrapped again only until an administrator logs in", () => {
   const machine = TestMachine.withBasics();
-  const issuer = {
-    issuer: "https://mistyped.example",
-    audiences: ["felix"],
-    discovery_url: null,
-    jwks_url: null,
-    claim_mappings: { subject_claim: "sub", groups_claim: null },
-  };
   const mistyped = {
     ...BOOTSTRAP,
-    issuers: [issuer],
+    issuers: [issuerOf("https://mistyped.example", "felix")],
     policies: [{ subject: "role:ap", object: "tenant:t9", action: "tenant.manage" }],
     groupings: [
       { user: "p:amdin", role: "role:tenant-admin" },
@@ -82,13 +83,7 @@ Deno.test("only an operator can take over an already trusted issuer", () => {
   const machine = TestMachine.withBasics();
   machine.run(BOOTSTRAP);
   const put = (tenant_id: string, audience: string, may_take_over = false) => {
-    const issuer = {
-      issuer: "https://idp.example",
-      audiences: [audience],
-      discovery_url: null,
-      jwks_url: null,
-      claim_mappings: { subject_claim: "sub", groups_claim: null },
-    };
+    const issuer = issuerOf("https://idp.example", audience);
     return machine.run({ op: "upsert_idp_issuer", tenant_id, issuer, may_take_over });
   };
   assertEquals([put("t1", "a"), put("t1", "a")], [null, null]);
@@ -142,6 +137,10 @@ function login(family: string, more: Partial<RefreshToken> = {}): RefreshToken {
   };
 }
 
+function begin(machine: TestMachine, family: string): void {
+  machine.run({ op: "insert_refresh_token", token: login(family) });
+}
+
 function rotate(
   machine: TestMachine,
   family: string,
@@ -167,24 +166,16 @@ function rotate(
 
 Deno.test("a refresh token is single-use, and reuse revokes its login", () => {
   const machine = TestMachine.withBasics();
-  const begin = (family: string) =>
-    machine.run({ op: "insert_refresh_token", token: login(family) });
-  begin("1");
-  assertEquals([rotate(machine, "1", "a", "b"), rotate(machine, "1", "b", "c")], [
-    "rotated",
-    "rotated",
-  ]);
+  begin(machine, "1");
+  assertEquals(rotate(machine, "1", "a", "b"), "rotated");
+  assertEquals(rotate(machine, "1", "b", "c"), "rotated");
   assertEquals(machine.state.refreshTokens.size, 1, "however often it is renewed");
-  assertEquals([rotate(machine, "1", "a", "x"), rotate(machine, "1", "c", "d")], [
-    "replayed",
-    "refused",
-  ]);
-  begin("2");
-  assertEquals([rotate(machine, "2", "a", "b", "guess"), rotate(machine, "2", "a", "b")], [
-    "bad_secret",
-    "refused",
-  ]);
-  begin("3");
+  assertEquals(rotate(machine, "1", "a", "x"), "replayed");
+  assertEquals(rotate(machine, "1", "c", "d"), "refused");
+  begin(machine, "2");
+  assertEquals(rotate(machine, "2", "a", "b", "guess"), "bad_secret");
+  assertEquals(rotate(machine, "2", "a", "b"), "refused");
+  begin(machine, "3");
   machine.nowMs = 5_000_000;
   assertEquals(rotate(machine, "3", "a", "b"), "refused", "expired");
   machine.run({ op: "purge_expired_refresh_tokens" });
@@ -193,32 +184,26 @@ Deno.test("a refresh token is single-use, and reuse revokes its login", () => {
 
 Deno.test("reusing a refresh token at once works, and revokes the first replacement", () => {
   const machine = TestMachine.withBasics();
-  const begin = (family: string) =>
-    machine.run({ op: "insert_refresh_token", token: login(family) });
   machine.nowMs = 1_000_000;
-  begin("1");
-  assertEquals([rotate(machine, "1", "a", "b"), rotate(machine, "1", "a", "c")], [
-    "rotated",
-    "rotated",
-  ]);
+  begin(machine, "1");
+  assertEquals(rotate(machine, "1", "a", "b"), "rotated");
+  assertEquals(rotate(machine, "1", "a", "c"), "rotated");
   assertEquals(rotate(machine, "1", "b", "x"), "replayed", "somebody did get the answer");
   assertEquals(rotate(machine, "1", "c", "x"), "refused");
 
-  begin("2");
-  assertEquals([rotate(machine, "2", "a", "b"), rotate(machine, "2", "b", "c")], [
-    "rotated",
-    "rotated",
-  ]);
+  begin(machine, "2");
+  assertEquals(rotate(machine, "2", "a", "b"), "rotated");
+  assertEquals(rotate(machine, "2", "b", "c"), "rotated");
   assertEquals(rotate(machine, "2", "a", "x"), "replayed", "the answer has been used");
 
-  begin("3");
+  begin(machine, "3");
   rotate(machine, "3", "a", "b");
   machine.nowMs += 29_999;
   assertEquals(rotate(machine, "3", "a", "c"), "rotated");
   machine.nowMs += 1;
   assertEquals(rotate(machine, "3", "a", "d"), "replayed", "too late");
 
-  begin("4");
+  begin(machine, "4");
   rotate(machine, "4", "a", "b");
   assertEquals(rotate(machine, "4", "a", "c", "guess"), "replayed");
 });

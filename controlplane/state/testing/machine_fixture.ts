@@ -1,6 +1,6 @@
 // Test fixture: a metadata machine that takes command objects and returns values.
 
-import type { ShardKey, SigningKey, Stream } from "../../model/records.ts";
+import type { NodeSpec, ShardKey, SigningKey, Stream } from "../../model/records.ts";
 import type { Command } from "../command.ts";
 import type { RefusalCode } from "../command_refused.ts";
 import type { WriteOutcome } from "../commands/shard_commands.ts";
@@ -53,12 +53,7 @@ export class TestMachine {
       node_id,
       features,
       ...(store_id === undefined ? {} : { store_id }),
-      spec: {
-        advertise_addr: `10.0.0.${node_id.slice(1)}:5001`,
-        region: "local",
-        labels: {},
-        capacity: { max_shards: null, weight: 1 },
-      },
+      spec: specOf(`10.0.0.${node_id.slice(1)}:5001`),
     });
   }
 
@@ -87,6 +82,12 @@ export class TestMachine {
 /** A placeholder key that cannot sign. */
 export function keyOf(kid: string): SigningKey {
   return { kid, private_key: "private", public_key: "public" };
+}
+
+/** A broker in region `local`, by default with no labels and no shard limit. */
+export function specOf(advertise_addr: string, more: Partial<NodeSpec> = {}): NodeSpec {
+  const capacity = { max_shards: null, weight: 1 };
+  return { advertise_addr, region: "local", labels: {}, capacity, ...more };
 }
 
 /** A stream of `t1/ns`; by default durable, with one shard and one replica. */
