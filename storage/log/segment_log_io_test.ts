@@ -47,32 +47,35 @@ async function everything(log: SegmentLog): Promise<LogRecord[]> {
   return records;
 }
 
-test("offsets are consecutive, and what is appended is read back after a reopen", async (directory) => {
-  let nowMicros = 1_000;
-  const settings = { segmentBytes: 200, indexSpacingBytes: 64 };
-  const shared = { ...environment(settings), nowMicros: () => nowMicros };
-  let log = await SegmentLog.open(shared, directory, "t/n/s/0");
-  const written: string[] = [];
-  for (let batch = 0; batch < 30; batch++) {
-    const values = Array.from({ length: 1 + batch % 3 }, (_, at) => `${batch}.${at}`);
-    nowMicros++;
-    const { first, next } = await log.append(values.map(plain));
-    assertEquals(first, written.length);
-    written.push(...values);
-    assertEquals(next, written.length);
-    assertEquals(log.durable, next);
-  }
-  assert(log.segments > 5);
-  const before = await everything(log);
-  assertEquals(texts(before), written);
-  assert(shared.openSegments.size <= 2, "what is read is let go of again");
-  await log.close();
-  log = await SegmentLog.open(shared, directory, "t/n/s/0");
-  assertEquals(await everything(log), before);
-  assertEquals((await log.append([plain("more")])).first, written.length);
-  assertEquals(shared.counters.recoveryIndexRebuilds, 0);
-  await log.close();
-});
+test(
+  "offsets are consecutive, and what is appended is read back after a reopen",
+  async (directory) => {
+    let nowMicros = 1_000;
+    const settings = { segmentBytes: 200, indexSpacingBytes: 64 };
+    const shared = { ...environment(settings), nowMicros: () => nowMicros };
+    let log = await SegmentLog.open(shared, directory, "t/n/s/0");
+    const written: string[] = [];
+    for (let batch = 0; batch < 30; batch++) {
+      const values = Array.from({ length: 1 + batch % 3 }, (_, at) => `${batch}.${at}`);
+      nowMicros++;
+      const { first, next } = await log.append(values.map(plain));
+      assertEquals(first, written.length);
+      written.push(...values);
+      assertEquals(next, written.length);
+      assertEquals(log.durable, next);
+    }
+    assert(log.segments > 5);
+    const before = await everything(log);
+    assertEquals(texts(before), written);
+    assert(shared.openSegments.size <= 2, "what is read is let go of again");
+    await log.close();
+    log = await SegmentLog.open(shared, directory, "t/n/s/0");
+    assertEquals(await everything(log), before);
+    assertEquals((await log.append([plain("more")])).first, written.length);
+    assertEquals(shared.counters.recoveryIndexRebuilds, 0);
+    await log.close();
+  },
+);
 
 test("a batch never spans segments; an oversized one gets its own", async (directory) => {
   const log = await SegmentLog.open(environment({ segmentBytes: 128 }), directory, "l");
@@ -93,17 +96,20 @@ test("appends that wait for a roll keep their order", async (directory) => {
   await log.close();
 });
 
-test("a read obeys its byte and record limits, but returns at least one record", async (directory) => {
-  const log = await SegmentLog.open(environment(), directory, "l");
-  await log.append(["aaaa", "bbbb", "cccc", "dddd"].map(plain));
-  assertEquals(texts((await log.read(1, { maxBytes: 1 })).records), ["bbbb"]);
-  assertEquals(texts((await log.read(0, { maxBytes: 5 })).records), ["aaaa", "bbbb"]);
-  assertEquals(texts((await log.read(0, { maxRecords: 3 })).records).length, 3);
-  assertEquals(texts((await log.read(1, { until: 3 })).records), ["bbbb", "cccc"]);
-  assertEquals(await log.read(4), { records: [], next: 4 });
-  assertEquals(await log.read(9), { records: [], next: 9 });
-  await log.close();
-});
+test(
+  "a read obeys its byte and record limits, but returns at least one record",
+  async (directory) => {
+    const log = await SegmentLog.open(environment(), directory, "l");
+    await log.append(["aaaa", "bbbb", "cccc", "dddd"].map(plain));
+    assertEquals(texts((await log.read(1, { maxBytes: 1 })).records), ["bbbb"]);
+    assertEquals(texts((await log.read(0, { maxBytes: 5 })).records), ["aaaa", "bbbb"]);
+    assertEquals(texts((await log.read(0, { maxRecords: 3 })).records).length, 3);
+    assertEquals(texts((await log.read(1, { until: 3 })).records), ["bbbb", "cccc"]);
+    assertEquals(await log.read(4), { records: [], next: 4 });
+    assertEquals(await log.read(9), { records: [], next: 9 });
+    await log.close();
+  },
+);
 
 test("the log rolls to a newer segment version when a record needs it", async (directory) => {
   const shared = environment();
@@ -148,14 +154,17 @@ test("an out-of-range setting is rejected with an error that names it", async (d
   await assertRejects(open, StorageError, "segmentBytes");
 });
 
-test("if segments are smaller than a record, each record gets its own segment", async (directory) => {
-  const log = await SegmentLog.open(environment({ segmentBytes: 1 }), directory, "l");
-  for (const text of ["a", "b", "c"]) await log.append([plain(text)]);
-  assertEquals((await everything(log)).map(({ offset }) => offset), [0, 1, 2]);
-  await log.trimBefore(2);
-  assertEquals(log.base, 2);
-  await log.close();
-});
+test(
+  "if segments are smaller than a record, each record gets its own segment",
+  async (directory) => {
+    const log = await SegmentLog.open(environment({ segmentBytes: 1 }), directory, "l");
+    for (const text of ["a", "b", "c"]) await log.append([plain(text)]);
+    assertEquals((await everything(log)).map(({ offset }) => offset), [0, 1, 2]);
+    await log.trimBefore(2);
+    assertEquals(log.base, 2);
+    await log.close();
+  },
+);
 
 test("trimming removes the oldest whole sealed segments", async (directory) => {
   const shared = environment({ segmentBytes: 100 });
@@ -344,25 +353,29 @@ test("nextChange resolves on the next append, or when the log closes", async (di
   await closed;
 });
 
-test("waiting for an fsync of truncated records fails, even if offsets are reused", async (directory) => {
-  const log = await SegmentLog.open(environment({ fsync: "on_commit" }), directory, "log");
-  const refused = (commit: Promise<void>) => assertRejects(() => commit, StorageError, "truncated");
-  await log.append([plain("kept")]);
+test(
+  "waiting for an fsync of truncated records fails, even if offsets are reused",
+  async (directory) => {
+    const log = await SegmentLog.open(environment({ fsync: "on_commit" }), directory, "log");
+    const refused = (commit: Promise<void>) =>
+      assertRejects(() => commit, StorageError, "truncated");
+    await log.append([plain("kept")]);
 
-  const late = await log.stage([plain("a"), plain("b")]);
-  await log.truncate(1);
-  await refused(log.commit(late));
+    const late = await log.stage([plain("a"), plain("b")]);
+    await log.truncate(1);
+    await refused(log.commit(late));
 
-  // A commit for removed records must fail, even after new records are appended in their place.
-  for (const cut of [() => log.truncate(1), () => log.reset(100)]) {
-    const staged = await log.stage([plain("a"), plain("b")]);
-    const cutting = cut();
-    const waiting = refused(log.commit(staged));
-    await Promise.all([cutting, log.append([plain("x"), plain("y"), plain("z")]), waiting]);
-  }
-  assertEquals(texts(await everything(log)), ["x", "y", "z"]);
-  await log.close();
-});
+    // A commit for removed records must fail, even after new records are appended in their place.
+    for (const cut of [() => log.truncate(1), () => log.reset(100)]) {
+      const staged = await log.stage([plain("a"), plain("b")]);
+      const cutting = cut();
+      const waiting = refused(log.commit(staged));
+      await Promise.all([cutting, log.append([plain("x"), plain("y"), plain("z")]), waiting]);
+    }
+    assertEquals(texts(await everything(log)), ["x", "y", "z"]);
+    await log.close();
+  },
+);
 
 test("readSome rejects if the records it should read were truncated", async (directory) => {
   const log = await SegmentLog.open(environment(), directory, "log");
