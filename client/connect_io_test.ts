@@ -260,7 +260,7 @@ Deno.test("options are checked before anything is dialled", async () => {
   }
 });
 
-Deno.test("names are validated, and handles send no requests", async () => {
+Deno.test("handles reject an empty name, and creating one sends no request", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const makes = [() => client.stream(""), () => client.cache(""), () => client.namespace("")];

@@ -121,7 +121,7 @@ for (const name of Object.keys(phases(() => false))) {
   });
 }
 
-Deno.test("a timeout of weeks does not fire at once", async () => {
+Deno.test("a timeout above 2^31 ms does not overflow and fire at once", async () => {
   await using broker = await ScriptedBroker.start({}, { features: FEATURES });
   const weeks = { timeoutMs: 2 ** 31 + 1 };
   await using client = await connectTo(broker, {
@@ -197,7 +197,7 @@ Deno.test("a silent broker does not stop the client from trying the next one", a
   assertEquals((await client.stream("orders").publish("x")).broker, broker.address);
 });
 
-Deno.test("the first broker to accept is used, and the other dials are closed", async () => {
+Deno.test("connect uses the first broker that authenticates it, and closes the rest", async () => {
   const { promise: faster, resolve: goOn } = Promise.withResolvers<void>();
   await using slow = await ScriptedBroker.start({ auth: () => faster.then(() => false) });
   await using fast = await ScriptedBroker.start();

@@ -45,8 +45,8 @@ export function rateLimitStore(
 
   async function add(key: string, delta: number): Promise<RateLimitWindow> {
     const { value, remainingMs } = await counters.addWithExpiry(prefix + key, delta, { ttlMs });
-    // Without the `cache.read` permission, the broker returns the delta instead of the sum, so the
-    // limit would never be reached.
+    // Throw if the token lacks `cache.read`: the broker then returns the delta instead of the
+    // counter's sum, so the rate limit would never be reached.
     if (remainingMs === null) {
       const message = `a rate limit needs the permission cache.read for ${counters.cache} too`;
       throw new InvalidArgumentError({ message, operation: "rateLimitStore" });

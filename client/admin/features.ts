@@ -7,7 +7,7 @@ import type { Rest } from "./http/rest.ts";
 export interface FleetFeature {
   /** The feature's name. */
   readonly name: string;
-  /** Whether every serving broker supports it. */
+  /** Whether every broker that is serving supports the feature. */
   readonly supported: boolean;
   /** Whether it is enabled. */
   readonly enabled: boolean;
@@ -25,7 +25,7 @@ export interface FinalizeReport {
   readonly wouldEnable: boolean;
   /** Serving brokers that do not support the feature. */
   readonly lacking: readonly string[];
-  /** Number of serving brokers. */
+  /** Number of brokers that are serving, whether or not they support the feature. */
   readonly servingNodes: number;
 }
 

@@ -10,7 +10,7 @@ export interface PlanEntry extends ShardKey {
    * (spec/controlplane.md §9).
    */
   readonly action: string;
-  /** The shard's assignment after this step. */
+  /** The shard's assignment once this planned placement step has been taken. */
   readonly assignment?: ShardAssignment;
   /** Human-readable explanation. */
   readonly reason?: string;

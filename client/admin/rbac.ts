@@ -1,12 +1,12 @@
-// A tenant's access control (spec/auth.md §8): policies grant permissions to roles, and groupings
-// bind roles to users.
+// A tenant's access control (spec/auth.md §8): policies grant permissions to roles, and role
+// bindings (`Grouping`) assign roles to users.
 
 import { AdminError } from "./http/admin_error.ts";
 import type { Rest } from "./http/rest.ts";
 
 /** Grants a permission to a subject. */
 export interface Policy {
-  /** A role or a principal, as `role:app`. */
+  /** The role or principal that is granted the permission, such as `role:app`. */
   readonly subject: string;
   /** The resource pattern, such as `stream:t1/default/*`. */
   readonly object: string;

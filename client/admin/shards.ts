@@ -94,9 +94,9 @@ export interface MoveStep {
   readonly assignment: ShardAssignment;
   /** Set for a dry run, which changes nothing. */
   readonly dryRun?: true;
-  /** Number of zones with a replica before the step, if brokers have zones. */
+  /** Number of zones with a replica of the shard before this move step, if brokers have zones. */
   readonly zonesBefore?: number;
-  /** Number of zones with a replica after the step. */
+  /** Number of zones with a replica of the shard after this move step. */
   readonly zonesAfter?: number;
   /**
    * Set by `Shards.keep`: one past the last record that the surviving replica was known to hold.

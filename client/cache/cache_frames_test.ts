@@ -29,7 +29,7 @@ function frame(message: Message): Uint8Array {
   return out.take();
 }
 
-Deno.test("encoded requests match the codec byte for byte", () => {
+Deno.test("the fast path encodes cache requests byte for byte like the general codec", () => {
   const value = fc.uint8Array({ maxLength: 64 });
   const ttl = fc.option(fc.nat());
   fc.assert(
@@ -80,7 +80,7 @@ Deno.test("the fast path decodes responses exactly as the general codec does", (
   );
 });
 
-Deno.test("a get that accepts a raw value matches the codec, and the value is decoded", () => {
+Deno.test("a get can ask for its value without base64, and that response is decoded", () => {
   fc.assert(fc.property(text, id, fc.uint8Array(), (key, n, bytes) => {
     const out = new ByteWriter();
     appendKeyRequest(out, new CachePieces("t", "n", "c").get, key, n, true);

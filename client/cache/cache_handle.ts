@@ -323,7 +323,7 @@ export class FelixCache implements CacheHandle {
       return Promise.reject(error);
     }
     if (!request.reads) this.#engine.loads.invalidate(this, request.key);
-    // `CacheStream` accepts only `cache_value` or `cache_ok` for these requests.
+    // The cast is safe: `CacheStream` rejects any response but `cache_value` or `cache_ok` here.
     return this.#engine.request(request, options) as Promise<Uint8Array | null>;
   }
 

@@ -25,7 +25,7 @@ function first(times: number, act: (stream: BrokerStream, message: CacheMessage)
   return on(["cache_get", "cache_put", "cache_delete"], act, times);
 }
 
-Deno.test("put, get, delete, miss [cache.put_get, miss_is_absent, delete_returns]", async () => {
+Deno.test("basic cache calls work [cache.put_get, miss_is_absent, delete_returns]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -134,7 +134,7 @@ Deno.test("a refused get fails with the broker's code, and the next get succeeds
   assertEquals(broker.connections.length, 2, "publish and cache");
 });
 
-Deno.test("an error response is matched to the oldest pending request", async () => {
+Deno.test("an error without a request id fails only the oldest pending request", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(2, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -148,7 +148,7 @@ Deno.test("an error response is matched to the oldest pending request", async ()
   await puts[1];
 });
 
-Deno.test("a put queued after a request that ends the stream is resent and succeeds", async () => {
+Deno.test("a put queued behind a forbidden one is resent when their stream ends", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;
@@ -281,8 +281,8 @@ Deno.test("after a timeout, a read fails and a write has an unknown outcome", as
   assertEquals(swept.timeoutMs, 100);
   const write = await assertRejects(() => sessions.put("k", "v"), OutcomeUnknownError);
   assertInstanceOf(write.cause, TimeoutError);
-  // The script ignores the first requests. Mark them all as seen, so that it serves the next get
-  // even if the timed-out get was never sent.
+  // The scripted broker leaves its first three cache requests unanswered. Set its count to three,
+  // so that it answers the next get even if the get that timed out was never sent.
   await until(() => broker.of("cache_put").length === 1);
   script.seen = 3;
   assertEquals(await sessions.get("k", { timeoutMs: 20_000 }), null);

@@ -171,7 +171,7 @@ export class CacheStream implements ChannelUser {
 
   #unexpected(what: string, call: CacheCall | undefined): ProtocolError {
     const error = this.#pending.unexpected(what, call?.operation);
-    // The call is no longer in the pending set, so it must be settled here.
+    // Fail the call here: it has left the pending requests, so nothing else would settle it.
     if (call !== undefined) this.#host.failed(call, this.#lost(call, error));
     return error;
   }

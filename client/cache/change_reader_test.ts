@@ -52,7 +52,7 @@ Deno.test("a reader throws the mirror's failure once, after the queued changes",
   assertEquals((await reader.next()).done, true);
 });
 
-Deno.test("a reader that stops iterating is unregistered", async () => {
+Deno.test("a change reader that stops iterating tells its mirror and takes no more", async () => {
   const ended: ChangeReader[] = [];
   const reader = new ChangeReader((who) => ended.push(who));
   const waiting = reader.next();

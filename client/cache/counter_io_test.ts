@@ -91,7 +91,7 @@ Deno.test("an add that is cancelled after it was sent has an unknown outcome", a
   assertEquals((await assertRejects(() => adding, OutcomeUnknownError)).cause, abort.signal.reason);
 });
 
-Deno.test("a response of the wrong type, or without a sum, fails the stream", async () => {
+Deno.test("a counter response of the wrong type, or with no sum, is a protocol error", async () => {
   const wrong = (answer: Partial<Message>): Script =>
     first((stream, { request_id }) => stream.send({ ...answer, request_id } as Message));
   await using broker = await ScriptedBroker.start(wrong({ type: "cache_ok" }));

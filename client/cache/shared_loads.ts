@@ -41,7 +41,7 @@ export interface LoadRequest {
 
 interface Load {
   readonly result: Promise<Uint8Array>;
-  /** Aborted when the last caller stops waiting. */
+  /** Aborts the loader function; fired when the last `getOrSet` caller stops waiting. */
   readonly abort: AbortController;
   callers: number;
 }

@@ -89,7 +89,7 @@ Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]
   assertEquals(watched.resumeOffset, 12n);
 });
 
-Deno.test("an empty snapshot is reported as complete [CA20]", async () => {
+Deno.test("a watch that matches no existing key still yields stateComplete [CA20]", async () => {
   await using broker = await watchBroker(inTurn({
     at: 4,
     play: (events) => events.change("a", "1", 4),
@@ -292,7 +292,7 @@ Deno.test("opening a watch can be cancelled, and closing it ends pending reads",
   await assertRejects(() => watch(client), ClosedError);
 });
 
-Deno.test("a full buffer pauses reading until it drains [bounded in bytes]", async () => {
+Deno.test("a watch stops reading while its buffer is full [bounded in bytes]", async () => {
   const count = 400;
   const value = "x".repeat(16 * 1024);
   let sent = 0;

@@ -50,7 +50,7 @@ export class WatchPosition {
     return this.#remaining > 0n ? { kind: "retained" } : this.#first;
   }
 
-  /** Records that the broker accepted a watch with the start position `asked`. */
+  /** Sets the resume position from the broker's response to a watch that started at `asked`. */
   accepted(asked: WatchStart, started: WatchStarted): void {
     this.#remaining = asked.kind === "retained" ? started.retainedCount : 0n;
     this.#until = null;

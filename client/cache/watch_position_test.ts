@@ -36,13 +36,13 @@ Deno.test("a watch interrupted during its snapshot requests the snapshot again",
   assertEquals([position.see(11n), position.see(12n)], ["known", "news"]);
 });
 
-Deno.test("a watch's empty snapshot is complete at once", () => {
+Deno.test("a watch whose initial snapshot is empty resumes by offset, not with a snapshot", () => {
   const position = new WatchPosition(RETAINED);
   position.accepted(RETAINED, started(9n));
   assertEquals(position.start, from(9n));
 });
 
-Deno.test("a watch interrupted during a resnapshot restarts from its original offset", () => {
+Deno.test("a watch cut off in a snapshot that replaces history asks for its offset again", () => {
   const position = new WatchPosition(from(3n));
   assertEquals(position.start, from(3n));
   position.accepted(from(3n), started(9n, 0n, true));

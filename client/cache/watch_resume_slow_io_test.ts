@@ -54,7 +54,7 @@ Deno.test("a disconnected watch resumes at the next offset, without duplicates",
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-Deno.test("a live watch without events resumes at its start offset", async () => {
+Deno.test("a watch with no events yet resumes at the offset where it started", async () => {
   await using broker = await watchBroker(inTurn({ at: 5 }, { at: 8 }));
   await using client = await connectTo(broker);
   await using _watched = await watch(client);
@@ -103,7 +103,7 @@ Deno.test("a retained watch whose resume offset was compacted gets a new snapsho
   assertEquals([starts(broker.asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
-Deno.test("if the resume offset is past the tail, only a retained watch restarts", async () => {
+Deno.test("resuming past the tail closes a watch, unless it began with a snapshot", async () => {
   await using broker = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );
@@ -129,7 +129,7 @@ Deno.test("if the resume offset is past the tail, only a retained watch restarts
   assertEquals([await live.next(), broker.asked.length], [null, 3]);
 });
 
-Deno.test("a lag is reported and leaves no gap [watch.lag_is_reported, CA23]", async () => {
+Deno.test("a lagging watch says so and misses nothing [watch.lag_is_reported, CA23]", async () => {
   await using broker = await watchBroker(inTurn(
     {
       at: 5,
@@ -185,7 +185,7 @@ Deno.test("a watch follows a moved shard to its new address", async () => {
   assertEquals(reported, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
-Deno.test("after a shard move with no offset, a watch resumes after its last change", async () => {
+Deno.test("if a shard move names no offset, a watch resumes after its last change", async () => {
   await using broker = await watchBroker((_message, index) => ({
     at: 5,
     play: (events) => {

@@ -93,7 +93,7 @@ export interface FailedAttempt {
 /** How to handle a failed attempt. */
 export type RetryDecision =
   | { readonly kind: "reject" }
-  /** Drop the cached owner and retry through the entry broker immediately. */
+  /** Forget the shard's cached leader and retry at once through the entry (bootstrap) broker. */
   | { readonly kind: "reroute" }
   | {
     readonly kind: "again";

@@ -48,7 +48,7 @@ Deno.test("an error of retry class fatal is never retried", () => {
   }
 });
 
-Deno.test("after a retryable error from a cached shard owner, the entry broker is asked", () => {
+Deno.test("a retryable error from a cached shard leader reroutes to the bootstrap broker", () => {
   for (const [code, retry] of [["shard_unavailable", "retry"], ["not_leader", "redirect"]]) {
     const error = coded(code!, retry!);
     assertEquals(decide(error, { viaOwner: true }), { kind: "reroute" });

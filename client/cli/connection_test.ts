@@ -41,7 +41,7 @@ Deno.test("a remote broker inherits no settings from the development broker", ()
   assertEquals(options({ brokers: "localhost:7" }, {}).tls, { caFile: "/state/ca.pem" });
 });
 
-Deno.test("a context is used when there is no development broker", () => {
+Deno.test("the CLI uses its current saved context if there is no development broker", () => {
   const context = new FlagValues(new Map([["brokers", "shop"], ["tenant", "t3"], ["token", "x"]]));
   assertEquals(options({}, {}, DEVELOPMENT, context).tenant, "t1");
   const { addresses, tenant } = options({ tenant: "t4" }, {}, null, context);

@@ -7,7 +7,7 @@ import { testWith } from "../../tests/deploy/program.ts";
 import { done, fails, felixIn } from "../../tests/support/felix_command.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 
-Deno.test("certificates in one directory share a CA", async () => {
+Deno.test("certificates that keygen issues in one directory share a CA", async () => {
   await using folder = await temporaryFolder();
   const felix = felixIn(folder.path);
   const read = (file: string) => Deno.readTextFile(`${folder.path}/${file}`);

@@ -162,7 +162,7 @@ Deno.test("no listing lets a name forge a line or emit terminal controls", async
   }
 });
 
-Deno.test("an error escapes a name's control characters; its JSON has the exact name", async () => {
+Deno.test("CLI errors escape control characters as text, and keep them in JSON", async () => {
   let err = "";
   const host: Partial<CommandHost> = { err: (text) => void (err += text) };
   assertEquals(await runCommand(host as CommandHost, [HOSTILE]), 2);

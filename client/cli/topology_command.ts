@@ -1,5 +1,6 @@
-// `felix topology`: the shard leaders of a stream or cache, as the entry broker sees them. A
-// standalone broker reports neither owners nor brokers, and serves every shard itself.
+// `felix topology`: the shard leaders of a stream or cache, as the broker that the client connected
+// to reports them. A standalone broker reports neither leaders nor brokers, and serves every shard
+// itself.
 
 import type { FelixClient } from "../client_types.ts";
 import { NotFoundError } from "../errors/classes.ts";

@@ -12,7 +12,7 @@ import { dial } from "./connection.ts";
 import type { Link } from "./connection.ts";
 import { LinkPool } from "./connection_pool.ts";
 
-/** The purpose of a stream. */
+/** What a transport stream carries: subscription events, cache requests or publishes. */
 export type Workload = Exclude<ConnectionRole, "shared">;
 
 /** Number of subscriptions on an event connection at which the pool opens another connection. */

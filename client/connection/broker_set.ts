@@ -16,7 +16,8 @@ export class BrokerSet {
   readonly #seeds: readonly BrokerAddress[];
   readonly #brokers = new Map<string, Broker>();
   /**
-   * Maps an advertised address to the seed with the same URL, so both share one broker and pool.
+   * Maps an advertised address to the configured (seed) broker that has the same WebSocket URL, so
+   * that both addresses share one connection pool.
    */
   readonly #aliases = new Map<string, Broker>();
   readonly #onEntryChanged: (entry: Broker) => void;
@@ -46,7 +47,7 @@ export class BrokerSet {
     return this.#brokers.values();
   }
 
-  /** Addresses that a client may use: discovered ones and seeds. */
+  /** Broker addresses that the client may dial: those discovered and those configured (seeds). */
   endpoints(): BrokerAddress[] {
     const all = new Map<string, BrokerAddress>();
     for (const { addr } of this.#discovered) {
@@ -79,7 +80,7 @@ export class BrokerSet {
     return broker;
   }
 
-  /** Whether `address` is an advertised one (not a seed) and no such address has worked yet. */
+  /** Whether `address` was discovered, not configured, and no such address has worked yet. */
   #isUnproven(address: BrokerAddress): boolean {
     const isSeed = ({ text }: BrokerAddress) => this.#seeds.some((seed) => seed.text === text);
     return !isSeed(address) &&

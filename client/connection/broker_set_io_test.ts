@@ -127,7 +127,7 @@ Deno.test("requests go to the shard owner that the entry broker reports", async 
   ]);
 });
 
-Deno.test("after `not_leader` from a cached leader, a publish uses the entry broker", async () => {
+Deno.test("after `not_leader` from a cached leader, a publish tries the seed broker", async () => {
   const memory = new MemoryBroker();
   const refusing = refusingPublishes("not_leader", "redirect");
   await using owner = await ScriptedBroker.start(refusing, { memory });
@@ -208,7 +208,7 @@ Deno.test("a redirect to a host name works like one to an IP address", async () 
   assertEquals(owner.of("subscribe").length, 1);
 });
 
-Deno.test("if the redirect target is not ready, the entry broker is asked again", async () => {
+Deno.test("if a redirect's target is not ready, the redirecting broker is retried", async () => {
   const memory = new MemoryBroker();
   await using target = await ScriptedBroker.start(refusingSubscribes(), { memory });
   const script = redirecting(target.address, 1n, 1);

@@ -12,7 +12,7 @@ export interface LinkPoolOptions {
   readonly dial: () => Promise<Link>;
 }
 
-/** The connections of one kind to one broker. */
+/** A pool of the connections to one broker that share a purpose, such as publishing. */
 export class LinkPool {
   readonly #options: LinkPoolOptions;
   readonly #links: Link[] = [];

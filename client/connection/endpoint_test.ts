@@ -24,7 +24,7 @@ Deno.test("a URL that could leak a token is rejected and not quoted in the error
   }
 });
 
-Deno.test("an advertised address gets the seed URL's path, but its ws:// only on loopback", () => {
+Deno.test("advertised addresses get the configured URL's path, and ws:// only on loopback", () => {
   const settings = { addresses: parseAddresses("ws://localhost/felix"), webSocketUrl: undefined };
   for (const [host, plaintext] of [["127.0.0.1", true], ["broker-2", false]] as const) {
     assertEquals(endpointFor(settings, parseAddress(host), 5001), {
@@ -35,7 +35,7 @@ Deno.test("an advertised address gets the seed URL's path, but its ws:// only on
   }
 });
 
-Deno.test("an advertised address is an alias of the seed with the same URL", () => {
+Deno.test("an advertised address is matched to the configured address with the same URL", () => {
   const addresses = parseAddresses("wss://proxy/a, wss://proxy/b, wss://c:5000/felix");
   const seedOf = (text: string, webSocketUrl?: (broker: { host: string }) => string) =>
     seedWithSameUrl({ addresses, webSocketUrl }, parseAddress(text))?.text;
@@ -44,7 +44,7 @@ Deno.test("an advertised address is an alias of the seed with the same URL", () 
   assertEquals(seedOf("d:5000", byHost), undefined);
   assertEquals(seedOf("wss://proxy/b", byHost), undefined);
   assertEquals(seedOf("b:5000", () => "no URL"), undefined);
-  // Without `webSocketUrl`, an advertised address is dialled with the first seed's path.
+  // Without `webSocketUrl`, an advertised address gets the path of the first configured URL.
   assertEquals(seedOf("proxy:443"), "wss://proxy/a");
   assertEquals(seedOf("c:5000"), undefined);
 });

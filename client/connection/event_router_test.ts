@@ -63,7 +63,7 @@ Deno.test("a stream is paired with its subscriber in either arrival order", asyn
   assertEquals(events.pending, 0);
 });
 
-Deno.test("an event stream with an invalid or duplicate hello is cancelled", async () => {
+Deno.test("an event stream is cancelled if its opening frame is invalid or repeated", async () => {
   const { router: events, dropped } = router();
   const wrong = streamWith({ type: "ok" });
   await events.accept(wrong);
@@ -83,7 +83,7 @@ Deno.test("the number of event streams waiting for a subscriber is bounded", asy
   assertEquals([events.pending, dropped.length], [3, 1]);
 });
 
-Deno.test("event streams with no subscriber or no hello are cancelled after 30 s", async () => {
+Deno.test("an event stream that is unclaimed or silent is cancelled after 30 s", async () => {
   const { router: events, dropped } = router();
   const matched = hello(1n);
   const silent = new HandMadeStream(null);

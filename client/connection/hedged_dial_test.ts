@@ -30,7 +30,7 @@ Deno.test("while a dial hangs, more start in parallel, and the first success win
   assertEquals(closed, ["late", "late"]);
 });
 
-Deno.test("a rejected dial is not retried if no other attempt is in flight", async () => {
+Deno.test("a dial that the peer rejects fails at once, without a second attempt", async () => {
   let attempts = 0;
   const refused = new Error("refused");
   const dial = (): Promise<Connection> => {

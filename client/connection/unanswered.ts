@@ -116,7 +116,7 @@ export class Unanswered<C extends PipelinedCall> {
     }
   }
 
-  /** At the stream's end, takes the pending requests; `untouched` if none was processed. */
+  /** Takes the requests still pending when the stream ends; `untouched` if the broker ran none. */
   ended(cause: unknown): { owed: C[]; untouched: boolean } {
     const owed = this.#calls.takeAll();
     const untouched = cause === null && this.#refusedLast;

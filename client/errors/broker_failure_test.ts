@@ -55,7 +55,7 @@ for (const [code, retry, type, ours, retryable] of TABLE) {
   });
 }
 
-Deno.test("the broker's retry class overrides the code's default", () => {
+Deno.test("a broker's retry hint decides if an error is retryable, whatever its code", () => {
   const error = errorFromRefusal({ message: "m", code: "forbidden", retry: "retry" }, context);
   assertInstanceOf(error, classes.AuthError);
   assert(error.retryable);

@@ -105,7 +105,7 @@ export class FelixGroup implements GroupHandle {
     return this.pollAs(undefined, options);
   }
 
-  /** Polls for records; with `worker` set, as a queue's worker does (spec/jobs.md §4). */
+  /** Polls for records. With `worker` set, the poll identifies a job worker (spec/jobs.md §4). */
   async pollAs(worker: PollRequest["worker"], options: PollOptions): Promise<HeldClaim[]> {
     this.#claims.optionNames.check("group.poll", options, known.POLL);
     const operation = "group.poll";

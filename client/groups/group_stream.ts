@@ -31,7 +31,7 @@ export interface StreamRequest {
   readonly feature: FeatureName;
   /** Type of the response. */
   readonly answer: GroupAnswer["type"];
-  /** Builds the message; `named` if the broker accepts fields that identify the delivery. */
+  /** Builds the request; `named` is true if the broker accepts fields that identify the claim. */
   message(requestId: bigint, named: boolean): Message;
   /** Called after a redirect or a quota rejection, both of which mean that nothing was applied. */
   notApplied?(): void;

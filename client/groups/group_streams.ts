@@ -30,7 +30,7 @@ type Target = Pick<StreamRequest, "scope" | "shard">;
 export class GroupStreams {
   readonly #context: LeaderContext;
   readonly #streams = new Map<Broker, BrokerStream[]>();
-  /** Per route and shard, the index of the transport stream that carries its group requests. */
+  /** By stream and shard, the index of the connection stream that carries its group requests. */
   readonly #lanes = new WeakMap<Route, number[]>();
   #shards = 0;
   /** All open streams, including those that have been replaced. */

@@ -42,7 +42,7 @@ export interface PollRequest {
   readonly reclaim: boolean;
   /** Maximum deliveries per record; if absent or infinite, the broker's own limit applies. */
   readonly maxAttempts?: number;
-  /** Set if a worker polls; the broker then expects reports of handler starts (spec/jobs.md §4). */
+  /** Set if a worker polls, which must then report when each handler starts (spec/jobs.md §4). */
   readonly worker?:
     | { readonly id: number; readonly free: number; readonly isQueue: boolean }
     | undefined;
@@ -145,9 +145,10 @@ export class Polls {
   }
 
   /**
-   * Fast path: polls on the shared control stream without waiting, if records are likely. On `null`
-   * the caller takes the normal path, which also reports errors. A group's first poll never takes
-   * this path, because a permission error would end the stream for other groups.
+   * Fast path: if the shard probably has records, sends a non-waiting poll on the stream that all
+   * groups share. On `null` the caller takes the normal path, which also reports errors. A group's
+   * first poll never takes this path, because a permission error would end the stream for other
+   * groups.
    */
   async #askAtOnce(request: PollRequest): Promise<PollAnswer | null> {
     const { scope, shard, waitMs } = request;
@@ -167,8 +168,7 @@ export class Polls {
         shard,
         feature: "consumerGroup",
         answer: "group_records",
-        // Make the poll return at once: with `waitMs` passed as the elapsed time, no time is left
-        // to wait.
+        // Ask the broker not to wait, by passing the whole of `waitMs` as the time already spent.
         message: (requestId) => pollMessage(request, requestId, waitMs),
       }, this.#shared.sentAs(1)).finally(watch.stop);
       watch.answered();

@@ -1,4 +1,4 @@
-// Whether a poll uses the shared stream or a dedicated one that the broker may hold open.
+// Tests when a group poll shares a stream with other requests, and when it gets a dedicated one.
 
 import { assert, assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";

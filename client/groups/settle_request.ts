@@ -1,6 +1,6 @@
-// The requests that settle a claim, as data (spec/wire.md §4.7). If the broker supports it, a
-// request identifies its delivery, so that a late request is rejected instead of taking the record
-// from its new holder.
+// Builders of the requests that ack, nack or otherwise settle a claim (spec/wire.md §4.7). If the
+// broker supports it, a request identifies its delivery, so that a late request is rejected instead
+// of taking the record from its new holder.
 
 import type { GroupAckMessage, GroupNackMessage } from "@felix/wire";
 import type { AckOutcome } from "./claim_types.ts";
@@ -12,7 +12,7 @@ import type { StreamRequest } from "./group_stream.ts";
 export interface SettleRequest extends StreamRequest {
   readonly operation: "group.ack" | "group.nack" | "group.extend" | "group.deadLetter";
   readonly answer: "cache_ok" | "group_extended";
-  /** If a retry is rejected with this code, an earlier attempt was applied. */
+  /** The error code that, in response to a retry, means that an earlier attempt was applied. */
   readonly doneBefore: "invalid_request" | "stale_claim" | null;
 }
 

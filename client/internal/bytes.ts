@@ -43,7 +43,7 @@ export function requireKey(value: string, what: string, operation: string): stri
   throw new InvalidArgumentError({ message: `${what} must not be empty`, operation });
 }
 
-/** Like `requireKey`, and also limits the length. @throws {InvalidArgumentError} */
+/** Requires a non-empty, well-formed string of bounded length. @throws {InvalidArgumentError} */
 export function requireName(value: string, what: string, operation: string): string {
   requireKey(value, what, operation);
   const fits = value.length * 3 <= NAME_BYTES || encoder.encode(value).length <= NAME_BYTES;

@@ -34,7 +34,7 @@ Deno.test("a deque behaves like an array", () => {
   }));
 });
 
-Deno.test("a long queue keeps its order while it is used at both ends", () => {
+Deno.test("a deque keeps FIFO order over thousands of interleaved pushes and shifts", () => {
   const deque = new Deque<number>();
   let next = 0;
   for (let n = 0; n < 5000; n++) {

@@ -5,7 +5,7 @@
 /** Items numbered consecutively from 1. It holds a slot for every number since the oldest item. */
 export class NumberedQueue<T> {
   #items: (T | undefined)[] = [];
-  /** The number (key) of the item in the first slot of `#items`. */
+  /** The sequence number of the item in the first slot of `#items`. */
   #first = 1;
   /** Count of consumed slots at the front. */
   #head = 0;

@@ -175,7 +175,8 @@ async function readResults(
   const failed = new Map<number, JobEntry | undefined>();
   let bytes = 0;
   await childBatches(set, JOB_LIMITS.waitBatch, async (shard, indexes) => {
-    // The broker cuts off a response whose job results are too large, so ask again for the rest.
+    // Ask again for the children that were left out: the broker truncates a response that is too
+    // large.
     for (let open = indexes, isCut = true; isCut && open.length > 0;) {
       const body = { offsets: [], ids: open.map((index) => childId(set, index)), wait_ms: 0 };
       const { ended, jobs, unknown } = await link.ask(shard, "deno.job_wait", body, {});

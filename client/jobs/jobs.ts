@@ -25,7 +25,7 @@ export interface RoutedJob {
 export interface PlacedJob {
   readonly shard: number;
   readonly receipt: JobReceipt;
-  /** Id of the log that the job was added to, if the broker reported it. */
+  /** Identity of the shard's log when the job was added, if the broker reported it. */
   readonly logId?: string | undefined;
 }
 

@@ -156,7 +156,7 @@ export interface QueueEvents extends AsyncIterable<QueueEvent>, Disposable {
 
 /** Options of `queue.jobs`. */
 export interface JobListOptions extends CallOptions {
-  /** Reverses the order, and merges the shards. */
+  /** Lists the newest jobs first, across all shards instead of shard by shard. */
   readonly newestFirst?: boolean;
   /** Fetches at most this many bytes of each job's data and result; see `JobInfo.preview`. */
   readonly previewBytes?: number;

@@ -1,4 +1,4 @@
-// Waits for results on a broker that does not know `deno.job_wait`.
+// Tests waiting for job results on a broker that lacks the batched request `deno.job_wait`.
 
 import { assertEquals } from "@std/assert";
 import { UnsupportedError } from "../errors/classes.ts";

@@ -302,7 +302,8 @@ export class RunningJob<Data> implements types.Job<Data> {
       }
     } catch (error) {
       if (name !== null && kind === "step") steps.names.delete(name);
-      // If the handler's run has already ended, rethrow only for a call nested in a running step.
+      // Rethrow to the handler, unless its run has ended; a call made inside a step always
+      // rethrows.
       if (this.#end === undefined || call.outer !== undefined) throw error;
     } finally {
       steps.busy.delete(call);

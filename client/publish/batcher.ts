@@ -47,7 +47,7 @@ interface Group {
   /** Each record's routing key. */
   readonly keys: (Uint8Array | null)[];
   readonly payloads: Uint8Array[];
-  /** Header blocks by payload index, for the records that have one. */
+  /** Encoded keys and headers by payload index, for the records that have any. */
   readonly blocks: Map<number, RecordBlocks>;
   bytes: number;
   readonly result: Promise<PublishResult>;
@@ -61,7 +61,7 @@ function positive(value: number | undefined, name: string, fallback: number): nu
 }
 
 export class RecordBatcher implements Batcher {
-  /** Payload bytes that make a frame full. */
+  /** A batch is sent as soon as its payloads total this many bytes. */
   readonly maxBytes: number;
   readonly #publisher: Publisher;
   readonly #scope: PublishScope;

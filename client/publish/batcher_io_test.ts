@@ -51,7 +51,7 @@ Deno.test("a batcher also sends a frame when it reaches the byte or delay limit"
   assertEquals(broker.frames.length, 4);
 });
 
-Deno.test("batches are per shard once the shard count is known, else per key", async () => {
+Deno.test("a batcher groups by shard if it knows the shard count, and else by key", async () => {
   await using broker = await counting(new MemoryBroker({ wide: 2 }));
   await using client = await connectTo(broker);
   const wide = client.stream("wide");

@@ -13,12 +13,10 @@ import { shardOfKey } from "../routing/stream_routing.ts";
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
 import { conditionError } from "./publish_if.ts";
 
-/** Settings of `StreamHandle.state`; `key` is the routing key of the entity that owns the state. */
+/** Settings of `StreamHandle.state`; `key` is the routing key that the commit was written with. */
 export interface StateOptions extends CallOptions, ShardChoice {}
 
-/**
- * Settings of `StreamHandle.commit`; `key` is the routing key of the entity that owns the state.
- */
+/** Settings of `StreamHandle.commit`; `key` selects the shard for the event and the state. */
 export interface CommitOptions extends StateOptions {
   /** The state to change: new values by state key; `null` removes a key. */
   readonly changes?:

@@ -17,7 +17,7 @@ export interface CallLane {
   readonly scope: PublishScope;
   /** `null` if the stream's shard count is unknown. */
   readonly shard: number | null;
-  /** Whether these publishes go to the shard's cached owner rather than to the entry broker. */
+  /** Whether these publishes go straight to the shard's cached leader, with no forwarding. */
   readonly viaOwner: boolean;
   /** Publishes that wait for a stream (writer) to send them on. */
   readonly waiting: Iterable<PublishCall>;
@@ -25,7 +25,7 @@ export interface CallLane {
   enqueue(call: PublishCall): void;
   /** Puts publishes that their stream never sent back at the front of the queue, in order. */
   requeue(calls: readonly PublishCall[]): void;
-  /** Called when a publish stream (writer) has settled or returned one of this queue's calls. */
+  /** Called when the stream that sends this queue's publishes has settled one or handed it back. */
   released(): void;
   writerEnded(writer: object): void;
   /** Fails the waiting calls. */
@@ -59,7 +59,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
   readonly retrySafe: boolean;
   /** The shard's publish queue (lane) that holds this publish; set once the shard is known. */
   lane: CallLane | null = null;
-  /** Whether the publish currently holds its share of the byte budget. */
+  /** Whether the publish's bytes currently count against the client's limit on bytes in flight. */
   holdsBytes = false;
   readonly #admitted: (work: PublishWork) => void;
 

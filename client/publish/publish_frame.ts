@@ -100,8 +100,8 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
 }
 
 /**
- * The shard count last declared on a publish stream, so that the broker can detect stale routing. A
- * broker remembers only one per stream (spec/wire.md §4.4).
+ * The shard count that the client last told the broker it routes keys with, so that the broker can
+ * detect stale routing. A broker remembers only one per connection stream (spec/wire.md §4.4).
  */
 export class DeclaredShardCount {
   #scope: Scope | null = null;

@@ -75,7 +75,7 @@ Deno.test("ack none does not wait for the broker [ack.none_does_not_wait]", asyn
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-Deno.test("an acked mode waits for the ack [ack.per_message_means_accepted]", async () => {
+Deno.test("a publish resolves only once it is acked [ack.per_message_means_accepted]", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -188,7 +188,7 @@ Deno.test("an unknown stream gives NotFoundError [error.unknown_stream_is_typed]
 });
 
 Deno.test(
-  "terminal failures are sent once [retry.terminal_failures_are_not_retried]",
+  "a fatally refused publish is sent once [retry.terminal_failures_are_not_retried]",
   async () => {
     const script = refusingPublishes("forbidden", "fatal");
     await using broker = await ScriptedBroker.start(script);

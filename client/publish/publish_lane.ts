@@ -11,7 +11,8 @@ import type { PublishWriter } from "./publish_writer.ts";
 
 export interface LaneHost {
   /**
-   * Gets a stream (writer) for a shard's publish queue, to the shard's leader or the entry broker.
+   * Gets the connection stream on which a shard's queued publishes are sent: to the shard's leader,
+   * or else to a broker that forwards them.
    */
   bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }>;
   /** Address of the shard's cached owner, if any. */
@@ -30,7 +31,7 @@ export class PublishLane implements CallLane {
   readonly shard: number | null;
   /** Index of the publish stream to use when publishes go round robin. */
   readonly turn: number;
-  /** Whether these publishes go to the shard's cached owner rather than to the entry broker. */
+  /** Whether these publishes go straight to the shard's cached leader, with no forwarding. */
   viaOwner = false;
   /** Number of calls handed to the publish stream that it has not settled yet. */
   outstanding = 0;
@@ -74,7 +75,7 @@ export class PublishLane implements CallLane {
     else this.#advance();
   }
 
-  /** Called when the publish stream (writer) has settled or returned one of this queue's calls. */
+  /** Called when the stream that sends this queue's publishes has settled one or handed it back. */
   released(): void {
     this.outstanding--;
     if (this.#queue.size > 0 && this.outstanding === 0 && !this.#draining) this.#advance();

@@ -31,7 +31,7 @@ export interface WriterHost {
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
   /** A frame was not sent because the broker lacks a feature that it needs. */
   unsent(call: PublishCall, error: FelixError): void;
-  /** The outcome of a frame is unknown. */
+  /** Called when a publish was sent but its response was lost, so that its outcome is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
   /** Called when the transport has accepted `bytes` of frames with ack mode `none`. */
   unackedTaken(bytes: number): void;

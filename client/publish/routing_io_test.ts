@@ -58,7 +58,7 @@ Deno.test("a keyed publish after an unkeyed one still fetches the shard count", 
   assertEquals(broker.of("stream_shards").length, 1);
 });
 
-Deno.test("shard leaders are looked up again when the entry broker refuses a shard", async () => {
+Deno.test("shard leaders are looked up again after a publish gets `not_leader`", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   let asked = 0;
   await using broker = await ScriptedBroker.start({
@@ -89,7 +89,7 @@ Deno.test("shard leaders are looked up again when the entry broker refuses a sha
   assertEquals(asked, 2);
 });
 
-Deno.test("other brokers are asked for the leader before a lost one is redialled", async () => {
+Deno.test("after losing a leader, the client asks for the new one before redialling", async () => {
   const memory = new MemoryBroker();
   const lost = await ScriptedBroker.start({}, { memory });
   let owner = lost.address;
@@ -166,7 +166,7 @@ Deno.test("with `roundRobin`, publishes are spread over all pooled streams", asy
   assertEquals(broker.memory.shard("orders").records.length, 12);
 });
 
-Deno.test("a per-connection publish window is shared by all its streams", async () => {
+Deno.test("without per-stream windows, one publish window spans the connection", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];
   const script = onPublish((stream, { requestId }) => {
@@ -246,7 +246,7 @@ Deno.test("publishes with ack none still unsent at a disconnect count as lost", 
   assertEquals((await settled).length, 30);
 });
 
-Deno.test("a multi-key batch fails, and is not rerouted, if the shard count changed", async () => {
+Deno.test("batched records with mixed keys all fail if the shard count has changed", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {

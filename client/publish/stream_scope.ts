@@ -15,7 +15,7 @@ export class StreamScope<Call, Lane> {
   /** The tenant, namespace and stream names, encoded for binary frames. */
   readonly bytes: Uint8Array;
   readonly route: Route;
-  /** Calls that wait for the route. */
+  /** Publishes that wait for the lookup of the stream's shard count and leaders. */
   readonly starting: Deque<Call> = new Deque();
   /** Set once a broker could not store this stream's headers; stops the trace context header. */
   refusedHeaders = false;

@@ -120,8 +120,8 @@ export class Queries {
   ): Promise<GroupListAnswer> {
     const context = { operation: "groups", resource: `${namespace}/${stream}` };
     const { request_id, ...names } = this.#names(namespace);
-    // Brokers do not advertise extensions, so only the response shows whether this one is
-    // supported.
+    // Send the request without a feature check: brokers do not advertise extensions such as this
+    // one.
     const { body } = await this.ask("unsupported", "extension", context, {
       type: "extension",
       name: GROUP_LIST,

@@ -1,5 +1,5 @@
-// A client's route cache. A failed or slow lookup is not an error: the request goes to the entry
-// broker, which forwards it.
+// A client's cache of shard counts and leaders. A failed or slow lookup is not an error: the
+// request goes to the broker that the client first connected to, which forwards it.
 
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
@@ -109,7 +109,7 @@ export class Routes {
     return new Set(owners.map(({ shard }) => this.#knownOwner(route, shard) ?? entry));
   }
 
-  /** Caches a shard's reported owner. */
+  /** Caches the leader that a broker has reported for a shard. */
   learn(
     route: Route,
     shard: number,

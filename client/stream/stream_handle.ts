@@ -307,7 +307,7 @@ export class FelixStream implements StreamHandle {
     return this.#parts.publisher.publish(this.#scope, payloads, request, options);
   }
 
-  /** With `spread`: a random routing key, so that the broker picks the shard; otherwise `null`. */
+  /** A random routing key if the option `spread` is set, so that shards vary; otherwise `null`. */
   #spreadKey(
     { spread, shard, expectedOffset }: PublishOptions,
     operation: string,

@@ -98,7 +98,7 @@ Deno.test("closing a subscription resolves reads with null and rejects `caughtUp
   assertInstanceOf(await caughtUp, ClosedError);
 });
 
-Deno.test("a subscription with `end` resumes until the broker confirms that end", async () => {
+Deno.test("a subscription cut off before its `end` offset resumes and reaches it", async () => {
   await using broker = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();

@@ -225,7 +225,7 @@ export class EventFeed implements EventSink {
     this.#context.core.hooks.call("onDrop", info);
   }
 
-  /** Handles records missing before `base`; returns false to stop reading. */
+  /** Applies the `onGap` option to records missing before offset `base`; false stops reading. */
   #gap(missing: bigint, base: bigint, skipped: bigint): boolean {
     const { core } = this.#context;
     core.counters.subscribe.gaps++;

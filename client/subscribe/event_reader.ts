@@ -26,7 +26,7 @@ export interface IncomingBatch {
 export interface EventSink {
   /** Identifies the log being read; empty if unknown. The reader keeps it up to date. */
   logId: string;
-  /** Takes a batch; false = read no further. */
+  /** Receives a batch of events; returns false to stop the reading of the stream. */
   take(batch: IncomingBatch): boolean;
   /** A promise to await before reading more; `null` if there is no backpressure. */
   capacity(): Promise<void> | null;

@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { GapDetector } from "./gap_detector.ts";
 
-Deno.test("the first batch is accepted at any offset", () => {
+Deno.test("a subscription's first batch is never a gap, whatever its offset", () => {
   const gaps = new GapDetector();
   assertEquals(gaps.next, null);
   assertEquals(gaps.see(40n, 2, 0n), { duplicates: 0, dropped: 0n });

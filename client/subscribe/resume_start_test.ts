@@ -12,7 +12,7 @@ const nothing: ResumePoint = {
   receivedAny: false,
 };
 
-Deno.test("a subscription resumes after its last event, or at a later shard-move offset", () => {
+Deno.test("a resume starts after the last event, or at a moved shard's offset if later", () => {
   assertEquals(resumeStart({ ...nothing, next: 8n, receivedAny: true }), 8n);
   assertEquals(resumeStart({ ...nothing, next: 8n, movedFrom: 5n }), 8n);
   assertEquals(resumeStart({ ...nothing, next: 8n, movedFrom: 9n }), 9n);

@@ -22,7 +22,7 @@ function texts(items: readonly ShardItem[]): string[] {
   return items.map((item) => item.type === "event" ? item.event.text() : item.type);
 }
 
-Deno.test("every shard is delivered, in order within a shard [sharded.delivers]", async () => {
+Deno.test("a subscription gets all shards' records, each in order [sharded.delivers]", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 5) });
   await using client = await connectTo(broker);
   await using all = await client.stream("wide").subscribeSharded({ start: "earliest" });
@@ -52,14 +52,14 @@ Deno.test("a sharded subscription can read a subset of the shards", async () => 
   await assertRejects(none, InvalidArgumentError, "must not be empty");
 });
 
-Deno.test("a sharded subscription does not treat an unknown stream as one shard", async () => {
+Deno.test("a sharded subscription to an unknown stream fails with NotFoundError", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.stream("none").subscribeSharded(), NotFoundError);
   assertEquals(broker.of("subscribe").length, 0);
 });
 
-Deno.test("a checkpoint covers silent shards too [sharded.resumes_per_shard]", async () => {
+Deno.test("a checkpoint includes shards without events [sharded.resumes_per_shard]", async () => {
   const memory = wide(2, 2);
   await using broker = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo(broker);

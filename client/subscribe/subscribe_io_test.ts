@@ -72,7 +72,7 @@ Deno.test("a subscription starts at the given offset, or by default at the tail"
   assertEquals(sent.map(({ shard }) => shard), [undefined, undefined]);
 });
 
-Deno.test("JSON, legacy and offset-less batches are read; empty ones are skipped", async () => {
+Deno.test("subscriptions read every event frame format, and skip empty batches", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
@@ -264,7 +264,7 @@ Deno.test("the subscribe response may arrive before the event stream", async () 
   assertEquals((await subscription.next())?.text(), "x");
 });
 
-Deno.test("an event stream that never opens fails at the call's timeout", async () => {
+Deno.test("subscribe times out if the broker never opens the event stream", async () => {
   await using broker = await ScriptedBroker.start(on("subscribe", (stream) => {
     stream.send({ type: "subscribed", subscription_id: 9n });
   }));

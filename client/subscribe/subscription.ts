@@ -33,18 +33,18 @@ export interface SubscriptionStats {
 export interface Subscription extends AsyncIterable<FelixEvent>, AsyncDisposable {
   /** Name of the stream. */
   readonly stream: string;
-  /** Shard that is read; -1 = several. */
+  /** The shard that the subscription reads; -1 if it reads several. */
   readonly shard: number;
   /** First offset to be delivered; `null` on a stream without a log, or with several shards. */
   readonly startOffset: Offset | null;
-  /** The shard's tail on subscribing; `null` on a stream without a log and over several shards. */
+  /** The shard's tail on subscribing; `null` on a stream without a log, or with several shards. */
   readonly liveOffset: Offset | null;
   /**
    * Resolves once all records that existed on subscribing are delivered; rejects if the
    * subscription ends first.
    */
   readonly caughtUp: Promise<void>;
-  /** Last offset delivered; `null` over several shards. */
+  /** Last offset delivered; `null` if the subscription reads several shards. */
   readonly position: Offset | null;
   /** Counters. */
   readonly stats: SubscriptionStats;

@@ -61,7 +61,7 @@ export class Subscriptions {
     for (const feed of [...this.#feeds]) feed.close();
   }
 
-  /** Starts all feeds; if one fails, closes the others. */
+  /** Starts reading each shard of a subscription; if one fails to start, closes the others. */
   async #start(feeds: readonly EventFeed[], guard: CallGuard): Promise<void> {
     const started = await Promise.allSettled(feeds.map(async (feed) => {
       await feed.start(guard);

@@ -13,7 +13,7 @@ import { ScriptedBroker } from "./scripted_broker.ts";
 /** The script for one `subscribe`. */
 export type Turn = (events: EventSender, stream: BrokerStream, message: SubscribeMessage) => void;
 
-/** Starts a broker that answers each `subscribe` with the next script, then from memory. */
+/** Starts a broker that runs the next of `turns` for each `subscribe`, then serves normally. */
 export async function scripted(...turns: Turn[]): Promise<ScriptedBroker & { starts: unknown[] }> {
   const starts: unknown[] = [];
   const broker = await ScriptedBroker.start({

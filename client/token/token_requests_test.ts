@@ -23,7 +23,7 @@ Deno.test("concurrent token requests share one exponential backoff after failure
   assertEquals(await requests.get(), "token");
 });
 
-Deno.test("closing the client ends a request that waits for the back-off", async () => {
+Deno.test("closing the client fails a token request that is waiting to be retried", async () => {
   const { source, requests } = failingSource();
   await assertRejects(() => requests.get());
   source.next = () => new Promise(() => {});

@@ -37,7 +37,7 @@ Deno.test("only the console's own files are served", async () => {
   }
 });
 
-Deno.test("a file that cannot be built is reported to the user and to the log", async () => {
+Deno.test("a failed build of the console's script gives a 503 and is logged", async () => {
   const [error, logged] = [new ConsoleUnavailable("no registry"), [] as unknown[]];
   const site = siteWith({ files: () => Promise.reject(error), failed: (why) => logged.push(why) });
   const response = await ask(site, "GET /console/app.js");

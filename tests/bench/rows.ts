@@ -81,7 +81,7 @@ export interface Volume {
   readonly subscriptionSettleMs: number;
 }
 
-/** Volumes of a full run (spec/operations.md §14.1). */
+/** Data sizes and durations of a full benchmark run (spec/operations.md §14.1). */
 export const FULL: Volume = {
   bytes: 256 * 1024 * 1024,
   maxRecords: 1_100_000,
@@ -113,7 +113,7 @@ const BATCHES = [1, 64];
 const CACHE_PAYLOADS = [0, 256, 4096];
 const CONCURRENCY = 32;
 
-/** Volume multipliers for ingest and single-subscriber runs, which would otherwise be too short. */
+/** Ingest and single-subscriber runs publish this many times more, or they would be too short. */
 const INGEST_TIMES = 4;
 const SINGLE_FANOUT_TIMES = 2;
 

@@ -216,7 +216,8 @@ async function readOnlyToken({ browser, broker, client, address }: Setting): Pro
   await tab.sees("your permissions");
   await tab.go("overview");
   await tab.sees("they need the permission node.view:cluster:*");
-  // Give the statistics request an unknown type, so that the broker rejects it like an old release.
+  // Patch the page's script to send its statistics request under an unknown type, so that the
+  // broker rejects it as an old release would.
   const script = await (await fetch(`${address}app.js`)).text();
   const body = script.replaceAll('"deno.broker_stats"', '"deno.unknown_request"');
   await tab.page.route(

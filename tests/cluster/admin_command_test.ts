@@ -126,5 +126,5 @@ Deno.test("felix: cluster commands work against a control plane", async (test) =
   await test.step("broker, shard, key and permission commands work", () => cluster(felix, plane));
   await test.step("the token commands work", () => tokens(felix, plane));
   await test.step("the tenant bootstrap commands work", () => beginning(felix, plane));
-  await test.step("the commands work from another directory", () => elsewhere(plane));
+  await test.step("the CLI works outside the control plane's folder", () => elsewhere(plane));
 });

@@ -82,8 +82,8 @@ Deno.test("a cluster is set up by following docs/cluster-manual.md", async () =>
       return "";
     }
     if (lead.endsWith("On the first machine:")) {
-      // Run the command with a mistyped name first: until an administrator has logged in, running
-      // it again corrects the name.
+      // Bootstrap with a mistyped user name first, to check that repeating the command corrects the
+      // name as long as no administrator has logged in.
       await machines[0]!.type(code.replace(" ann)", " amn)"));
       return await machines[0]!.type(code);
     }

@@ -54,7 +54,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
   assertEquals(dev.streams, ["events", "wide", "ledger"]);
   {
     await using client = await connectToCluster(dev);
-    // Poll, because brokers learn of a new stream only shortly after its creation.
+    // Poll, because brokers learn of a new stream a moment after its creation.
     const width = async () => (await client.stream("wide").routing()).shards;
     assertEquals(await poll(width, { what: "the stream's shard count" }), 8);
     const shards = new Set<number | null>();
@@ -102,7 +102,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
   await poll(answers, { what: "the end of the control planes" });
 });
 
-Deno.test("an in-memory development cluster has no replicated stream", async () => {
+Deno.test("a development cluster started with --memory omits the stream `ledger`", async () => {
   await using folder = await temporaryFolder();
   await using dev = await startDevCluster(folder.path, "--memory");
   assertEquals(dev.streams, ["events", "wide"]);

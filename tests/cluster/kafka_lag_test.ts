@@ -97,7 +97,7 @@ Deno.test("felix dev --kafka reports its Kafka consumer groups", async (test) =>
     assertEquals(expected.filter((line) => !lines.includes(line)), []);
   });
 
-  await test.step("Kafka groups are listed across pages, and use no storage quota", async () => {
+  await test.step("Kafka group lists are paged, and offsets use no storage quota", async () => {
     const names = Array.from({ length: 300 }, (_, at) => `${at}`.padStart(1000, "z"));
     const codes = await Promise.all(names.map((name) => kafka.commit(name, "audit", 0)));
     assertEquals(new Set(codes), new Set([0]));

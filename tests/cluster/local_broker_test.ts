@@ -9,7 +9,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const FREE_PORTS = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_METRICS_BIND: "127.0.0.1:0" };
 
-Deno.test("unconfigured brokers join the control plane in their folder and serve", async () => {
+Deno.test("brokers without settings join the control plane started in their folder", async () => {
   await using folder = await temporaryFolder();
   const start = (
     program: string,

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { foundAndReplace, Machines } from "../support/clusters/machines.ts";
 import { poll } from "../support/poll.ts";
 
-Deno.test("a cluster set up with four commands loses no record when a machine dies", async () => {
+Deno.test("a cluster set up as in docs/cluster.md loses no record if a machine dies", async () => {
   await using machines = await Machines.create();
   await foundAndReplace(machines);
 
@@ -27,7 +27,7 @@ Deno.test("a cluster set up with four commands loses no record when a machine di
   assertEquals(await app.counters("hits", { create: true }).add("home", 1), 1n);
 });
 
-Deno.test("one machine grows to three, keeps its data and bootstraps only once", async () => {
+Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once", async () => {
   await using machines = await Machines.create();
   const { shell } = machines;
   const felix = (line: string) => machines.felix(line);

@@ -71,7 +71,8 @@ Deno.test("no record is lost as workers are added, retired and removed", async (
     const worker = "node-1.worker-2";
     for (const name of ["solo", "orders"]) await moveTo(name, worker);
 
-    // Pausing placement stalls the retirement, so that the server is killed in the middle of it.
+    // Pause placement, so that the surplus worker cannot finish draining before the server is
+    // killed.
     await machines.felix("placement pause");
     await restart(1, 1);
     await machines.status(/node-1\.worker-2 on 127\.0\.0\.1 is draining/);

@@ -18,7 +18,7 @@ const EVENTS = {
 } as const;
 const SESSIONS = { tenant: "t1", namespace: "default", cache: "sessions", shards: 1 };
 
-Deno.test("an in-memory catalog reports changes synchronously", async () => {
+Deno.test("`FileCatalog.apply` returns the added and removed resources synchronously", async () => {
   const catalog = new FileCatalog({ streams: {}, cacheMemoryBytes: 1024 });
   const list = { tenants: ["t1"], streams: [EVENTS], caches: [SESSIONS] };
   const { added } = catalog.apply(list);

@@ -114,7 +114,7 @@ function statementsOf(code: string): string[] {
   return statements;
 }
 
-/** Breaks a line between members and arguments so that it fits. */
+/** Wraps a long declaration over several lines, breaking between members or arguments. */
 function wrapped(line: string): string {
   const lines: string[] = [];
   const indent = line.startsWith(" ") ? "    " : "  ";

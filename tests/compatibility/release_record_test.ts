@@ -12,7 +12,7 @@ Deno.test("a release's API snapshot has no file for an unchanged entry point", (
   assertEquals(record(FIRST), null);
 });
 
-Deno.test("an API snapshot repeats a changed type, with every declaration that uses it", () => {
+Deno.test("a release's API snapshot lists a changed type and every declaration using it", () => {
   const text = record(FIRST.replace('"a"', '"a" | "b"'))!;
   assertEquals([...declarationsIn(text).keys()], ["Code", "Failure", "fail:"]);
   assertStringIncludes(text, 'import type { Name } from "../first/a.ts";');

@@ -7,7 +7,7 @@ import { type Declarations, declarationsIn, writeRelease } from "./release_recor
 import { type Described, TypeText } from "./type_text.ts";
 
 const ROOT = new URL("../../", import.meta.url);
-/** Interfaces that programs implement and pass to another package: no new required members. */
+/** Interfaces that applications implement; a new required member would break them. */
 const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage", "Disk"], [
   "@felix/client/tokens",
   "TokenProvider",

@@ -63,8 +63,8 @@ Deno.test("a standalone broker is restored with its records, values and jobs", a
   assertEquals((await client.queue("mail").job("timer").info())?.state, "delayed");
 
   await reader.stream("orders").publishBatch(["lost", "lost"]);
-  // The restore wrote a new generation's marker at offset 2, by which readers of the old log detect
-  // it. So the next record gets offset 3.
+  // The restore wrote a generation start record at offset 2, so that readers of the old log notice
+  // the restore. The next published record therefore gets offset 3.
   assertEquals((await client.stream("orders").publish("new")).offset, 3n);
 
   // Back up the old and the restored broker into the same folder. Their logs have diverged, so the
@@ -156,7 +156,7 @@ Deno.test("a backup obeys its rate limit, and a second one is refused meanwhile"
   assertMatch(await fails(felix, 4, `backup create ${folder.path} --token ${token}`), /permission/);
 });
 
-Deno.test("a restore that does not fit is refused before anything is sent", async () => {
+Deno.test("a restore that needs more disk space than is free is refused up front", async () => {
   await using folder = await temporaryFolder();
   const old = await start();
   await using _old = old.broker;
@@ -169,7 +169,7 @@ Deno.test("a restore that does not fit is refused before anything is sent", asyn
   assertEquals(await full.broker.metric("felix_storage_full_total"), 0);
 });
 
-Deno.test("a backup of an emptied broker is refused, so it cannot prune older ones", async () => {
+Deno.test("backing up an emptied broker is refused, so older backups are not pruned", async () => {
   await using folder = await temporaryFolder();
   const [old, empty] = [await start(), await start()];
   await using _old = old.broker;

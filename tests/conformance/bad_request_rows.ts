@@ -10,7 +10,7 @@ const events = { ...names, stream: "events" };
 const describe = json({ type: "group_describe", ...events, shard: 0, group: "g", request_id: 9 });
 /** The request id 7 and ack mode of an acked binary publish. */
 const ackPrefix = concat(uint(7, 8), uint(1, 1));
-/** The body of a binary publish up to its record count. */
+/** The bytes of a binary publish body that precede its record count. */
 const beforeCount = publishBody({ payloads: [] }).slice(0, -4);
 const malformedBatch: Expected = {
   ack: { ok: false, requestId: 7, message: "malformed publish batch", code: 4, retry: 5 },

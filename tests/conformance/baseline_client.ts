@@ -9,7 +9,7 @@ import type { Ack, Publish } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
 import type { FrameStream, RawStream, RawTarget } from "./raw_client.ts";
 
-/** The 0.8 client's offer: the baseline capabilities plus all optional ones. */
+/** The capabilities that a protocol 0.8 client offers: the required ones and all optional ones. */
 export const NEWEST_OFFER = {
   client_flags: 0xffff,
   client_features: 0xffff_ffff,

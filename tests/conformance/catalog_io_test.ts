@@ -50,7 +50,7 @@ Deno.test("removing a stream ends only its subscriptions, with the reason", asyn
   await publisher.finish();
 });
 
-Deno.test("a stream's retention takes effect on its open log [ST36]", async () => {
+Deno.test("a reloaded retention limit applies to a stream without a restart [ST36]", async () => {
   await using folder = await temporaryFolder();
   const file = `${folder.path}/catalog.yaml`;
   const stream = (rest: string) => `${CATALOG}          - { name: kept, durable: true${rest} }\n`;

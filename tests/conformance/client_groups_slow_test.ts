@@ -29,7 +29,7 @@ Deno.test("acks survive a broker kill even without an fsync", async () => {
   assertEquals(await committed(0), 20n);
 });
 
-Deno.test("acks of records after a delayed one reduce the lag and survive a kill", async () => {
+Deno.test("acks past a delayed record lower the group's lag and survive a kill", async () => {
   await using broker = await DevBroker.start({ durable: true });
   {
     await using felix = await connectTo(broker);

@@ -68,7 +68,7 @@ Deno.test("an AuthError from the token source ends readers and workers", async (
   assertEquals(client.status, { state: "disconnected", error: signedOut });
 });
 
-Deno.test("connect sets the resume deadline of all subscriptions", async () => {
+Deno.test("`resumeDeadlineMs` given to connect limits how long subscriptions retry", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const { client, source } = await expiring(broker, { subscribe: { resumeDeadlineMs: 50 } });
   await using _ = client;
@@ -78,7 +78,7 @@ Deno.test("connect sets the resume deadline of all subscriptions", async () => {
   await assertRejects(() => events.readBatch(1), SubscriptionLostError);
 });
 
-Deno.test("calls complete while a test runner's fake timers hold queueMicrotask", async () => {
+Deno.test("the client avoids queueMicrotask, which test runners' fake timers replace", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   const real = globalThis.queueMicrotask;

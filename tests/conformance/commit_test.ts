@@ -50,7 +50,7 @@ Deno.test("ID12 a commit's event and its state become visible atomically", async
   await writing;
 });
 
-Deno.test("committed state is stored on the shard of its entity key", async () => {
+Deno.test("an atomic commit stores its state on the shard that its routing key picks", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker, "wide");
   const entities = ["a", "b", "c", "d", "e"].map((key) => ({

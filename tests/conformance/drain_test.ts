@@ -165,7 +165,7 @@ Deno.test("a second SIGTERM cuts a one-hour drain short [SD5]", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_SHUTDOWN_PREDRAIN_MS: "3600000" } });
   broker.signal("SIGTERM");
   await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });
-  // A second signal within one second would count as the same request.
+  // Wait, because the broker treats two signals within one second as a single stop request.
   await sleep(1100);
   assert(broker.alive);
   assertEquals(await broker.stop(60_000), 0);

@@ -75,7 +75,7 @@ async function changes(events: FrameStream, count: number): Promise<string[]> {
   while (seen.length < count) {
     const { type, key, value, offset, expires_at_millis } = await events.message();
     assertEquals([type, typeof expires_at_millis], ["cache_event", "number"]);
-    // The event for a removed value has expiry time 0, because this watch did not ask for it.
+    // A removal event has expiry time 0, because this watch did not ask to be told about expiries.
     if (value === undefined) assertEquals(expires_at_millis, 0);
     const held = value === undefined ? " gone" : `=${atob(value as string)}`;
     seen.push(`${offset} ${key}${held}`);

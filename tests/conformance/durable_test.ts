@@ -113,7 +113,7 @@ Deno.test("a subscription resumes by offset after a kill and a restart", async (
   assertEquals(await readTexts(subscription, 50, 550), texts(50, 600));
 });
 
-Deno.test("retention advances the base offset, which `too_old` reports [ST11, ST12]", async () => {
+Deno.test("reading below retention gives `too_old` and the first offset [ST11, ST12]", async () => {
   const env = {
     ...SMALL,
     FELIX_DURABLE_RETENTION_BYTES: "131072",

@@ -51,7 +51,7 @@ Deno.test("built frames match the examples in the specification", () => {
   );
 });
 
-Deno.test("the specification's example acks are parsed correctly", () => {
+Deno.test("the example ack frames of the specification are parsed correctly", () => {
   const base = { requestId: 5, message: "" };
   const nope = { ok: false, requestId: 5, message: "nope" };
   const ok = `${head} 0010 0000000b 00 0000000000000005 0000`;

@@ -64,7 +64,7 @@ Deno.test("getOrSet", async (test) => {
     await call;
   });
 
-  await test.step("getOrSet drops its value after a put, a delete or a lost lock", async () => {
+  await test.step("getOrSet stores nothing after a concurrent write or a lost lock", async () => {
     const writes = [
       [(key: string) => b.put(key, "new"), "new"],
       [(key: string) => a.delete(key), null],

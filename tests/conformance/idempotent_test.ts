@@ -220,7 +220,7 @@ testsOnOneBroker("idempotent producers in memory", {}, {
   "producer ids are random and below 2^53": randomIds,
 });
 
-Deno.test("an idempotent publish is acked after its write, even with acks on enqueue", async () => {
+Deno.test("an idempotent publish is acked after its write, even if others ack early", async () => {
   await using broker = await DevBroker.start({
     durable: true,
     env: { FELIX_ACK_ON_COMMIT: "false" },

@@ -75,7 +75,7 @@ Deno.test("2,000 pending result() calls each resolve correctly and delay no othe
   assertEquals(await results, numbers.map(resultOf));
 });
 
-Deno.test("deno.job_wait reports finished and unknown jobs, for up to 128 jobs", async () => {
+Deno.test("one request waits on up to 128 jobs, and reports ended and unknown ones", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker);
   await using connection = await RawConnection.connect(broker);

@@ -18,7 +18,7 @@ async function closesWithoutAuth(broker: DevBroker): Promise<void> {
   assertEquals(info, { by: "peer", applicationCode: 1, reason: "authentication timeout" });
 }
 
-Deno.test("a connection without an authenticated stream is closed with code 1", async () => {
+Deno.test("a connection that never authenticates times out with close code 1", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_AUTH_TIMEOUT_MS: "1500" } });
   await using authenticated = await RawConnection.connect(broker);
   await (await authenticated.stream()).finish();
@@ -98,7 +98,7 @@ async function fortyStreams(connection: RawConnection): Promise<void> {
   await Promise.all(streams.map((stream) => stream.finish()));
 }
 
-Deno.test("streams begin and end as specified", async (test) => {
+Deno.test("the broker enforces its rules for opening, framing and ending streams", async (test) => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   await test.step("frames before auth are limited to 64 KiB", () =>
@@ -110,7 +110,7 @@ Deno.test("streams begin and end as specified", async (test) => {
     cacheRequestWithoutId(connection));
   await test.step("requests after a subscribe on the same stream are ignored", () =>
     nothingAfterSubscribe(connection));
-  await test.step("forty concurrent streams are served", () => fortyStreams(connection));
+  await test.step("one connection serves 40 streams at once", () => fortyStreams(connection));
   await test.step("the connection is still usable after its streams have ended", () =>
     connection.assertServes());
   await test.step(

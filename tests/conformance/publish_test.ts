@@ -149,7 +149,7 @@ Deno.test("publishing", async (test) => {
     connection.assertServes());
 });
 
-Deno.test("with acks on enqueue, records stay in order and bad publishes are refused", async () => {
+Deno.test("if acks precede writes, order holds and bad publishes are still refused", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_ACK_ON_COMMIT: "false" } });
   await using connection = await RawConnection.connect(broker);
   await answersInOrder(connection);

@@ -56,7 +56,7 @@ testWithPermissions("a keyed batch routed with a stale shard count is not writte
   assertEquals(await sent({ routing: "modulo" }, keyed()), false);
 });
 
-Deno.test("a standalone broker accepts any declared shard count", async () => {
+Deno.test("a standalone broker accepts a keyed publish routed by a wrong shard count", async () => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();

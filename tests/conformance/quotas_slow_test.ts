@@ -155,7 +155,7 @@ Deno.test("quotas: a worker whose group exceeds the group limit warns once and w
   assertEquals(warnings.map((text) => text.includes("FELIX_TENANT_MAX_GROUPS")), [true]);
 });
 
-Deno.test("quotas: a tenant's groups still count after a restart", async () => {
+Deno.test("quotas: a tenant's groups still count toward its limit after a restart", async () => {
   await using broker = await start({ FELIX_TENANT_MAX_GROUPS: "1" });
   {
     await using client = await connectTo(broker);
@@ -230,7 +230,7 @@ testWithPermissions("quotas: the development command accepts quota settings", as
   await assertRefused(() => client.stream("events").subscribe(), setting);
 });
 
-Deno.test("quotas: a client at its connection limit works with those it has", async () => {
+Deno.test("quotas: a client at its connection limit shares its open connections", async () => {
   await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "3" });
   await using client = await connectTo(broker, { pools: { publish: { sharding: "roundRobin" } } });
   const [events, cache] = [client.stream("events"), client.cache("sessions")];
@@ -286,7 +286,7 @@ Deno.test("quotas: a tenant over its storage quota can still read, ack and delet
   await eventually(() => events.publish("x"));
 });
 
-Deno.test("quotas: the storage limit counts writes since disk use was last measured", async () => {
+Deno.test("quotas: the storage limit also counts writes made between disk scans", async () => {
   await using broker = await start({ FELIX_TENANT_MAX_STORED_BYTES: "100000" });
   await using client = await connectTo(broker, ONCE);
   const events = client.stream("events");

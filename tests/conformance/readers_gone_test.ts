@@ -38,7 +38,7 @@ async function nextEvent(events: FrameStream): Promise<[frame: RawFrame, empty: 
 }
 
 Deno.test({
-  name: "on an idle stream, the broker releases departed readers and keeps live ones",
+  name: "the broker frees cancelled readers of an idle stream, and keeps live ones",
   fn: async () => {
     await using dev = await DevBroker.start({ durable: true });
     await using connection = await RawConnection.connect(dev);
@@ -71,7 +71,7 @@ Deno.test({
   },
 });
 
-Deno.test("abandoned subscriptions are released when a connection hits its limit", async () => {
+Deno.test("cancelled subscriptions do not count toward a connection's limit", async () => {
   const env = { FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" };
   await using dev = await DevBroker.start({ durable: true, env });
   await using connection = await RawConnection.connect(dev);

@@ -39,7 +39,7 @@ for (const durable of [false, true]) {
   });
 }
 
-Deno.test("a batch resent with other headers is deduplicated and keeps the first", async () => {
+Deno.test("a resent idempotent batch is deduplicated even if its headers differ", async () => {
   await using broker = await DevBroker.start({ durable: true });
   for (const block of [H, K]) {
     if (block === K) await broker.restart();
@@ -71,7 +71,7 @@ Deno.test("unstorable headers fail their batch but not the stream", async () => 
   assertEquals((await client.publish(["a", H])).offset, 0);
 });
 
-Deno.test("a broker with headers disabled reports that", async () => {
+Deno.test("a broker with headers disabled refuses a record with headers, saying why", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_RECORD_HEADERS: "false" } });
   await using client = await BaselineClient.connect(broker);
   const { code, reason } = await client.publish(["a", H]);

@@ -20,7 +20,7 @@ interface Vector {
 const SECRET = btoa("what is stored");
 const SUM = 7_654_321;
 
-/** One sample request per type and `kind` from the test vectors, without oversized numbers. */
+/** One sample request per type from the test vectors, skipping those with numbers of 16+ digits. */
 function requests(): Message[] {
   const found = new Map<string, Message>();
   for (const { direction, flags, message } of vectors<Vector>("wire_v1.json")) {

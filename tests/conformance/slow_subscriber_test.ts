@@ -249,7 +249,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "under `block` a stalled shard drops unacked publishes, and other streams keep working",
+  name: "under `block`, unacked publishes to a stalled shard are dropped, while other streams work",
   fn: () =>
     besideSlowReader({}, async (broker, publisher) => {
       for (let sent = 1; sent <= 640; sent++) {

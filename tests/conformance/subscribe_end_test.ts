@@ -83,7 +83,7 @@ const fromDisk = connected(async ({ subscribe, publish }) => {
   assertEquals([seen.length, seen[3332], seen[3333]], [3334, `3332:${record}`, ended(3333)]);
 });
 
-/** A slow subscriber with an end offset gets `subscription_lagged` without negotiating it. */
+/** A slow subscriber with an end offset gets `subscription_lagged` even if it did not opt in. */
 const tooSlow = connected(async ({ subscribe, publish }) => {
   const events = await subscribe(0, 1000, offerWithout(SUBSCRIPTION_LAGGED));
   const record = "x".repeat(1 << 20);

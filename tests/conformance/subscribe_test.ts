@@ -136,7 +136,7 @@ Deno.test("subscribing", async (test) => {
     historyJoinsLive(connection));
   await test.step("a subscription starts at the requested position", () => positions(connection));
   await test.step("an unavailable start position is refused", () => cursorErrors(connection));
-  await test.step("a subscription id in use is refused", () => identifiers(connection));
+  await test.step("a duplicate subscription id is refused", () => identifiers(connection));
   await test.step("the subscribe response reports the subscriber's queue capacity", () =>
     queueCapacity(connection));
   await test.step("a shard beyond the shard count is refused", () => shardOutOfRange(connection));

@@ -41,7 +41,7 @@ const timesOf = (answer: Record<string, unknown>) =>
     record.timestamp_micros,
   ]);
 
-Deno.test("all readers that negotiate times see the same record time", async () => {
+Deno.test("readers that ask for timestamps all see the same append time for a record", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const before = Date.now() * 1000;
   let all: Timed[] = [];

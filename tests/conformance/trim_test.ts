@@ -1,4 +1,4 @@
-// Head trims (spec/wire.md §4.9).
+// Tests `trim_before`, which removes a shard's oldest records (spec/wire.md §4.9).
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
@@ -35,7 +35,7 @@ Deno.test("a trim hides records from every reader, at once and after a restart",
   }
 });
 
-Deno.test("after a full trim, the next offset follows those of the trim markers", async () => {
+Deno.test("each trim takes up an offset, which readers skip after a full trim", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   await client.publish(["a", ""]);

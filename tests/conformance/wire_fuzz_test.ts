@@ -63,7 +63,7 @@ function corpus(): Uint8Array[] {
 }
 
 const texts = new TextEncoder();
-/** JSON fragments near the limits of what is allowed. */
+/** JSON fragments that the fuzzer splices in: barely valid or barely invalid syntax and values. */
 const PIECES = [
   ...'{}[]",:\\nul-0.e+ ',
   "null",
@@ -248,7 +248,7 @@ Deno.test(`${ROUNDS} damaged frames are read or refused, FELIX_FUZZ_SEED=${seed}
   assert(readable < ROUNDS, `${readable} frames could be read`);
 });
 
-Deno.test("undamaged vector frames pass the round-trip check", () => {
+Deno.test("the fuzzer's round-trip check accepts the undamaged test vectors", () => {
   let read = 0;
   for (const bytes of corpus()) read += feed(bytes, new Chance(1));
   assert(read >= 260, `${read} frames could be read`);

@@ -243,7 +243,7 @@ function againOf(frame: Frame): (out: ByteWriter) => void {
   return (out) => encodeMessage(message, out);
 }
 
-Deno.test("no test vector is missing", () => {
+Deno.test("the wire vector files hold the expected number of vectors", () => {
   assertEquals(vectors("wire_v1.json").length, 268);
   assertEquals(vectors("wire_v1_malformed.json").length, 102);
 });

@@ -16,7 +16,7 @@ Deno.test("R7: detects a stale read after another reader saw the new value", () 
   assertGood(a, b, get("a", 10), get("b", 20));
 });
 
-Deno.test("R7: detects values that flip back and forth", () => {
+Deno.test("R7: detects reads that return a, then b, then a again after one write of each", () => {
   const writes = [put("a", 0, { completedMs: 90 }), put("b", 0, { completedMs: 90 })];
   assertBreaks("R7", ...writes, get("a", 10), get("b", 20), get("a", 30));
 });

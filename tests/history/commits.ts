@@ -6,7 +6,7 @@ import { groupBy } from "./real_time.ts";
 import type { Stream, Streams } from "./streams.ts";
 import { type Observation, only, pieceOf, type Violation } from "./violation.ts";
 
-/** A committed event, and the time from which some client knew of it. */
+/** An atomic commit's event, and the earliest time at which a client had acked or read it. */
 interface Known {
   readonly atMs: number;
   readonly offset: number;
@@ -78,7 +78,7 @@ function* eventsKnown(
   }
 }
 
-/** Checks that a state read never returns a state older than an event that was already known. */
+/** Checks that no state read returns state older than a commit that a client had already seen. */
 function* olderThanEvents(states: StateRead[], known: Known[]): Generator<Violation> {
   known.sort((a, b) => a.atMs - b.atMs);
   states.sort((a, b) => a.invokedMs - b.invokedMs);

@@ -126,7 +126,7 @@ export interface Settle extends GroupCall {
   readonly offset: number;
 }
 
-/** An operator's seek, or a retry of dead letters. */
+/** A call that makes a group redeliver: an operator's seek, or a retry of dead letters. */
 export interface Reposition extends GroupCall {
   readonly kind: "reposition";
 }
@@ -165,9 +165,9 @@ export interface Leadership {
   readonly shard: number;
   readonly broker: string;
   readonly generation: number;
-  /** The broker did not serve before this time. */
+  /** The new leader did not serve the shard before this time. */
   readonly assignedMs: number;
-  /** By this time the broker was serving, and the previous leader had stopped. */
+  /** By this time the new leader was serving, and the previous leader had stopped. */
   readonly openedMs: number;
 }
 

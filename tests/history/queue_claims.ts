@@ -41,7 +41,8 @@ export function* sharedClaims(group: Group): Generator<Violation> {
 }
 
 /**
- * Pairs of deliveries with the same attempt number and no leader change or reposition in between.
+ * Yields pairs of deliveries with the same attempt number and no leader change, seek or dead-letter
+ * retry in between.
  */
 function* sameAttempts(
   deliveries: readonly Delivery[],

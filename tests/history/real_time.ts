@@ -22,7 +22,7 @@ export function* inversions<Item extends Interval>(
   }
 }
 
-/** When a call may have taken effect; with an unknown outcome, any time after it began. */
+/** The interval in which a call may have taken effect; open-ended if its outcome is unknown. */
 export function whenInEffect(
   { invokedMs, completedMs, outcome }: Interval & { readonly outcome: string },
 ): Interval {
@@ -51,7 +51,7 @@ export function countUpTo(sorted: readonly number[], limit: number): number {
   return low;
 }
 
-/** Numbers the periods between changes, for rules that hold only within one period. */
+/** Numbers the periods between events such as leader changes; some rules hold only within one. */
 export class Epochs {
   readonly #begun: readonly number[];
   readonly #done: readonly number[];
@@ -62,7 +62,7 @@ export class Epochs {
     this.#done = changes.map(({ completedMs }) => completedMs).sort((a, b) => a - b);
   }
 
-  /** The epoch that contains the whole interval; `null` if it may span a change. */
+  /** The number of the period that contains the interval; `null` if it may span two periods. */
   of({ invokedMs, completedMs }: Interval): number | null {
     const before = countBelow(this.#done, invokedMs);
     return before === countUpTo(this.#begun, completedMs) ? before : null;

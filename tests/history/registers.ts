@@ -39,7 +39,7 @@ export function* brokenRegisters(history: History): Generator<Violation> {
   }
 }
 
-/** Groups a key's puts and gets by value in `clusters`; yields the gets that fit no put. */
+/** Groups a key's puts and gets by value; yields a violation for a get that no put explains. */
 function* fill(
   clusters: Map<string | null, Cluster>,
   calls: readonly (Put | Get)[],

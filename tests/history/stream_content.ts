@@ -114,7 +114,7 @@ function seenTwice(stream: Stream, before: Found | FinalRecord, here: Found): Vi
   return { rule: "R2", what, piece };
 }
 
-/** A value that was found where it must not be. */
+/** A record value that appears in a log or a read although it must not. */
 interface Suspect {
   readonly value: string;
   readonly writer: Append | undefined;

@@ -7,7 +7,7 @@ import { Retention } from "./stream_content.ts";
 import type { ShardLog, Stream, Streams } from "./streams.ts";
 import { pieceOf, placeOf, type Violation } from "./violation.ts";
 
-/** An append that is in a log. */
+/** An append call, paired with the record that it produced in the final log. */
 interface Landed {
   readonly append: Append;
   readonly record: FinalRecord;

@@ -111,7 +111,7 @@ function* brokenSession(session: readonly Delivered[]): Generator<Violation> {
   }
 }
 
-/** A copy of a delivery with only `record`. It omits `from`, which applies to an earlier record. */
+/** Copies a delivery with only `record`, and without its now wrong start offset (`from`). */
 function later({ from: _, ...delivery }: Delivered, record: SeenRecord): Delivered {
   return { ...delivery, records: [record] };
 }

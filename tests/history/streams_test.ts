@@ -63,7 +63,7 @@ Deno.test("R4: detects records out of real-time order", () => {
   assertBreaks("R4", append("a", 0), append("b", 5, unknown), ...log("ba"));
 });
 
-Deno.test("R4: allows overlapping and unknown appends in any order", () => {
+Deno.test("R4: allows any log order for concurrent appends and those of unknown outcome", () => {
   assertGood(append("a", 0), append("b", 1), ...log("ba"));
   assertGood(append("a", 0, unknown), append("b", 5), ...log("ba"));
   const weak: Entry = { kind: "leader only", object: "s" };
@@ -86,7 +86,7 @@ Deno.test("R6: detects a refused record in the log", () => {
   assertGood(append("a", 0, refused), append("b", 5, unknown), ...log("b"));
 });
 
-Deno.test("R8: detects a state without its event, and the reverse", () => {
+Deno.test("R8: detects an atomic commit's state visible without its event, and the reverse", () => {
   const state = (value: string | null, version: number | null, invokedMs: number): StateRead => ({
     ...append("", invokedMs),
     kind: "state",
@@ -137,7 +137,7 @@ Deno.test("R11: detects a subscriber that misses or repeats a record", () => {
   assertGood(...written, handed("bc", 1, 40), handed("bc", 1, 40, { client: "b" }));
 });
 
-Deno.test("impossible entries are reported as recorder errors", () => {
+Deno.test("a call that ends before it starts, or a reused value, makes a history malformed", () => {
   assertBreaks("malformed", append("a", 5, { completedMs: 4 }), ...log("a"));
   assertBreaks("malformed", append("a", 0), append("a", 5), ...log("a"));
 });

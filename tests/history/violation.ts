@@ -48,7 +48,7 @@ export const only = (observation: Observation, ...records: SeenRecord[]): Observ
   records,
 });
 
-/** The given entries, without nulls or duplicates. */
+/** Builds a violation's evidence from history entries, dropping nulls and duplicates. */
 export function pieceOf(...entries: (Entry | null | undefined)[]): Entry[] {
   return [...new Set(entries.filter((entry) => entry !== null && entry !== undefined))];
 }

@@ -56,7 +56,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     assertEquals((await api("GET queues/mail")).json.waiting, 0);
   });
 
-  await test.step("the gateway recycles its broker client after 1,000 distinct names", async () => {
+  await test.step("the HTTP API replaces its internal client after 1,000 group names", async () => {
     const accepted = () => broker.metric("felix_quic_connections_accepted_total");
     const before = await accepted();
     for (let at = 0; at <= 1000; at++) await api(`POST queues/mail/jobs?group=g${at}`, "{}");
@@ -158,7 +158,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     assertEquals(await statusesOf(pairs.join("") + last), `${"204,200,".repeat(7)}200`);
   });
 
-  await test.step("an applied request gets its own response, whatever follows it", async () => {
+  await test.step("a pipelined write gets its response even if garbage follows it", async () => {
     const chunked = headOf(broker, `PUT ${entry("never")}`, "Transfer-Encoding: chunked");
     assertEquals(await statusesOf(`${put("a")}\0`), "204");
     assertEquals(await statusesOf(`${put("a")}${chunked}1\r\nx\r\nzz\r\n`), "204,400");
@@ -173,7 +173,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     assertEquals((await api(`GET ${entry("never")}`)).status, 404);
   });
 
-  await test.step("a later request's malformed or oversized head is refused", async () => {
+  await test.step("a bad or oversized header block is refused on a reused connection", async () => {
     const heads = [["\0", 400], [headOf(broker, "GET health", `X: ${"x".repeat(70_000)}`), 431]];
     for (const [head, status] of heads) {
       using raw = await RawHttp.open(broker);
@@ -240,12 +240,12 @@ Deno.test("quotas and connection limits apply to HTTP callers", async () => {
   assertEquals(await broker.metric("felix_quic_handshake_failures_total"), 0);
 });
 
-Deno.test("FELIX_HTTP_API=false leaves only WebSocket", async () => {
+Deno.test("with FELIX_HTTP_API=false, plain HTTP requests get 426 Upgrade Required", async () => {
   await using broker = await startBroker({ env: { FELIX_HTTP_API: "false" } });
   assertEquals((await apiOf(broker)("GET health")).status, 426);
 });
 
-Deno.test("a client can reconnect at once from a port whose upload it reset", async () => {
+Deno.test("a client that resets an upload can reconnect at once from the same port", async () => {
   await using broker = await startBroker();
   const open = async (localPort: number) => {
     const tcp = connect({ host: "127.0.0.1", port: broker.port, localPort });

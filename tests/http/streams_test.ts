@@ -24,7 +24,7 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     assertEquals(codeOf(await api("GET streams/events/records?from=9")), "409 cursor_in_future");
   });
 
-  await test.step("a conditional publish is applied once", async () => {
+  await test.step("a repeated publish with `expectedOffset` is refused", async () => {
     const publish = () =>
       api("POST streams/events/records?expectedOffset=3", { text: "x", key: "k" });
     assertEquals((await publish()).json, { shard: 0, offset: 3 });

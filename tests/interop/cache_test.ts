@@ -98,7 +98,7 @@ async function unknownCache(world: World): Promise<void> {
     });
     assertEquals([error.type, error.felixCode], ["NotFoundError", "not_found"]);
   }
-  // The refusals had error codes, so the connection stays usable.
+  // The connection must still work: the client drops it only after an error that has no code.
   await cacheOf(world, client).put("after", "refusals");
 }
 

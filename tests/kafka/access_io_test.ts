@@ -53,7 +53,7 @@ Deno.test("Kafka clients are authenticated and authorized", async (test) => {
     assertEquals(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
   });
 
-  await test.step("the user name or an OAUTHBEARER extension selects the namespace", async () => {
+  await test.step("a Kafka client picks its namespace by user name or SASL extension", async () => {
     await using plain = await login(broker, broker.token, "t1/other");
     assertEquals(await topicsOf(plain), []);
     for (const [extension, seesEvents] of [["", true], ["namespace=other\x01", false]] as const) {
@@ -115,7 +115,7 @@ Deno.test("Kafka clients are authenticated and authorized", async (test) => {
     );
   });
 
-  await test.step("with a catalog file, CreateTopics is refused and names the file", async () => {
+  await test.step("CreateTopics is refused if a catalog file defines the streams", async () => {
     await using client = await login(broker);
     const topics = [{ name: "new", numPartitions: 1, replicationFactor: 1 }];
     const [{ errorCode, errorMessage }] = (await client.ask("CreateTopics", { topics })).topics as [

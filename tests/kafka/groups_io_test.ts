@@ -108,7 +108,7 @@ Deno.test("consumer groups work through the Kafka listener", async (test) => {
     assertEquals((await kafka.committed(groupId, "events")).offset, -1);
   });
 
-  await test.step("a shutdown answers a waiting fetch and a waiting join", async () => {
+  await test.step("a stopping broker answers the Fetch and JoinGroup calls it holds", async () => {
     await join(kafka);
     await using second = await KafkaClient.connect(broker.kafka);
     await using reader = await KafkaClient.connect(broker.kafka);
@@ -126,7 +126,7 @@ Deno.test("consumer groups work through the Kafka listener", async (test) => {
 const MAX_RESERVE_BYTES = 2 ** 40;
 const { bavail, bsize } = statfsSync(tmpdir());
 
-Deno.test("groups join and commit while a full disk refuses records", {
+Deno.test("Kafka groups can join and commit offsets while the disk is full", {
   // Skip if there is more free space than the largest disk reserve, which must exceed it.
   ignore: bavail * bsize > MAX_RESERVE_BYTES,
 }, async () => {

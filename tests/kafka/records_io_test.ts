@@ -56,7 +56,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals(await create("synced", asking("1")), ErrorCode.NONE);
   });
 
-  await test.step("a Kafka record can be run as a job, and a job can be fetched", async () => {
+  await test.step("a Kafka record runs as a job, and Kafka clients can read a job", async () => {
     await create("work");
     await kafka.produce("work", batchOf(['{"to":"ada"}']));
     const queue = felix.queue("work");
@@ -104,7 +104,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals(all, values);
   });
 
-  await test.step("a prefetched page is served only if it matches the next fetch", async () => {
+  await test.step("read-ahead never gives a Kafka fetch wrong or trimmed records", async () => {
     await create("ahead");
     const values = Array.from({ length: 5000 }, (_, at) => `${at}`.padEnd(300));
     await kafka.produce("ahead", batchOf(values));
@@ -135,7 +135,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals((await fetched).values, ["late"]);
   });
 
-  await test.step("the Kafka end offset excludes a trim marker at the end of the log", async () => {
+  await test.step("Kafka's end offset ignores the log entry that a final trim wrote", async () => {
     await create("trimmed");
     await kafka.produce("trimmed", batchOf(["a", "b", "c"]));
     await felix.stream("trimmed").trim(1n, { expectedOffset: 3n });
@@ -162,7 +162,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     await poll(async () => (await kafka.offsetAt("unacked")).offset === 2000);
   });
 
-  await test.step("bad batches and unsupported features fail at once", async () => {
+  await test.step("bad batches and transactions get the matching Kafka error codes", async () => {
     const corrupt = batchOf(["a"]);
     corrupt[corrupt.length - 2]! ^= 1;
     const codeOf = async (...args: Parameters<KafkaClient["produce"]>) =>
@@ -194,7 +194,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     }
   });
 
-  await test.step("a config named many times in one request is described once", async () => {
+  await test.step("DescribeConfigs answers once for a resource named many times", async () => {
     const names = [...Array(50_000).fill("1"), "", "7"];
     const resources = names.map((resourceName) => ({ resourceType: 4, resourceName }));
     const { results } = await kafka.ask("DescribeConfigs", { resources });

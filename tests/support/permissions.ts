@@ -10,7 +10,7 @@ export function testWithPermissions(
   name: string,
   fn: (context: Deno.TestContext) => void | Promise<void>,
 ): void {
-  // The slow tier runs the test with permissions.
+  // Skip the test in a run without Deno permissions; the slow tier runs it with them.
   Deno.test({ name, ignore: IN_MEMORY, fn });
 }
 

@@ -8,7 +8,7 @@ Deno.test("poll returns the first result that is not null or false", async () =>
   assertEquals(await poll(() => values.shift(), { everyMs: 1 }), 0);
 });
 
-Deno.test("poll retries after a throw and reports it on timeout", async () => {
+Deno.test("the poll helper retries a check that throws; a timeout quotes the error", async () => {
   let asked = 0;
   const ask = (): never => {
     asked++;

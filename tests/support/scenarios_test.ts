@@ -22,7 +22,7 @@ Deno.test("a scenario id counts in a test name, but not in a comment or elsewher
   ]);
 });
 
-Deno.test("missing, duplicate, unknown and unexplained scenarios are reported", () => {
+Deno.test("the coverage check reports untested, unknown and wrongly listed scenarios", () => {
   const tested = new Set(allScenarios().filter((id) => id !== "ST7" && id !== "CA32"));
   assertEquals(checkScenarios(tested, { CA32: "", ST1: "why", XX1: "why" }), [
     "ST7: neither tested by number nor listed as not built",

@@ -237,7 +237,7 @@ export class DevBroker implements AsyncDisposable {
 
   /** Makes the broker reload its catalog, with the current contents of the extra catalog file. */
   async reloadCatalog(): Promise<void> {
-    // The launcher rewrites the catalog itself before it forwards the signal.
+    // Write the catalog only if there is no launcher, which would do so before forwarding SIGHUP.
     const { launcher, durable } = this.#options;
     if (!launcher) await writeCatalog(this.state, this.#catalogFile(), !durable);
     this.signal("SIGHUP");

@@ -118,7 +118,7 @@ Deno.test("an entry point only re-exports", () => {
   ]);
 });
 
-Deno.test("pure code uses no clock, randomness or I/O", () => {
+Deno.test("the lint rule rejects clocks, randomness and I/O in pure folders", () => {
   assertEquals(check(lint, "wire/a.ts", "// Not Date.now() in a comment.\nDate.now();"), [
     "wire/a.ts:2: Date.now: pass in time, randomness and I/O as arguments",
   ]);
@@ -140,7 +140,7 @@ Deno.test("every public symbol of this repository has docs", async () => {
   assertEquals(checkPublicDocs(await repositoryFiles()), []);
 });
 
-Deno.test("a deno-lint-ignore comment does not exempt a file from the plugin", async () => {
+Deno.test("the house lint rules also hold in files with a deno-lint-ignore comment", async () => {
   const files = (await repositoryFiles())
     .filter(({ path, text }) => /\.tsx?$/.test(path) && text.includes("deno-lint-ignore"));
   assertEquals(files.flatMap(lint), []);

@@ -21,7 +21,7 @@ export const SLOW_FOLDERS: readonly string[] = [
 /** These tests use in-memory brokers without permissions, and real processes with permissions. */
 export const CONFORMANCE = "tests/conformance/";
 
-/** Whether a file is slow by its own name, whatever its folder. */
+/** Whether a test file's name marks it as slow, whatever its folder. */
 export function hasSlowName(path: string): boolean {
   return path.endsWith("_slow_test.ts") || path.endsWith("_slow_io_test.ts");
 }

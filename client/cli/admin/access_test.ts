@@ -34,7 +34,7 @@ async function options(
 
 Deno.test("admin commands default to the control plane in the current directory", async () => {
   const local = ["http://127.0.0.1:1", "http://[::1]:2"];
-  // The token in the environment is meant for brokers, so it is not used here.
+  // Admin commands ignore `FELIX_AUTH_TOKEN`, which is a token for brokers.
   const environment = { FELIX_AUTH_TOKEN: "broker", FELIX_AUTH_TENANT: "t2" };
   assertEquals(await options({}, environment), { url: local, token: "from a file", tenant: "t2" });
   assertEquals((await options({ token: "mine" }, {})).token, "mine");
@@ -47,7 +47,7 @@ Deno.test("admin commands default to the control plane in the current directory"
   ]);
 });
 
-Deno.test("a control plane file with a remote host is used only if passed by flag", async () => {
+Deno.test("a control plane file that names a remote host is used only if a flag asks", async () => {
   const files = { [CONTROL_PLANE_FILE]: LOCAL.replace("127.0.0.1", "127.example"), bad: "{}" };
   await assertRejects(() => options({}, {}, files), InvalidArgumentError, "no control plane");
   const { url } = await options({ "controlplane-file": CONTROL_PLANE_FILE }, {}, files);

@@ -34,7 +34,7 @@ export async function currentCluster(
   cluster: Cluster,
 ): Promise<{ readonly cluster: Cluster; readonly lastId: number }> {
   const { clusterId, removed } = await admin.members.group().catch((error) => {
-    // An older control plane has no such route and cannot have removed members.
+    // Treat a 404 as "no removed members": an older control plane can neither list nor remove them.
     if (!(error instanceof AdminError) || error.status !== 404) throw error;
     return { clusterId: null, removed: [] as readonly number[] };
   });

@@ -186,7 +186,7 @@ async function init(call: Call): Promise<void> {
   }
   const ports = withKafka(call, portsOf(call));
   checkWorkerPorts(ports, machines);
-  // Refuses a bad --days before anything is written.
+  // Called only to validate `--days`, before any file is written.
   certificateEnd(call);
   for (const name of ["admin", ...machines.map(nodeName)]) {
     if (await call.textOf(join(out, name, "cluster.json")) === null) continue;
@@ -268,7 +268,7 @@ async function add(call: Call): Promise<void> {
   const { flags } = call;
   const isOnlyKafka = !flags.has("hosts") && (flags.has("kafka") || flags.has("kafka-port"));
   const places = isOnlyKafka ? [] : placesOf(call);
-  // Refuses a bad --days before a secret is rotated.
+  // Called only to validate `--days`, before a secret is rotated.
   certificateEnd(call);
   const directory = await openAdminDirectory(call);
   const { parent } = directory;

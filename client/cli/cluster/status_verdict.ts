@@ -88,7 +88,7 @@ function warning(code: string, problem: string, advice: string): Finding {
   return { code, severity: "warning", problem, advice };
 }
 
-/** Findings from querying each member directly. */
+/** Problems found by querying each control plane member directly, such as a missing leader. */
 function* ownFindings({ machines, shards }: ClusterState): Generator<Finding> {
   if (shards === null || !machines.some(({ member }) => /^(leader|follower)$/.test(`${member}`))) {
     yield {

@@ -76,7 +76,7 @@ function completionScript(shell: string, commands: readonly Command[]): string {
   }
 }
 
-/** The command that prints scripts for `commands` and itself. */
+/** Builds `felix completions`, which prints a shell completion script for `commands` and itself. */
 export function completionsCommand(commands: readonly Command[]): Command {
   const command: Command = {
     name: "completions",

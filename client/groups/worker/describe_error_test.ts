@@ -5,7 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
 import { describeError } from "./describe_error.ts";
 
-Deno.test("a long error keeps its causes", () => {
+Deno.test("a long error is truncated, but its chain of causes is still described", () => {
   const cause = new AggregateError([new Error("ECONNREFUSED")], "no address");
   const { reason, detail } = describeError(new TypeError("x".repeat(9000), { cause }));
   assert(reason.startsWith("TypeError: xxx") && detail.length <= JOB_LIMITS.errorLength);

@@ -23,7 +23,7 @@ export interface ReportedPosition {
 interface SeenShard {
   /** The group's position in this shard as a broker reported it; `null` until one has. */
   position: Offset | null;
-  /** The broker that reported `position`. */
+  /** The broker that reported the group's position in this shard. */
   broker: string;
   /** Highest offset that the worker has received from this shard. */
   newest: Offset;
@@ -105,8 +105,8 @@ export class RemovalWatch {
 }
 
 /**
- * Whether a record suggests that the group restarted: it was already finished, or its first
- * delivery comes after newer records.
+ * Whether a claimed record suggests that its group was deleted and restarted from the beginning:
+ * the record was already finished, or its first delivery comes after newer records.
  */
 function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
   const { offset, attempts, isLimited } = claim;

@@ -32,12 +32,12 @@ Deno.test("a group counts as deleted if the same broker stops reporting its posi
   assertEquals(error.code, "group_removed");
 });
 
-Deno.test("a group is not seen as deleted if only another broker has no position", async () => {
+Deno.test("a group is not taken for deleted just because another broker lacks it", async () => {
   const polled = await watching({ position: null, broker: "b2" });
   assertEquals(await polled(), 2);
 });
 
-Deno.test("a rewound group does not count as deleted", async () => {
+Deno.test("a worker does not mistake a seek to an earlier offset for group deletion", async () => {
   const polled = await watching({ position: 0n, broker: "b1" });
   assertEquals(await polled(), 2);
 });

@@ -82,7 +82,7 @@ export class WorkerJob {
     return this.claim.token !== undefined;
   }
 
-  /** Whether too little of the claim is left to start the handler. */
+  /** Whether the claim expires too soon for the handler to be worth starting. */
   isStale(nowMs: number): boolean {
     return this.claim.lapsesMs - nowMs < this.#lifeMs * WORTH_BEGINNING;
   }

@@ -113,7 +113,7 @@ export class WorkerPlan {
     this.#meanMs += MEAN_WEIGHT * (tookMs - this.#meanMs);
   }
 
-  /** Resets the adaptive prefetch; call it when a record is released for lack of a handler. */
+  /** Resets the adaptive prefetch to 0; call it when a prefetched record is released unstarted. */
   overestimated(): void {
     this.#streak = 0;
   }
@@ -132,8 +132,8 @@ export class WorkerPlan {
       if (plan.busy) busy++;
     }
     const capacity = this.#concurrency + prefetch - held;
-    // Polling after every record would cost a round trip each, so let free capacity accumulate
-    // while the handlers still have work.
+    // Delay the next poll while over half of the prefetch limit still awaits a handler: polling
+    // after every record would cost a round trip each.
     const mayGather = held - Math.max(this.running, this.#concurrency) > prefetch / 2;
     if (due === 0 || capacity <= 0 || mayGather) return NO_POLLS;
     const orders: PollOrder[] = [];
@@ -176,7 +176,7 @@ export class WorkerPlan {
     plan.failures++;
   }
 
-  /** Records the late response to an overdue poll; its records may exceed the capacity. */
+  /** Counts the records that an overdue poll returned late, even beyond the worker's capacity. */
   arrivedLate(shard: number, records: number): void {
     this.#shards.get(shard)!.held += records;
   }

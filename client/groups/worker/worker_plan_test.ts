@@ -48,7 +48,7 @@ Deno.test("a worker prefetches records for fast handlers, but not for slow ones"
   assert(askedAfter(200) <= 2, `${askedAfter(200)} records ahead of slow handlers`);
 });
 
-Deno.test("prefetch grows at any broker latency, and resets if it proves too large", () => {
+Deno.test("prefetch doubles with each poll, and restarts after a record waited too long", () => {
   const plan = new WorkerPlan(1, null, [0]);
   const round = (nowMs: number): number => {
     const [{ maxRecords }] = plan.polls(nowMs) as [PollOrder];

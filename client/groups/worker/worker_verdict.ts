@@ -36,7 +36,7 @@ export function redeliveryDelayMs(retry: ResolvedRetry, attempts: number, random
   return backoffDelayMs(policy, Math.max(attempts - 1, 0), random);
 }
 
-/** Whether a handler's result is a verdict: in JavaScript it can be anything. */
+/** Whether a handler's return value is a valid `Verdict`; in JavaScript it can be anything. */
 export function isVerdict(result: unknown): result is Verdict {
   return result === "ack" || result === "nack" || result === "deadLetter" ||
     Boolean((result as { nack?: unknown } | null | undefined)?.nack);

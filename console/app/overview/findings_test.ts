@@ -20,7 +20,7 @@ function activityWith(lags: readonly number[]): Activity {
   return activity;
 }
 
-Deno.test("a group rate needs two samples, and is never negative", () => {
+Deno.test("a group's consumption rate needs two samples, and is never negative", () => {
   const rates = (lags: number[]) => Object.values(activityWith(lags).totals());
   assertEquals(rates([5]), [null, 5]);
   assertEquals(rates([5, 15]), [5, 15]);

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { GroupRates } from "./rates.ts";
 
-Deno.test("a group's rates need two samples, and are never negative", () => {
+Deno.test("a group's per-second rates need two samples, and are never negative", () => {
   const rates = new GroupRates();
   const sample = (finished: number, lag: number, atMs: number) => {
     const group = { stream: "mail", group: "workers", inFlight: 0, deadLetters: 0 };

@@ -14,7 +14,7 @@ Deno.test("every compared workload refers to an existing benchmark row", () => {
   assertEquals(unknown, []);
 });
 
-Deno.test("the chart draws wins and losses to one scale, and no bar without a competitor", () => {
+Deno.test("the benchmark chart draws 2x and 0.5x equally long, and omits missing ratios", () => {
   const comparisons = [2, 0.5, null].map((ratio) => {
     return { ...PAIRINGS[0]!, tcp: 12_345, quic: 999, theirs: ratio && 12_345 / ratio, ratio };
   });

@@ -47,7 +47,7 @@ async function memory(cluster: ReplicatedCluster): Promise<string> {
   return `${sizes.map((size) => Math.round(Number(size) / 1024)).join(", ")} MiB`;
 }
 
-/** Exports a member's whole state, which is as large and as slow to build as a snapshot. */
+/** Times the export of a Raft member's whole state, which costs as much as building a snapshot. */
 async function exported(cluster: ReplicatedCluster): Promise<string> {
   const directory = cluster.controlPlane.state;
   const { members, peerToken } = JSON.parse(await Deno.readTextFile(`${directory}/members.json`));

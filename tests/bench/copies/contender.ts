@@ -6,7 +6,7 @@ import type { ChildOptions } from "../child.ts";
 
 export interface Contender {
   readonly name: string;
-  /** Describes which data is on which disks when a publish is acknowledged. */
+  /** For the report: which replicas have written or fsynced a publish when it is acknowledged. */
   readonly durability: string;
   /** The load generator: a module path, or another program that accepts the same commands. */
   readonly load: string | ChildOptions;

@@ -16,7 +16,7 @@ const followers: BareLink[] = [];
 /** Number of logs with jobs that are not fsynced yet. */
 let busyLogs = 0;
 
-/** One queue's log, written by a single client or leader. Positions are counted in jobs. */
+/** One queue's log file on this baseline server; its positions count jobs, not bytes. */
 class Log {
   readonly #file: number;
   #unwritten: Uint8Array[] = [];

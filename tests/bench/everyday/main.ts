@@ -63,7 +63,7 @@ const DATA = { text: "x".repeat(230) };
 const VALUE = "x".repeat(256);
 const CONCURRENCY = 64;
 const nothing = () => Promise.resolve();
-/** Queue names include the row's kind, so that workers see no backlog from `add` rows. */
+/** Names a workload's queues after its kind, so that workers get no backlog left by `add` runs. */
 const queueNames = ({ kind, queues }: Row) =>
   Array.from({ length: queues }, (_, at) => `${kind}${at}`);
 

@@ -1,4 +1,4 @@
-// Responses of the minimal ("least") broker: the smallest that the published Python client accepts,
+// Responses of the minimal baseline broker: the smallest that the published Python client accepts,
 // chosen from a few bytes of each frame. It validates and stores nothing, so a run against it
 // measures only the QUIC engine and the client.
 

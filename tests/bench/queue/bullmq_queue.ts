@@ -1,5 +1,6 @@
-// BullMQ under load: one worker with the given concurrency, bulks through `addBulk`. A job counts
-// as acknowledged at the worker's `completed` event, which follows Redis moving the job.
+// The BullMQ load: one worker with the given concurrency, and batches added through `addBulk`. A
+// job counts as acknowledged at the worker's `completed` event, which fires after Redis has marked
+// it done.
 
 import { Queue, Worker } from "bullmq";
 import type { Target } from "../cell.ts";

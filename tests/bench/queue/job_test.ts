@@ -9,7 +9,7 @@ Deno.test("a job has the same size whatever its number", () => {
   }
 });
 
-Deno.test("the bulk-add batches contain every job once, in order", () => {
+Deno.test("the benchmark's batches of jobs contain every job once, in order", () => {
   const made = [...bulks(7, BULK + 1)];
   assertEquals(made.map(({ length }) => length), [BULK, 1]);
   assertEquals(made.flat().map(({ number }) => number - 7), [...Array(BULK + 1).keys()]);

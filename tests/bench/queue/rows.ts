@@ -8,7 +8,7 @@ import type { QueueMeasure } from "./task.ts";
 export interface QueueRow {
   readonly name: string;
   readonly kind: QueueMeasure["kind"];
-  /** Concurrent consumers; 0 if the row has none. */
+  /** Concurrent consumers; 0 if the workload has none. */
   readonly consumers: number;
 }
 

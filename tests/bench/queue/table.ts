@@ -1,6 +1,6 @@
-// The queue benchmark's table. It has two ratio columns: Felix's built-in worker, and Felix's
-// single-job polls (pipelined with the ack, if measured). Both use the Felix run that has the same
-// durability level as the line.
+// The queue benchmark's table. Two columns give Felix's figure divided by that line's: one for
+// Felix's built-in worker, and one for polls of a single job (pipelined with the ack, if measured).
+// Both use the Felix run that has the same durability level as the line.
 
 import { formatMs, formatRate } from "../report.ts";
 import { table } from "../runner.ts";
@@ -23,7 +23,7 @@ function ratio(ours: QueueResult | undefined, result: QueueResult): string {
   return one === null || other === null ? "-" : `${(one / other).toFixed(2)}x`;
 }
 
-/** Formats the lines of one row. Felix's results are named `felix, HOW (...)`. */
+/** Formats one workload's results, a line per system. Felix's are named `felix, HOW (...)`. */
 export function queueTableRow(results: readonly QueueResult[]): string {
   const ours = (how: string, synced: QueueResult["synced"]): QueueResult | undefined =>
     results.find((each) => each.queue.startsWith(`felix, ${how} `) && each.synced === synced);

@@ -8,7 +8,7 @@ export const RawMode = {
   echo: 1,
   /** The server opens `count` one-way streams to the client, and relays publishes on them. */
   subscribe: 2,
-  /** The server relays all bytes to the subscribers, and sends `answerBytes` per `requestBytes`. */
+  /** Relays all bytes to the subscribers, and acks each `requestBytes` with `answerBytes`. */
   publish: 3,
   /** The server sends `count` frames of `requestBytes` each, then ends the stream. */
   send: 4,

@@ -18,7 +18,7 @@ interface Change {
   readonly address: string;
   readonly generation: number;
   readonly assignedMs: number;
-  /** When the change was first observed. */
+  /** When the test first observed the leader change. */
   readonly seenMs: number;
 }
 

@@ -80,7 +80,7 @@ export interface Strike {
   readonly fault: FaultName;
   /** The affected broker, if any. */
   readonly target: string | null;
-  /** The streams and caches that the target led when the fault began. */
+  /** The streams and caches that the faulted broker led when the fault began. */
   readonly led: readonly string[];
   readonly beganMs: number;
   readonly healedMs: number;

@@ -59,7 +59,7 @@ async function send(way: Way, publishes: readonly Publish[]) {
   return await Array.fromAsync(publishes, async () => readAck(await stream.frame()));
 }
 
-/** Publishes a sentinel and returns the shard's payloads from `offset` up to it. */
+/** Publishes an end marker, and returns the shard's payloads from `offset` up to that marker. */
 async function read(cluster: ReplicatedCluster, offset: number, key?: string) {
   const shard = key === undefined ? 0 : shardForKey(utf8(key), SHARDS);
   const owner = await ownerIn(cluster, shard);
@@ -148,7 +148,7 @@ async function restart({ cluster, broker }: Way): Promise<void> {
   await cluster.settled();
 }
 
-Deno.test("a cluster of one broker behaves as specified", async (test) => {
+Deno.test("a cluster of one broker passes the same checks as a cluster of three", async (test) => {
   await using cluster = await ReplicatedCluster.start({ ids: ["b0"], settings: SETTINGS });
   await cluster.createStream("orders", SHARDS);
   const owner = await ownerIn(cluster);
@@ -184,7 +184,7 @@ Deno.test("a cluster of three brokers behaves like a single broker", async (test
     await cluster.heal();
     await cluster.settled();
   });
-  await test.step("a leadership handover that times out loses no record [SD2]", async () => {
+  await test.step("a leader that cannot hand over at shutdown loses no record [SD2]", async () => {
     const owner = await ownerIn(cluster);
     await arrives(owner, NUMBERS.map(utf8), async () => {
       owner.broker.cutOffFromControlPlane();

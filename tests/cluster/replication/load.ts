@@ -21,8 +21,8 @@ const TIMEOUT_MS = 180_000;
 const BATCH = 3;
 const GROUP = "load";
 /**
- * The group settings to record for the history checker. Every record must be handled, so none is
- * dead-lettered.
+ * The consumer group's settings as given to the history checker: it must expect every record to be
+ * handled, and none to be dead-lettered.
  */
 const WORKED = {
   group: GROUP,

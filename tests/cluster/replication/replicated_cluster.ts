@@ -80,7 +80,7 @@ export interface ClusterOrigin {
   readonly canBeSlow?: boolean;
   /** Whether the control plane has three members, so that one may be down. */
   readonly hasControlGroup?: boolean;
-  /** If set, servers and clients use their default timing, and `ask` retries across an election. */
+  /** If set, servers and clients use default timeouts, and API calls retry during an election. */
   readonly hasDefaults?: boolean;
   /** A checkout of the release to start with; restarted processes run this checkout. */
   readonly root?: string;

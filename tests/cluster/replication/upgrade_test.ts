@@ -139,7 +139,7 @@ Deno.test("a 0.1.0 cluster adds and removes replicas under load", async () => {
   }
 });
 
-Deno.test("a 0.1.0 cluster writes newer record formats only once enabled", async () => {
+Deno.test("a 0.1.0 cluster refuses trims, commits and headers until they are enabled", async () => {
   await using cluster = await startStored();
   const leader = await cluster.leaderOf("orders");
   const reasons = async () => {

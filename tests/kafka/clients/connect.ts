@@ -69,8 +69,8 @@ export async function checkConnect(world: World, programs: ConnectPrograms): Pro
   await expectChanges("3 c salt");
   await world.restart(leader);
 
-  // Restart the worker right after a failover. At startup it reads its topics up to their end
-  // offsets, where the failover leaves an offset without a record.
+  // Restart the Connect worker right after a failover. At startup it reads its topics up to their
+  // end offsets, and must not hang on the last offset, which after a failover holds no record.
   await worker.stop();
   await world.machines.kill(await world.leaderOf("connect-configs", 0));
   await sql("delete from orders where id = 2");

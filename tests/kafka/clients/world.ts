@@ -86,7 +86,7 @@ export class World {
     return (await Deno.readTextFile(`${this.machines.folder}/${name}`)).trimEnd().split("\n");
   }
 
-  /** The server that leads a partition. */
+  /** The number of the machine that leads a partition. */
   leaderOf(topic: string, partition: number): Promise<number> {
     return until(`a leader of ${topic}/${partition}`, async () => {
       const shards = await this.felix(`shard list ${topic} --json`);

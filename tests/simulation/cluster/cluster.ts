@@ -22,7 +22,7 @@ export const SCRATCH = "scratch";
 /** The stream with several shards, retention and trims. */
 export const SHARDED = "sharded";
 export const SHARDS = 2;
-/** The queue for delayed jobs, ids and schedules; `LIMITED` is for limits and retention. */
+/** The queue that tests delayed jobs, ids and schedules; `LIMITED` tests limits and retention. */
 export const TIMED = "timed";
 export const LIMITED = "limited";
 /** The queue whose workers crash, stop and stall. */

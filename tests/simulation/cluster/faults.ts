@@ -12,7 +12,7 @@ export interface Scene {
   readonly cluster: SimulatedCluster;
   readonly target: SimulatedBroker;
   readonly random: Random;
-  /** An earlier snapshot of the target's disk. */
+  /** An earlier copy of the faulted broker's disk, for faults that restore old data. */
   readonly backup: SimulatedDisk;
   /** Adds a detail to the timeline. */
   readonly note: (text: string) => void;
@@ -295,9 +295,9 @@ async function beginMove({ cluster, random, note }: Scene): Promise<string[]> {
 }
 
 /**
- * Injects three faults: one follower lags, the target follower loses the records that it
- * acknowledged meanwhile, and the leader dies. The two followers may form a majority, but must wait
- * for a replica that has the records.
+ * Injects three faults: one follower lags, the other loses the records that it acknowledged
+ * meanwhile, and the leader dies. The two followers may form a majority, but must wait for a
+ * replica that has the records.
  */
 async function lagLossCrash(scene: Scene): Promise<Heal> {
   const { cluster, target, random, backup, note } = scene;

@@ -22,7 +22,7 @@ export interface Profile {
   readonly compactBytes: number;
   /** How long a broker or its volume may be missing before its replicas are replaced. */
   readonly restoreAfterMs: number;
-  /** The brokers' default visibility timeout. */
+  /** The brokers' default duration of a claim (its visibility timeout). */
   readonly claimMs: number;
   /** Lifetime of the clients' tokens. */
   readonly tokenSeconds: number;

@@ -17,7 +17,7 @@ interface Operation {
   readonly sealed: Uint8Array;
   readonly begun: number;
   readonly untilMs: number;
-  /** Id of the attempt in flight. */
+  /** Id of the operation's current attempt, by which its response is recognized. */
   ticket: number;
 }
 

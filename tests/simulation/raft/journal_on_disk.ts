@@ -69,7 +69,7 @@ export class JournalOnDisk {
   }
 }
 
-/** Whether the restored journal matches the model. */
+/** Whether the state recovered from the real journal equals that of the in-memory model. */
 function holds(volume: Volume, restored: Restored): boolean {
   const model = volume.restored();
   return model.term === restored.term && model.vote === restored.vote &&

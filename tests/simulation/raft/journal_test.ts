@@ -108,7 +108,7 @@ Deno.test("journal: recovers from repeated crashes in a long history", async () 
   }
 });
 
-Deno.test("raft bug 08: truncating a conflict survives a crash at every byte", async () => {
+Deno.test("raft bug 08: a journal write cut off at any byte recovers a valid state", async () => {
   for (let seed = 1; seed <= (everyWay ? 40 : 10); seed++) {
     const disk = new SimulatedDisk();
     const journal = await openJournal(disk, 1_000_000);

@@ -151,7 +151,8 @@ export class Witness {
     const { configuration } = replica!.core.state.log;
     const holders = configuration.voters.filter((voter) => {
       const volume = this.members.get(voter.id)!.volume;
-      // A member that has lost its volume counts as having the entry: it may have stored it before.
+      // Count a member that lost its volume as holding the entry: it may have acked it before the
+      // loss.
       return volume.voteWithheld || index <= volume.before.index || volume.termAt(index) === term;
     });
     if (holders.length * 2 <= configuration.voters.length) {

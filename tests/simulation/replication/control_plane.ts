@@ -63,7 +63,7 @@ export class ControlPlane {
     return [...this.#machine.state.assignments.values()][0] ?? null;
   }
 
-  /** Whether the leader has reported that a majority holds its log up to its generation's start. */
+  /** Whether the leader reported that a majority has its log up to where its generation began. */
   get isSettled(): boolean {
     const [report] = this.#machine.state.reports.values();
     const generation = this.assignment?.generation;

@@ -29,7 +29,7 @@ export interface Profile {
   /** Number of brokers; `copies` is the replication factor. */
   readonly brokers: number;
   readonly copies: number;
-  /** The initial replication factor, if it is not `copies`; it is then changed under load. */
+  /** The replication factor to start with; the run changes it to `copies` under load. */
   readonly firstCopies?: number;
   /** Size limit for retention; 0 disables it. */
   readonly retentionBytes: number;

@@ -75,7 +75,7 @@ export class SimulatedBroker {
     return this.#process !== null;
   }
 
-  /** The broker's leader state for the shard; `null` if it is not the leader. */
+  /** The broker's replication state as the shard's leader; `null` if it is not the leader. */
   get leader(): Leader | null {
     return this.#process?.driver?.replicaOf(KEY)?.leader ?? null;
   }

@@ -284,7 +284,7 @@ export class World implements Surroundings {
     if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
   }
 
-  /** Checks that each replica has the leader's last trim and commit, and all untrimmed records. */
+  /** Checks that each replica has the leader's last trim, last atomic commit and untrimmed log. */
   #checkLandmarks(ids: readonly string[]): void {
     const { trim, commit } = this.brokers.get(ids[0]!)!.log!.landmarks;
     const floor = trim?.before ?? 0;

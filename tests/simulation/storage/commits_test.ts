@@ -103,7 +103,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-Deno.test("the commit and trim cache file avoids a scan, and is rebuilt if damaged", async () => {
+Deno.test("the file that locates commits and trims saves a scan, and can be rebuilt", async () => {
   const disk = new SimulatedDisk();
   await run(disk, [plain, plain, trim, commit, ...Array(20).fill(plain), roll]);
   const store = await openStore(disk.afterCrash(LOST));
@@ -119,7 +119,7 @@ Deno.test("the commit and trim cache file avoids a scan, and is rebuilt if damag
   }
 });
 
-Deno.test("a trim frees its segments only once it is committed", async () => {
+Deno.test("a trim deletes segments only after its own record is committed", async () => {
   const log = await openLog(new SimulatedDisk());
   await log.generations.hold(true);
   for (const step of [plain, plain, roll, plain, trim, plain, roll, plain, trim]) await step(log);
@@ -131,7 +131,7 @@ Deno.test("a trim frees its segments only once it is committed", async () => {
   assertEquals([await baseAt(3), await baseAt(6), await baseAt(7)], [0, 2, 5]);
 });
 
-Deno.test("commit state is read as of a given offset, and is removed by retention", async () => {
+Deno.test("atomically committed state is read as of an offset, until it is trimmed", async () => {
   const log = await openLog(new SimulatedDisk());
   for (const step of [commit, commit, roll]) await step(log);
   const state = new CommitState(log);

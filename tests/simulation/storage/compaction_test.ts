@@ -168,7 +168,7 @@ async function checkRecovered(disk: SimulatedDisk, lived: World): Promise<void> 
       const sum = world.counters.get(key) ?? 0n;
       assert(sent.indexOf(sum, acked) >= 0, `${key} is ${sum}, sent ${sent}, acked ${acked}`);
     }
-    // Check again after the compaction that starts on opening.
+    // Opening may start a compaction: wait for it to finish, then check again.
     await world.quiet();
   }
   await world.put("after", "v");
@@ -190,7 +190,8 @@ Deno.test("CA11: a cache and its counters survive a crash anywhere in compaction
   assert(compactions >= 4, `${compactions} compactions`);
   const { operations, states } = await everyCrash({
     live: run,
-    // The recovery that is crashed again includes the compaction that starts on opening.
+    // Recovery also runs the compaction that starts on opening, so that is crashed at every step
+    // too.
     recover: checkRecovered,
     check: checkRecovered,
   });

@@ -162,7 +162,7 @@ Deno.test("garbage after the recorded end of the fsynced bytes is truncated", as
   }
 });
 
-Deno.test("a missing middle segment is refused; a missing first one counts as a trim", async () => {
+Deno.test("a log missing a middle segment fails to open; missing its first, it opens", async () => {
   const written = await write(300);
   const segments = written.disk.paths().filter((path) => path.endsWith(".log"));
   assert(segments.length >= 4);

@@ -17,7 +17,7 @@ async function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}) {
   return { store, log: await store.openLog("streams", KEY) };
 }
 
-Deno.test("a failed flush stops appends and hides unsynced records [CD4]", async () => {
+Deno.test("a failed fsync stops appends, and unsynced records cannot be read [CD4]", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("kept")]);
@@ -157,7 +157,7 @@ Deno.test("only one process can lock a data directory; the error names the holde
   await (await open(disk)).store.close();
 });
 
-Deno.test("a second store shares a process's directory lock without releasing it", async () => {
+Deno.test("a process's second store can open and close without freeing its disk lock", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("a")]);
@@ -185,7 +185,7 @@ Deno.test("concurrent opens share one log; a closed log can be reopened", async 
   await assertRejects(() => store.openLog("streams", KEY), StorageError, "closed");
 });
 
-Deno.test("the store's retention pass applies each log's own policy", async () => {
+Deno.test("a log store enforces the retention limit that is set for a single log", async () => {
   const { store, log } = await open(new SimulatedDisk(), { segmentBytes: 100 });
   for (let at = 0; at < 6; at++) await log.append([record("x".repeat(50))]);
   await store.retain();

@@ -217,7 +217,7 @@ Deno.test("a damaged generation history is ignored, and does not affect reads", 
   }
 });
 
-Deno.test("a damaged `replica` file fails every open, and is left unchanged", async () => {
+Deno.test("a log whose accepted-generation file is damaged never opens or changes", async () => {
   const { disk, path } = await closedLog();
   const good = disk.bytes(path("replica"));
   const damaged = Array.from(good, (byte, at) => good.with(at, byte ^ 0x15));
@@ -249,7 +249,7 @@ Deno.test("a log that lacks committed records fails to open", async () => {
   assert(error.code === "corruption" && error.message.includes("committed"), error.message);
 });
 
-Deno.test("re-recording a known generation does not wait for a commit offset save", async () => {
+Deno.test("recording an already known generation does not wait for a pending fsync", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.label(0, [{ generation: 1, start: 0 }]);
@@ -260,15 +260,15 @@ Deno.test("re-recording a known generation does not wait for a commit offset sav
   await log.generations.label(2, [{ generation: 1, start: 0 }]);
 
   const next = log.generations.label(2, [{ generation: 2, start: 2 }]);
-  // This call cancels generation 2, whose save is still queued. It must not resolve before the save
-  // that is in progress.
+  // This call removes generation 2 from the history before it has been saved. It must not resolve
+  // before the save that is already in progress.
   const replacing = log.generations.label(2, [{ generation: 1, start: 0 }]);
   resolve();
   await Promise.all([saving, next, replacing]);
   assertEquals(log.generations.history, [{ generation: 1, start: 0 }]);
 });
 
-Deno.test("the commit offset is monotonic, at most the tail, and never truncated", async () => {
+Deno.test("the commit offset only rises, stops at the tail, and limits truncation", async () => {
   const log = await openLog(new SimulatedDisk());
   await append(8)(log, nothing());
   await log.generations.advance(100);
@@ -282,7 +282,8 @@ Deno.test("the commit offset is monotonic, at most the tail, and never truncated
   }
   await log.truncate(8);
   assertEquals(log.tail, 8);
-  // A reset past the commit offset is allowed: it implies that the earlier records were trimmed.
+  // Emptying the log to restart above the commit offset is allowed: the earlier records count as
+  // trimmed.
   await log.reset(50);
   assertEquals([log.base, log.tail, log.generations.commit], [50, 50, 8]);
 });
@@ -315,7 +316,7 @@ Deno.test("a generation start that fails on a full disk is not in the history", 
   }
 });
 
-Deno.test("a generation's start is undone wherever a full disk cuts its write short", async () => {
+Deno.test("a generation's start record that a full disk cuts short is rolled back", async () => {
   let refused = 0;
   for (let freeBytes = 0; freeBytes < 200; freeBytes++) {
     const disk = new SimulatedDisk();
@@ -369,7 +370,7 @@ Deno.test("the commit offset is saved periodically, never ahead of the log", asy
   }
 });
 
-Deno.test("one leader is accepted per generation, also after a restart", async () => {
+Deno.test("a replica accepts only one leader per generation, also after a restart", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await log.generations.accept(3, "broker-a");
@@ -390,7 +391,7 @@ Deno.test("one leader is accepted per generation, also after a restart", async (
   }
 });
 
-Deno.test("a replicated record keeps the leader's timestamp and producer tag", async () => {
+Deno.test("a replicated record keeps the leader's timestamp and producer sequence", async () => {
   const log = await openLog(new SimulatedDisk());
   const tag = { producerId: 7n, sequence: 1n, length: 2 };
   const payload = new Uint8Array(3);

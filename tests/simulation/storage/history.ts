@@ -10,7 +10,7 @@ export class History {
   #histories: { start: number; payloads: string[] }[] = [{ start: 0, payloads: [] }];
   /** Records below this offset are acknowledged; they are in the newest version of the log. */
   acknowledged = 0;
-  /** The highest offset that the log's head may have been trimmed to. */
+  /** The highest offset below which a trim may have removed the log's records. */
   trimmed = 0;
 
   get #newest() {
@@ -32,7 +32,7 @@ export class History {
     this.acknowledged = Math.max(this.acknowledged, next);
   }
 
-  /** Records an upcoming truncation at `offset`; with `start`, the log will then begin there. */
+  /** Notes in the model that the log is about to be truncated at `offset`, or reset to `start`. */
   cut(offset: number, start = this.#newest.start): void {
     const { start: was, payloads } = this.#newest;
     const retained = start === was ? payloads.slice(0, Math.max(0, offset - was)) : [];

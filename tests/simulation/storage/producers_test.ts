@@ -18,7 +18,7 @@ const { openLog, openStore } = logsOf(250);
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-/** The first `held` records of batch `sequence` of a producer, which has `length` records. */
+/** Builds a producer's batch of `length` records, or only its first `held` if it is incomplete. */
 function batch(producer: number, sequence: number, length: number, held = length): NewRecord[] {
   const tag = { producerId: BigInt(producer), sequence: BigInt(sequence), length };
   return Array.from({ length: held }, (_, at): NewRecord => {
@@ -154,7 +154,7 @@ Deno.test("a producer snapshot with a wrong offset is detected and rewritten", a
   }
 });
 
-Deno.test("a log without producers is opened without reading its sealed segments", async () => {
+Deno.test("a log with no idempotent producers opens without reading any record", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   for (let at = 0; at < 40; at++) await log.append(plain);

@@ -24,7 +24,7 @@ async function assertRetained(log: SegmentLog): Promise<void> {
   assertEquals((await readAll(log)).map(({ offset, payload }) => [offset, payload[0]]), expected);
 }
 
-Deno.test("a crash while retention shortens a segment keeps its newest records", async () => {
+Deno.test("a crash while retention cuts a segment's oldest records keeps the newest", async () => {
   const { states } = await everyCrash({
     async live(disk) {
       let isFilled = false;
@@ -53,7 +53,7 @@ Deno.test("a crash while retention shortens a segment keeps its newest records",
   assert(states > 30, `${states} states`);
 });
 
-Deno.test("retention does not shorten a segment whose oldest records are needed", async () => {
+Deno.test("retention keeps an oversized segment whole while its records are needed", async () => {
   const log = await openLog(new SimulatedDisk());
   await fill(log);
   await log.retain(POLICY, 0, () => Promise.resolve(3));
@@ -63,7 +63,7 @@ Deno.test("retention does not shorten a segment whose oldest records are needed"
   await assertRetained(log);
 });
 
-Deno.test("retention shortens a segment only once the disk has space for a copy", async () => {
+Deno.test("retention rewrites an oversized segment only if there is space for a copy", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await fill(log);
@@ -75,7 +75,7 @@ Deno.test("retention shortens a segment only once the disk has space for a copy"
   }
 });
 
-Deno.test("a truncation while retention shortens a segment keeps earlier records", async () => {
+Deno.test("a truncation that races with retention loses only the truncated records", async () => {
   for (let turns = 0; turns < 120; turns++) {
     const disk = new SimulatedDisk();
     const log = await openLog(disk);

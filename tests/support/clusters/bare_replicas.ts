@@ -1,4 +1,4 @@
-// Replaces the catalog in tests that cover only replication.
+// Stand-ins for a broker's streams and clients, for tests that cover only replication.
 
 import { NotLeadingError } from "@felix/broker/replication";
 import type { Leader, ShardLogName, ShardServer } from "@felix/broker/replication";

@@ -12,7 +12,7 @@ Deno.test("strings are found in code, not in comments, patterns or the text of t
   assertEquals(stringLiterals({ path: "a.ts", text }), ["x // y", "it's", "s", "v"]);
 });
 
-Deno.test("lines count from one", () => {
+Deno.test("`lineOf` numbers a source text's lines from one", () => {
   assertEquals(lineOf("a\nb\nc", 0), 1);
   assertEquals(lineOf("a\nb\nc", 2), 2);
   assertEquals(lineOf("a\nb\nc", 4), 3);

@@ -20,7 +20,7 @@ import { CACHE, QUEUE } from "../../../cluster/campaign/ground.ts";
 import type { Scenarios } from "../scenario.ts";
 import { asSteps } from "./steps.ts";
 
-/** Moves the queue and the cache to the first broker. */
+/** Moves the leadership of the test's queue and cache to the first broker. */
 async function oneLeader(cluster: Cluster): Promise<SimulatedBroker> {
   const broker = cluster.brokers[0]!;
   await sleep(3000);
@@ -362,4 +362,4 @@ export const SCENARIOS: Scenarios = Object.fromEntries(
   }]),
 );
 
-Deno.test("a default client survives cluster failures", asSteps(import.meta.url, SCENARIOS));
+Deno.test("a client on defaults survives cluster failures", asSteps(import.meta.url, SCENARIOS));

@@ -17,7 +17,7 @@ function cancelMove({ cluster, stream }: Scene): Promise<{ step: string }> {
   return cluster.plane.ask("DELETE", `/v1/shard-moves/t1/ns/${stream}/0`);
 }
 
-/** Waits until the leader reports `count` replicas that store its records. */
+/** Waits until the leader has reported a durable offset for `count` replicas. */
 async function areReached(scene: Scene, count: number): Promise<void> {
   await scene.cluster.plane.ask("POST", "/v1/placement/pause");
   await poll(async () => {
@@ -132,4 +132,4 @@ const WITH_A_SPARE = underLoad({
 
 export const SCENARIOS = { ...TO_A_FOLLOWER, ...WITH_A_SPARE };
 
-Deno.test("a shard is served after a failed move", asSteps(import.meta.url, SCENARIOS));
+Deno.test("a shard is served again after a failed move", asSteps(import.meta.url, SCENARIOS));

@@ -94,9 +94,8 @@ async function addWithoutRounds(cluster: SimulatedCluster): Promise<void> {
     return await fences() - before;
   };
   const sequences = Array.from({ length: 50 }, (_, at) => at + 1);
-  // A duplicate add makes the leader confirm its leadership by sending the followers a fence
-  // request; a new add does not. Allow a few fences for new adds, because the leader's probes count
-  // as fences too.
+  // Only a duplicate job add may make the leader confirm its leadership with the followers (a fence
+  // request). Allow a few such requests during the new adds, because the leader's probes count too.
   assert(await fencesOf(sequences) < 10);
   assert(await fencesOf(sequences.fill(50)) > 40);
 }
@@ -146,7 +145,7 @@ async function askDeposedLeader(cluster: SimulatedCluster): Promise<void> {
   assertEquals([await cache.getText("session"), await cache.getText("lock")], ["valid", null]);
 }
 
-/** Fails a shard over to a follower after the one at `index` has missed a group's progress. */
+/** Fails a shard over while follower number `index` lacks a consumer group's latest acks. */
 async function electStaleJournal(cluster: SimulatedCluster, index: number): Promise<void> {
   await cluster.plane.ask("POST", "/v1/placement/pause");
   const [leader, ...followers] = await create(cluster, "stream", "jobs");

@@ -38,7 +38,10 @@ async function throughFailovers(
   await Promise.all(loops);
 }
 
-/** From 00:00 to 03:00 UTC of `day`, with a failover and a clock set back at 01:10. */
+/**
+ * A daylight-saving scenario: 00:00 to 03:00 UTC of `day`, with a failover and a clock set back at
+ * 01:10.
+ */
 function acrossChange(day: string, expected: Record<string, string[]>): Scenario {
   return {
     startMs: Date.parse(`${day}T00:00Z`) - 60_000,
@@ -117,8 +120,8 @@ export const SCENARIOS: Scenarios = {
           moveTo(cluster, WORKED, cluster.brokers.find((other) => other !== leader)!),
       ];
       for (const change of changes) {
-        // Time the two jobs so that, when the leader changes, the worker has reported the start of
-        // the first but not of the second.
+        // Space the two jobs so that, when the leader changes, the worker has told the broker that
+        // the first has started, but not yet that the second has.
         added.push(await jobs.add("stuck", 0));
         await sleep(1500);
         added.push(await jobs.add("stuck", 0));

@@ -14,7 +14,8 @@ const KEY = { cache: "cache", key: "key" };
 const PUT = { ...KEY, value: btoa("new"), ttl_ms: null };
 
 /**
- * Timing in which an election is much shorter than a read lease, so only leases delay a failover.
+ * Settings that make an election much shorter than a cache's read lease, so that only the lease
+ * delays a failover.
  */
 const QUICK = {
   profile: { latencyMs: 0.2, syncMs: 0.5 },
@@ -59,13 +60,13 @@ async function writeToSuccessor(cluster: SimulatedCluster, former: SimulatedBrok
   return { namedMs, ackedMs: performance.now() };
 }
 
-/** An additional fault of the follower that granted the read lease, while the leader is cut off. */
+/** What else happens to the follower that granted the read lease while the leader is cut off. */
 type Twist = "nothing else" | "it restarts" | "its grant is delayed";
 
 /**
- * A scenario in which only the follower at `index` grants the leader a read lease. The leader is
- * then partitioned, but readers still reach it. Depending on `index`, that follower becomes the
- * successor or votes for it.
+ * A scenario in which only follower number `index` grants the leader a read lease. The leader is
+ * then partitioned, but readers still reach it. Depending on `index`, that follower becomes the new
+ * leader or votes for it.
  */
 function cutOffLeader(index: number, twist: Twist): Scenario {
   return {
@@ -182,4 +183,4 @@ export const SCENARIOS: Scenarios = {
   ),
 };
 
-Deno.test("cache reads are served under a lease", asSteps(import.meta.url, SCENARIOS));
+Deno.test("cache reads under a lease are never stale", asSteps(import.meta.url, SCENARIOS));

@@ -89,8 +89,8 @@ export class FlowJobs {
         // must not wait for it.
         else isLate ||= scheduler.hasClockJumped && +dueAt! > scheduler.wallMs() + 60_000;
       }
-      // Cancel cancelled parents again: a cancel whose outcome was unknown may not have reached the
-      // children.
+      // Repeat the cancel of each cancelled parent job: if the first had an unknown outcome, it may
+      // not have reached the children.
       for await (const { ref, data } of queue.jobs("cancelled", CALL)) {
         if (data?.children) await queue.job(ref!).cancel(CALL);
       }
@@ -105,7 +105,8 @@ export class FlowJobs {
       const parents = [...this.#added].filter((name) => !this.#finished.has(name));
       emptyRounds = Object.values(open).every((count) => count === 0) ? emptyRounds + 1 : 0;
       const isDone = parents.length === 0 && emptyRounds > 0;
-      // If the queue stays empty, an unfinished parent has been lost.
+      // Fail if the queue has been empty for five rounds while a parent job is unfinished: it was
+      // lost.
       this.#check(isDone || emptyRounds < 5, `acknowledged parents are missing: ${parents}`);
       if (isDone || isLate || this.problems.length > 0) return null;
       await sleep(1000);

@@ -100,8 +100,8 @@ function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
 function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
-  // Only a job whose previous worker was lost can use up an attempt without a handler call, because
-  // only then does a worker report the start before it calls the handler.
+  // Fail if an attempt was used up without a handler call, unless the job is old enough to have
+  // lost a worker: only then does a worker report the start before it calls the handler.
   for (const { job: { attempts }, startMs } of runs) {
     if (attempts === 1 || hasRun(attempts - 1) || startMs - addedMs >= 2 * claimMs) continue;
     yield `used attempt ${attempts - 1} without a handler`;
@@ -129,8 +129,8 @@ function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) 
 }
 
 /**
- * Checks that a worker loses a running job only if it had a fault, or received no job from the
- * shard for half a visibility timeout.
+ * Checks that a running job is taken from its worker only if that worker had a fault, or received
+ * no job from the shard for half a visibility timeout.
  */
 function* checkHolders({ runs }: JobLife, ofShard: readonly Run[], { claimMs }: Circumstances) {
   for (const [at, { host, startMs, abortedMs, outcome, label }] of runs.entries()) {

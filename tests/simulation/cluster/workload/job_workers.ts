@@ -9,7 +9,7 @@ import { type Period, SimulatedProcess } from "../scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
-/** Maximum time after a stall until a worker's next timer tick, when it fires the abort signals. */
+/** Maximum time after a worker's stall until its timer aborts the jobs whose claims expired. */
 const TICK_MS = 101;
 
 /**
@@ -40,7 +40,7 @@ export interface WorkerProcess {
 
 /** One call of a handler. Times of events that have not happened are `Infinity`. */
 export interface Run {
-  /** The handler's result, or the message of the error that it throws. */
+  /** The text that this handler call returns, or throws as its error's message. */
   readonly label: string;
   readonly job: Job<JobData>;
   readonly host: WorkerProcess;
@@ -146,8 +146,8 @@ export class JobWorkers {
       host.worker = client.queue<JobData, string>(WORKED).work((job) => this.#handle(host, job));
       host.other = this.alsoWork?.(client, host);
       await Promise.all([host.worker.done, host.other?.done]).catch((error) => {
-        // Restart a worker that ends with `group_removed`: a journal lost in a power failure looks
-        // like a deleted group.
+        // Restart a worker that ends with `group_removed`: if a power failure loses the group's
+        // state, the worker takes the group for deleted.
         if (error.code !== "group_removed") throw error;
         this.#report(error.message);
         this.#crash(host);

@@ -24,7 +24,7 @@ interface Add {
   expected: readonly number[];
 }
 
-/** A record of the final stream. */
+/** A job's record as found in the stream at the end of the run. */
 interface Entered {
   readonly data: string;
   readonly timeMs: number;

@@ -195,7 +195,7 @@ export class WorkedJobs {
       .catch((error) => error instanceof JobError ? error.code : ignoreFailedCall(error));
     if (outcome === null) return;
     const info = await this.inspect(job);
-    // If waiting for the result reported the job as dead, its state may have changed since;
+    // Accept `job_dead` even if the job is no longer dead: it may have changed state since, and
     // `inspect` checks that the change is legal.
     const isSame = outcome === (info?.result ?? `job_${info?.state}`) ||
       (outcome === "job_dead" && job.ended !== null && info?.errors !== undefined);
