@@ -313,7 +313,7 @@ testsOnOneBroker("watches and conditions", { durable: true }, {
   "conditional writes and versions [CA27, CA28]": conditions,
 });
 
-Deno.test("without storage, watches, counters and conditions are refused [CA26]", async () => {
+Deno.test("without storage, cache watches and counters are unsupported [CA26]", async () => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   const requests: Message[] = [
