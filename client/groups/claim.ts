@@ -226,9 +226,12 @@ export class FelixClaim implements HeldClaim {
     }
     const sentAtMs = monotonicMs();
     const request = extendRequest(this.#parts.scope, this, extendMs, hasStarted);
-    const grantedMs = Number(
-      (await this.#ask(request, options) as GroupExtendedMessage).visible_ms,
-    );
+    const answer = await this.#ask(request, options).catch(async (error) => {
+      // This client's own ack or nack may have ended the claim. Wait, so that `settled` shows it.
+      if (error instanceof StaleClaimError) await this.#settling?.catch(() => undefined);
+      throw error;
+    });
+    const grantedMs = Number((answer as GroupExtendedMessage).visible_ms);
     this.#lapsesMs = sentAtMs + grantedMs;
     return grantedMs;
   }

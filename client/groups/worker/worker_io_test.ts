@@ -3,6 +3,7 @@
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } from "@felix/wire";
+import { setTimeout as sleep } from "node:timers/promises";
 import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BrokerConnection } from "../../testing/broker_stream.ts";
@@ -162,6 +163,35 @@ Deno.test("losing a claim aborts the handler's signal, and that attempt is not a
   assertInstanceOf(reasons[0], StaleClaimError);
   assertEquals([worker.stats().staleClaims, broker.of("group_ack").length], [1n, 1]);
 });
+
+for (const who of ["the worker", "the handler"]) {
+  Deno.test(`no signal fires if an ack by ${who} overtakes an extension`, async () => {
+    const extending = Promise.withResolvers<void>();
+    const memory = new MemoryBroker({ orders: 1 });
+    memory.fill("orders", ["a"]);
+    const script = on("group_extend", async (stream) => {
+      extending.resolve();
+      await sleep(100);
+      stream.refuse("stale_claim", "fatal");
+      // Delay the response to the ack, which follows on the same stream.
+      await sleep(100);
+    });
+    await using broker = await ScriptedBroker.start(script, { memory });
+    await using client = await connectTo(broker);
+    const signals: AbortSignal[] = [];
+    await using worker = client.group("orders", "g").consume(async (claim, { signal }) => {
+      signals.push(signal);
+      await extending.promise;
+      if (who === "the handler") await claim.ack();
+    });
+    await until(() => memory.groups.group("orders", "g").committed === 1);
+    await worker.stop();
+    assertEquals([signals.map(({ aborted }) => aborted), worker.stats().staleClaims], [
+      [false],
+      0n,
+    ]);
+  });
+}
 
 Deno.test("stop waits for handlers and releases unstarted records", async () => {
   await using broker = await start(numbers(10));

@@ -145,8 +145,10 @@ export class WorkerJob {
       if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
       return "extended";
     } catch (error) {
-      // Ignore the failed extension if the claim has since been replaced or settled.
-      if (claim !== this.claim || claim.settled) return "failed";
+      // Ignore the failure if the claim has since been replaced or is being settled: an ack that
+      // overtakes the extension makes the broker refuse it.
+      const isHeld = this.state === "waiting" || this.state === "running";
+      if (claim !== this.claim || claim.settled || !isHeld) return "failed";
       this.#extendAtMs = error instanceof UnsupportedError
         ? Infinity
         : nowMs + Math.min(this.#lifeMs / 10, FIRST_EXTEND_MS);
