@@ -2,6 +2,7 @@
 // so that production code runs unchanged and deterministically. It cannot be undone: only the
 // simulation's own worker calls it. Imports from `node:timers` and `node:crypto` are not replaced.
 
+import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { currentProcess } from "./scheduler.ts";
 
 /**
@@ -17,6 +18,10 @@ export function virtualizeGlobals(): void {
   virtualizeCrypto();
   Math.random = () => currentProcess()!.scheduler.random.next();
   globalThis.fetch = () => Promise.reject(new TypeError("a simulation has no real network"));
+  // Workers send stack traces to the broker, so a seed would depend on the checkout's path.
+  const prepareStackTrace = (error: Error, frames: object[]): string =>
+    [error, ...frames].join("\n    at ").replaceAll(REPOSITORY_ROOT.pathname, "");
+  Object.assign(Error, { prepareStackTrace });
 }
 
 class Timer {
