@@ -77,9 +77,12 @@ export class StepStore {
 
   /** Renews the job's claim if it has expired, and loads its stored steps. @throws {FelixError} */
   async load(): Promise<void> {
-    await this.retrying(() => this.#job.renewIfLapsed());
-    // Reload if the job's claim has changed: another worker may have stored steps in between.
-    if (this.#loadedBy !== this.#job.claim) await this.#flush();
+    // Check the claim after loading too: it expires if this process stalls during the load.
+    for (;; await this.#flush()) {
+      await this.retrying(() => this.#job.renewIfLapsed());
+      // Reload if the job's claim has changed: another worker may have stored steps in between.
+      if (this.#loadedBy === this.#job.claim) return;
+    }
   }
 
   /** Stores an entry. @throws {FelixError} */
