@@ -17,7 +17,7 @@ Deno.test("an embedded broker has the same default settings as a broker process"
   assertEquals(defaultSettings(), { ...settings, jwksFile: null, catalogFile: null });
 });
 
-Deno.test("grants without allowsGroup derive group access from stream permissions", () => {
+Deno.test("without an embedder's `allowsGroup`, stream permissions decide group access", () => {
   const grants = allGrants({
     tenant: "t1",
     subject: "somebody",
@@ -30,7 +30,7 @@ Deno.test("grants without allowsGroup derive group access from stream permission
   assertEquals(grants.sees("stream", "t1/ns/others"), true);
 });
 
-Deno.test("a permission for stream.publish also decides the narrower stream.append", () => {
+Deno.test("an embedded broker denies stream.append to a client that lacks stream.publish", () => {
   const who = { tenant: "t1", subject: "s", expiresAtSeconds: 1 };
   const own = allGrants({ ...who, allows: (action) => action !== "stream.publish" });
   const { grants } = grantsFrom({ ...who, permissions: ["stream.read:stream:t1/ns/a"] });
@@ -40,7 +40,7 @@ Deno.test("a permission for stream.publish also decides the narrower stream.appe
   }
 });
 
-Deno.test("grants that implement allowsGroup decide group access themselves", () => {
+Deno.test("an embedder's own `allowsGroup` overrides stream permissions for group access", () => {
   const known = { tenant: "t1", subject: "s", expiresAtSeconds: 1, allows: () => true };
   const grants = allGrants({ ...known, allowsGroup: () => false, sees: () => false });
   assertEquals(grants.allowsGroup("group.consume", "t1/ns/jobs", "g"), false);

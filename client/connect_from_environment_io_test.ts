@@ -113,6 +113,6 @@ Deno.test("YAML that is not flat is refused", () => {
   }
 });
 
-Deno.test("a byte order mark is not part of the first key", () => {
+Deno.test("a byte order mark at the start of a YAML file is not part of its first key", () => {
   assertEquals([...parseFlatYaml("\ufeffa: 1\n")], [["a", "1"]]);
 });

@@ -51,7 +51,7 @@ Deno.test("close waits for in-flight calls", async () => {
   await closing;
 });
 
-Deno.test("when close stops draining, reads fail and writes have an unknown outcome", async () => {
+Deno.test("if `close` times out, pending reads fail and writes' outcomes are unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({
     publish: () => ++seen > 0,

@@ -347,7 +347,7 @@ Deno.test("replica: a command is refused until all members support its compatibi
   assertEquals(answerOf(group.propose(1, sealed(INCREMENT))), { value: "1" });
 });
 
-Deno.test("replica: the byte threshold triggers a snapshot and full compaction", () => {
+Deno.test("replica: after `everyBytes` of entries, a snapshot replaces the whole Raft log", () => {
   const policy = { everyEntries: Infinity, everyBytes: 1000, keptEntries: 5 };
   const group = new ReplicaGroup(machines(1), policy);
   const replica = group.elect(1);

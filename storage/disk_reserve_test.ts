@@ -48,7 +48,7 @@ Deno.test("leaders stop writing at the disk reserve, and followers at half of it
   assertEquals(fill(true), 4);
 });
 
-Deno.test("one large write cannot use up the reserve", () => {
+Deno.test("a write large enough to use up the reserved disk space is refused", () => {
   const { reserve } = volume(64 * MIB);
   assertThrows(() => reserve.check(61 * MIB), StorageError);
   reserve.check(MIB);

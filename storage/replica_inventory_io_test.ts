@@ -71,7 +71,7 @@ Deno.test("inventory: a copied data directory is flagged as restored only once",
   assertEquals([await isUnverified(original), await isUnverified(original)], [true, false]);
 });
 
-Deno.test("inventory: a lost first segment is damage, except after a downgrade", async () => {
+Deno.test("inventory: a missing first segment is damage, unless an older release ran", async () => {
   await using folder = await temporaryFolder();
   const { store, directory } = await replicated(new RealDisk(), folder.path);
   await store.close();

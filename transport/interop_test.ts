@@ -112,7 +112,7 @@ eachEngine("clientCa is rejected if clients cannot be verified", async (transpor
   assertEquals(failure.code, "unsupported");
 });
 
-Deno.test("native: ALPN on only one side fails the handshake", async () => {
+Deno.test("native QUIC: the handshake fails if only one side uses ALPN", async () => {
   for (const [offered, listed] of [[alpn, []], [[], alpn]]) {
     const listener = await listen(nativeTransport, { alpn: listed! });
     const accepting = listener.accept().then((incoming) => failureOf(incoming!.accept()));

@@ -87,7 +87,7 @@ Deno.test("a writer switches to a new buffer after `take`, and reuses it after `
   assertEquals(new TextDecoder().decode(out.written()), "third");
 });
 
-Deno.test("one large frame does not make every later buffer large", () => {
+Deno.test("a ByteWriter's buffer shrinks back to its initial size after one large frame", () => {
   const out = new ByteWriter(64);
   out.bytes(new Uint8Array(1 << 20));
   out.take();

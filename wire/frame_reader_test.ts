@@ -104,7 +104,7 @@ Deno.test("payload views stay valid until the next call of `space` (W3)", () => 
   );
 });
 
-Deno.test("views stay valid after `keep` (W3)", () => {
+Deno.test("payload views survive later reads once `FrameReader.keep` is called (W3)", () => {
   fc.assert(
     fc.property(
       framesArbitrary,
@@ -274,7 +274,7 @@ Deno.test("a large partial frame is copied only if the rest does not fit in the 
   assertEquals(starts, [0, 250 * KIB, 100 * KIB - 2 * HEADER_BYTES]);
 });
 
-Deno.test("a reader accepts more bytes while its complete frames are not consumed", () => {
+Deno.test("a frame reader keeps accepting bytes even if its complete frames are not taken", () => {
   const reader = new FrameReader({ initialBufferBytes: 64 });
   const frames = Array.from({ length: 50 }, (_, at) => ({ flags: 0, payload: payloadOf(30, at) }));
   // No frames are consumed between the pushes.
@@ -294,7 +294,7 @@ Deno.test("an empty read changes nothing", () => {
   assertEquals(reader.next()?.payload, payloadOf(5, 0));
 });
 
-Deno.test("`filled` rejects a view that did not come from `space`", () => {
+Deno.test("a frame reader rejects bytes read into a buffer that `space()` did not return", () => {
   const reader = new FrameReader();
   const space = reader.space();
   assertThrows(() => reader.filled(new Uint8Array(10)), RangeError);

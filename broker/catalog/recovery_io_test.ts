@@ -63,7 +63,7 @@ for (const when of ["listed", "placed"] as const) {
   });
 }
 
-Deno.test("after a restart, a subscriber's live offset is just after the last event", async () => {
+Deno.test("after a restart, trailing internal records are not history to replay", async () => {
   const trim = { kind: RecordKind.trim, payload: encodeTrimBody({ before: 1, headers: null }) };
   // Each letter is one step: `t` a trim, `g` a generation start, `e` an event, `r` a segment roll.
   for (

@@ -26,7 +26,7 @@ function machine(offsetMs = 0) {
   return { time, beat, seen };
 }
 
-Deno.test("a forward clock jump is ignored, and the clock is marked wrong until reset", () => {
+Deno.test("a broker ignores a forward jump of its clock, and distrusts it until corrected", () => {
   const { time, beat, seen } = machine();
   beat(0);
   time.offsetMs = HOUR_MS;

@@ -36,7 +36,7 @@ Deno.test("lease: it expires while the host sleeps, and even if the clock is set
   assert(lease.isValid(at(11_249, -3_600_000)));
 });
 
-Deno.test("lease: it ends at once when the control plane reports the broker as not live", () => {
+Deno.test("lease: a broker's lease ends at once if the control plane reports it not live", () => {
   for (const [lifecycle, next] of [["down", "register"], ["left", "stay_out"], ["?", "register"]]) {
     const lease = new Lease();
     lease.answer(at(0), at(1), LIVE);

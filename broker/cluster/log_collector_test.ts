@@ -61,7 +61,7 @@ Deno.test("collector: a replica replaced while its broker was down is deleted", 
   assertEquals(await (await broker()).after(AT_B), [0, 0]);
 });
 
-Deno.test("collector: a log is moved aside if the new replicas may lack its records", async () => {
+Deno.test("collector: an old log is kept aside if the new replicas may lack records", async () => {
   for (const doubt of ["abandoned", "older metadata", "shorter logs", "earlier release"]) {
     const { after, warned, log, store } = await broker();
     if (doubt === "older metadata") await log.generations.accept(5);
@@ -74,7 +74,7 @@ Deno.test("collector: a log is moved aside if the new replicas may lack its reco
   }
 });
 
-Deno.test("collector: logs stay if this disk is a replica under another broker id", async () => {
+Deno.test("collector: logs stay if their disk is assigned under another broker id", async () => {
   const { after } = await broker();
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });

@@ -175,7 +175,7 @@ Deno.test("queued and new publishes are refused while followers do not respond",
   assertEquals([outcomes.length, shard.tail], [35, 33]);
 });
 
-Deno.test("a shard that gains replicas keeps serving; acks then wait for a commit", async () => {
+Deno.test("a shard that gains replicas keeps serving, and acks after replication", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
   shard.log!.setCommitter(log);
   publish("a");

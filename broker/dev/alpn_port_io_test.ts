@@ -5,7 +5,7 @@ import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
 
-Deno.test("the previous ALPN port is reused if it is still free", async () => {
+Deno.test("felix dev reuses its last run's ALPN listener port if it is still free", async () => {
   await using folder = await temporaryFolder();
   assertEquals(await previousAlpnPort(folder.path, 5000), 0);
   const port = await freeUdpPort();

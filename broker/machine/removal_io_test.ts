@@ -31,7 +31,7 @@ async function check(removed: number[], delayMs: number | null): Promise<string 
   }
 }
 
-Deno.test("a machine learns of its removal from a busy peer that responds late", async () => {
+Deno.test("a machine learns that it was removed, even if the peer it asks is slow", async () => {
   assertMatch(await check([2], 1500) ?? "", /node-2 was removed/);
 });
 
@@ -39,6 +39,6 @@ Deno.test("another machine's removal from the cluster does not stop this one's s
   assertEquals(await check([3], 0), null);
 });
 
-Deno.test("a machine may start if its peer accepts the connection and never responds", async () => {
+Deno.test("a machine starts even if its check for removal gets no answer from a peer", async () => {
   assertEquals(await check([2], null), null);
 });

@@ -92,7 +92,7 @@ clusterTest("a silent peer is rejected at the handshake timeout", async (cluster
   assertEquals(b.peers.counters.rejected.unproven, 1);
 });
 
-clusterTest("a peer's challenge for an unknown ticket gets a generic refusal", async (cluster) => {
+clusterTest("peer authentication with an unknown ticket is refused", async (cluster) => {
   await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   const [ticket, challenge] = [new Uint8Array(16), new Uint8Array(32)];

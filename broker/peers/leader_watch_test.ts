@@ -24,7 +24,7 @@ Deno.test("leader watch: a broker that was itself paused suspects no leader", ()
   assertEquals(watch.suspects(60_000), []);
 });
 
-Deno.test("leader watch: a dead leader is suspected at once, until heard again", () => {
+Deno.test("leader watch: a leader known to be gone counts as failed until it is heard from", () => {
   const watch = new LeaderWatch(2000);
   watch.watch(["a", "b"], 0);
   watch.gone("a");

@@ -191,7 +191,7 @@ clusterTest("requests beyond a peer's in-flight limit fail at once [PT5]", async
 });
 
 for (const [setting, cap] of [["maxInbound", "total"], ["maxInboundPerSource", "per_source"]]) {
-  clusterTest("[PT6] connections are closed above " + setting, async (cluster) => {
+  clusterTest("[PT6] inbound peer connections are limited by " + setting, async (cluster) => {
     const [a, c] = [await cluster.start("broker-a"), await cluster.start("broker-c")];
     const b = await cluster.start("broker-b", { settings: { [setting!]: 1 } });
     assert(await fence(a, "broker-b") !== null);

@@ -23,7 +23,7 @@ clusterTest("lease requests, grants and releases arrive intact", async (cluster)
   }
 });
 
-clusterTest("a broker without read lease support gets plain fence requests", async (cluster) => {
+clusterTest("read lease fields are omitted for a peer that lacks them", async (cluster) => {
   const a = await cluster.start("broker-a");
   const { cert, key } = await issueCertificate(authority, { names: ["older"] });
   const address = { hostname: "127.0.0.1", port: 0 };

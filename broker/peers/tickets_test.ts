@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { isProof, newChallenge, proofOf, Tickets } from "./tickets.ts";
 
-Deno.test("a peer authentication ticket works once, and gives its issuer the challenge", () => {
+Deno.test("a ticket that authenticates a dialling broker can be redeemed only once", () => {
   const tickets = new Tickets();
   const heard: Uint8Array[] = [];
   const ticket = tickets.issue((challenge) => void heard.push(challenge));
@@ -19,7 +19,7 @@ Deno.test("a peer authentication ticket works once, and gives its issuer the cha
   assertEquals(heard, [challenge]);
 });
 
-Deno.test("a proof is valid only for its own challenge and the broker that it names", () => {
+Deno.test("a peer authentication proof is valid for only one challenge and one listener", () => {
   const challenge = newChallenge();
   const proof = proofOf(challenge, "broker-b");
   assert(isProof(proofOf(challenge, "broker-b"), proof));

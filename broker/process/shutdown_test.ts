@@ -80,7 +80,7 @@ Deno.test("a shutdown fails readiness first, then drains, then closes", async ()
   assertEquals(metrics.drainForced["connections"], 0);
 });
 
-Deno.test("the broker serves through the predrain delay, unless told to stop again", async () => {
+Deno.test("a stopping broker waits `predrainMs` before draining, unless interrupted", async () => {
   const waits = stage();
   const shutdown = waits.begin({ predrainMs: 500 });
   await settle();

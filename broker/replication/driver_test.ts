@@ -66,7 +66,7 @@ Deno.test("driver: a broker votes only on shards whose assignment it has receive
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
 });
 
-Deno.test("driver: a voter serves a candidate's fetch before it sees the assignment", async () => {
+Deno.test("driver: a replica that voted serves fetches before its assignment arrives", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -163,7 +163,7 @@ Deno.test("driver: a corrupt replica is rebuilt only once it is demoted to a lea
   assertEquals(a!.report?.caughtUp.includes("b"), true);
 });
 
-Deno.test("driver: a move reports drained only once the destination has all records", async () => {
+Deno.test("driver: a moving shard is reported drained once its destination caught up", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);

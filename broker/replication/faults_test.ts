@@ -51,7 +51,7 @@ Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", as
   assertEquals([phase, ends?.committed, await held(b)], ["active", 3, "xy!"]);
 });
 
-Deno.test("faults: a lagging replica can lead if retention removed what it lacks", async () => {
+Deno.test("faults: a lagging replica leads if retention deleted the records it lacks", async () => {
   const { brokers, pass, a, b, c } = await three();
   await pass("b");
   await write(a, "y");
@@ -113,7 +113,7 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
   }
 });
 
-Deno.test("faults: a batch acked during a vote shows in the vote's log end [FE8]", async () => {
+Deno.test("faults: a vote reports a log end that includes every acked batch [FE8]", async () => {
   const seen = new Set<string>();
   for (let turns = 0; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
@@ -164,7 +164,7 @@ Deno.test("faults: a halted replica is reported as halted, then rebuilt [SH4 SH8
   assertEquals([...shown(), await held(c)], [{ lagRecords: 0, halted: 0 }, [], "z"]);
 });
 
-Deno.test("faults: a learner that waits for a rebuild slot is not reported as halted", async () => {
+Deno.test("faults: a learner queued for a rebuild is not reported as failed", async () => {
   const { brokers, pass, a, c } = await three();
   await pass("c");
   await write(a, "y");
@@ -268,7 +268,7 @@ Deno.test("faults: replication continues after retention deletes unshipped recor
   assertEquals([await held(b), await held(c)], ["z", "z"]);
 });
 
-Deno.test("faults: a rebuild that has no records to copy still frees its slot", async () => {
+Deno.test("faults: a replica rebuild with nothing to copy stops counting as running", async () => {
   const { pass, a, c } = await three();
   await pass("c");
   await write(a, "y");

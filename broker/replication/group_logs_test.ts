@@ -21,7 +21,7 @@ async function cursorsOf({ driver }: TestDriver): Promise<string> {
   ).join("") ?? "none";
 }
 
-Deno.test("group logs: a shard without groups creates none, even in a failover", async () => {
+Deno.test("a shard with no groups gets no group state logs, even on failover", async () => {
   const { brokers, a, b } = await threeReplicas();
   await a.write(record("x"));
   await brokers.assign(LED_BY_B);
@@ -66,7 +66,7 @@ Deno.test("group logs: a rejoining replica drops group state that the leader lac
   assertEquals(await cursorsOf(a), "!");
 });
 
-Deno.test("group logs: an election succeeds if older brokers cannot vote on them", async () => {
+Deno.test("an election succeeds even if older brokers refuse votes on group state", async () => {
   const { brokers, a, b } = await threeReplicas();
   brokers.intercept = (_, log, { kind }) =>
     log !== "stream" && kind === "fence" ? refusal("malformed", "not taken over") : undefined;
@@ -89,7 +89,7 @@ Deno.test("group logs: a follower gets a cursor only after the dead letters belo
   assertEquals([await cursorsOf(b), b.driver.logOf(SHARD, LETTERS)!.tail], ["!x", 2]);
 });
 
-Deno.test("group logs: dead letters compacted before shipping do not block cursors", async () => {
+Deno.test("group cursors still replicate if unsent dead letters were compacted away", async () => {
   const { pass, a, b } = await threeReplicas(false);
   await pass("b");
   await a.write(record("dead, and discarded"), LETTERS);

@@ -90,7 +90,7 @@ Deno.test("health: replicas that were all restored from backup can elect a leade
   assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
 });
 
-Deno.test("health: a leader refuses generations that a metadata restore has reused", async () => {
+Deno.test("health: a leader refuses a generation reissued after a metadata restore", async () => {
   const { brokers, pass, restart } = await three();
   brokers.stop("a");
   const { disk } = await restart("b", brokers.of("b").disk);
@@ -159,7 +159,7 @@ Deno.test("health: a follower backs up committed records that its leader contrad
   assertEquals([await held(b), b.logged.includes("log_set_aside")], ["xy", true]);
 });
 
-Deno.test("health: a shard can move even if its only replica's journal is corrupt", async () => {
+Deno.test("health: a shard moves even if its only replica's group state is corrupt", async () => {
   const brokers = new TestDrivers();
   const [a] = [await brokers.start("a"), await brokers.start("b")];
   await (await a.store.openLog("groups", SHARD)).append(record("cursor"));
@@ -212,7 +212,7 @@ Deno.test("even a Leader-consistency leader needs a new generation after a resta
   assertEquals(await held(b), "xnew");
 });
 
-Deno.test("a follower that restarts as the sole replica records its new generation", async () => {
+Deno.test("a follower restarted as sole replica saves its generation's start offset", async () => {
   const { brokers, restart, b } = await three(false);
   const alone = { ...LED_BY_B, replicas: [] };
   const again = await restart("b", b.disk);
@@ -233,7 +233,7 @@ Deno.test("a lost generation history is rebuilt from the log", async () => {
   assertEquals(again.leader?.isServing, true);
 });
 
-Deno.test("an election truncates a producer's batch that a crash left incomplete", async () => {
+Deno.test("a new leader drops a producer batch that a crash left partly written", async () => {
   const { brokers, pass, a, b, c } = await three();
   const torn = [{ ...record("p")[0]!, tag: { producerId: 7n, sequence: 0n, length: 3 } }];
   for (const { driver } of [a, b, c]) await driver.logOf(SHARD)!.append(RecordRun.of(torn));

@@ -5,7 +5,7 @@ import { RecordRun, StorageError } from "@felix/storage";
 import { simulatedStore } from "../../tests/support/simulated_store.ts";
 import { ReplicaLog } from "./replica_log.ts";
 
-Deno.test("a follower acks the end of a resent batch, not the end of its longer log", async () => {
+Deno.test("a follower acks a resent batch only to its end, even if its log is longer", async () => {
   const store = await simulatedStore();
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };
   const replica = new ReplicaLog(await store.openLog("streams", key));

@@ -24,6 +24,6 @@ Deno.test("writes continue whichever replica learns of a replica set change firs
   assertEquals([await committedWhenOnly("a"), await committedWhenOnly("b")], [1, 1]);
 });
 
-Deno.test("a learner with an outdated assignment does not count towards a commit", async () => {
+Deno.test("a learner that does not yet know its role is not counted in a quorum", async () => {
   assertEquals(await committedWhenOnly("b", "b"), 0);
 });

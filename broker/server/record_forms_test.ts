@@ -11,7 +11,7 @@ function retryOf(features: string[], awaitsFeatures: boolean) {
   return refusal && DEFAULT_RETRY[refusal.code];
 }
 
-Deno.test("a feature that is not enabled gives a retryable error only in a new cluster", () => {
+Deno.test("a request for a disabled fleet feature is retryable only while a cluster is new", () => {
   assertEquals(retryOf([], true), "retry");
   assertEquals(retryOf(["deno_jobs"], true), "retry");
   assertEquals(retryOf(["deno_jobs"], false), "fatal");

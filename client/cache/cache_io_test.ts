@@ -148,7 +148,7 @@ Deno.test("an error without a request id fails only the oldest pending request",
   await puts[1];
 });
 
-Deno.test("a put queued behind a forbidden one is resent when their stream ends", async () => {
+Deno.test("a put is resent if an earlier, forbidden put ended their transport stream", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;

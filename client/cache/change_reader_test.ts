@@ -27,7 +27,7 @@ Deno.test("a waiting reader of a mirror's changes gets them in order", async () 
   ]);
 });
 
-Deno.test("a slow reader gets each key's latest value, but no key set and removed", async () => {
+Deno.test("a slow mirror reader gets only each key's net change since its last read", async () => {
   const reader = new ChangeReader(() => undefined);
   reader.push(change("k", a, undefined));
   reader.push(change("gone", a, undefined));

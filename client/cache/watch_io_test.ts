@@ -134,7 +134,7 @@ Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA1
   assertEquals(watched.resumeOffset, 10n);
 });
 
-Deno.test("a watch of all shards yields stateComplete once [CA24 is never asked]", async () => {
+Deno.test("a prefix watch opens each shard [CA24] and yields stateComplete once", async () => {
   await using broker = await watchBroker(({ shard }) => ({
     at: 10 * shard!,
     retained: shard === 1 ? 1 : 0,

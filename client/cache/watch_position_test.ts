@@ -14,7 +14,7 @@ const from = (offset: bigint): WatchStart => ({ kind: "from", offset });
 const RETAINED: WatchStart = { kind: "retained" };
 const LIVE: WatchStart = { kind: "live" };
 
-Deno.test("a live watch resumes after its last change, or else at its start", () => {
+Deno.test("a watch resumes after the last change it saw, or where it began if it saw none", () => {
   const position = new WatchPosition(LIVE);
   assertEquals([position.start, position.resume], [LIVE, null]);
   position.accepted(LIVE, started(5n));
@@ -42,7 +42,7 @@ Deno.test("a watch whose initial snapshot is empty resumes by offset, not with a
   assertEquals(position.start, from(9n));
 });
 
-Deno.test("a watch cut off in a snapshot that replaces history asks for its offset again", () => {
+Deno.test("a watch cut off in a snapshot of compacted history retries its original offset", () => {
   const position = new WatchPosition(from(3n));
   assertEquals(position.start, from(3n));
   position.accepted(from(3n), started(9n, 0n, true));

@@ -103,7 +103,7 @@ Deno.test("a retained watch whose resume offset was compacted gets a new snapsho
   assertEquals([starts(broker.asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
-Deno.test("resuming past the tail closes a watch, unless it began with a snapshot", async () => {
+Deno.test("a watch resuming past the log's end closes; a `retained` one starts over", async () => {
   await using broker = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );

@@ -26,7 +26,7 @@ function redirecting(addr: string, generation: bigint, times = Infinity) {
 }
 
 Deno.test(
-  "a lost entry broker is replaced by another [reconnect.survives_broker_loss]",
+  "the client switches brokers when its broker stops [reconnect.survives_broker_loss]",
   async () => {
     const memory = new MemoryBroker();
     const first = await ScriptedBroker.start({}, { memory });
@@ -110,7 +110,7 @@ Deno.test("topology requests are not sent to a broker that does not support them
   assertEquals(broker.messages.length, 0);
 });
 
-Deno.test("requests go to the shard owner that the entry broker reports", async () => {
+Deno.test("requests go to the shard leader named by the broker first connected to", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   const script = reportingOwner(() => owner.address);

@@ -35,7 +35,7 @@ Deno.test("advertised addresses get the configured URL's path, and ws:// only on
   }
 });
 
-Deno.test("an advertised address is matched to the configured address with the same URL", () => {
+Deno.test("an advertised broker address maps to the seed that has the same WebSocket URL", () => {
   const addresses = parseAddresses("wss://proxy/a, wss://proxy/b, wss://c:5000/felix");
   const seedOf = (text: string, webSocketUrl?: (broker: { host: string }) => string) =>
     seedWithSameUrl({ addresses, webSocketUrl }, parseAddress(text))?.text;

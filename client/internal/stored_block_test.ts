@@ -13,7 +13,7 @@ function stamped(flags: number, timeMs: bigint, ...bitmap: number[]) {
   return storedBlock(encodeRecordBlock({ headers: [{ name: "felix.kafka", value }, OWN] }));
 }
 
-Deno.test("the Kafka stamp header is hidden and decoded into producerTime and isNull", () => {
+Deno.test("the header that Kafka writes add is hidden, and gives producerTime and isNull", () => {
   const { headers, producerTime, isNull } = stamped(1, 1_700_000_000_123n, 1);
   assertEquals(headers.map(({ name }) => name), ["a"]);
   assertEquals([producerTime, isNull], [new Date(1_700_000_000_123), true]);
@@ -21,7 +21,7 @@ Deno.test("the Kafka stamp header is hidden and decoded into producerTime and is
   assertEquals(stamped(0, 2n ** 53n - 1n).producerTime, undefined);
 });
 
-Deno.test("a record without a Kafka stamp keeps its headers", () => {
+Deno.test("a record not written through Kafka keeps its headers and has no producerTime", () => {
   const { headers, producerTime, isNull } = storedBlock(encodeRecordBlock({ headers: [OWN] }));
   assertEquals([headers.length, producerTime, isNull], [1, undefined, undefined]);
   assertEquals(storedBlock(undefined), { headers: [] });

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { UnsupportedError } from "../errors/classes.ts";
 import { ResultWaits, type WaitLink } from "./result_waits.ts";
 
-Deno.test("if the broker cannot wait for many jobs, each result is awaited singly", async () => {
+Deno.test("if the broker cannot await many jobs at once, each gets its own request", async () => {
   let refusals = 0;
   const waitForOne = (_shard: number, job: object) => Promise.resolve({ jobs: [job] });
   const waitForAny = () => {

@@ -306,7 +306,7 @@ Deno.test("a producer sends JSON to a broker without binary idempotent publishes
   assertEquals(got, ["0: a", "1: b"]);
 });
 
-Deno.test("an unsupported feature is refused before anything is sent", async () => {
+Deno.test("creating a producer fails, sending no batch, if the broker lacks support", async () => {
   for (const features of [DEFAULT_FEATURES, FEATURES & ~FEATURE_STREAM_SHARDS]) {
     const world = new World();
     await using broker = await world.start({ features: features >>> 0 });

@@ -101,7 +101,7 @@ Deno.test("headers that cannot be sent fail their call and no other", async () =
   assertEquals(broker.memory.texts("orders"), ["before", "after", "before", "after"]);
 });
 
-Deno.test("the active span is published, unless overridden or disabled", async () => {
+Deno.test("a publish carries the active trace span, unless overridden or disabled", async () => {
   using _telemetry = telemetry("span");
   const seen: string[] = [];
   await using broker = await noting(seen);
@@ -158,7 +158,7 @@ Deno.test("headers count toward the byte limit of a subscription's buffer", () =
   assertEquals(queue.bytes, 0);
 });
 
-Deno.test("each queued write to `writable()` carries its caller's trace span", async () => {
+Deno.test("each write to a stream's `writable()` carries its own caller's trace span", async () => {
   const seen: string[] = [];
   await using broker = await noting(seen);
   await using client = await connectTo(broker);

@@ -149,7 +149,7 @@ Deno.test("shards beyond the `shardStreams` limit share pooled transport streams
   assertEquals(used.size, 3, "two of their own and one for all others");
 });
 
-Deno.test("with `roundRobin`, publishes are spread over all pooled streams", async () => {
+Deno.test("`roundRobin` spreads publishes over all pooled transport streams", async () => {
   const streams = new Set<BrokerStream>();
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -166,7 +166,7 @@ Deno.test("with `roundRobin`, publishes are spread over all pooled streams", asy
   assertEquals(broker.memory.shard("orders").records.length, 12);
 });
 
-Deno.test("without per-stream windows, one publish window spans the connection", async () => {
+Deno.test("if a broker has no per-stream limit, unacked publishes share one limit", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];
   const script = onPublish((stream, { requestId }) => {

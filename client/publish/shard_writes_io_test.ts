@@ -89,7 +89,7 @@ Deno.test("records with mixed keys reach their shards and fail independently", a
   );
 });
 
-Deno.test("the shard count is resent each time keyed publishes switch streams", async () => {
+Deno.test("a keyed publish to another stream first sends that stream's shard count", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });

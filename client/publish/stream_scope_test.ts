@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import type { Route } from "../routing/route.ts";
 import { StreamScope } from "./stream_scope.ts";
 
-Deno.test("each shard and round-robin index gets its own send queue, for any pool size", () => {
+Deno.test("each pair of shard and pooled transport stream gets its own publish queue", () => {
   const route = { namespace: "main", name: "orders", resource: "main/orders" } as Route;
   const scope = new StreamScope<never, string>("acme", route);
   for (const shard of [null, 0, 1, 1023]) {

@@ -44,7 +44,7 @@ async function deadAddress(): Promise<string> {
   return broker.address;
 }
 
-Deno.test("only the first call waits for an unreachable leader; others skip it", async () => {
+Deno.test("after one failed dial, calls bypass an unreachable leader until it is up", async () => {
   let target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, { dialTimeoutMs: 500, mapAddress: () => target });

@@ -33,7 +33,7 @@ Deno.test("without UDP, TCP is used, and QUIC is tried again a minute later", as
   assertEquals(await winner(auto), "quic");
 });
 
-Deno.test("QUIC wins over TCP if a second QUIC attempt is answered", async () => {
+Deno.test("QUIC is preferred to a working TCP connection if its second dial succeeds", async () => {
   const tcp = scripted("tcp", "ok");
   assertEquals(await winner(quicFirst(scripted("quic", "silent", "ok"), tcp, () => 0, 1)), "quic");
   assertEquals(tcp.closes, 1);

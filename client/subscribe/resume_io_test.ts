@@ -169,7 +169,7 @@ Deno.test("missing records are read again before any later event is delivered", 
   assertEquals(client.metrics().subscribe.gaps, 1n);
 });
 
-Deno.test("if records are still missing when read again, a subscription skips them", async () => {
+Deno.test("a subscription skips a gap in offsets if a second read has the same gap", async () => {
   await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);

@@ -104,7 +104,7 @@ Deno.test("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]
   assertEquals(texts(await take(all, 1)), ["to shard 0"]);
 });
 
-Deno.test("shard moves and ends are yielded; iteration ends with the last shard", async () => {
+Deno.test("a sharded subscription yields shard moves and ends until all shards end", async () => {
   const script = accepting((events, { shard }, subscription_id) => {
     if (shard === 1 && subscription_id <= 2n) {
       events.send({ type: "shard_moved", subscription_id, generation: 9n });

@@ -104,7 +104,7 @@ Deno.test("the assignment feed includes stream routing and supports long polls",
   assertEquals((await last).body, { items: [], next_seq: 1 }, "the instance goes");
 });
 
-Deno.test("an instance asked for changes that it lacks catches up before it answers", async () => {
+Deno.test("a member that is behind the requested feed position catches up first", async () => {
   const { api, store, viewer } = await open();
   store.onBarrier = async () => {
     const tenant = { tenant_id: "t3", display_name: "" };

@@ -55,7 +55,7 @@ Deno.test("a user token for one stream inherits group permissions only for that 
   assertEquals(pass(held, [wanted]), [wanted, "group.consume:group:t/ns/a/*"]);
 });
 
-Deno.test("a user token gets group.read for groups that the caller may read or consume", () => {
+Deno.test("a caller may put group.read in a user token for groups it may read or consume", () => {
   const [all, mine] = ["group.read:stream:t/ns/a", "group.read:group:t/ns/a/mine"];
   const limited = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
   assertEquals(pass([limited[0]!], [all]), [all]);

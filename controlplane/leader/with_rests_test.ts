@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { withRests } from "./with_rests.ts";
 
-Deno.test("withRests lets other tasks run during long work", async () => {
+Deno.test("`withRests` yields to the event loop during a long computation", async () => {
   let nowMs = 0;
   const turns: number[] = [];
   const timer = setInterval(() => turns.push(nowMs));

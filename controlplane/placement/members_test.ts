@@ -77,7 +77,7 @@ Deno.test("a lost replica is replaced even if its first replacement dies [ME3]",
   }
 });
 
-Deno.test("a shard keeps its joining third replica, with or without a failover [ME4]", () => {
+Deno.test("a third replica that is being added is kept, with or without a failover [ME4]", () => {
   for (const last of ["seat", "place"]) {
     const cluster = start({}, ["b"]);
     cluster.kill("e");

@@ -120,7 +120,7 @@ Deno.test("moves: moving a Quorum shard replaces its leader and keeps its follow
   assert(!replicasOf(cluster).includes(old));
 });
 
-Deno.test("moves: a destination that dies or halts is dropped, even after writes stop", () => {
+Deno.test("moves: a dead or failed destination is dropped, even once writes have stopped", () => {
   const [cluster, old] = draining(3);
   cluster.pass();
   const first = cluster.at("s").successor!;
@@ -221,7 +221,7 @@ Deno.test("failover: a leader that merely restarted also leads the next generati
   }
 });
 
-Deno.test("a shard forced onto one replica keeps `abandoned_generation` as it regrows", () => {
+Deno.test("a shard forced onto one replica keeps `abandoned_generation` as replicas join", () => {
   const [cluster, kept] = draining(3, QUORUM);
   const { replicas } = cluster.at("s");
   cluster.kill(...replicas);
@@ -281,7 +281,7 @@ Deno.test("moves: a move never times out once it has stopped writes", () => {
   assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
 });
 
-Deno.test("moves: a stalled destination is dropped within seconds once writes have stopped", () => {
+Deno.test("moves: once the leader stops writes, a destination may stall for only 15 s", () => {
   const [cluster, old] = draining(2);
   cluster.pass();
   cluster.report("s");
@@ -371,7 +371,7 @@ Deno.test("failover: a learner never leads a Quorum shard", () => {
   assertEquals(replicasOf(growing), [follower, leader]);
 });
 
-Deno.test("failover: a joining replica is kept only if a majority may have depended on it", () => {
+Deno.test("failover: a replica being added is kept only if a quorum may have included it", () => {
   for (const [factor, stays] of [[3, true], [4, false]] as const) {
     const cluster = placed(["a", "b", "c", "d"].slice(0, factor - 1), {
       consistency: "Quorum",
@@ -402,7 +402,7 @@ Deno.test("failover: a Leader-consistency shard promotes the follower with most 
   assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
-Deno.test("failover: with Leader consistency, a sole follower must be recently in sync", () => {
+Deno.test("failover: at Leader consistency, a sole follower leads only if recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();
@@ -429,7 +429,7 @@ Deno.test("failover: a live leader is replaced if its followers cannot reach it"
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("failover: an unreachable leader is replaced during a join, as is a halted one", () => {
+Deno.test("failover: a leader is replaced if cut off while a replica joins, or if diverged", () => {
   const cluster = placed(["a", "b", "c"], { ...QUORUM, replication_factor: 4 });
   cluster.report("s");
   const [old, first, second] = replicasOf(cluster) as [string, string, string];

@@ -231,7 +231,7 @@ function checkRecovery(shard: Shard, replicaCount: number): void {
   assert(voters.length === replicaCount && !isMoving(current), `not whole: ${about}`);
 }
 
-Deno.test("placement: what a majority acknowledged is in the log of every later leader", () => {
+Deno.test("placement: every later leader has each record that a majority acknowledged", () => {
   let opened = 0;
   let acknowledged = 0;
   fc.assert(

@@ -27,7 +27,7 @@ function reportOf(offset: number | null, changes: Partial<ReplicaReport> = {}): 
   };
 }
 
-Deno.test("stored report: a replica keeps its first halt time until it recovers [SH4]", () => {
+Deno.test("stored report: a replica's first failure time is kept until it recovers [SH4]", () => {
   const halt = (since_millis: number) => ({
     halted: { [follower]: { reason: "diverged" as const, generation: 1, since_millis } },
   });
@@ -38,7 +38,7 @@ Deno.test("stored report: a replica keeps its first halt time until it recovers 
   assertEquals(keepReport(silent, reportOf(1), at).halted, {});
 });
 
-Deno.test("stored report: a replica whose volume was lost is halted and has no offset", () => {
+Deno.test("stored report: a replica that lost its volume needs a rebuild and has no offset", () => {
   const halted = { [follower]: { reason: "needs_bootstrap", generation: 1, since_millis: 7 } };
   const held = reportOf(100, { caught_up: [follower] });
   const marked = markLostReplica(held, at, follower, 7);
@@ -49,7 +49,7 @@ Deno.test("stored report: a replica whose volume was lost is halted and has no o
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 
-Deno.test("stored report: once a majority has caught up, that holds for the generation", () => {
+Deno.test("stored report: `settled` (a majority caught up) stays set within a generation", () => {
   const behind = keepReport(undefined, reportOf(99), at);
   const later = keepReport(behind, reportOf(100, { leader_offset: 500 }), at);
   const without = keepReport(later, reportOf(null, { leader_offset: 900 }), at);

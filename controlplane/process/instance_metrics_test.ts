@@ -6,7 +6,7 @@ import { TestApi } from "../api/testing/api_fixture.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { InstanceMetrics } from "./instance_metrics.ts";
 
-Deno.test("an instance that loses leadership resets its placement gauges to zero", async () => {
+Deno.test("a control plane that loses Raft leadership zeroes its placement gauges", async () => {
   const { state } = (await TestApi.open()).options.store;
   const store = { state, consensus: null, leads: true };
   const counters = { written: 0, conflicts: 0, fenced: 0, takeovers: 0, steps: {} };

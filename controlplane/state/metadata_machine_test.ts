@@ -93,7 +93,7 @@ Deno.test("a broker's lifecycle follows only the allowed transitions", () => {
   assertEquals(machine.run({ op: "delete_node", node_id: "n1" }), null);
 });
 
-Deno.test("generations are never reused, and a stale fencing token is refused", () => {
+Deno.test("shard generations are never reused; a stale fencing token cannot assign shards", () => {
   const machine = TestMachine.withBasics();
   const generation = () => machine.state.assignments.values().next().value?.generation;
   machine.create(streamOf("a"));

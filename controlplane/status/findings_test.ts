@@ -176,7 +176,7 @@ Deno.test("the findings route and the metrics both reflect heartbeat reports", a
   assertEquals(api.options.status.figures().findings, items);
 });
 
-Deno.test("the workers of a machine count as one machine, and are reported as one", () => {
+Deno.test("findings count a machine's workers as one machine, and report its failure once", () => {
   const workers = ["node-1.worker-2", "node-1", "node-2", "node-2.worker-2"];
   assertEquals(healthy(workers).codes(), ["few_replicas"]);
   const { cluster, codes, found } = healthy([...workers, "node-3"]);

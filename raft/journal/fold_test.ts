@@ -57,7 +57,7 @@ Deno.test("journal fold: replays entries, conflicts, snapshots and purges", () =
   assertEquals(held([...four, snapshot(9, 2), entry(10, 2)]), "9/2 10/2");
 });
 
-Deno.test("journal fold: replay finds the first index after old segments were deleted", () => {
+Deno.test("journal replay finds the Raft log's first index after old segments were deleted", () => {
   const told = [meta(), snapshot(8), purge(6)];
   assertEquals(held([entry(7), entry(8), ...told, entry(9)], true), "6/1 7/1 8/1 9/1");
   assertEquals(held([meta(), snapshot(6), purge(6), entry(7)], true), "6/1 7/1");

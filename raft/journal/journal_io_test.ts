@@ -110,7 +110,7 @@ Deno.test("journal: every write is durable after exactly one flush", async () =>
   assertEquals(text(restored.entries[29]!.data), "entry 30");
 });
 
-Deno.test("journal: `restored` keeps the startup state until `dropRestored`", async () => {
+Deno.test("journal: the entries read at startup stay available until `dropRestored`", async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).write(entries(1, 3));
   const journal = await open(disk.afterCrash({ names: "lost", data: "lost" }));

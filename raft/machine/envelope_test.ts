@@ -28,7 +28,7 @@ Deno.test("a command envelope encodes to its reference bytes", () => {
   assertEquals(openEnvelope(sealEnvelope(raise)), raise);
 });
 
-Deno.test("envelope: stamping the leader's clock changes no other field", () => {
+Deno.test("envelope: setting a command's timestamp changes none of its other fields", () => {
   const sealed = sealEnvelope(ENVELOPE);
   assertEquals(openEnvelope(stampEnvelope(sealed, 9)), { ...ENVELOPE, nowMs: 9 });
   assertEquals(sealed.toHex(), GOLDEN);

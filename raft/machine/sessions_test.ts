@@ -28,7 +28,7 @@ Deno.test("sessions: a response is cached until the client confirms it", () => {
   assertEquals(sessions.save(), [0, [["1:1", 2, 2, [[3, "Aw=="]]]]]);
 });
 
-Deno.test("sessions: a response over 4 KiB is recorded only as applied", () => {
+Deno.test("sessions: a response over 4 KiB is not cached; a retry learns only `applied`", () => {
   const sessions = new Sessions();
   sessions.remember(client(1), 1, new Uint8Array(4096), 1);
   sessions.remember(client(1), 2, new Uint8Array(4097), 2);

@@ -7,7 +7,7 @@ import { Proposer } from "./proposer.ts";
 
 const COMMAND = new Uint8Array(0);
 
-Deno.test("proposer: responses are released only up to the oldest unanswered command", () => {
+Deno.test("proposer: cached responses may be discarded only below the oldest pending one", () => {
   const proposer = new Proposer(1, 7, 0);
   const [first, second] = [proposer.begin(COMMAND, 1), proposer.begin(COMMAND, 1)];
   proposer.finish(second);
@@ -16,7 +16,7 @@ Deno.test("proposer: responses are released only up to the oldest unanswered com
   assertEquals(openEnvelope(proposer.begin(COMMAND, 1).sealed).done, 2);
 });
 
-Deno.test("proposer: no command starts that could evict a pending command's response", () => {
+Deno.test("proposer: new commands wait if they could evict a pending one's cached response", () => {
   const proposer = new Proposer(1, 7, 0);
   const stuck = proposer.begin(COMMAND, 1);
   let others = 0;

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { TestGroup } from "./testing/member_fixture.ts";
 
-Deno.test("raft member: not ready when the leader's first message is a snapshot", async () => {
+Deno.test("raft member: not ready while it is receiving a snapshot after a restart", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await poll(() => members.every(({ notReady }) => notReady === null), { what: "readiness" });

@@ -25,7 +25,7 @@ Deno.test("a member with valid headers is accepted", () => {
   assertEquals(refuse(peerHeaders(identity(1), 2), identity(2), true), null);
 });
 
-Deno.test("raft bug 38: each bad peer header, also the recipient, has its HTTP status", () => {
+Deno.test("raft bug 38: a bad peer header, such as a wrong recipient, gets its HTTP status", () => {
   let headers: Headers = peerHeaders(identity(1), 2);
   for (const [name, value, status, reason] of CHECKS.toReversed()) {
     const right = peerHeaders(identity(1), 2);
@@ -44,7 +44,7 @@ Deno.test("every header is required except the initial membership's hash", () =>
   }
 });
 
-Deno.test("the initial membership's hash is compared only if both sides have one", () => {
+Deno.test("Raft peers compare hashes of their initial membership only if both have one", () => {
   for (const [theirs, ours] of [["ab", null], [null, "ab"], [null, null]] as const) {
     assertEquals(refuse(peerHeaders(identity(1, theirs), 2), identity(2, ours), true), null);
   }
@@ -74,7 +74,7 @@ Deno.test("a group without a token does not require one", () => {
   assertEquals(refuse(peerHeaders(open, 2), { ...open, memberId: 2 }, true), null);
 });
 
-Deno.test("the token is compared in constant time", async () => {
+Deno.test("the Raft peer token is compared in constant time", async () => {
   const source = await Deno.readTextFile(new URL("./access.ts", import.meta.url));
   assertMatch(source, /token !== null && !isSecret\(/);
   assertMatch(source, /timingSafeEqual\(theirs, ours\)/);

@@ -182,7 +182,7 @@ Deno.test("a dump stops at a torn tail, an empty segment file or an offset gap",
   assertEquals([offsets, damage?.segment, damage?.kind], [upTo(0, 6), 3, "OffsetOutOfOrder"]);
 });
 
-Deno.test("a headerless file between contiguous segments does not end a log dump", async () => {
+Deno.test("a log dump skips a headerless segment file if no offsets are missing", async () => {
   const { disk, directory } = await simulatedLog();
   disk.rename(segmentPath(directory, 3), segmentPath(directory, 5));
   disk.setBytes(segmentPath(directory, 4), new Uint8Array(3));

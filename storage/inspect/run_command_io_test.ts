@@ -139,7 +139,7 @@ Deno.test("repair lists the damaged records and drops them only with --yes", asy
   assertStringIncludes(dumped[4]!, "placed order 4");
 });
 
-Deno.test("repair keeps record metadata and uses the oldest segment format that fits", async () => {
+Deno.test("repair writes the oldest segment format that retains all record metadata", async () => {
   for (const [more, version] of [[{}, 4], [{ extension: Uint8Array.of(1, 97) }, 7]] as const) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });

@@ -150,7 +150,7 @@ Deno.test("a briefly busy file fails one append but not the log", async () => {
   await log.close();
 });
 
-Deno.test("a flipped bit is detected in a record that was appended with `stageBody`", async () => {
+Deno.test("a flipped bit is detected in a batch that was appended as a single buffer", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   await log.commit(await log.stageBody(bodyOf([new Uint8Array(300), Uint8Array.of(5)]), 2));

@@ -88,7 +88,7 @@ Deno.test("a fast disk with rare slow fsyncs still fsyncs on the main thread", a
   assertEquals(quick, 500);
 });
 
-Deno.test("a slightly slow fsync moves only the next few off the main thread", async () => {
+Deno.test("after a slightly slow fsync, only the next few run off the main thread", async () => {
   await using world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {
@@ -99,7 +99,7 @@ Deno.test("a slightly slow fsync moves only the next few off the main thread", a
   }
 });
 
-Deno.test("the main thread fsyncs only when a single append is waiting", async () => {
+Deno.test("an fsync runs on the main thread only if just one append waits for it", async () => {
   await using world = await World.open();
   await world.append(4);
   const together = async (other: number): Promise<number[]> =>

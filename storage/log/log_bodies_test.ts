@@ -56,7 +56,7 @@ function appendOf(kind: number, payload: Uint8Array): NewRecord[] {
   return [{ payload, tag }, { payload, kind: RecordKind.batchContinuation }];
 }
 
-Deno.test("readBodies matches read for every record kind and offset, across segments", async () => {
+Deno.test("`readBodies` returns the same payloads as `read`, across segments", async () => {
   const one = fc.tuple(
     fc.nat(6),
     fc.oneof(

@@ -261,7 +261,7 @@ function cuts(log: readonly NewRecord[]): number[] {
   return [...log.keys()].filter((at) => log[at]!.kind !== RecordKind.batchContinuation);
 }
 
-Deno.test("producer state depends only on the retained records, live or after recovery", () => {
+Deno.test("deduplication state depends only on retained records, also after a restart", () => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(histories, (history) => {

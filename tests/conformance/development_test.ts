@@ -23,7 +23,7 @@ testWithPermissions(
     const { client, admin } = felix;
     const create = { create: true };
 
-    await test.step("calls wait until the resource is created, and keep their order", async () => {
+    await test.step("with `create`, calls await the creation and keep their order", async () => {
       const orders = client.stream("orders", create);
       const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
       // `flush` waits until the stream is created and the records are sent. Reads are guaranteed to
@@ -61,7 +61,7 @@ testWithPermissions(
       await worker.stop();
     });
 
-    await test.step("without a control plane, only existing resources can be used", async () => {
+    await test.step("without a control plane, `create` needs an existing stream", async () => {
       const { controlPlane: _, ...options } = felix.options;
       await using plain = await connect(options);
       await plain.stream("wide", create).publish("exists");

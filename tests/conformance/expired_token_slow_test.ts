@@ -106,7 +106,7 @@ Deno.test("a token expires on time even for an idle or slowly reading client", a
     const payloads = frames.slice(1, -1).flatMap((frame) => readEvents(frame).payloads);
     assertEquals(payloads.filter(({ length }) => length < 10).map(textOf), []);
   });
-  await test.step("a publish-only stream stores no record after its token expires", async () => {
+  await test.step("a unidirectional stream stores nothing after token expiry", async () => {
     const { events } = await connection.subscribe();
     const isStopped = () =>
       silent.write(publish({ payloads: ["late"] })).then(() => false, () => true);

@@ -234,7 +234,7 @@ const TESTS: Record<string, Test> = {
   },
 };
 
-Deno.test("multi-step jobs behave as specified", async (context) => {
+Deno.test("job steps, sleeps and child jobs work against a broker", async (context) => {
   await using broker = await start(Object.keys(TESTS).map((_, at) => `own-${at}`));
   for (const [at, [name, test]] of Object.entries(TESTS).entries()) {
     await using client = await connectTo(broker, { namespace: `own-${at}` });

@@ -111,7 +111,7 @@ Deno.test("the broker enforces its rules for opening, framing and ending streams
   await test.step("requests after a subscribe on the same stream are ignored", () =>
     nothingAfterSubscribe(connection));
   await test.step("one connection serves 40 streams at once", () => fortyStreams(connection));
-  await test.step("the connection is still usable after its streams have ended", () =>
+  await test.step("the connection is still usable after its transport streams have ended", () =>
     connection.assertServes());
   await test.step(
     "a connection reads at most 16 unauthenticated streams; further ones wait",

@@ -78,7 +78,7 @@ Deno.test("a broker with headers disabled refuses a record with headers, saying 
   assertEquals([code, reason, (await client.publish(["a", ""])).ok], [18, "record_headers", true]);
 });
 
-Deno.test("publisher ids, if enabled, are shown in events, pages and claims", async () => {
+Deno.test("if enabled, subscribers, reads and polls see who published each record", async () => {
   const env = { FELIX_RECORD_PUBLISHERS: "true" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await BaselineClient.connect(broker);

@@ -81,7 +81,7 @@ Deno.test("readers that ask for timestamps all see the same append time for a re
   assert(last![0] === "g" && last![1]! > all.at(-1)![1]!, "also of what is in memory");
 });
 
-Deno.test("a stream in memory has no times", async () => {
+Deno.test("an in-memory broker offers and sends no record timestamps", async () => {
   await using broker = await DevBroker.start();
   await using connection = await RawConnection.connect(broker);
   const { answer, stream } = await connection.authenticated(TIMED);

@@ -8,7 +8,7 @@ felix_phase{phase="opening",le="+Inf"} 0
 felix_up 1
 `);
 
-Deno.test("an expression with existing metrics and labels passes", () => {
+Deno.test("a PromQL expression that uses only existing metrics and labels is accepted", () => {
   const good = [
     "felix_up > 0",
     'felix_phase{phase="opening"} > 0',

@@ -34,7 +34,7 @@ Deno.test("Q1: allows redelivery after an expiry, a release or a new leader", ()
   assertBreaks("Q1", group(), first, settle("nack", 0, 20, { outcome: "fail" }), again);
 });
 
-Deno.test("Q2: detects a response from a replaced leader", () => {
+Deno.test("Q2: detects a poll or ack that a leader served after it had been replaced", () => {
   const leaders = [leader("one", 1, 0), leader("two", 2, 100)];
   assertBreaks("Q2", group(), ...leaders, poll([[0, 1]], 150, { broker: "one" }));
   assertBreaks("Q2", group(), ...leaders, settle("ack", 0, 150, { broker: "one" }));
@@ -43,7 +43,7 @@ Deno.test("Q2: detects a response from a replaced leader", () => {
   assertGood(group(), ...leaders, poll([], 150, { broker: "one" }));
 });
 
-Deno.test("Q3: detects uncounted deliveries", () => {
+Deno.test("Q3: detects a delivery whose attempt number does not match earlier deliveries", () => {
   assertBreaks("Q3", group(), poll([[0, 1]], 0), poll([[0, 1]], 200));
   assertBreaks("Q3", group(), poll([[0, 2]], 0));
   assertBreaks("Q3", group(), poll([[0, 1]], 0), poll([[0, 3]], 200), poll([[0, 2]], 400));

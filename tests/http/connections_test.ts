@@ -56,7 +56,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
     assertEquals((await api("GET queues/mail")).json.waiting, 0);
   });
 
-  await test.step("the HTTP API replaces its internal client after 1,000 group names", async () => {
+  await test.step("the API renews its internal client after 1,000 group names", async () => {
     const accepted = () => broker.metric("felix_quic_connections_accepted_total");
     const before = await accepted();
     for (let at = 0; at <= 1000; at++) await api(`POST queues/mail/jobs?group=g${at}`, "{}");

@@ -9,7 +9,7 @@ import { DevBroker } from "../support/servers.ts";
 import { base64, PythonDriver, textOf } from "./python_driver.ts";
 import { ensurePython } from "./venv.ts";
 
-Deno.test("the published client finds the shards of every broker", async () => {
+Deno.test("the published Felix client can use shards on every broker of a cluster", async () => {
   await using cluster = await ReplicatedCluster.start(CONTROL_GROUP);
   const { tenant, namespace, addresses: [address], caFile: ca_file } = cluster.access;
   await cluster.requestStream("wide", 4, 1);
@@ -20,7 +20,7 @@ Deno.test("the published client finds the shards of every broker", async () => {
   await usesEveryShard({ address: address!, tenant, token, ca_file }, namespace, 4);
 });
 
-Deno.test("the published client finds the shards of every worker", async () => {
+Deno.test("the published Felix client can use shards on every worker of a broker", async () => {
   const env = { FELIX_BROKER_WORKERS: "3" };
   await using dev = await DevBroker.start({ durable: true, env });
   const { broker: address, tenant, namespace, token, caFile } = dev;

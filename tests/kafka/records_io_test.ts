@@ -104,7 +104,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals(all, values);
   });
 
-  await test.step("read-ahead never gives a Kafka fetch wrong or trimmed records", async () => {
+  await test.step("prefetching never gives Kafka wrong or trimmed records", async () => {
     await create("ahead");
     const values = Array.from({ length: 5000 }, (_, at) => `${at}`.padEnd(300));
     await kafka.produce("ahead", batchOf(values));

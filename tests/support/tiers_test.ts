@@ -5,7 +5,7 @@ import config from "../../deno.json" with { type: "json" };
 import { isForTests, repositoryFiles } from "./repository.ts";
 import { CONFORMANCE, runsOf } from "./tiers.ts";
 
-Deno.test("every test file runs once, and a conformance test also against real brokers", () => {
+Deno.test("a test file's path sets its tier and permissions; conformance tests run in both", () => {
   const include = ["wire/", "tests/conformance/", "tests/simulation/storage/"];
   const expected = {
     "wire/a_test.ts": ["quick none"],

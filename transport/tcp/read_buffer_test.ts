@@ -40,7 +40,7 @@ Deno.test("read buffer: all bytes are passed on in order", async () => {
   }));
 });
 
-Deno.test("read buffer: full TLS records are joined until a shorter one arrives", async () => {
+Deno.test("read buffer: full-size TLS records are passed on with the next short one", async () => {
   const { received, read } = socket();
   for (const length of [10, RECORD_BYTES, RECORD_BYTES, 1]) read(new Uint8Array(length));
   assertEquals(received.map(({ length }) => length), [10, 2 * RECORD_BYTES + 1]);

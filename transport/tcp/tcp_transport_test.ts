@@ -63,7 +63,7 @@ Deno.test("tcp: a client that stalls beyond its idle timeout stays connected (T1
   }, { client: { idleTimeoutMs: 300, keepAliveMs: 20 } }));
 
 Deno.test({
-  name: "tcp: the engine needs only the network permission",
+  name: "tcp: the transport needs no Deno permission other than `net`",
   permissions: { net: true },
   fn: () => withPair(tcpTransport, async () => {}),
 });

@@ -200,7 +200,7 @@ Deno.test("WebSocket pings are timed by the idle timeout, not by keepAliveMs", a
   assert(messages > 0 && messages < 6, `${messages} messages`);
 });
 
-Deno.test("browser dialer: a server counts as down only if it was reached before", async () => {
+Deno.test("browser dialer: only a server reached before gives `ServerUnavailable`", async () => {
   const transport = browserTransport();
   let port = 0;
   await withPair(transport, ({ listener }) => Promise.resolve(void (port = listener.port)), {

@@ -136,7 +136,7 @@ Deno.test("the spec's example JSON messages and publish acks re-encode to the sa
   }
 });
 
-Deno.test("a batch whose record blocks are all empty is encoded as a plain frame", () => {
+Deno.test("a batch whose records have no keys or headers is encoded as a plain frame", () => {
   const plain: wire.PublishInput = { ...TNS, payloads: [utf8("p")] };
   for (const encode of [wire.encodePublish, wire.encodeEventBatch]) {
     assertEquals(encoded(encode, { ...plain, blocks: [NONE] }), encoded(encode, plain));
@@ -149,7 +149,7 @@ Deno.test("a batch whose record blocks are all empty is encoded as a plain frame
   assertEquals([read.blocks, read.records], [null, hex("00000001 70")]);
 });
 
-Deno.test("one malformed block invalidates the whole frame", () => {
+Deno.test("one record with a malformed key or headers invalidates the whole frame", () => {
   const cuts = Array.from({ length: 29 }, (_, index) => hex(K).subarray(0, index + 1));
   const wrong = [
     "00 00000000",
@@ -179,7 +179,7 @@ Deno.test("an unknown extension is rejected, with the request id if the publish 
   }
 });
 
-Deno.test("a header of any record is reserved only if its name starts with `felix.`", () => {
+Deno.test("a record header counts as reserved only if its name starts with `felix.`", () => {
   const value = utf8("felix.");
   const reserved = (name: string) => {
     const block = wire.encodeRecordBlock({ key: value, headers: [{ name, value }] });

@@ -78,7 +78,7 @@ Deno.test("keys: after a 404 from one instance, the others are still asked", asy
   assertEquals(asked.length, 8);
 });
 
-Deno.test("keys: an instance that hangs leaves time for the next one", async () => {
+Deno.test("fetching token keys moves on to the next control plane if one hangs", async () => {
   const { fetch } = network({ b: 200 });
   const hanging = (input: URL | RequestInfo, init?: RequestInit): Promise<Response> => {
     if (!String(input).startsWith("http://a/")) return fetch(input);

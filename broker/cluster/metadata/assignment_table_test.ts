@@ -45,7 +45,7 @@ Deno.test("assignment table: a gap or reset in the change feed requires a new sn
   assertEquals([table.next, table.get(S), changedIn(table)], [5, S, []]);
 });
 
-Deno.test("assignment table: an outdated snapshot is applied only after a feed reset", () => {
+Deno.test("assignment table: an older snapshot applies only if the change feed restarted", () => {
   const table = start();
   const t = assignmentOf("t");
   assertEquals(table.applySnapshot({ items: [t], next_seq: 4 }), false);

@@ -16,7 +16,7 @@ Deno.test("catalog: a stream's deletion is reported even if its name is reused a
   assertEquals([table.takeDeleted(), table.get(key)], [[], life(2)]);
 });
 
-Deno.test("catalog: a stream that a metadata snapshot replaces does not count as deleted", () => {
+Deno.test("catalog: a stream replaced by a metadata snapshot is not reported as deleted", () => {
   const table = new CatalogTable("stream");
   table.applySnapshot({ items: [life(1)], next_seq: 5 });
   table.applySnapshot({ items: [life(2)], next_seq: 0 }, true);

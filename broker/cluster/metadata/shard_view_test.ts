@@ -22,7 +22,7 @@ const replica = (given: Partial<ReplicaStatus>) => ({
   replica: { phase: null, failure: null, lead: null, ends: null, ...given },
 });
 
-Deno.test("a shard view reports role, phase and reason", () => {
+Deno.test("a shard view gives the broker's role, the shard's phase and why it is unserved", () => {
   const lead = { ...LEAD, followers: [] };
   const rows: [Partial<KnownShard>, string][] = [
     [{ isServed: true }, "leader"],

@@ -27,7 +27,7 @@ Deno.test("a leader with a read lease reads from memory without asking followers
   assertEquals([await cache.get("key", 0), state.calls], [FOUND, []]);
 });
 
-Deno.test("a disk read that outlasts the read lease needs a quorum check", async () => {
+Deno.test("if the read lease expires during a disk read, leadership is checked again", async () => {
   const { cache, state } = newCache(false);
   await cache.get("key", 0);
   assertEquals(state.calls.splice(0), ["timer"]);

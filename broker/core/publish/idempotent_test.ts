@@ -161,7 +161,7 @@ Deno.test("ID10: a half-stored batch is stored again whole if others came betwee
   assertEquals(await everything(shard), ["0:half", "1:between", "2:half", "3:whole"]);
 });
 
-Deno.test("a failed append does not consume its sequence number", async () => {
+Deno.test("a failed append does not use up the producer's sequence number", async () => {
   const { disk, shard, send } = await durable();
   assertEquals(await send(7, 0, "a"), "at 0");
   disk.capacityBytes = 0;

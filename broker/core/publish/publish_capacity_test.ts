@@ -190,7 +190,7 @@ Deno.test("a publish that times out has an unknown outcome, and is still appende
   assertEquals([job.outcomes.length, budget.used], [1, 0]);
 });
 
-Deno.test("the next deadline is that of the publish that is due first", () => {
+Deno.test("`nextDeadline` is the earliest timeout among the pending publishes", () => {
   const { pipeline, budget } = newPipeline({ ackWaitMs: 500 });
   const shard = newShard();
   const blocker = blockShard(shard);

@@ -52,7 +52,7 @@ Deno.test("an offset mismatch is reported only once the conflicting record commi
   assertEquals([await first, await second], [written(0), refused(1)]);
 });
 
-Deno.test("a conditional publish must count generation-start records in its offset", async () => {
+Deno.test("a publish's expected offset must count a new leader's internal record", async () => {
   const { log, shard, publish, publishAt } = await durableWorld();
   await publish("a");
   shard.log!.pause();

@@ -116,7 +116,7 @@ groupTest("QU54 a group skips a new leader's internal start record", 3, async (w
   assertEquals(world.group().describe().committed, 4);
 });
 
-groupTest("a poll for one job skips generation-start records to find one", 1, async (world) => {
+groupTest("a poll for one record skips new leaders' internal records", 1, async (world) => {
   for (const generation of [7, 8]) await world.log.beginGeneration(generation);
   await world.restart();
   await world.append(1);

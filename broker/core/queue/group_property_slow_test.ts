@@ -139,7 +139,7 @@ class Pair {
 }
 
 for (const format of ["unified", "legacy"]) {
-  Deno.test("QU69 a group matches its model and finishes everything: " + format, async () => {
+  Deno.test("QU69 a group matches its model and drains, format " + format, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
         const world = await GroupWorld.open(0, { ...SETTINGS, mayConvert: format === "unified" });

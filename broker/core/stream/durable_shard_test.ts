@@ -184,7 +184,7 @@ Deno.test("ST31: a client that disconnects between append and flush changes noth
   assertEquals(await replayed(subscribed(shard, "earliest")), ["0:on its way"]);
 });
 
-Deno.test("a subscriber that ends at its first drop gets nothing after it [ST8, ST9]", async () => {
+Deno.test("with `endsAtDrop`, a subscriber gets nothing after an overflow [ST8, ST9]", async () => {
   const { shard, publish } = await world();
   const options = { capacityEnvelopes: 2, endsAtDrop: true };
   const subscriber = subscribed(shard, "latest", options);
@@ -209,7 +209,7 @@ Deno.test("a `block` subscriber with a one-batch queue gets every committed reco
   assertEquals(await outcomes, [0, 1, 2, 3].map(written));
 });
 
-Deno.test("a subscriber whose end offset is already reached gets no live records", async () => {
+Deno.test("a subscriber whose `end` offset is already stored gets no live records", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b", "c"]) await publish(text);
   const past = subscribed(shard, "earliest", { end: 3 });
@@ -266,7 +266,7 @@ Deno.test("a publish that waits for a stuck shard move is refused and never writ
   assertEquals(await later, written(0));
 });
 
-Deno.test("a publish fails if a generation-start record took its offset first [B12]", async () => {
+Deno.test("a publish fails if a new leader's internal record takes its offset [B12]", async () => {
   const { log, publish } = await world();
   const starting = log.beginGeneration(1);
   const outcome = await publish("a");

@@ -48,7 +48,7 @@ Deno.test("a changed shard count, routing or durability is refused, as is a bad 
   assertEquals(registry.list().length, 1);
 });
 
-Deno.test("B7: a removed shard's index is reused, with a counter that reveals the reuse", () => {
+Deno.test("B7: a new shard reuses a removed shard's slot, with a higher reuse count", () => {
   const registry = new StreamRegistry();
   const first = registry.register(definition);
   const second = registry.register({ ...definition, stream: "second" });

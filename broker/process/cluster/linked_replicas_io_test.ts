@@ -53,7 +53,7 @@ async function produce(broker: LinkedBroker, sequence: bigint, payloads: string[
 }
 
 for (const isOnCommit of [true, false]) {
-  Deno.test("forwarded writes need a quorum [FO12 RO1], ack on commit " + isOnCommit, async () => {
+  Deno.test("forwarded writes await a quorum [FO12 RO1], ackOnCommit=" + isOnCommit, async () => {
     await using all = await three("Quorum", { FELIX_ACK_ON_COMMIT: `${isOnCommit}` });
     const { a, b, c } = all;
     holdUp(b);

@@ -69,7 +69,7 @@ async function three(holdMs: number) {
   };
 }
 
-Deno.test("clients: a write waits while the new leader's election is running [FE9]", async () => {
+Deno.test("clients: a publish waits out an election, then succeeds on retry [FE9]", async () => {
   await using all = await three(60_000);
   all.brokers.isSilent = true;
   await all.brokers.assignLeaders({ replicas: ["b", "c"] });
@@ -85,7 +85,7 @@ Deno.test("clients: a write waits while the new leader's election is running [FE
   assertEquals(all.a.replicas.logOf(SHARD)!.tail, 1);
 });
 
-Deno.test("clients: a subscriber's live offset is just after the last event [FE7]", async () => {
+Deno.test("clients: `live_offset` ignores trailing generation-start records [FE7]", async () => {
   await using all = await three(60_000);
   const lead = async (generation: number) => {
     await all.brokers.assignLeaders({ generation, replicas: ["b", "c"] });

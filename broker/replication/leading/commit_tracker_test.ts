@@ -56,7 +56,7 @@ Deno.test("commit tracker: a slow commit marks the shard stalled, then times out
   assertEquals(stalls, [true, false], "the others answer again");
 });
 
-Deno.test("commit tracker: an ignored late outcome causes no unhandled rejection", async () => {
+Deno.test("commit tracker: a failure after the timeout is no unhandled rejection", async () => {
   const { committer: its, commits, elapse } = committer();
   const late = its.commit({ next: 8 });
   elapse();

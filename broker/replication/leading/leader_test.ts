@@ -103,7 +103,7 @@ for (const isQuorum of [true, false]) {
   });
 }
 
-Deno.test("lease: a leader paused by a lapsed lease resumes once its log commits", async () => {
+Deno.test("lease: a leader whose lease expired serves again once its writes commit", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   const waiting = a.write(RECORD);
@@ -118,7 +118,7 @@ Deno.test("lease: a leader paused by a lapsed lease resumes once its log commits
   assert(await serves(7000, true));
 });
 
-Deno.test("lease: a leader that its lapsed lease suspended serves again if reelected", async () => {
+Deno.test("lease: a leader whose lease expired serves again in a new generation", async () => {
   const { brokers, serves } = await open({ isQuorum: false });
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);
@@ -127,7 +127,7 @@ Deno.test("lease: a leader that its lapsed lease suspended serves again if reele
   assert(await serves(60_000));
 });
 
-Deno.test("a suspended leader does not resume while it is starting a new generation", async () => {
+Deno.test("after lease expiry, a leader does not serve while a new generation starts", async () => {
   const { brokers, a, serves } = await open();
   brokers.cutOff = ["a"];
   assertEquals([await serves(0), await serves(5000)], [true, false]);

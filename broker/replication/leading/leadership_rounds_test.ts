@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { LeadershipRounds } from "./leadership_rounds.ts";
 
-Deno.test("a leadership check does not reuse one that began before it was requested", async () => {
+Deno.test("a leadership check never shares a quorum round that started before it", async () => {
   const rounds: PromiseWithResolvers<boolean>[] = [];
   const its = new LeadershipRounds(() => {
     rounds.push(Promise.withResolvers<boolean>());

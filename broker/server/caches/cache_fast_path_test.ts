@@ -41,7 +41,7 @@ const request: fc.Arbitrary<CacheGetMessage | CachePutMessage | CacheDeleteMessa
   ),
 );
 
-Deno.test("the fast path parses and responds exactly as the codec does", () => {
+Deno.test("the cache fast path parses and responds exactly like the general codec", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   let read = 0;
@@ -91,7 +91,7 @@ Deno.test("a cache hit is returned as raw bytes if the get asks for that", () =>
   assertEquals(answer("cache_delete", "1", found), "codec");
 });
 
-Deno.test("the fast path never reads a damaged request differently from the codec", () => {
+Deno.test("the cache fast path declines a corrupt request or agrees with the general codec", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   fc.assert(
@@ -116,7 +116,7 @@ Deno.test("the fast path never reads a damaged request differently from the code
   );
 });
 
-Deno.test("requests to another cache and unusual ones are left to the codec", () => {
+Deno.test("the cache fast path leaves other caches and unusual requests to the full codec", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
   const get = { type: "cache_get", ...scope, key: "k", request_id: 1n } as const;

@@ -27,7 +27,7 @@ Deno.test("on the ALPN port, all advertised broker ports are shifted by the same
   assertEquals(context.cluster!.replicasOf, undefined);
 });
 
-Deno.test("on the ALPN port, a shard owner without an address is reported unchanged", () => {
+Deno.test("the ALPN listener's address rewriting skips a shard that has no leader address", () => {
   const owner = { generation: 0n, unavailable: "not_assigned" };
   const context = atDistance(contextOf({ ownerOf: () => owner }), 1);
   assertEquals(context.cluster!.ownerOf(SHARD), owner);
@@ -45,7 +45,7 @@ Deno.test("token revocations also apply to clients of the ALPN port", () => {
   assertEquals(context.cluster!.isRevoked!("a"), true);
 });
 
-Deno.test("the ALPN port sees when the broker's metadata stops being stale", () => {
+Deno.test("the ALPN listener's view of the cluster follows changes of its `isStale` flag", () => {
   const cluster = { isStale: true };
   const context = atDistance(contextOf(cluster), 1);
   assertEquals(context.cluster!.isStale, true);

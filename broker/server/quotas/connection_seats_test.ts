@@ -9,7 +9,7 @@ import { makeParts } from "../../process/assemble.ts";
 import { ConnectionSeats, MAX_PRINCIPALS } from "./connection_seats.ts";
 import { Quotas } from "./quotas.ts";
 
-Deno.test("a shared connection counts once against each tenant's and recent user's quota", () => {
+Deno.test("a connection counts once per tenant, and once for each of its most recent users", () => {
   const env = { FELIX_TENANT_MAX_CONNECTIONS: "2", FELIX_PRINCIPAL_MAX_CONNECTIONS: "1" };
   const quotas = Quotas.create(makeParts(load({ env }).settings, null, null, silentLog), () => 0)!;
   const takes = (seats: ConnectionSeats, user: number, tenant = "t1") =>

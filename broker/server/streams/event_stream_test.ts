@@ -4,6 +4,6 @@ import { assert } from "@std/assert";
 import { EVENT_HEADROOM_BYTES } from "@felix/wire";
 import { HEADROOM_BYTES } from "../../core/mod.ts";
 
-Deno.test("an appended batch has space in front for the header of an event frame", () => {
+Deno.test("the space reserved before an appended batch fits an event frame's header", () => {
   assert(HEADROOM_BYTES >= EVENT_HEADROOM_BYTES);
 });

@@ -47,7 +47,7 @@ Deno.test("admin commands default to the control plane in the current directory"
   ]);
 });
 
-Deno.test("a control plane file that names a remote host is used only if a flag asks", async () => {
+Deno.test("a controlplane.json naming a remote host is used only if passed by flag", async () => {
   const files = { [CONTROL_PLANE_FILE]: LOCAL.replace("127.0.0.1", "127.example"), bad: "{}" };
   await assertRejects(() => options({}, {}, files), InvalidArgumentError, "no control plane");
   const { url } = await options({ "controlplane-file": CONTROL_PLANE_FILE }, {}, files);

@@ -32,7 +32,7 @@ Deno.test("a group counts as deleted if the same broker stops reporting its posi
   assertEquals(error.code, "group_removed");
 });
 
-Deno.test("a group is not taken for deleted just because another broker lacks it", async () => {
+Deno.test("a worker does not conclude from another broker that its group was deleted", async () => {
   const polled = await watching({ position: null, broker: "b2" });
   assertEquals(await polled(), 2);
 });

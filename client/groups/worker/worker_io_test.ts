@@ -263,7 +263,7 @@ Deno.test("a permanent failure rejects a worker's `done` promise", async () => {
   await assertRejects(() => refused.done, UnsupportedError);
 });
 
-Deno.test("a worker does not reprocess a group that is deleted while it runs", async () => {
+Deno.test("a worker whose group is deleted fails instead of reprocessing the stream", async () => {
   await using broker = await start(numbers(20));
   await using client = await connectTo(broker);
   const orders = client.group("orders", "g");

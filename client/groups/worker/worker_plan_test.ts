@@ -69,7 +69,7 @@ Deno.test("a shard with a backlog is polled for all free capacity, without waiti
   assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 12, free: 6, mayWait: false }]);
 });
 
-Deno.test("a full worker polls nothing, and shards with a backlog take turns", () => {
+Deno.test("a worker at capacity sends no polls; shards with a backlog are polled in turn", () => {
   const plan = new WorkerPlan(1, null, [0, 1, 2]);
   for (const { shard } of plan.polls(0)) plan.answered(shard, 1);
   plan.released(1);

@@ -35,7 +35,7 @@ Deno.test("permission wildcards, implied actions, groups and keys match as on th
   }
 });
 
-Deno.test("a control plane permission found only in the broker's token does not count", () => {
+Deno.test("a control plane action is not allowed just because the token for brokers has it", () => {
   const granted = { "felix-broker": ["stream.manage:stream:t1/*/*"], "felix-controlplane": [] };
   assertEquals(allows(granted, PLACE, ["stream.manage", "a"]), false);
   assertEquals(allows(granted, PLACE, ["group.manage", "a", "g"]), true);

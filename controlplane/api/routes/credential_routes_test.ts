@@ -95,7 +95,7 @@ Deno.test("without a quorum, known credentials work; unknown ones get cannot_ver
   assertEquals((await exchange("newer", secret)).body.code, "cannot_verify");
 });
 
-Deno.test("a member that lags behind the leader accepts no secret or token", async () => {
+Deno.test("a Raft member that lags answers requests with a secret or token with 503", async () => {
   const store = new MemoryStore(() => NOW * 1000);
   const { api, create, exchange } = await open(store);
   const { secret } = (await create("shop", [PUBLISH])).body;

@@ -37,7 +37,7 @@ Deno.test("a broker that takes over a data directory gets the old broker's shard
   }
 });
 
-Deno.test("a directory takeover skips replicas that are halted, elsewhere or already held", () => {
+Deno.test("a data directory takeover skips failed, relocated and already held replicas", () => {
   const halted = start();
   halted.report("s", { halted: { old: { reason: "diverged", generation: 4, since_millis: 0 } } });
   const elsewhere = start({ stores: { old: "an earlier disk" } });
@@ -46,7 +46,7 @@ Deno.test("a directory takeover skips replicas that are halted, elsewhere or alr
   }
 });
 
-Deno.test("a directory takeover needs the old broker gone and its directory on the new one", () => {
+Deno.test("only the broker that now has a dead broker's data directory may take it over", () => {
   const cases: [string, (cluster: Cluster) => unknown][] = [
     ["unknown_node", (cluster) => cluster.nodes.delete("new")],
     ["unknown_node", (cluster) => cluster.nodes.delete("old")],

@@ -18,7 +18,7 @@ Deno.test("each expired entry is reported once, even after other entries are rem
   assertEquals(entries.get("700")!.expiresAtMs, 700);
 });
 
-Deno.test("values held by a cache index or directly share one budget and evict each other", () => {
+Deno.test("values held through `CacheEntries` or `ValueMemory` share one memory budget", () => {
   const values = new ValueMemory(200);
   const entries = new CacheEntries(values);
   const [indexed, loose] = [new CacheEntry("a", 0, 0, 0, 20), new CacheEntry("b", 1, 1, 0, 20)];

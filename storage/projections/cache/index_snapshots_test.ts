@@ -99,7 +99,7 @@ class Shard {
   }
 }
 
-Deno.test("S18: truncation and stale or damaged snapshots never corrupt the index", async () => {
+Deno.test("S18: log truncation and bad index snapshots never corrupt a cache's index", async () => {
   const kinds = ["put", "expiring", "delete", "sweep", "truncate", "reset", "old", "flip", "tear"];
   const step = fc.record({
     kind: fc.constantFrom("put", "put", "put", "restart", ...kinds),
@@ -139,7 +139,7 @@ Deno.test("S18: truncation and stale or damaged snapshots never corrupt the inde
   assert(restored > 0);
 });
 
-Deno.test("S18: a snapshot of replaced records is ignored even if the last matches", async () => {
+Deno.test("S18: an index snapshot is ignored if any record it covers was replaced", async () => {
   await using shard = await Shard.open();
   await shard.fill(["a", "b", "ab", "äö"]);
   const file = shard.file!;
@@ -167,7 +167,7 @@ Deno.test("keys loaded from an index snapshot expire even if they are never read
   assertEquals(sweeps, [0, 5, 4, 0]);
 });
 
-Deno.test("a follower loads no snapshot that extends past the commit offset", async () => {
+Deno.test("a follower's cache loads no index snapshot beyond the committed offset", async () => {
   await using shard = await Shard.open();
   await shard.fill(KEYS);
   const follower = CacheLog.follow(shard.log, shard.environment);
@@ -175,7 +175,7 @@ Deno.test("a follower loads no snapshot that extends past the commit offset", as
   assertEquals(follower.size, 3);
 });
 
-Deno.test("a cache that must see each replayed record uses no index snapshots", async () => {
+Deno.test("a cache with a per-record replay callback ignores index snapshots", async () => {
   await using journal = await Shard.open(undefined, () => {});
   await journal.fill(KEYS);
   assertEquals(journal.file, null);
@@ -186,7 +186,7 @@ Deno.test("a cache that must see each replayed record uses no index snapshots", 
   assertEquals(logged, KEYS);
 });
 
-Deno.test("S18: no index snapshot is saved after a write with an unknown outcome", async () => {
+Deno.test("S18: no cache index snapshot is saved once a write has an unknown outcome", async () => {
   let commits = 0;
   await using shard = await Shard.open({
     commit: () =>

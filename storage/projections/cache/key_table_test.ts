@@ -50,7 +50,7 @@ Deno.test("a key table behaves like an LRU map", () => {
   fc.assert(property, { numRuns: 50 });
 });
 
-Deno.test("sparse slabs are freed, and earlier views of their values stay valid", () => {
+Deno.test("mostly empty value buffers are freed, and values read earlier stay intact", () => {
   const values = new HeldValues();
   const add = (_: unknown, at: number): number =>
     values.add(new Uint8Array(100).fill(at), 1, () => {}, at);
@@ -65,7 +65,7 @@ Deno.test("sparse slabs are freed, and earlier views of their values stay valid"
   }
 });
 
-Deno.test("a copy of the rows is unaffected by later changes", () => {
+Deno.test("a key table's `copyRows` result is unaffected by later changes to the table", () => {
   const table = new KeyTable(1, new HeldValues(), () => {});
   table.set(table.add("one"), 0, 1);
   const rows = table.copyRows();

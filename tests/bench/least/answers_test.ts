@@ -36,7 +36,7 @@ Deno.test("an unacked publish is not answered", () => {
   assertEquals(answersTo(publish), { used: publish.length, texts: [] });
 });
 
-Deno.test("the baseline broker answers any cache get with its key and a fixed value", () => {
+Deno.test("the benchmark's stub broker answers any get with its key and a fixed value", () => {
   const { texts } = answersTo(jsonFrame({ type: "cache_get", ...SCOPE, request_id: 17 }));
   assertEquals(
     texts.map((text) => JSON.parse(text)),
@@ -44,7 +44,7 @@ Deno.test("the baseline broker answers any cache get with its key and a fixed va
   );
 });
 
-Deno.test("the baseline broker finds a put's request id even if other fields follow it", () => {
+Deno.test("the benchmark's stub broker finds a put's request id before other fields", () => {
   const put = { type: "cache_put", ...SCOPE, value: "dg==", request_id: 903, ttl_ms: null };
   assertEquals(answersTo(jsonFrame(put)).texts, ['{"type":"cache_ok","request_id":903}']);
 });

@@ -3,7 +3,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { BULK, bulks, JOB_BYTES, JobsLost, makeJob, Tally } from "./job.ts";
 
-Deno.test("a job has the same size whatever its number", () => {
+Deno.test("every benchmark job has the same JSON size, whatever its sequence number", () => {
   for (const number of [0, 9, 10, 123_456]) {
     assertEquals(JSON.stringify(makeJob(number)).length, JOB_BYTES);
   }

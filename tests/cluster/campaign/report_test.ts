@@ -29,7 +29,7 @@ const enough: Entry[] = Array.from({ length: 50 }, (_, at): Entry[] => [
   { kind: "settle", object: "q", shard: 0, group: "g", how: "ack", offset: at, ...call(at, "ok") },
 ]).flat();
 
-Deno.test("a fault-injection run is conclusive only with calls of every kind and a fault", () => {
+Deno.test("a fault-injection run needs enough acked calls and a fault that took effect", () => {
   assertEquals(lackingIn(enough, [strike]), []);
   assertEquals(lackingIn(enough, [{ ...strike, noEffect: "no" }]), ["no fault took effect"]);
   assertEquals(lackingIn(enough.slice(4), [strike]), ["49 of 50 acknowledged calls: append"]);

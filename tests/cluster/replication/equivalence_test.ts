@@ -153,7 +153,7 @@ Deno.test("a cluster of one broker passes the same checks as a cluster of three"
   await cluster.createStream("orders", SHARDS);
   const owner = await ownerIn(cluster);
   await behavesAlike(test, "alone", owner);
-  await test.step("a lone broker stops without a handover and loses nothing [SD3]", async () => {
+  await test.step("a cluster's only broker restarts without losing records [SD3]", async () => {
     await arrives(owner, NUMBERS.map(utf8), () => restart(owner));
   });
 });

@@ -36,7 +36,7 @@ Deno.test("an endless loop fails the seed, and its stack trace is reported", asy
   assertMatch(violations.join(), /spins without yielding:\n.*spin .*spin_fixture\.ts/);
 });
 
-Deno.test("a lost write is excused only near a fault that the settings do not tolerate", () => {
+Deno.test("the checker allows a lost write only around a fault the settings do not cover", () => {
   const verdict = (fixed: Partial<Profile>, fault: FaultName, atMs: number): string => {
     const shard = { object: "history-0", shard: 0 };
     const call = { client: "writer", invokedMs: atMs, completedMs: atMs, outcome: "ok" } as const;

@@ -103,7 +103,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-Deno.test("the file that locates commits and trims saves a scan, and can be rebuilt", async () => {
+Deno.test("the `landmarks` file avoids a log scan on open, and is rebuilt if damaged", async () => {
   const disk = new SimulatedDisk();
   await run(disk, [plain, plain, trim, commit, ...Array(20).fill(plain), roll]);
   const store = await openStore(disk.afterCrash(LOST));
@@ -119,7 +119,7 @@ Deno.test("the file that locates commits and trims saves a scan, and can be rebu
   }
 });
 
-Deno.test("a trim deletes segments only after its own record is committed", async () => {
+Deno.test("a trim deletes segments only once the record of that trim is replicated", async () => {
   const log = await openLog(new SimulatedDisk());
   await log.generations.hold(true);
   for (const step of [plain, plain, roll, plain, trim, plain, roll, plain, trim]) await step(log);

@@ -177,7 +177,7 @@ Deno.test("a log missing a middle segment fails to open; missing its first, it o
   assert(records.length > 0 && records.length < 10);
 });
 
-Deno.test("a log that would fail to open is detected without opening it", async () => {
+Deno.test("`verify` reports a corrupt log without opening or changing it", async () => {
   const written = await write(10_000);
   const bytes = written.disk.bytes(written.newest);
   bytes[40]! ^= 1;

@@ -157,7 +157,7 @@ Deno.test("only one process can lock a data directory; the error names the holde
   await (await open(disk)).store.close();
 });
 
-Deno.test("a process's second store can open and close without freeing its disk lock", async () => {
+Deno.test("closing a second store on a data directory keeps the first store's lock", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("a")]);

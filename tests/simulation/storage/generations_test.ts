@@ -288,7 +288,7 @@ Deno.test("the commit offset only rises, stops at the tail, and limits truncatio
   assertEquals([log.base, log.tail, log.generations.commit], [50, 50, 8]);
 });
 
-Deno.test("a generation's start record is written once, and never after a newer one", async () => {
+Deno.test("starting a generation twice writes one record; an older one is refused", async () => {
   const log = await openLog(new SimulatedDisk());
   await append(2)(log, nothing());
   assertEquals([await log.beginGeneration(3), await log.beginGeneration(3), log.tail], [2, 2, 3]);
@@ -304,7 +304,7 @@ Deno.test("a generation's start record is written once, and never after a newer 
   assertEquals(log.generations.history.at(-1), { generation: 4, start: 4 });
 });
 
-Deno.test("a generation start that fails on a full disk is not in the history", async () => {
+Deno.test("a generation whose start fails on a full disk is not recorded as started", async () => {
   const disk = new SimulatedDisk();
   const log = await openLog(disk);
   await append(1)(log, nothing());

@@ -59,7 +59,7 @@ Deno.test("a recreated stream has a separate log, which is removed independently
   await store.removeLog("streams", { ...KEY, name: "never there" });
 });
 
-Deno.test("a log directory renamed to a recreated stream's id keeps its records", async () => {
+Deno.test("renaming an old log directory gives its records to a recreated stream", async () => {
   const disk = new SimulatedDisk();
   const [before, after] = [{ ...KEY, incarnation: 7 }, { ...KEY, incarnation: 8 }];
   let store = await openStore(disk);

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { lineOf, moduleReferences, stringLiterals } from "./source_text.ts";
 
-Deno.test("strings are found in code, not in comments, patterns or the text of templates", () => {
+Deno.test("`stringLiterals` finds strings in code, not in comments, regexes or templates", () => {
   const text = [
     `const a = "x // y", b = 'it\\'s'; // "note"`,
     'const p = /["/]\\/\\/x/g; const q = a / b / c; const r = `s`;',
@@ -18,7 +18,7 @@ Deno.test("`lineOf` numbers a source text's lines from one", () => {
   assertEquals(lineOf("a\nb\nc", 4), 3);
 });
 
-Deno.test("every way to name a module is found, and nothing else", () => {
+Deno.test("the source scanner finds every form of import, and ignores look-alike text", () => {
   const text = [
     'import { a } from "one";',
     'import type { b } from "two";',

@@ -26,7 +26,7 @@ Deno.test("a group with too many delayed records gets no new ones until those ar
   assertEquals(claim(2, 2 * DELAY_MS).offsets, [0, 1]);
 });
 
-Deno.test("a new leader accepts one nack for a delivery that its predecessor made", () => {
+Deno.test("a new leader accepts one nack for a record that the old leader delivered", () => {
   const settings = { maxAttempts: 5, maxInFlight: 10 };
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 1, owed: [], ...settings });
   const holder = { connection: 1, member: null };
@@ -37,7 +37,7 @@ Deno.test("a new leader accepts one nack for a delivery that its predecessor mad
   assertEquals([claim(DELAY_MS - 1), claim(DELAY_MS)], [[], [{ offset: 0, attempts: 2 }]]);
 });
 
-Deno.test("suspended jobs do not count as in flight, and a woken one is tracked again", () => {
+Deno.test("sleeping jobs do not count as in flight, and a woken job is runnable again", () => {
   const settings = { maxAttempts: 1, maxInFlight: 1 };
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
   const holder = { connection: 1, member: null };

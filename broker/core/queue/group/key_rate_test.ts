@@ -42,7 +42,7 @@ Deno.test("a per-key rate limit survives a power loss; polls resume after its wi
   assertEquals((await waiting).got, "2#1");
 });
 
-Deno.test("a delay that holds back all jobs of a key survives a power loss", async () => {
+Deno.test("a job's delay that also blocks its key's later jobs survives a power loss", async () => {
   const world = await GroupWorld.open();
   await add(world, ...[..."aab"].map((key, at) => keyed(`${at}`, key)));
   const { token } = await claim(world, 1);

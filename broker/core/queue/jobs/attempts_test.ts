@@ -48,7 +48,7 @@ Deno.test("only the job that crashes its worker uses attempts and is dead-letter
   assertEquals([reason, errors!.map(({ text }) => text)], [WORKER_LOST, [WORKER_LOST]]);
 });
 
-Deno.test("a job that crashes its worker never gets another job dead-lettered", async () => {
+Deno.test("a job that crashes its worker causes no other job to be dead-lettered", async () => {
   for (const [attempts, killsAfterMs] of [[1, 0], [2, 3000], [3, 3000], [5, 20_000]] as const) {
     const world = await worldWith(8, attempts);
     const killer = 3;
@@ -81,7 +81,7 @@ Deno.test("a job that crashes its worker never gets another job dead-lettered", 
   }
 });
 
-Deno.test("redeliveries after a worker crash are spaced out, but new jobs are not", async () => {
+Deno.test("jobs of a crashed worker are redelivered one by one; new jobs do not wait", async () => {
   const world = await worldWith(2);
   await claim(world, 2);
   await world.time.pass(CLAIM_MS);
@@ -154,7 +154,7 @@ Deno.test("a late ack completes a job that was dead-lettered when its claim expi
   assertEquals([state, result], ["completed", Uint8Array.of(7)]);
 });
 
-Deno.test("a job that a worker prefetched is waiting, cancellable and delays a pause", async () => {
+Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pause", async () => {
   const world = await worldWith(3);
   const { token } = await claim(world, 3, { free: 1 });
   const group = world.group();
@@ -183,7 +183,7 @@ Deno.test("a back-off lasting days survives a crash, and promote ends it", async
   assertEquals((await claim(world, 1)).got, "0#2");
 });
 
-Deno.test("a deleted group refuses its workers' waiting polls and their later ones", async () => {
+Deno.test("deleting a group fails its existing workers' pending and later polls", async () => {
   const world = await worldWith(1);
   await claim(world, 1, { id: 1 });
   const waiting = resultOf(() => claim(world, 1, { id: 2, waitMs: 1000 }));

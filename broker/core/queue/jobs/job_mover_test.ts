@@ -55,7 +55,7 @@ for (const restarts of [false, true]) {
   });
 }
 
-Deno.test("a retrying job that retention moved to the journal runs after a crash", async () => {
+Deno.test("a job awaiting a retry survives retention of its record, and then a crash", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
   await add(world, keyed("due", "a"));
@@ -68,7 +68,7 @@ Deno.test("a retrying job that retention moved to the journal runs after a crash
   assertEquals(await world.poll(1), "0=due#2");
 });
 
-Deno.test("retention moves dead jobs to the journal, within a limit, but no backlog", async () => {
+Deno.test("retention copies some dead jobs to the journal, but no waiting backlog", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 10);
   await retain(world);
@@ -99,7 +99,7 @@ Deno.test("dead jobs are discarded after their retention, and by default never",
   assertEquals(await listed(world, "cancelled"), [0, 1]);
 });
 
-Deno.test("a stream's retention is the longest among its groups that set `keep`", async () => {
+Deno.test("a queue's retention is the longest of the groups that retain their jobs", async () => {
   const world = await GroupWorld.open();
   const retentionMs = () => world.journal.jobs.checkpoint!.retention_ms;
   await world.groups.configure("workers", { retention_ms: 1000 });

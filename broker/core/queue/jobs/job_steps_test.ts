@@ -54,7 +54,7 @@ Deno.test("a suspended job resumes the same attempt once all its children wake i
   assertEquals((await claim(world, 1)).got, "0#1", "both arrived while it was running");
 });
 
-Deno.test("a parent job does not wait for child completions that a crash has lost", async () => {
+Deno.test("a parent job does not hang if a crash lost its children's wake-ups", async () => {
   const { world, first } = await claimed();
   await save(world, first);
   await world.group().wake(0, 1);

@@ -120,7 +120,7 @@ Deno.test("a delayed job that is due on a full disk fires once space is free", a
   assertEquals([await streamOf(world), world.groups.jobs.lateMs], [["timer"], 0]);
 });
 
-Deno.test("a burst of due delayed jobs delays the job state's checkpoint 4 s at most", async () => {
+Deno.test("while delayed jobs keep falling due, job state is checkpointed within 4 s", async () => {
   const world = await GroupWorld.open();
   const seconds = [0, 1, 2, 3];
   for (const second of seconds) {

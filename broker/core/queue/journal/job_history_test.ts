@@ -112,7 +112,7 @@ Deno.test("history memory grows per 1,024 jobs, not per job, and is freed on exp
   assertEquals(partsIn(world), []);
 });
 
-Deno.test("an acknowledged outcome survives a power loss at any point of a merge", async () => {
+Deno.test("an acked job's result survives a power loss during history compaction", async () => {
   const options = { compactionFloorBytes: 256, log: { segmentBytes: 1024 } };
   const world = await GroupWorld.open(0, options);
   await addNumbered(world, 4);
@@ -133,7 +133,7 @@ Deno.test("an acknowledged outcome survives a power loss at any point of a merge
   }
 });
 
-Deno.test("a dead letter is never stored without its last error", async () => {
+Deno.test("no crash leaves a dead-lettered job without the error of its last attempt", async () => {
   for (const isBusy of [false, true]) {
     const world = await GroupWorld.open();
     await addNumbered(world, 2, { attempts: 1 });
@@ -218,7 +218,7 @@ Deno.test("an archived id finds its job for the whole result TTL", async () => {
   assertEquals(await queries.locate({ id: "id 1000" }), null);
 });
 
-Deno.test("an id plus request hash finds the same job after the id is reused", async () => {
+Deno.test("a job id plus request hash finds the original job after the id is reused", async () => {
   const world = await GroupWorld.open();
   const { queries, actions } = world.groups;
   const delayed = async (text: string) => {
@@ -255,7 +255,7 @@ for (const next of ["delayed", "cancelled"]) {
   });
 }
 
-Deno.test("job ids that are archived one by one are merged into shared blocks", async () => {
+Deno.test("ids of jobs cancelled one by one are merged into one stored block", async () => {
   const world = await GroupWorld.open();
   for (let count = 0; count < 40; count++) {
     await add(world, job("", { id: "a", dueMs: world.wallMs + 5000 }));
