@@ -51,7 +51,7 @@ export interface ReplicaOutput {
   readonly more: boolean;
 }
 
-/** Maximum entries applied by one call of `take`. */
+/** Maximum log entries that one `take` call applies to the state machine. */
 const TURN_ENTRIES = 512;
 
 /** Journal overhead of an entry, in bytes. */

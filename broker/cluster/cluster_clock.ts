@@ -42,7 +42,7 @@ export class ClusterClock implements BrokerClock {
   readonly #log: Logger;
   /** What to add to the monotonic clock to get the trusted Unix time, in milliseconds. */
   #baseMs: number;
-  /** The wall-clock time of the last check if the clock was correct then; otherwise `NaN`. */
+  /** The wall-clock time at the last check for jumps; `NaN` if the clock was not right then. */
   #checkedMs: number;
   /** Monotonic time since which all heartbeat responses report a wrong clock, or `Infinity`. */
   #differsSinceMs = Infinity;

@@ -60,7 +60,7 @@ export class LogCollector {
     this.#options = options;
   }
 
-  /** Tracks whether a shard is still assigned here; resolves when its logs may be opened. */
+  /** Notes whether the shard is still assigned to this broker; resolves once its logs may open. */
   async observe(shard: CatalogShard): Promise<void> {
     const { map } = this.#options;
     const label = labelOf(shard);
@@ -103,7 +103,7 @@ export class LogCollector {
     const { store, map, ask, log } = this.#options;
     const unknown = new Set(store.directories());
     const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
-    /** Returns the shards of `resource` on disk, and removes their directories from `unknown`. */
+    /** Returns the stream's or cache's shards on disk, and marks their directories as known. */
     const claim = (resource: Resource): CatalogShard[] =>
       (lives.has(resource.incarnation ?? 0) ? shardsOf(resource) : []).filter((shard) =>
         KINDS[shard.kind].filter((kind) => unknown.delete(store.directoryOf(kind, shard))).length >
@@ -160,23 +160,23 @@ export class LogCollector {
   }
 
   /**
-   * Whether the shard's new replicas (`listed`) hold every committed record of this broker's log,
-   * so that the log may be deleted.
+   * Whether this broker's log of the shard may be deleted, because the replicas now assigned
+   * (`listed`) hold all its committed records.
    */
   async #isContinued(shard: CatalogShard, listed: Assignment & ShardAssignment): Promise<boolean> {
     const { store, map } = this.#options;
     const kind = `${shard.kind}s` as const;
-    // Do not treat a log of an earlier release, which the store's list of replicas lacks, as safe
-    // to delete. Those releases did not record when an operator abandoned a shard's records, so the
-    // new replicas may lack them.
+    // Never delete a log written by an earlier release; such a log is missing from
+    // `store.replicas`. Those releases did not record when an operator abandoned a shard's records,
+    // so the new replicas may lack them.
     if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
     if (map.replicas?.inspect(shard)?.failure) return false;
     try {
       const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
       const written = history.at(-1)?.generation ?? 0;
-      // Also require that the assignment is newer than any this log has seen, and that a new
-      // replica has reached this log's commit offset. Either can fail if the control plane was
-      // restored from an older backup.
+      // Delete the log only if an operator has not abandoned its records, the assignment is newer
+      // than any this log has seen, and a new replica has reached this log's commit offset. The
+      // last two can fail if the control plane was restored from an older backup.
       return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
         listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
     } catch (error) {
@@ -202,8 +202,8 @@ export class LogCollector {
 
   /**
    * Whether the shard's replica set includes this broker's node id or the id of its data directory.
-   * The directory may be listed under another node id, which an operator could still give this
-   * broker.
+   * The directory counts even if it is listed under another node id, because an operator could
+   * restart this broker with that id.
    */
   #isMember({ set, stores }: AssignedShard): boolean {
     const { map, storeId } = this.#options;

@@ -32,8 +32,8 @@ export interface QuorumCommitter extends Committer {
    */
   within<Result>(work: Promise<Result>): Promise<Result>;
   /**
-   * Confirms leadership after `work`, unless `isProof` finds that `work` committed a new record,
-   * which already proves it. @throws {CommitUnknownError}
+   * Confirms leadership with the followers after `work`. Skips that if `isProof` finds that `work`
+   * committed a new record, since only a leader can. @throws {CommitUnknownError}
    */
   confirmUnless?<Result>(
     work: Promise<Result>,
@@ -58,7 +58,7 @@ export class CommitUnknownError extends Error {
   /** `leadership_lost`: another broker leads now; `quorum_timeout`: too few replicas responded. */
   constructor(
     readonly code: "leadership_lost" | "quorum_timeout",
-    /** Resolves if the records are committed after all; `null`: the outcome stays unknown. */
+    /** Resolves if the records are committed later; `null` if the outcome will never be known. */
     readonly verdict: Promise<void> | null = null,
   ) {
     super(

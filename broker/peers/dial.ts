@@ -89,8 +89,8 @@ async function dialTcpFirst(
   const overQuic = new Attempt(transport, common);
   let winner = await firstConnected(overTcp, overQuic);
   if (winner !== null && !winner.isTcp) {
-    // QUIC won, but give TCP another chance: a restarting peer refuses TCP at once, and is up by
-    // the time it answers a retransmitted QUIC packet.
+    // QUIC connected first, but try TCP again: a restarting peer may have refused TCP, and then
+    // come up in time to answer a retransmitted QUIC packet.
     if (overTcp.failure !== null) overTcp = tryTcp();
     winner = await headStart(overTcp) ?? winner;
     if (!winner.isTcp && !signal.aborted) tcp.onFallback(node, overTcp.failure ?? "no answer");

@@ -50,7 +50,7 @@ export class Inbound {
   readonly #streams = new Set<FrameStream>();
   /** The peer's id, once authenticated. */
   #node: string | null = null;
-  /** The peer's claimed id and the proof expected from it. */
+  /** The broker id that the peer claims, and the HMAC that it must send to authenticate. */
   #introduced: { readonly node: string; readonly proof: Uint8Array } | null = null;
 
   /** Creates the handler, which does not read from the connection until `serve` is called. */
@@ -99,7 +99,7 @@ export class Inbound {
     }
   }
 
-  /** Starts handling a frame; returns whether to keep reading the stream. */
+  /** Starts handling a peer's frame; returns whether to read more frames from its stream. */
   #take(stream: FrameStream, raw: RawFrame, work: Work): boolean {
     const correlation = correlationOf(raw);
     if (correlation === null) {
@@ -156,7 +156,7 @@ export class Inbound {
     for (const { reader } of this.#streams) reader.allowAll();
   }
 
-  /** Handles a message from a peer that has not authenticated yet. */
+  /** Handles an authentication message from a peer whose identity is not verified yet. */
   #meet(stream: FrameStream, correlation: number, message: PeerMessage): void {
     switch (message.kind) {
       case Kind.introduce:

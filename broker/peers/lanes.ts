@@ -7,7 +7,7 @@ import type { PeerMessage } from "./protocol/mod.ts";
 /** Index of the control stream. */
 export const CONTROL = 0;
 
-/** The stream for `message`: 0 for control, otherwise 1 to `streams`. */
+/** Picks the connection's stream for `message`: 0 for elections and pings, else 1 to `streams`. */
 export function laneOf(message: PeerMessage, streams: number): number {
   switch (message.kind) {
     case Kind.forwardPublish:

@@ -28,7 +28,7 @@ interface Waiter {
 
 /** A connection that this broker dialled. */
 export class Link {
-  /** Resolves to whether the peer's certificate was verified, so it may be sent a challenge. */
+  /** Resolves to whether the peer's certificate was verified, so that secrets may be sent to it. */
   readonly reached: Promise<boolean>;
   /** Resolves to whether both ends authenticated, so that any request may be sent. */
   readonly ready: Promise<boolean>;
@@ -152,7 +152,7 @@ export class Link {
     return this.#connection;
   }
 
-  /** Authenticates this broker by challenge, for transports without client certificates. */
+  /** Proves this broker's id without a client certificate: the peer dials back with a secret. */
   async #introduce(ticket: Uint8Array): Promise<boolean> {
     const { node } = this.#setup;
     this.#lane(CONTROL).send(++this.#correlation, { kind: Kind.introduce, node, ticket });

@@ -69,15 +69,15 @@ export class Peer {
   }
 
   /**
-   * Authenticates a peer that connected: sends its ticket back to its registered address with a
-   * challenge, and returns whether it had issued that ticket.
+   * Authenticates a peer that dialled this broker: sends the peer's random `ticket` and the secret
+   * `challenge` to its registered address. Returns whether the broker there had issued the ticket.
    */
   async challenge(ticket: Uint8Array, challenge: Uint8Array): Promise<boolean> {
     const { handshakeTimeoutMs } = this.#setup.settings;
     const message = { kind: Kind.challenge, ticket, challenge };
     for (const timeoutMs of [handshakeTimeoutMs / 4, handshakeTimeoutMs]) {
-      // The peer has just contacted this broker, so it is up: clear the reconnect back-off, and
-      // treat a connection that gets no response as stale.
+      // The peer has just contacted this broker, so it is up: clear the reconnect back-off. If it
+      // then does not respond, the existing connection is stale, so close it and dial again.
       this.heard();
       const link = this.#link ?? this.#dial();
       if (link === null || !await link.reached) continue;

@@ -149,7 +149,7 @@ function batchOf({ first, records, commit, epochs }: ReplicateRecords) {
   return { first, records, commit: commit ?? 0, epochs };
 }
 
-/** Maps version mismatch errors to the retryable `unavailable`. */
+/** Converts a peer's error to a refusal; a version mismatch becomes retryable `unavailable`. */
 function codeOf(code: ErrorName): RefusalCode {
   return code === "protocol_version" || code === "unsupported_kind" ? "unavailable" : code;
 }

@@ -1,11 +1,12 @@
-// Ticket-based authentication of a dialling broker (spec/replication.md §4.2). The listening broker
-// dials back, which verifies the dialler's certificate, and returns the ticket with a challenge.
-// The proof is bound to the listener's id, so that it cannot be relayed to impersonate the dialler.
+// Authenticates a dialling broker (spec/replication.md §4.2). The dialler sends a random ticket.
+// The listener dials back, which verifies the dialler's certificate, and returns the ticket with a
+// secret (challenge). The dialler answers with an HMAC of the listener's id under that secret, so
+// the listener cannot relay this proof to impersonate the dialler.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { CHALLENGE_BYTES, TICKET_BYTES } from "./protocol/mod.ts";
 
-/** Computes the proof that `challenge` was received. It is valid only for the broker `listener`. */
+/** Computes the HMAC of broker id `listener` under the secret `challenge`, to prove its receipt. */
 export function proofOf(challenge: Uint8Array, listener: string): Uint8Array {
   return new Uint8Array(createHmac("sha256", challenge).update(listener, "utf8").digest());
 }
@@ -23,7 +24,10 @@ export function newChallenge(): Uint8Array {
 export class Tickets {
   readonly #issued = new Map<string, (challenge: Uint8Array) => void>();
 
-  /** Issues a ticket. `challenged` runs at most once, when a peer returns it with a challenge. */
+  /**
+   * Creates a random ticket with which this broker authenticates. `challenged` runs at most once,
+   * when the peer dials back and returns the ticket together with a secret (the challenge).
+   */
   issue(challenged: (challenge: Uint8Array) => void): Uint8Array {
     const ticket = crypto.getRandomValues(new Uint8Array(TICKET_BYTES));
     this.#issued.set(ticket.toHex(), challenged);

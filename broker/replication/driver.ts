@@ -96,8 +96,8 @@ export class ReplicationDriver {
     const { self } = this.#setup;
     const { leader, followers } = assigned.set;
     if (leader !== self && !followers.includes(self)) return;
-    // A shard without followers needs no replica object, unless the start of the new generation
-    // still has to be recorded in its log.
+    // Do not create a `Replica` for a shard without followers, unless the start of the new
+    // generation still has to be recorded in its log.
     const isAlone = followers.length === 0;
     if (isAlone && (!await this.#lacksGeneration(shard.kind, assigned) || this.#isStopped)) return;
     const replica: Replica = new Replica(this.#setup, shard.kind, assigned, this.#grants, () => {
@@ -217,10 +217,10 @@ export class ReplicationDriver {
   }
 
   /**
-   * Stops serving the shards that another broker may have taken over because this broker's lease
-   * has lapsed. Call it several times per quarter of the lease's duration. With `isStrict`, shards
-   * of `Leader` consistency stop as soon as the lease lapses, even if their followers still
-   * respond.
+   * Stops serving the shards that another broker may have taken over because this broker's control
+   * plane lease has expired. Call it at intervals well below a quarter of the lease's duration.
+   * With `isStrict`, shards of `Leader` consistency stop as soon as the lease expires, even if
+   * their followers still respond.
    */
   checkLease({ isValid, usableMs }: KnownLease, nowMs: number, isStrict: boolean): void {
     if (isValid && this.#lapse === null) return;

@@ -20,7 +20,7 @@ export type LostElection = "superseded" | "no_majority";
 
 /**
  * Runs an election among `voters` and starts the generation of `set` in each log. `voters` is empty
- * if this broker leads on from the previous generation without a break.
+ * if this broker also led the previous generation, and so needs no votes.
  * @throws {StorageError} a log of this broker cannot be written
  */
 export async function elect(
@@ -33,14 +33,14 @@ export async function elect(
   const leadership = { node: self, generation: set.generation };
   const { isUnverified } = logs;
   const { generations } = logs.main.log;
-  // Once a majority has voted, wait briefly for the other voters, but not for the previous leader,
-  // which is usually the broker that failed.
+  // Once a majority has voted, wait briefly for the other votes. Do not wait for the previous
+  // leader, which is usually the broker that failed.
   const stragglers: Stragglers = { later, except: generations.leader };
   const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
     const direct = askAbout(shard, leadership, name);
     const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
-    // If there are learners, create the group journal even when no voter has one: a learner's stale
-    // journal is discarded only when a newer one replaces it.
+    // If there are learners, create the consumer groups' journal even when no voter has one. A
+    // learner may hold a stale journal, which it discards only when the leader sends a newer one.
     const isNeeded = name === "group_cursors" && set.learners.length > 0;
     if (!logs.exists(name) && !isNeeded) {
       const own = { ...EMPTY_LOG, node: self, isUnverified };
@@ -82,9 +82,9 @@ export async function startGroupLog(
 }
 
 /**
- * Wraps `ask` so that an older broker's refusal of an election request (fence) for a consumer group
- * log counts as an empty log. That is safe because its vote on the stream's log covers the group
- * logs.
+ * Wraps `ask` so that if a broker of an older release rejects a vote request for a consumer group
+ * log, that counts as a vote with an empty log. This is safe because its vote for the stream's log
+ * also binds the consumer group logs.
  */
 function toleratingOlderBrokers(ask: AskReplica): AskReplica {
   return async (node, request) => {

@@ -7,7 +7,7 @@ import type { LogAnswer } from "./messages.ts";
 import { isShort } from "./rules/best_log.ts";
 import type { LogEnd, Needed } from "./rules/best_log.ts";
 
-/** A replica that has promised to reject older leaders, and where its log ends. */
+/** A replica that has voted in an election (it now rejects older leaders), and its log's end. */
 export interface Fenced extends LogEnd {
   readonly node: string;
 }
@@ -18,7 +18,7 @@ export interface Fenced extends LogEnd {
  */
 const STRAGGLER_MS = 100;
 
-/** Makes an election with a majority wait briefly for the remaining voters, other than `except`. */
+/** Makes an election that has a majority wait briefly for all other voters but broker `except`. */
 export interface Stragglers {
   readonly later: Later;
   readonly except: string | null;
@@ -40,8 +40,8 @@ export async function fenceMajority(
   const pending = new Set(voters);
   let cancel: (() => void) | undefined;
   const decide = (): void => {
-    // Count replicas that may have lost records only once every voter has answered, when there is
-    // no better log to wait for.
+    // A replica that may have lost records counts towards the logs to compare only once every voter
+    // has answered, because then there is no better log to wait for.
     const isComplete = fenced.length > voters.length;
     const known = fenced.filter(({ lastGeneration, isUnverified }) =>
       lastGeneration !== null && (isComplete || !isUnverified)

@@ -12,7 +12,7 @@ import type { ReplicatedShard } from "./replica_setup.ts";
 export class LeaseGrants {
   readonly #nowMs: Clocks["nowMs"];
   readonly #later: Later;
-  /** The time by which all read leases granted before this broker's restart have expired. */
+  /** When any read lease that this broker granted before restarting, and forgot, has expired. */
   readonly #unknownUntilMs: number;
   readonly #grants = new Map<string, { readonly holder: Leadership; readonly untilMs: number }>();
   /** Functions that each wake one pending `waitOut`. */

@@ -39,11 +39,12 @@ export type LogRequest =
   /** Tells the follower to rebuild its log from offset `base`, keeping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
   /**
-   * Reject older leaders from now on, and report where your log ends. With `lease`, a cache's
-   * leader also requests a read lease, or gives it up for the rest of its generation.
+   * A vote request: asks the replica to reject older leaders from now on and to report where its
+   * log ends. With `lease`, a cache's leader also requests a read lease, or gives it up for the
+   * rest of its generation.
    */
   | { readonly kind: "fence"; readonly lease?: "request" | "release" }
-  /** Tells a follower that may have lost records that it again holds every committed one. */
+  /** Tells a follower that may have lost records that it has caught up and may vote again. */
   | { readonly kind: "in_sync" }
   /** Requests the replica's records from offset `from` on, for an election. */
   | { readonly kind: "fetch"; readonly from: number; readonly maxBytes: number };
@@ -78,7 +79,7 @@ export type LogAnswer =
     readonly commit: number;
     /** The generation of the last record; 0: the log is empty; `null`: its history is damaged. */
     readonly lastGeneration: number | null;
-    /** The replica may lack records that it once confirmed. */
+    /** The replica may have lost records that it once acknowledged, as after a restore. */
     readonly isUnverified?: boolean;
     /** The replica has granted the read lease that was requested. */
     readonly isLeaseGranted?: boolean;
@@ -86,7 +87,7 @@ export type LogAnswer =
   | { readonly kind: "fetched"; readonly batch: ReplicationBatch }
   | ReplicationRefusal;
 
-/** A replica's response to an election (fence) request if its log is empty. */
+/** The vote that a replica with an empty log returns in an election. */
 export const EMPTY_LOG = { kind: "fenced", end: 0, commit: 0, lastGeneration: 0 } as const;
 
 /** How the detail of `storage_failed` begins if the replica's disk is full. */

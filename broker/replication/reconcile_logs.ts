@@ -16,7 +16,7 @@ const FETCH_BYTES = 1024 * 1024;
 
 /** The outcome of an election for one log. */
 export type TakenLead =
-  /** The election was won; the new generation begins at offset `start`. */
+  /** This replica won the election; its generation begins at offset `start` of the log. */
   | { readonly kind: "leads"; readonly start: number }
   /** A newer leader has been accepted: wait for the next assignment. */
   | { readonly kind: "superseded" }
@@ -27,12 +27,12 @@ export interface TakeOptions {
   /** Whether this replica may have lost records that it once acknowledged to a leader. */
   readonly isUnverified?: boolean;
   readonly stragglers?: Stragglers;
-  /** Whether the winner writes a record that marks its generation's start even to an empty log. */
+  /** Whether the new leader appends its generation-start record even if the log is empty. */
   readonly needsRecord?: boolean;
 }
 
 /**
- * Takes the lead of a log; `voters` are the other voting replicas.
+ * Runs the election that makes this replica a log's leader; `voters` are the other voters.
  * @throws {StorageError} this broker's own log cannot be written
  */
 export async function takeLead(
@@ -59,9 +59,10 @@ export async function takeLead(
       if (failure !== null) return { kind: "failed", reason: failure };
     }
     if (!isCurrent()) return { kind: "superseded" };
-    // Mark the log's start offset as committed, as far as any voter knows it to be. A log that was
-    // reset received no records, and so no commit offset; without one, no follower could be reset
-    // to that start, and nothing would ever commit.
+    // Raise the commit offset to the log's start offset, but not beyond the highest commit offset
+    // of any voter. A log that was reset has no commit offset, because only record batches carry
+    // one. Without it the leader could not tell followers to start there, and nothing would ever
+    // commit.
     if (log.generations.floor < log.base) {
       await log.generations.advance(Math.min(log.base, Math.max(...logs.map((it) => it.commit))));
     }

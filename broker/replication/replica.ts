@@ -33,7 +33,7 @@ import type { ShardReport } from "./shard_report.ts";
 /** Back-off between elections that too few replicas answered. */
 const RETRY_MS = 200;
 const MAX_RETRY_MS = 2000;
-/** Ticks after a storage error during which a replica does not offer to lead again. */
+/** Seconds after a storage error during which a replica does not offer to lead again. */
 const FAULT_TICKS = 3;
 /** Seconds for which a deposed leader holds a moving stream's writers, to learn the new leader. */
 const HOLD_TICKS = 3;
@@ -45,7 +45,7 @@ type State =
   | { readonly kind: "failed"; readonly fault: LogFault }
   /** Stores what its leader sends. A deposed leader waits here for its next assignment. */
   | { readonly kind: "follower"; readonly logs: ShardLogs }
-  /** Assigned as leader, and electing: fences a majority and fetches the most advanced logs. */
+  /** Assigned as leader, but still collecting votes and fetching the most advanced logs. */
   | { readonly kind: "candidate"; readonly logs: ShardLogs }
   | { readonly kind: "leader"; readonly logs: ShardLogs; readonly leader: Leader }
   /** Assigned as leader in a generation that it must not lead, so it asks for a new one. */
@@ -92,8 +92,8 @@ export class Replica {
   /** Ticks until the replica may lead again after a storage error. */
   #faultTicks = 0;
   /**
-   * Set while a stream's writers are blocked until its next leader is known: the function that
-   * releases them, and the ticks left to wait.
+   * Set while a stream that is changing leaders blocks its writers: the function that unblocks
+   * them, and the seconds left to wait for the new leader's assignment.
    */
   #hold: { readonly release: () => void; ticks: number } | null = null;
   /** Calls of `server.leave` that have not finished. */
@@ -138,7 +138,8 @@ export class Replica {
 
   /** Whether clients' requests are served here. */
   get isServing(): boolean {
-    // A shard with a single voter stays served while its first follower joins as a learner.
+    // A stream without other voters needs no `Leader` object to be served, so it stays available
+    // while its first follower is being added.
     const mayServe = this.leader !== null || !this.#hasPeers || this.shard.kind === "cache";
     return mayServe && this.#setup.server.isServed(this.shard);
   }
@@ -391,8 +392,8 @@ export class Replica {
     const { set, stores } = this.#assigned;
     const refused = stores[self] === storeId && checkSender(set, self, sender, kind);
     if (refused) return refused;
-    // Only a voter reports its storage error, which makes the leader halt replication to it. A
-    // learner answers `unavailable`, since it will be rebuilt anyway.
+    // A failed voter reports its storage error, so that the leader stops replicating to it. A
+    // failed learner answers `unavailable` instead, since it will be rebuilt anyway.
     const isVoter = sender.generation === set.generation && !set.learners.includes(self);
     if (this.#state.kind !== "failed" || !isVoter) {
       return refusal("unavailable", "this broker has no open replica of the shard");
@@ -427,12 +428,12 @@ export class Replica {
   }
 
   get #mayOpen(): boolean {
-    // P5: a damaged replica is rebuilt only as a learner, because a voter that lacks committed
-    // records could cause their loss.
+    // Invariant P5: reopen a damaged replica for rebuilding only while it is a learner, because a
+    // voter that lacks committed records could cause their loss.
     const damage = this.#damage;
     const mayRebuild = damage === null || this.set.learners.includes(this.#setup.self) ||
-      // Exception: a sole voter moves a damaged group journal aside and reopens, so that the stream
-      // stays available.
+      // The only voter may also reopen if just a consumer group log is damaged. It moves that log
+      // aside, so that the stream stays available.
       !this.#hasPeers && isGroupLog(damage.name);
     return this.isMember && mayRebuild && this.#state.kind !== "stopped";
   }
@@ -450,8 +451,8 @@ export class Replica {
       if (this.#state === before) this.#fail(logs.fault(true) ?? { name: this.shard.kind, error });
     }
     if (this.#state !== before) return await logs.close();
-    // P4: after reopening, never lead in the last generation that this replica voted in. Followers
-    // may hold records of that generation that this replica has lost.
+    // Invariant P4: after reopening its logs, a replica must not lead the last generation that it
+    // voted in. Followers may hold records of that generation that this replica has lost.
     const { accepted, leader } = logs.main.log.generations;
     const led = accepted > 0 || leader !== null ? accepted : -1;
     this.#spentGeneration = Math.max(led, logs.isUnverified ? generation : -1);
@@ -462,8 +463,8 @@ export class Replica {
   async #apply(logs: ShardLogs): Promise<void> {
     const { set } = this;
     const { self } = this.#setup;
-    // P8: before leading, wait out any read lease that this broker granted to another leader. The
-    // wait does not block the replica's other work.
+    // Invariant P8: before leading, wait until any read lease that this broker granted to another
+    // leader has expired. The wait does not block the replica's other work.
     if (this.#isNamedLeader && this.#hasPeers && this.#grants?.blocks(this.shard, self)) {
       return void this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
     }
@@ -512,8 +513,9 @@ export class Replica {
       if (this.#state !== state) return true;
       if (outcome === "no_majority") return false;
       if (outcome !== "superseded") this.#begin(logs, set, outcome);
-      // A voter knows a newer generation, which a restored control plane may have forgotten, so
-      // resign to get a new assignment.
+      // A voter has seen a newer generation. If this replica may have lost data, as after a
+      // restore, the control plane may have forgotten that generation too, so resign to get a new
+      // assignment.
       else if (logs.isUnverified) this.#resign(logs);
       else this.#stepDown();
       return true;

@@ -22,7 +22,7 @@ import { readWholeBatches } from "./whole_batches.ts";
 /** Maximum payload bytes in the response to a fetch, unless one record is larger. */
 const FETCH_BYTES = 4 * 1024 * 1024;
 
-/** The offset up to which this log is known to match the leader of `generation`. */
+/** The local log is known to match that of the leader of `generation` below offset `end`. */
 interface Compared {
   readonly generation: number;
   readonly end: number;
@@ -47,8 +47,8 @@ export class ReplicaLog {
   get end(): LogEnd {
     const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
     const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;
-    // On a shard whose retention deletes only committed records (`floor` is set), everything below
-    // the log's start is known to be committed.
+    // If retention may delete only committed records on this shard (`floor` is finite), the commit
+    // offset is at least the log's start offset.
     const known = floor === Infinity ? commit : Math.max(commit, base);
     return { lastGeneration, end: tail, commit: known };
   }
@@ -146,9 +146,9 @@ export class ReplicaLog {
     if (verdict.kind === "gap") {
       return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
     }
-    // Detect from the batch's list of generations that the leader's log replaces this one from
-    // offset 0. A generation that began on an empty log wrote no generation-start record that would
-    // reveal it.
+    // Treat the whole local log as different if a newer generation wrote the leader's log from
+    // offset 0. Only the batch's list of generations shows this, because a generation that begins
+    // on an empty log writes no generation-start record.
     const [oldest] = batch.epochs;
     const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
       oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
@@ -215,8 +215,9 @@ export class ReplicaLog {
       await log.reset(base);
     }
     const { commit, verified, newest } = this.#held(generation, []);
-    // Records below the leader's start offset can no longer be compared with the leader's. So
-    // accept that start offset only if this replica's records below it are already known to match.
+    // Accept the leader's start offset only if this replica's records below it are already known to
+    // match the leader's. The leader has deleted those records, so they cannot be compared any
+    // more.
     const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
     // Accept a leader's start offset below this log's own if compaction removed the records in
     // between and they were committed.
@@ -230,7 +231,7 @@ export class ReplicaLog {
     return refusal("log_conflict", `the log holds ${log.base} to ${log.tail}`);
   }
 
-  /** Removes whole segments below `base`, and starts a new one so a later call removes the rest. */
+  /** Deletes the segments wholly below `base`, and rolls the log so a later call deletes more. */
   async #trim(base: number): Promise<void> {
     const { log } = this;
     await log.trimBefore(base);

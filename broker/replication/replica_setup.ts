@@ -34,7 +34,7 @@ export interface ShardLeader {
   readonly isQuorum: boolean;
   /** A log that is being replicated. */
   logOf(name: ShardLogName): SegmentLog;
-  /** Creates a consumer group log if there is none, and resolves when it may be written to. */
+  /** Creates the named consumer group log if it is missing; resolves when it accepts writes. */
   open(name: ShardLogName): Promise<SegmentLog>;
   /** One past the last record of a log that may be acknowledged. */
   committed(name: ShardLogName): number;
@@ -44,7 +44,7 @@ export interface ShardLeader {
   replicated?(name: ShardLogName): number;
   /** Resolves when a majority holds the records below `next`, whatever the consistency. */
   replicate(name: ShardLogName, next: number): Promise<void>;
-  /** Resolves when a majority, asked after this call, has confirmed the leadership. */
+  /** Asks the replicas whether this broker still leads; resolves once a majority confirms it. */
   confirm(): Promise<void>;
   /** Whether a read lease covers a cache read that has just been made, in place of `confirm`. */
   holdsReadLease?(): boolean;

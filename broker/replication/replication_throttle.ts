@@ -28,7 +28,7 @@ const AT_ONCE = 4;
 export class ReplicationThrottle {
   /** Limits concurrent log openings. */
   readonly opening: Semaphore = new Semaphore(AT_ONCE);
-  /** Limits concurrent role changes, such as elections. */
+  /** Limits how many replicas change their role at once, for example by running an election. */
   readonly settling: Semaphore = new Semaphore(AT_ONCE);
   /** Memory that leaders use for records that their followers still need. */
   readonly recent: RecentTotal = { bytes: 0 };

@@ -21,7 +21,7 @@ export interface MajorityClock {
 interface Reported {
   readonly incarnation: number;
   readonly atMs: number;
-  /** `undefined` if the broker's release sends no health report. */
+  /** The broker's last health report; `undefined` if it runs a release that sends none. */
   readonly report: HealthReport | undefined;
 }
 
@@ -70,7 +70,7 @@ export class FleetHealth {
     return 2 * brokers > voters ? { baseMs: median, brokers } : null;
   }
 
-  /** A broker's health for listings; `undefined` if it has not reported to this leader. */
+  /** A broker's health as the API shows it; `undefined` if it has not reported to this leader. */
   shown(node: Node, majority: MajorityClock | null): NodeHealth | undefined {
     const reported = this.#of(node);
     if (reported?.report === undefined) return undefined;

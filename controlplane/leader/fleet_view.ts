@@ -98,8 +98,8 @@ export class FleetView {
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
     }
-    // The brokers' majority time is unknown. If this member's wall clock was found wrong earlier,
-    // compare it with the last known majority time, advanced by the monotonic clock.
+    // The time on which most brokers agree is unavailable. If this member's wall clock was found
+    // wrong earlier, recheck it against the last agreed time, advanced by the monotonic clock.
     if (this.clockOffsetMs !== 0) this.#setOffset(wallMs() - nowMs() - this.#baseMs!);
   }
 

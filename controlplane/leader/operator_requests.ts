@@ -62,7 +62,7 @@ export class OperatorRequests {
   readonly plan: (nothing: null) => Promise<readonly PlannedStep[]>;
   readonly moves: (nothing: null) => Promise<readonly MoveItem[]>;
   readonly replication: (onlyUnderReplicated: boolean) => Promise<ReplicationListing>;
-  /** Counts the replicas of a broker that are not in sync. */
+  /** Counts the replicas on broker `node` that are not in sync with their leaders. */
   readonly behind: (node: string) => Promise<number>;
   readonly move: (request: MoveRequest) => Promise<RequestedStep>;
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;

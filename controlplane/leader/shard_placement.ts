@@ -51,7 +51,7 @@ const FROM_THE_START = [
 export const WRITES_AT_ONCE = 500;
 
 export interface PlacementCounters {
-  /** Assignments written. */
+  /** Number of shard assignments that placement has written. */
   written: number;
   /** Steps rejected because the assignment had changed. */
   conflicts: number;
@@ -96,7 +96,7 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
-  /** The metadata's change count at the last placement pass; `null` if it planned any step. */
+  /** The metadata's change counter at the last placement run; `null` if that run found work. */
   #restingAt: number | null = null;
 
   constructor(options: PlacementOptions) {
@@ -156,7 +156,8 @@ export class ShardPlacement {
     await this.#enableFirst();
     const { state, reign } = store;
     const changes = changeCountOf(state);
-    // Skip the pass if nothing changed, unless replication is on: replica repair runs on timeouts.
+    // Skip planning if the metadata is unchanged. With replication enabled, always plan, because
+    // lost replicas are replaced after a timeout, without any metadata change.
     const hasReplicas = state.features.has(STREAMS) || state.features.has(CACHES);
     if (changes === this.#restingAt && !hasReplicas) return;
     const input = this.input();
@@ -167,7 +168,8 @@ export class ShardPlacement {
     this.counters.unplaceable = steps.filter(({ action }) => action === "unplaceable").length;
     this.counters.waiting = steps.filter(({ action }) => action === "waiting").length;
     for (let at = 0; at < steps.length; at += WRITES_AT_ONCE) {
-      // While planning, leadership may have changed or an operator may have paused placement.
+      // Stop writing the plan if, since it was made, leadership has changed or an operator has
+      // paused or resumed placement.
       const holds = store.leads && store.reign === reign &&
         store.state.placement.paused === input.paused;
       if (!holds) return;
@@ -224,7 +226,7 @@ export class ShardPlacement {
     }
   }
 
-  /** Confirms leadership with a quorum and takes the placement lease. */
+  /** Confirms Raft leadership with a quorum, and records that this instance places shards. */
   async #isLeading(): Promise<boolean> {
     const { store, holder } = this.#options;
     if (!store.leads) return false;

@@ -10,7 +10,7 @@ export function reportLifetimeMs(policy: PlacementPolicy): number {
   return 2 * policy.expiryTimeoutMs + policy.heartbeatIntervalMs;
 }
 
-/** The report at the shard's generation, if it is fresh. */
+/** The shard leader's replica report, if it is recent and for the current generation. */
 export function currentReport(input: PlacementInput, shard: Shard): ReplicaReport | undefined {
   const { assignment, report } = shard;
   if (report === undefined || report.generation !== assignment?.generation) return undefined;
@@ -24,22 +24,22 @@ export function isHalted(shard: Shard, id: string): boolean {
   return report !== undefined && Object.hasOwn(report.halted, id) && !isRestart(report, id);
 }
 
-/** Whether the report shows that leader `id` restarted intact and needs a new generation. */
+/** Whether the report shows that leader `id` restarted with its log, and needs a new generation. */
 export function isRestart(report: ReplicaReport, id: string): boolean {
   const { leader_offset, halted, offsets } = report;
   return leader_offset === undefined && Object.hasOwn(halted, id) && Object.hasOwn(offsets, id);
 }
 
-/** Whether a replica halted in the current generation; a re-added one may show an old halt. */
+/** Whether a replica stopped replicating in this generation, rather than in an earlier one. */
 export function isHaltedNow(shard: Shard, id: string): boolean {
   const generation = isHalted(shard, id) ? shard.report!.halted[id]!.generation : -1;
   return generation >= (shard.assignment?.generation ?? 0);
 }
 
 /**
- * Whether a broker outside the replica set may receive a replica. A broker whose replica halted is
- * eligible again `restoreAfterMs` after the last move, because each new generation compares the
- * logs again.
+ * Whether a broker outside the replica set may receive a replica. One whose earlier replica stopped
+ * replicating (halted) may be tried again `restoreAfterMs` after the last move began, because each
+ * new generation compares the logs again.
  */
 export function mayReceive(
   { input }: { readonly input: PlacementInput },
@@ -77,7 +77,7 @@ export function isNear(report: ReplicaReport | undefined, id: string, maxLag: nu
   return report.caught_up.includes(id) || (lagOf(report, id) ?? Infinity) <= maxLag;
 }
 
-/** The new replica, joining or a move's destination, that does not yet count toward the quorum. */
+/** The broker whose new replica is still catching up and does not count toward the quorum yet. */
 export function learnerOf(
   assignment: Omit<ShardAssignment, "generation">,
 ): string | undefined {

@@ -39,7 +39,7 @@ export interface Broker {
   roles: number;
   /** Shards that it will lead once the current moves finish. */
   leads: number;
-  /** Moves to this broker minus moves from it, counting only moves that wait for a free slot. */
+  /** Change in the number of shards it leads if the moves delayed by the move limits were done. */
   queued: number;
 }
 
@@ -127,7 +127,7 @@ export class Fleet {
     return this.#byId.get(id)?.impairment === undefined;
   }
 
-  /** A broker's status for a shard; `draining` if the shard may not use its region. */
+  /** Whether broker `id` can serve the shard; `draining` if its region is not allowed for it. */
   standing(shard: Shard, id: string): NodeAvailability {
     const broker = this.#byId.get(id);
     if (broker === undefined) return "gone";
@@ -187,7 +187,7 @@ export class Fleet {
     return set.find((other) => this.machine(other) === machine);
   }
 
-  /** Whether a replica is being copied to a machine, so that its load is about to change. */
+  /** Whether any shard's replica is being copied to `machine`, so its load is about to change. */
   isReceiving(machine: string): boolean {
     return this.#receiving.has(machine);
   }

@@ -14,7 +14,7 @@ const MAX_SAMPLE_AGE_MS = 30_000;
 /** Why a follower is not in sync. `unreported`: the leader is new or has no current report. */
 export type SyncFault = "unreachable" | "lagging" | "unreported";
 
-/** Updates each shard's tail samples from the current reports. */
+/** Samples each shard's log end from its leader's report, to judge whether followers keep up. */
 export function trackTails(
   { reports, recentTails, nowMillis }: PlacementInput,
 ): Map<string, RecentTails> {

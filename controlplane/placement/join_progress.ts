@@ -1,6 +1,6 @@
-// Tracks how long a joining replica, or the destination of a move that has stopped writes (fenced),
-// has made no progress. The state is in memory; a new leader restarts the timers, which only
-// lengthens the wait.
+// Tracks how long a replica has made no progress, if it is being added to a shard or is the
+// destination of a move that has stopped writes. The state is in memory; a new control plane leader
+// restarts the timers, which only lengthens the wait.
 
 import { lastOffset } from "./evidence.ts";
 import type { JoinPosition, PlacementInput } from "./input.ts";
@@ -18,8 +18,8 @@ export function trackJoins(
     if (replica === undefined) continue;
     const text = keyText(key);
     const report = reports.get(text);
-    // After a move has stopped writes, start the stall timer only once the leader has reported at
-    // the current generation.
+    // If a move has stopped writes, start timing its destination's lack of progress only once the
+    // shard's leader has sent a report for the current generation.
     if (state === "draining" && report?.generation !== generation) continue;
     const offset = lastOffset(report, replica);
     const known = before.get(text);

@@ -1,6 +1,6 @@
 // Plans operator requests: move a shard, cancel its move, abandon its records (spec/controlplane.md
-// §9.8). Pure. The writes are conditional like those of a pass, so if both want the last move slot,
-// one wins and the other replans.
+// §9.8). Pure. The writes are conditional, like those of automatic placement, so if both try to
+// start the last move that the limits allow, one wins and the other plans again.
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { hasCapacity } from "./choose.ts";

@@ -60,7 +60,7 @@ export function openPass(input: PlacementInput): Pass {
   return atOnce(openingPass(input));
 }
 
-/** Like `openPass`, but yields periodically. */
+/** Builds the state for one planner run, like `openPass`, but yields periodically. */
 export function* openingPass(input: PlacementInput): Slices<Pass> {
   const shards = yield* collectShards(input);
   const fleet = new Fleet(input, shards);

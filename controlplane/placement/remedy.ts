@@ -13,8 +13,9 @@ function isSound({ fleet }: Pass, shard: Shard, id: string): boolean {
 }
 
 /**
- * Whether an operator may make the replica on `id` the shard's only one. That includes a replica
- * which was restored from a backup and waits for the others to confirm it.
+ * Whether an operator may force the shard to continue with only the replica on `id`. That is also
+ * allowed for a replica that was restored from a backup and cannot win an election without the
+ * others.
  */
 export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
   if (isSound(pass, shard, id)) return true;
@@ -24,8 +25,9 @@ export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: 
 }
 
 /**
- * Whether a shard's election seems stuck: no recent report, and a replica's broker is long gone.
- * Replicas restored from a backup elect a leader only if all answer; candidates send no reports.
+ * Whether a shard's election seems stuck: its leader has not reported recently, and a replica's
+ * broker has long been down. That happens after a restore from backup: an election then needs every
+ * replica, and the candidate sends no report until it wins.
  */
 function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignment): boolean {
   const limitMs = reportLifetimeMs(input.policy);

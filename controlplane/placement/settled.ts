@@ -35,9 +35,9 @@ export function noteSettled(
 }
 
 /**
- * Carries the report's `settled` flag (the replica set may change) over to the assignment `after`
- * if the voters are the same. Otherwise a set of two replicas that has lost one could never be
- * changed again.
+ * Carries the permission to change the replica set (the report's `settled` flag) over to the new
+ * assignment `after`, if its voters are the same. Otherwise a set of two replicas that has lost one
+ * could never be changed again.
  */
 export function carrySettled(
   held: ReplicaReport,
@@ -51,7 +51,7 @@ export function carrySettled(
   return isSame && isSettled ? { ...held, settled_next: after.generation } : held;
 }
 
-/** Whether the replica set may change: a majority has the records from before this generation. */
+/** Whether the replica set may change: a majority has all records of earlier generations. */
 export function isSettled({ owner, assignment, report }: Shard): boolean {
   if (!owner.durable || assignment === undefined || members(assignment).length === 1) return true;
   if (report?.settled_next === assignment.generation) return true;

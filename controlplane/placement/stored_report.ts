@@ -51,7 +51,7 @@ export function markLostReplica(
     offsets: {},
     drained: false,
     halted: {},
-    // This placeholder did not come from a leader; time 0 makes it count as stale.
+    // No leader has reported yet, so use time 0, which makes this empty report count as stale.
     reported_at_millis: 0,
   };
   const { halted, ...rest } = withoutReportOf(held ?? none, nodeId);

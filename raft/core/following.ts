@@ -86,8 +86,8 @@ function cutFrom({ log, commit, outbox, term }: MemberState, index: number): voi
 export function onSnapshotRequest(state: MemberState, request: Message & SnapshotRequest): void {
   hearLeader(state, request.from);
   const { from, index, indexTerm, totalBytes } = request;
-  // The snapshot is ahead of the leader's last reported commit index, so treat that index as
-  // unknown until the next append request.
+  // If the snapshot is beyond the commit index that the leader last reported, that index is
+  // outdated. Treat it as unknown until the next append request.
   if (index > (state.leaderCommit ?? 0)) state.leaderCommit = null;
   if (index <= state.commit) return answerPiece(state, from, index, 0, true);
   if (!state.incoming?.continues(request)) {

@@ -30,7 +30,7 @@ export class Progress {
   heardMs: number;
   /** The latest heartbeat round that the follower answered. */
   round = 0;
-  /** The latest heartbeat round in which the follower accepted an append. */
+  /** Number of the latest heartbeat broadcast (round) whose append the follower accepted. */
   agreedRound = 0;
   /** The last commit index sent to the follower. */
   sentCommit = 0;
@@ -80,7 +80,7 @@ export class Progress {
     }
   }
 
-  /** Whether a rejection refers to the current attempt rather than a stale one. */
+  /** Whether the follower's rejection answers a current append request, not an outdated one. */
   isCurrent({ rejectedPrev }: AppendResponse): boolean {
     if (this.state === "probe") return rejectedPrev === this.next - 1;
     return this.state === "replicate" && rejectedPrev > this.match;

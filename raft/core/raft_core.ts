@@ -191,7 +191,7 @@ export class RaftCore {
     return propose(this.#state, command);
   }
 
-  /** Requests a read index. The outcome carries the same `context`, which must be 1 or more. */
+  /** Starts a linearizable read (ReadIndex). Its outcome carries the id `context`, 1 or more. */
   read(context: number): void {
     read(this.#state, context);
   }

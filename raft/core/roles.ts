@@ -73,8 +73,8 @@ export function checkQuorum(state: MemberState): void {
 }
 
 /**
- * Whether this member may campaign: it is a voter, or was one before an uncommitted change, which
- * might never commit without its log (dissertation §4.2.2).
+ * Whether this member may start an election. It may if it is a voter, or was one before a
+ * membership change that is still uncommitted and may need its log to commit (dissertation §4.2.2).
  */
 export function mayStand({ log, commit, id, rejoin }: MemberState): boolean {
   if (rejoin !== null) return false;

@@ -17,7 +17,7 @@ export interface MessageLimits extends BatchLimits {
   readonly pieceBytes: number;
 }
 
-/** The state of this member's current campaign. */
+/** The votes collected in this member's current election. */
 export interface Candidacy {
   /** Deadline after which votes are ignored. */
   readonly untilMs: number;
@@ -100,8 +100,8 @@ export interface MemberState {
   leaderHeardMs: number;
   commit: number;
   /**
-   * The leader's commit index; this member's log may not reach as far. `null`: unknown, because a
-   * snapshot showed that the last reported value is stale.
+   * The commit index that the leader last reported, which may be beyond this member's log. `null`
+   * if the leader has since sent a snapshot beyond that index.
    */
   leaderCommit: number | null;
   electionDueMs: number;

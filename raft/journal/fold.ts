@@ -21,8 +21,8 @@ export interface JournalState {
   /** Consecutive, from `before.index + 1` on. */
   readonly entries: Entry[];
   /**
-   * Whether the journal's oldest segments were deleted, and no record has yet shown at which index
-   * after `before` the entries resume.
+   * Whether the journal's oldest segments were deleted and replay has not yet found the index of
+   * the first remaining Raft entry.
    */
   readonly headless: boolean;
 }

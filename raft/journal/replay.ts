@@ -29,7 +29,7 @@ export interface Replay {
   readonly marks: Mark[];
 }
 
-/** Bytes per read during replay. Each read ends at a point up to which the log can be trimmed. */
+/** Bytes per read during replay. Each read's end is noted as a place to trim the journal later. */
 const PAGE_BYTES = 256 * 1024;
 
 /**

@@ -58,7 +58,7 @@ export class RaftMember {
   #loop: ReplicaLoop | null = null;
   #proposer: Proposer | null = null;
   #closed = false;
-  /** Whether a running group has sent this member a message. */
+  /** Whether an existing Raft group has contacted this member, which then must not create one. */
   #isExpected = false;
   #joining: Promise<void> = Promise.resolve();
   #findingOut: Promise<void> = Promise.resolve();
@@ -321,8 +321,9 @@ export class RaftMember {
     for (let asked = 0; !this.#closed; asked++) {
       const conditions = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
-      // A member configured as the sole initial one has no peers to poll, yet its group may exist
-      // and have grown since. So it waits to be contacted before it creates a new group.
+      // A member configured as the only initial member has no peers to ask, yet its Raft group may
+      // already exist and have grown. So before creating a group, it waits to see if one contacts
+      // it.
       const isListening = foundsWithAll && others.length === 0 &&
         (asked < POLLS_FOR_ALL || this.#isExpected);
       const verdict = isListening

@@ -61,7 +61,7 @@ export class ReplicaLoop {
     this.#do(() => this.replica.tick(nowMs));
   }
 
-  /** Counts leader changes. */
+  /** Updates the counters of leader changes and of elections won when a term gets a leader. */
   #watchLead(): void {
     const { counters } = this.#options;
     const { leader, state: { term, id } } = this.replica.core;

@@ -89,7 +89,7 @@ async function propose(member: AskedMember, sealed: Uint8Array): Promise<PeerAns
   return jsonAnswer(503, { error: "unavailable", leader: member.status.leader });
 }
 
-/** Maps a result to a response: a number is success, a string is the refusal. */
+/** Builds the response: 200 for a number, 503 for `not_leader`, 409 for any other refusal. */
 function refusable({ status }: AskedMember, answer: number | string): PeerAnswer {
   if (typeof answer === "number") return jsonAnswer(200, { result: answer });
   if (answer !== "not_leader") return jsonAnswer(409, { error: answer });

@@ -6,7 +6,7 @@ import type { MemberStatus } from "./status.ts";
 
 type Membership = Pick<MemberStatus, "voters" | "learners">;
 
-/** The next change that the member at `address` should request, given the leader's membership. */
+/** The membership change that a new member should request next in order to become a voter. */
 export function nextAdmissionStep(
   { id, lastIndex, voteWithheld }: Pick<MemberStatus, "id" | "lastIndex" | "voteWithheld">,
   address: string,

@@ -29,7 +29,7 @@ export interface MemberSettings {
   readonly initialState: InitialState;
   /** Creating the group requires all members, not just a majority (spec/raft.md §10.2). */
   readonly foundsWithAll?: boolean;
-  /** Whether this member joins an existing group by asking its leader (spec/raft.md §10.5). */
+  /** Whether this member asks an existing group's leader to add it (spec/raft.md §10.5). */
   readonly joins?: boolean;
   readonly timing: Timing;
   readonly snapshots: SnapshotPolicy;

@@ -24,7 +24,7 @@ interface Player {
   writing: Write | null;
   /** Writes complete only on the `write` command. */
   slow: boolean;
-  /** The last summary printed for this member. */
+  /** The one-line description of this member's Raft state that was printed last. */
   seen: string;
 }
 
@@ -317,7 +317,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   /** Triggers this member's election timeout. */
   timeout: (scenario, [id]) => scenario.wait(2000, [Number(id)]),
   deliver: (scenario, pattern) => scenario.deliver(scenario.pick(text(pattern))),
-  /** Delivers only the oldest matching message. */
+  /** Delivers only the oldest in-flight message that matches `pattern`. */
   next: (scenario, pattern) => {
     const [first, ...others] = scenario.pick(text(pattern));
     scenario.keep(others);

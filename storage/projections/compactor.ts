@@ -32,7 +32,7 @@ export interface Compactable {
    * work and rejects if compaction is stopped.
    */
   copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void>;
-  /** Whether any live record still lies below `cut`. */
+  /** Whether any record that is still needed lies below `cut`, where compaction will trim. */
   holdsBelow(cut: number): boolean;
   /** Resolves once the reads now in flight have ended. They may still need replaced records. */
   readersGone(): Promise<unknown>;
@@ -60,7 +60,7 @@ export class Compactor {
   readonly #environment: CompactionEnvironment;
   readonly #stop = new AbortController();
   #running: Promise<void> | null = null;
-  /** Log size at which a failed compaction is retried. */
+  /** After a compaction has failed, the log size at which it is tried again. */
   #retryBytes = 0;
 
   /** Logs below `floorBytes` are not compacted; the environment may override it. */
@@ -83,7 +83,7 @@ export class Compactor {
     }
   }
 
-  /** After a replay, caps `logBytes` at the log's size: replayed records may have been removed. */
+  /** After a replay, caps `logBytes` at the log's size, as it may have been trimmed meanwhile. */
   begin(): void {
     this.logBytes = Math.min(this.logBytes, this.#log.bytes);
   }

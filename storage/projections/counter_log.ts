@@ -37,7 +37,7 @@ class Counter implements CounterState {
     readonly expiresAtMs: number,
     /** Offset of the oldest log record that contributes to the sum. */
     readonly since: number,
-    /** Payload size of the record at offset `since`. */
+    /** Payload size of the oldest log record that contributes to the sum. */
     readonly bytes: number,
   ) {}
 

@@ -37,8 +37,8 @@ export function localCommitter(log: SegmentLog): LogCommitter {
 /** A write that is appended to the log and then applied to an index. */
 export interface Write {
   /**
-   * Called once, in `submit` order, after all earlier writes are prepared. Returns the payload of
-   * the record at `offset`, or `null` to write nothing; then neither `apply` nor `fail` is called.
+   * Builds the write's record. Called once, in the order of submission. Returns the payload to
+   * append at `offset`, or `null` to write nothing; then neither `apply` nor `fail` is called.
    */
   prepare(offset: number): Uint8Array | null;
   /** Called once the record is committed and all earlier ones are applied. */
@@ -83,7 +83,7 @@ export class OrderedWrites {
     this.#committer = localCommitter(log);
   }
 
-  /** Lets `committer` decide when later writes are committed. Apply the whole log before this. */
+  /** Sets the `committer` that decides when new writes are committed. Replay the log first. */
   begin(committer: LogCommitter): void {
     this.#committer = committer;
     if (this.#batches.length === 0) this.applied = this.#log.tail;
@@ -222,7 +222,7 @@ export class OrderedWrites {
     this.#settleWaiters(this.applied, storageError(error));
   }
 
-  /** Resolves waiters for applied offsets; fails those that wait for an offset above `lost`. */
+  /** Resolves the callers whose offset is applied; fails those waiting for one above `lost`. */
   #settleWaiters(lost = Infinity, failure: StorageError | null = null): void {
     if (this.#waiters.length === 0) return;
     const waiting = this.#waiters;

@@ -11,7 +11,7 @@ import type { Replayed } from "./replay.ts";
 
 /** Connects an open log to the state derived from it. */
 export class Projection {
-  /** The write path, for use by the derived state. */
+  /** Appends to the log and applies each write; for the cache or counters built from the log. */
   readonly writes: OrderedWrites;
   /** The log's compactor, for use by the derived state. */
   readonly compactor: Compactor;

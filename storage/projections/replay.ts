@@ -11,7 +11,7 @@ export interface Replayed {
   /** Applies the next record. */
   replay(record: LogRecord): void;
   clear(): void;
-  /** Loads a snapshot that ends at or before `until`. Returns its end offset; `null` if none. */
+  /** Loads an index snapshot that ends at or before `until`; returns its end offset, or `null`. */
   restore?(until: number): Promise<number | null>;
 }
 

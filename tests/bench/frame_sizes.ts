@@ -26,7 +26,7 @@ export function eventFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 4 + batch * (4 + STAMP_BYTES + payloadBytes);
 }
 
-/** Bytes of an event frame of `batch` records that includes the first offset. */
+/** Size of a delivery frame with `batch` records, including the first record's offset. */
 export function replayFrameBytes(payloadBytes: number, batch: number): number {
   return HEADER_BYTES + 4 + 8 + batch * (4 + payloadBytes);
 }

@@ -17,7 +17,7 @@ export interface Life<Promised> {
   check(disk: SimulatedDisk, promised: Promised): Promise<void>;
 }
 
-/** Coverage of a crash test. */
+/** How many crash points and disk states a crash test has tried. */
 export interface Visited {
   /** Disk-changing operations in the whole scenario. */
   readonly operations: number;

@@ -32,7 +32,8 @@ const SEEDS = 2000;
 const SCENARIO_SEEDS = 3;
 
 /**
- * Whether the sources in `folder` fail the scenario tests or, given a profile, one of its seeds.
+ * Whether the mutated sources in `folder` fail the scenario tests or, if `profile` is set, a
+ * simulation with that profile.
  */
 async function isNoticed(
   subject: Subject,

@@ -10,7 +10,7 @@ export class ByteQueue {
   #pages: Uint8Array[] = [];
   /** Bytes already read from the first page. */
   #start = 0;
-  /** Unused bytes in the last page. */
+  /** Unused bytes at the end of the last buffer (page) in the queue. */
   #free = 0;
   #length = 0;
 

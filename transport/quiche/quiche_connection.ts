@@ -174,7 +174,7 @@ export class QuicheConnection implements Connection, StreamOwner {
     return this.#streams.open(bidirectional);
   }
 
-  /** Wakes readers and blocked writers, and then schedules `#emit` to send the packets. */
+  /** Wakes the streams' readers and blocked writers, then has `#emit` send the QUIC packets. */
   readonly #pump = (): void => {
     this.#immediate = null;
     if (this.#released) return;

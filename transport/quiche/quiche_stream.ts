@@ -13,7 +13,7 @@ export interface StreamOwner {
   readonly failure: TransportError | null;
   /** Schedules sending packets after a write, read or shutdown. */
   schedule(): void;
-  /** How often the connection has sent its pending packets. */
+  /** Number of times that the connection has sent its pending packets. */
   readonly flushes: number;
   /** Whether everything sent on the connection has been acknowledged. */
   isQuiet(): boolean;
@@ -293,9 +293,9 @@ export class QuicheStream implements ByteStream {
   }
 
   /**
-   * Whether a FIN may be passed to quiche now. quiche 0.18 drops a stream once its bytes are acked
-   * and a FIN is queued, even if the FIN was never sent (T10). So a FIN is queued with unsent
-   * bytes, or after all sent bytes are acked.
+   * Whether a FIN may be passed to quiche now. quiche 0.18 discards a stream once its bytes are
+   * acked and a FIN is queued, even if the FIN was never sent (T10). To avoid that, the FIN must go
+   * out with bytes that are still unsent, or wait until all sent bytes are acked.
    */
   #mayEnd(): boolean {
     if (this.#sentAtFlush === this.#owner.flushes || this.#sentAtMs === -Infinity) return true;

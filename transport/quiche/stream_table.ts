@@ -26,7 +26,7 @@ export class StreamTable {
   readonly #owner: StreamOwner;
   readonly #live = new Map<number, QuicheStream>();
   readonly #kinds: readonly [Kind, Kind];
-  /** Finished streams that the peer reset; quiche drops them on the next read. */
+  /** Ids of closed streams that the peer reset; quiche frees each only when it is read again. */
   readonly #reap = new Set<number>();
 
   constructor(owner: StreamOwner, isServer: boolean) {

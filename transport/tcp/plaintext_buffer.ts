@@ -1,6 +1,6 @@
-// A TLS socket emits each read as a new `Buffer`, through a `Readable`. The `onread` option avoids
-// both, but a server cannot give it to the sockets that it accepts. This file sets the fields that
-// the option would have set.
+// Makes a TLS socket read into a reused buffer. By default it allocates a `Buffer` per read and
+// passes it through a `Readable`. The `onread` option avoids both, but a server cannot set it on
+// accepted sockets, so this file sets the internal fields that the option would have set.
 
 import type { Socket } from "node:net";
 import { IS_TESTED_RUNTIME, tcpHandleOf } from "./ciphertext_buffer.ts";

@@ -45,7 +45,7 @@ export interface Carrier {
   readonly name: string;
   /** ALPN ids to offer; `null` for a connection without TLS. */
   readonly alpn: string[] | null;
-  /** Whether QMux records directly follow the TLS handshake, so that `prepare` reads nothing. */
+  /** Whether stream data (QMux records) follows the TLS handshake, with no HTTP upgrade. */
   readonly isBare?: boolean;
   /** Sets up this layer on a connected socket, then calls `begin` on success or else `fail`. */
   prepare(

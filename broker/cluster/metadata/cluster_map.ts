@@ -94,8 +94,8 @@ export interface SavedMap {
 /** This broker's replicas of replicated shards. */
 export interface LocalReplicas {
   /**
-   * Whether this broker has a replica object for the shard, which it keeps after leaving the
-   * replica set.
+   * Whether this broker has a `Replica` for the shard; that stays true after the broker has left
+   * the shard's replica set.
    */
   has(shard: NamedShard): boolean;
   /** Whether this broker leads the shard and is ready to serve clients. */
@@ -312,7 +312,7 @@ export class ClusterMap implements ClusterView {
 
   /**
    * Marks a stream's or cache's shards as changed if its consistency was raised to `Quorum`, so
-   * that they are placed again although their assignments are the same.
+   * that this broker reapplies their assignments although those are the same.
    */
   #noteRaised(
     kind: AssignmentKey["kind"],
@@ -329,8 +329,8 @@ export class ClusterMap implements ClusterView {
   }
 
   /**
-   * Requeues the definitions that the catalog refused. They are retried with the next change, or in
-   * the next sync round if a refusal was transient.
+   * Queues again the stream and cache definitions that the local catalog refused to apply. They are
+   * retried with the next change, or in the next sync if a refusal was transient.
    */
   putBack(taken: CatalogFile, refused: readonly RefusedChange[]): void {
     if (refused.some(({ isTransient }) => isTransient)) this.streams.changed = true;

@@ -55,7 +55,7 @@ export interface CacheOnLogs {
   follow(cache: SegmentLog, counters: SegmentLog): void;
   /** Pauses writes to one of the shard's logs. Returns a function that resumes them. */
   pause(log: "cache" | "counters"): () => void;
-  /** Ends the shard's watches and compactions; if `isLeft` is true, also closes its logs. */
+  /** Stops the shard's watches and compactions. With `isLeft`, also closes its logs. */
   leave(isLeft: boolean): Promise<void>;
 }
 

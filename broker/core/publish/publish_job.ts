@@ -8,7 +8,7 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 
 /** The outcome of a publish (spec/semantics.md §3.1, §2.1). */
 export type PublishOutcome =
-  /** Appended and passed to subscribers; `offset` is that of the publish's first record. */
+  /** The records were appended and passed to subscribers; `offset` is the first one's offset. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
   /** Nothing was appended: capacity was unavailable, or the wait for it timed out. */
   | {

@@ -99,7 +99,7 @@ export class PublishPipeline {
     this.#raiseFault();
   }
 
-  /** Submits a publish, which runs by the next `pump` if it can. `nowMs` is monotonic. */
+  /** Queues a publish, which the next `pump` call appends if possible. `nowMs` is monotonic. */
   submit(job: PublishJob, nowMs: number): Submitted {
     const { shard, budget } = job;
     this.#backpressure.nowMs = nowMs;
@@ -135,8 +135,8 @@ export class PublishPipeline {
   }
 
   /**
-   * Copies the body of every pending publish out of the read buffer, and starts its deadline. Call
-   * it once per read, after `pump`.
+   * Copies the body of every pending publish out of the socket's read buffer, and starts its
+   * timeout. Call it after each socket read, once `pump` has run the queued publishes.
    */
   ownPending(): void {
     const recent = this.#recent;

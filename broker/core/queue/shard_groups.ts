@@ -264,8 +264,8 @@ export class ShardGroups {
 
   async #findOldest(): Promise<void> {
     const { journal, pages } = this.#on;
-    // Read all groups before the first await, because this broker may lose the leadership during
-    // it.
+    // Look up every group's oldest waiting job before the first await, because this broker may lose
+    // the shard's leadership while it waits.
     const firsts = this.#measured().flatMap((name) => {
       if (journal.jobs.settings.get(name)?.paused) return [];
       const offset = this.group(name).jobs.firstWaiting;
@@ -330,8 +330,8 @@ async function clamp(
     if (position !== null && finished.runs(tail).length > 0) {
       report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
       finished.delete(tail, Infinity);
-      // Rewrite the bitmap of finished offsets that covers the end of the log before deleting the
-      // later bitmaps, which may be the only record that some earlier offsets are finished.
+      // Rewrite the finished-offsets bitmap that covers the log's end before deleting later
+      // bitmaps: a later one may be the only entry that marks some earlier offsets as finished.
       const last = pageOf(tail - 1);
       if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
       const pages = past(group.pages, last + 1);

@@ -55,7 +55,7 @@ export interface ShardLogOwner {
   mayPublish(): boolean;
   /** Makes an append visible to readers. */
   publish(envelope: Envelope): void;
-  /** Advances readers to `next`, past a record that holds no event. */
+  /** Advances readers to offset `next`, past an internal record that they do not receive. */
   pass(next: number): void;
   /** Called when appending becomes possible again. */
   onCapacity(): void;
@@ -78,8 +78,8 @@ export class ShardLog {
   #state: CommitState | null = null;
 
   /**
-   * `log` is open. Other code may append to it only records without events, and only during a
-   * `pause`.
+   * `log` must be open. Other code may append only internal records to it, such as generation
+   * starts, and only during a `pause`.
    */
   constructor(
     log: SegmentLog,
@@ -149,7 +149,7 @@ export class ShardLog {
     return isShared(this.#committer) ? this.#committer.confirm(work) : null;
   }
 
-  /** Like `confirm`, but asks no follower if `isProof` finds that `work` committed a new record. */
+  /** Confirms leadership, but asks no follower if `isProof` says `work` committed a record. */
   confirmUnless<Result>(
     work: Promise<Result>,
     isProof: (result: Result) => boolean,

@@ -48,7 +48,7 @@ function extensionsOf({ count, blocks, publisher }: Envelope): RecordColumns["ex
   if (blocks === null && publisher === null) return null;
   const each = blocks === null ? new Array(count).fill(NO_BLOCK) : recordsAt(blocks, 0, count);
   const extensions = encodeExtensions(publisher, each);
-  // Return `null` if no record has an extension, so that the batch also fits a segment of an older
-  // format version.
+  // Return `null` if no record has a key, headers or a publisher, so that the batch can also be
+  // written to a segment of an older format version.
   return extensions.some((extension) => extension !== null) ? extensions : null;
 }

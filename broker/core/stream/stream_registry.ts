@@ -38,7 +38,7 @@ export class StreamRegistry {
   readonly #options: ShardOptions;
   readonly #streams = new Map<string, Stream>();
   readonly #freeHandles: number[] = [];
-  /** By shard handle, a counter that changes when the handle is reused. */
+  /** For each shard slot number (handle), a counter that changes when another shard reuses it. */
   readonly #generations: number[] = [];
 
   constructor(options: StreamRegistryOptions = {}) {
@@ -108,8 +108,8 @@ export class StreamRegistry {
   }
 
   /**
-   * Starts serving a shard that another broker served. `left` is its inactive object, which the
-   * returned one replaces. The shard starts with its log's records, or empty if it is in memory.
+   * Starts serving a shard that moved to this broker, and returns a new object that replaces the
+   * inactive one (`left`). The shard starts with its log's records, or empty if it is in memory.
    * Pass a `committer` if it is replicated.
    */
   take(left: StreamShard, log: SegmentLog | null, committer: Committer | null = log): StreamShard {

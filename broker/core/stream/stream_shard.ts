@@ -87,7 +87,10 @@ export class StreamShard implements SubscribedShard {
   /** Producers of an in-memory stream, once there are any. */
   #producers: ProducerTable | null = null;
 
-  /** `handle` is a small integer, unique among live shards; `generation` detects its reuse. */
+  /**
+   * `handle` is a small integer that identifies the shard while it exists. `generation` tells apart
+   * the shards that have had that integer; it is not the leader's generation.
+   */
   constructor(
     readonly stream: RegisteredStream,
     readonly index: number,

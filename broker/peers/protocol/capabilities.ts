@@ -8,8 +8,8 @@ import { Kind } from "./kinds.ts";
 export const READ_LEASE: bigint = 1n << 33n;
 
 /**
- * Returns `message`, but turns a read lease request or release into a plain fence request if the
- * peer's capability `bits` lack `READ_LEASE`.
+ * Returns `message`, but if the peer's capability `bits` lack `READ_LEASE`, replaces a read lease
+ * request or release with a plain leadership check (`fence`).
  */
 export function readableBy(bits: bigint, message: PeerMessage): PeerMessage {
   const isLease = message.kind === Kind.leaseRequest || message.kind === Kind.leaseRelease;

@@ -8,7 +8,7 @@ import { Kind } from "./kinds.ts";
 
 /** Size of a ticket, the random value by which a dialling broker is authenticated. */
 export const TICKET_BYTES = 16;
-/** Bytes of a challenge, and of the proof that answers it. */
+/** Size of the secret (challenge) that authenticates a dialling broker, and of its HMAC proof. */
 export const CHALLENGE_BYTES = 32;
 const STORAGE_IDENTITY_BYTES = 16;
 
@@ -34,13 +34,16 @@ export interface HelloCapableOk {
   readonly kind: typeof Kind.helloCapableOk;
   readonly node: string;
   readonly bits: bigint;
-  /** The broker's storage identity; present if and only if capability bit 10 is set. */
+  /** An opaque 16-byte id of the broker's storage; present only if capability bit 10 is set. */
   readonly storageIdentity?: Uint8Array;
-  /** Present exactly if capability bit 11 is set; `null` if the broker has not registered yet. */
+  /**
+   * Identifies the broker's latest registration with the control plane; `null` before the first.
+   * Present if and only if capability bit 11 is set.
+   */
   readonly nodeIncarnation?: bigint | null;
 }
 
-/** Claims the id `node`, to be verified by presenting `ticket` at that broker's address. */
+/** The dialler claims to be `node`. The peer checks that by sending `ticket` to that broker. */
 export interface Introduce {
   readonly kind: typeof Kind.introduce;
   readonly node: string;
@@ -57,13 +60,13 @@ export interface Challenge {
   readonly challenge: Uint8Array;
 }
 
-/** Proves that the sender received the challenge. */
+/** Authenticates a dialling broker: shows that it received the secret sent to its own address. */
 export interface Proof {
   readonly kind: typeof Kind.proof;
   readonly proof: Uint8Array;
 }
 
-/** A message without a body. */
+/** A message without a body: a ping, a pong, or the confirmation of an authentication step. */
 export interface Signal {
   readonly kind: typeof Kind.ping | typeof Kind.pong | typeof Kind.proven;
 }

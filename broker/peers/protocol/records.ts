@@ -15,7 +15,7 @@ import type { Publishers } from "./marks.ts";
 import { beginPayloads, MAX_PAYLOADS } from "./payloads.ts";
 import { malformed, ProtocolError } from "./protocol_error.ts";
 
-/** Maximum generations listed in a batch; the newest are sent. */
+/** Maximum entries of the log's generation history sent with a batch; the newest are sent. */
 const MAX_LABELS = 512;
 
 const NOTHING = new Uint8Array(0);
@@ -29,7 +29,7 @@ interface Layout {
   readonly hasMarks?: true;
   readonly hasLabels?: true;
   readonly hasTimes?: true;
-  /** The message has a section of record extensions. Only such a message may carry trim records. */
+  /** The message has each record's key and headers. Only such a message may hold trim records. */
   readonly hasExtensions?: true;
 }
 

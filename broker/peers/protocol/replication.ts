@@ -72,8 +72,8 @@ export interface ReplicateError {
 }
 
 /**
- * A replica's confirmation that it now rejects older leaders, with the state of its log. One kind
- * also grants a read lease.
+ * A replica's vote: it confirms that it now rejects older leaders, and reports the state of its
+ * log. The kind `leaseGranted` also grants a read lease.
  */
 export interface FenceOk {
   readonly kind: typeof Kind.fenceOk | typeof Kind.leaseGranted;

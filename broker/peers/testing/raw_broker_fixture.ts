@@ -13,7 +13,7 @@ import { proofOf } from "../tickets.ts";
 
 const ALPN = ["felix-internal/1"];
 
-/** A connection to one broker, plus a listener that receives its challenge. */
+/** A fake broker: a connection to a real one, and a listener that it dials back to authenticate. */
 export class RawBroker implements AsyncDisposable {
   readonly connection: Connection;
   readonly #listener: Listener;
@@ -89,7 +89,7 @@ export class RawStream {
     return await this.next();
   }
 
-  /** Sends a message whose bytes `change` may corrupt; returns the response. */
+  /** Sends a message after `change` has corrupted its encoded frame; returns the response. */
   async askCorrupted(
     message: PeerMessage,
     change: (frame: Uint8Array) => void,

@@ -17,7 +17,7 @@ type Committing =
   & Pick<ShardLeader, "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum">
   & Partial<Pick<ShardLeader, "replicated" | "replicate">>;
 
-/** Reads of `Quorum` caches, by what confirmed the leadership. */
+/** Counts of `Quorum` cache reads, by how leadership was confirmed: read lease or round trip. */
 export interface ConfirmedReads {
   lease: number;
   round: number;

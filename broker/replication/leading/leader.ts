@@ -35,14 +35,14 @@ export interface StartedLog {
 export interface LeadState {
   readonly generation: number;
   readonly isDraining: boolean;
-  /** The end of the leader's fsynced records; of all its records unless it fsyncs on commit. */
+  /** End offset of the leader's log; if it fsyncs on commit, only of the fsynced records. */
   readonly kept: number;
   /** High watermark: one past the last record that a majority holds; 0: none. */
   readonly mark: number;
   readonly followers: readonly FollowerState[];
 }
 
-/** What a leader needs to decide whether it may still serve after the broker's lease has lapsed. */
+/** The inputs for deciding whether a leader may serve once its control plane lease has expired. */
 export interface LapsedLease {
   readonly nowMs: number;
   /** Maximum time without a response from a majority. */
@@ -84,8 +84,8 @@ export class Leader implements ShardLeader {
   readonly #probed = new Set<string>();
   #set: ReplicaSet;
   /**
-   * `settling`: no majority has the records found at the election yet. `suspended`: another broker
-   * may be leading. `draining`: the shard is being handed over.
+   * `settling`: a majority does not yet have all records from before the election. `suspended`:
+   * another broker may be leading. `draining`: the shard is moving and accepts no writes.
    */
   #phase: "settling" | "serving" | "suspended" | "draining" | "ended" = "settling";
   /**
@@ -166,8 +166,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Keeps the shard from being served until the returned function is called. Writers admitted now
-   * would escape the write pause that is in force while a generation-start record is appended.
+   * Keeps the shard from being served until the returned function is called. Otherwise new writers
+   * could append while the record that starts a new generation is being written.
    */
   deferOpening(): () => void {
     this.#isOpeningDeferred = true;
@@ -177,7 +177,7 @@ export class Leader implements ShardLeader {
     };
   }
 
-  /** Replicates a group log that was created during the current generation. */
+  /** Starts replicating a consumer group log that was created during the current generation. */
   add(log: StartedLog): void {
     this.#ship(log).wake();
   }
@@ -186,7 +186,7 @@ export class Leader implements ShardLeader {
     return this.#logs.has(name);
   }
 
-  /** Applies a change of the shard's consistency to `Quorum` within the current generation. */
+  /** Switches the shard to `Quorum` consistency without starting a new generation. */
   raise(set: ReplicaSet): void {
     this.#set = set;
   }
@@ -208,9 +208,9 @@ export class Leader implements ShardLeader {
 
   async open(name: ShardLogName): Promise<SegmentLog> {
     const { replica, waiters } = await this.#started(name);
-    // Wait until a majority has this group log's first record, so that every later leader finds the
-    // log and overrides a deposed leader's entries. With only two voters this is unnecessary, since
-    // an election reads both.
+    // Wait until a majority has the first record of this consumer group log, so that every later
+    // leader finds the log and overrides what a deposed leader wrote to it. With only two voters
+    // this is unnecessary, since an election reads both.
     if (votingFollowers(this.#set).length > 1) await waiters.wait(1);
     return replica.log;
   }
@@ -267,8 +267,8 @@ export class Leader implements ShardLeader {
     if (lapsed === null) this.#doubt = null;
     const isCutOff = lapsed !== null && this.#isCutOff(lapsed);
     if (isCutOff && this.#phase === "serving") this.#enter("suspended");
-    // Resume serving only once every log is fully committed, because new readers start at the end
-    // of the log.
+    // Resume serving only once every log is committed up to its end, because new subscribers start
+    // at the end of the log.
     const mayResume = !isCutOff && this.#phase === "suspended" && !this.#isOpeningDeferred &&
       this.#logs.entries().every(([name, { replica }]) => this.committed(name) >= replica.log.tail);
     if (mayResume) this.#enter("serving");
@@ -321,8 +321,8 @@ export class Leader implements ShardLeader {
     }
     const isSilent = nowMs - doubt.confirmedMs > maxSilenceMs;
     if (!this.isQuorum) return isStrict || isSilent;
-    // Suspend a `Quorum` shard only if a majority is silent, not merely slow: its commits are safe
-    // even if another leader exists.
+    // Stop serving a `Quorum` shard only if a majority of its replicas is silent, not merely slow:
+    // it cannot commit without a majority, so it is safe even if another leader exists.
     const voters = votingFollowers(this.#set);
     const heard = voters.filter((node) => nowMs - heardMs(node) <= maxSilenceMs);
     return isSilent && heard.length + 1 < majorityOf(voters.length + 1);
@@ -400,8 +400,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Asks the followers until a majority confirms this leader. It asks only about the stream's or
-   * cache's own log, because any new leader must first win that log's election.
+   * Asks the followers until a majority confirms that this broker still leads. It asks about the
+   * shard's main log only, because any new leader must first win the election for that log.
    */
   async #askMajority(): Promise<void> {
     const { kind } = this.#shard;
@@ -412,8 +412,8 @@ export class Leader implements ShardLeader {
       const needed = { promises: majorityOf(voters.length + 1), logs: 0 };
       const own = { node: this.#setup.self, ...this.#logs.get(kind)!.replica.end };
       let ask = this.#askAbout(kind);
-      // Request a read lease only with at least two voting followers. A sole follower may take over
-      // without an election, ignoring the lease that it granted.
+      // Request a read lease only if there are at least two voting followers. A sole follower may
+      // become leader without an election, and would then ignore the lease that it granted.
       if (voters.length > 1) ask = this.#readLease?.requesting(ask, needed.promises - 1) ?? ask;
       const answer = await fenceMajority(own, voters, needed, ask);
       isConfirmed = typeof answer !== "string";

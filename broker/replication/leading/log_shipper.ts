@@ -32,7 +32,7 @@ export interface FollowerName {
 
 export interface ShipperSetup {
   readonly copy: ReplicaLog;
-  /** The offset at which the leader's generation begins. */
+  /** The log offset at which the current leader's generation begins. */
   readonly start: number;
   readonly followers: readonly FollowerName[];
   readonly ask: AskReplica;
@@ -40,7 +40,7 @@ export interface ShipperSetup {
   /** Called when the high watermark rises to `watermark`. */
   readonly onHighWatermark: (watermark: number) => void;
   readonly isCompacted: boolean;
-  /** Whether a follower may be sent records now; absent: always. */
+  /** Whether records may be sent to follower `node` now; if absent, they always may. */
   readonly mayShip?: (node: string) => boolean;
   /** Limits rebuilds and transfers to learners. */
   readonly pace: ReplicationThrottle;
@@ -104,8 +104,8 @@ export class LogShipper {
   /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
   /**
-   * For a compacted log: its first offset after the last compaction, and the offset that a follower
-   * must reach before it may delete the records below that.
+   * For a compacted log: `base` is its first offset after the last compaction. A follower may
+   * delete its records below `base` once it has reached `until`, and so has their rewritten copies.
    */
   #trimmed = { base: 0, until: 0 };
 
@@ -163,7 +163,8 @@ export class LogShipper {
   holds(node: string, offset: number): boolean {
     const cursor = this.#followers.find((each) => each.node === node)?.cursor;
     const { base, tail } = this.#setup.copy.log;
-    // A follower confirms nothing for an empty log, so use the next offset to send it instead.
+    // If the log is empty, the follower has acknowledged nothing, so compare `offset` with the next
+    // offset to send it instead.
     return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= offset;
   }
 
@@ -214,8 +215,8 @@ export class LogShipper {
       this.wake();
     }
     onAnswer();
-    // Count the follower as caught up only if its last record is of this generation: a log restored
-    // from backup may be long enough and still differ.
+    // Count the follower as caught up only if its last record is of the current generation: a log
+    // restored from a backup may be long enough and still hold different records.
     const isCurrent = needed <= log.base || end?.lastGeneration === log.generations.accepted;
     return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
   }
@@ -297,7 +298,7 @@ export class LogShipper {
     return true;
   }
 
-  /** Whether to tell a follower to delete compacted records: once it has their rewritten copies. */
+  /** Whether the follower may delete compacted records, because it has their rewritten copies. */
   #isToTrim({ cursor, base }: Follower): boolean {
     const { copy: { log }, isCompacted } = this.#setup;
     if (!isCompacted || base >= log.base) return false;
@@ -347,7 +348,7 @@ export class LogShipper {
       : copy.batchOf(from, records, isWhole);
   }
 
-  /** Applies a response; returns whether to send the next request at once. */
+  /** Handles a follower's response; returns whether to send it the next request at once. */
   #applyAnswer(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
     const { cursor } = follower;
     follower.isReached = answer?.kind === "stored";
@@ -373,7 +374,7 @@ export class LogShipper {
         this.#setup.onFenced();
         return false;
       }
-      // A follower that halts again during its rebuild is retried after a back-off, not at once.
+      // If replication to a follower stops again during its rebuild, retry after a back-off.
       const isAgain = follower.endRebuild !== null && follower.cursor.halted !== null;
       if (follower.cursor !== cursor && !isAgain) {
         if (follower.cursor.halted !== null) follower.failures = 0;

@@ -51,8 +51,8 @@ export class ReadLease {
   }
 
   /**
-   * Wraps `ask` so that a leadership check also requests the read lease, if a read has missed it.
-   * The lease is valid once `needed` followers grant it.
+   * Wraps `ask` so that a leadership check also requests the read lease, if a read has found no
+   * valid lease. The lease is valid once `needed` followers grant it.
    */
   requesting(ask: AskReplica, needed: number): AskReplica {
     if (!this.#isWanted || this.#isReleased) return ask;

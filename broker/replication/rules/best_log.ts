@@ -26,9 +26,10 @@ export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefi
 }
 
 /**
- * Whether the most advanced of these logs may lack committed records, so that no leader may start
- * from it. That is so if an emptied log reports a commit offset beyond it, or if a log with a
- * damaged generation history is longer and the undamaged logs are not a majority.
+ * Whether even the most advanced of these logs may lack committed records, so that no leader may be
+ * elected. That is so if an empty log reports a commit offset past the most advanced log's end. It
+ * is also so if a log with a damaged generation history is longer, and the undamaged logs are not a
+ * majority.
  */
 export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const reached = furthest(logs)?.end ?? 0;

@@ -11,7 +11,7 @@ export interface HeldLog {
   readonly commit: number;
   /** The generation that wrote the newest record; 0 when there is none. */
   readonly newest: number;
-  /** Records below this offset are known to match the leader's, by comparison or by history. */
+  /** Records below this offset match the leader's, by direct comparison or by their generations. */
   readonly verified: number;
 }
 
@@ -56,7 +56,7 @@ export function checkDifference(held: HeldLog, generation: number, offset: numbe
 export type RebuildVerdict =
   /** The log has no committed record at or after `base`, so it is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
-  /** Keep the committed records, truncate at `cut`, and compare from `next` with the leader's. */
+  /** Truncate to the committed records at `cut`; compare them with the leader's from `next` on. */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
 /** Decides how to rebuild when the leader's log begins at `base` (spec/replication.md §7.3). */

@@ -1,6 +1,7 @@
 // Decides whether a replica accepts requests from a broker (spec/replication.md §7). Pure. Rule:
-// the newest known assignment names the leader. A sender with a newer generation may only fence and
-// fetch, which lets an election succeed while this broker is cut off from the control plane.
+// the newest known assignment names the leader. A sender with a newer generation may only request
+// votes and fetch records, so that it can be elected while this broker is cut off from the control
+// plane.
 
 import { refusal } from "../messages.ts";
 import type { Leadership, LogRequest, ReplicationRefusal } from "../messages.ts";
@@ -15,7 +16,7 @@ export interface ReplicaSet {
   readonly learners: readonly string[];
   /** Whether a write is acknowledged only once a majority holds it. */
   readonly isQuorum: boolean;
-  /** The leader is handing over: it ships what it has, and accepts no more writes. */
+  /** The shard is moving: its leader accepts no more writes, but replicates those that it has. */
   readonly isDraining: boolean;
 }
 
@@ -32,8 +33,8 @@ export function checkSender(
   kind: LogRequest["kind"],
 ): ReplicationRefusal | null {
   // A voter accepts the assigned leader at any generation, so that writes continue while a new
-  // replica set propagates. A learner does not, because the leader's generation might count it as a
-  // voter.
+  // replica set propagates. A learner does not: in a newer generation, the leader might already
+  // count its acks towards a majority.
   const isVoter = set?.followers.includes(self) && !set.learners.includes(self);
   if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {

@@ -52,9 +52,9 @@ export function afterRefusal(
     case "log_gap":
       return { ...cursor, next: expected, confirmed: Math.min(cursor.confirmed, expected) };
     case "log_conflict":
-      // A follower that refuses to restart its log at the leader's first offset (`bootstrap`) needs
-      // a rebuild. Any other conflict, including a refused rebuild, means that its records differ
-      // from the leader's.
+      // Stop replicating to the follower. If it refused to restart its log at the leader's first
+      // offset (`bootstrap`), mark it as needing a rebuild. After any other conflict, including a
+      // refused rebuild, mark its log as diverged from the leader's.
       if (cursor.halted === "diverged") return cursor;
       return { ...cursor, halted: asked === "bootstrap" ? "needs_bootstrap" : "diverged" };
     case "fenced_epoch":

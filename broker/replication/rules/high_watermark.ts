@@ -4,7 +4,7 @@
 
 /** The inputs of the high watermark: how much of the log each voter holds. */
 export interface HeldByVoters {
-  /** The offset that each voter has confirmed at this generation. */
+  /** For each voter, the log end that it has acknowledged to the leader in this generation. */
   readonly confirmed: readonly number[];
   /** The number of voters, including those that have confirmed nothing. */
   readonly voters: number;

@@ -28,7 +28,7 @@ export interface TestDriver {
   readonly disk: SimulatedDisk;
   readonly store: LogStore;
   readonly throttle: ReplicationThrottle;
-  /** What was done to the log: `open`, `close`, `set aside`. */
+  /** The operations performed on the broker's logs so far, each `open`, `close` or `set aside`. */
   readonly done: string[];
   /** Codes of the warnings and errors that the broker logged. */
   readonly logged: unknown[];

@@ -36,7 +36,8 @@ export function planAdoption(input: PlacementInput, request: AdoptRequest): Adop
     const set = [current.leader, ...current.replicas];
     if (!set.includes(from)) continue;
     const isElsewhere = (current.stores?.[from] ?? storeId) !== storeId;
-    // Do not reassign a halted replica: under the new broker id it would look healthy.
+    // Skip a shard whose replica here has stopped replicating (halted): under the new broker id,
+    // that replica would look healthy.
     const isUnsound = members(current).length > 1 &&
       (isHalted(shard, from) || isHalted(shard, node));
     const isTaken = fleet.onMachineOf(node, set.filter((id) => id !== from)) !== undefined;

@@ -31,9 +31,9 @@ export function leadsTooMuchOf({ fleet }: Pass, shard: Shard, id: string): boole
 }
 
 /**
- * Whether moving a shard's leader from `from` to `to` improves the balance. The leaders of the
- * shard's own stream must not get less even; if machines have several workers, evening those out
- * matters more than the total load.
+ * Whether moving a shard's leadership from `from` to `to` improves the balance. The move must not
+ * spread the leaders of the shard's own stream less evenly. If machines have several workers,
+ * spreading each stream evenly matters more than the total load.
  */
 export function improvesBalance(pass: Pass, shard: Shard, from: string, to: string): boolean {
   const { fleet } = pass;

@@ -30,7 +30,7 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
     return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
   }
   if (!isHalted(shard, id)) return false;
-  // If the broker came back with another data directory, its replica is lost: do not wait.
+  // If the broker came back with another data directory, its replica is gone: replace it at once.
   const store = shard.assignment?.stores?.[id];
   const current = fleet.broker(id)?.storeId;
   if (store !== undefined && current !== undefined && current !== store) return true;
@@ -171,7 +171,7 @@ export function planSetChange(
   }
   const change = findChange(pass, shard, current);
   if (change === null) return planWorkerBalance(pass, shard, current);
-  // Wait for the leader's report, which shows that it has opened the shard after its election.
+  // Change no follower until the leader has reported, which shows that it has won its election.
   if (report === undefined && current.replicas.length > 0) return waiting(WAITING.noReport);
   if (!isSettled(shard)) return waiting(WAITING.settling);
   if (input.paused) return waiting(WAITING.paused);

@@ -64,8 +64,8 @@ function dropFollower(
   );
   if (availability === "draining" && hasReplacement) return null;
   const report = currentReport(input, shard);
-  // If one of two replicas is gone, the survivor lacks a majority, so it cannot be elected and
-  // sends no report. It still has every committed record, so no report is needed.
+  // Require the leader's report, unless the broker that is gone held one of only two replicas. The
+  // survivor then lacks a majority and sends no report, but it has every committed record.
   const isHalfPair = rest.length === 1 && availability === "gone" &&
     !isHalted(shard, current.leader);
   if (report === undefined && !isHalfPair) return waiting(WAITING.noReport);

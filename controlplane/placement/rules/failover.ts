@@ -48,7 +48,8 @@ function hasRestarted({ report }: Shard, { leader, generation }: ShardAssignment
 /** Replicas eligible to succeed the leader, unranked. */
 function successors(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   const report = currentReport(pass.input, shard);
-  // A leader that has resigned reports no replica as caught up, so do not require a report then.
+  // Waive the rule that a new leader must be reported as caught up if the old leader has resigned,
+  // because it then reports no replica as caught up.
   const needsReport = (isLeaderPair(shard, current) || pass.input.policy.promoteRequireReport) &&
     !isHaltedNow(shard, current.leader);
   const serving = voters(current).filter((id) =>
@@ -58,8 +59,8 @@ function successors(pass: Pass, shard: Shard, current: ShardAssignment): string[
   );
   const well = serving.filter((id) => !isHalted(shard, id));
   if (well.length > 0) return well;
-  // If all candidates are halted, allow those halted in an earlier generation: a new generation
-  // compares the logs again, so they may recover.
+  // If every candidate has stopped replicating (halted), allow those that stopped in an earlier
+  // generation: a new generation compares the logs again, so they may recover.
   return serving.filter((id) => !isHaltedNow(shard, id) && hasItsDisk(pass, current, id));
 }
 

@@ -10,7 +10,7 @@ import { placeFirst } from "./first_placement.ts";
 import { moveRefusal, type Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
-/** The assignment that hands the shard directly to `leader`. */
+/** Builds the assignment that moves an in-memory shard to `leader` in one step, without copying. */
 export function handOver(
   { fleet }: Pass,
   shard: Shard,

@@ -35,8 +35,9 @@ function failureOf(pass: Pass, shard: Shard, receiver: string): "abandon" | "hal
 }
 
 /**
- * The move fields to keep when a destination fails before writes are stopped: for a halted one, the
- * move's start time, so that it is not retried until `restoreAfterMs` later.
+ * The assignment fields to keep when a move's destination fails before writes are stopped. If its
+ * replica stopped replicating (`halted`), that is the move's start time, which delays a retry by
+ * `restoreAfterMs`.
  */
 function afterFailure(failure: "abandon" | "halted", current: ShardAssignment): MoveFields {
   const { move_started_at_millis } = current;
@@ -64,14 +65,14 @@ function giveUpLate(
 }
 
 /**
- * After a move has stopped writes, waits for the leader to replicate its last records; drops the
- * destination if it fails meanwhile.
+ * Plans a move that has stopped the shard's writes: waits for the leader to replicate its last
+ * records, and removes the destination from the move if that broker fails meanwhile.
  */
 function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { successor, move_started_at_millis, move_reason } = current;
   if (successor === undefined) return waiting(WAITING.leaderStopping);
-  // Writes are stopped, so a destination that makes no progress gets only as long as a broker that
-  // misses heartbeats (`expiryTimeoutMs`).
+  // Writes are stopped, so give up on a destination that makes no progress for `expiryTimeoutMs`
+  // (the heartbeat timeout), without waiting for the move's own timeout.
   const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs) ||
     isSuspected(pass.input, successor, current.leader);
   const failure = failureOf(pass, shard, successor) ?? (isStalled ? "stalled" : null);
@@ -106,8 +107,8 @@ function planStaged(
 }
 
 /**
- * Whether a joining replica has nearly caught up, and a majority has the leader's records from
- * before this generation.
+ * Whether adding the replica `joining` may proceed: it has nearly caught up, and a majority of the
+ * replicas has every record written before the current generation.
  */
 function canAdvance({ input }: Pass, shard: Shard, joining: string): boolean {
   const report = currentReport(input, shard);
@@ -124,7 +125,7 @@ function advance(current: ShardAssignment): Decision {
   return { action: "seat", assignment: revise(current, without(replicas, replacing), state) };
 }
 
-/** Advances a joining follower: it catches up, votes, then replaces the old one. */
+/** Plans the next step of adding a follower: it catches up, votes, then replaces the old one. */
 function planJoining(
   pass: Pass,
   shard: Shard,

@@ -73,8 +73,8 @@ function chooseDestination(
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
     isReached(broker.id) &&
-    // When draining the leader, skip workers on a follower's machine: a machine holds only one
-    // replica, so a move there would replace that follower instead of the leader.
+    // When moving a shard off a draining leader, skip workers on a follower's machine: a machine
+    // holds only one replica, so a move there would replace that follower instead of the leader.
     (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
   );
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;

@@ -1,6 +1,6 @@
 // Rules for machines with several workers (spec/controlplane.md §9.11). Rule: no two voters of a
-// shard are on one machine. A replica therefore moves between workers of one machine in a fenced
-// move, whose cut-over swaps the two workers in one write.
+// shard are on one machine. To move a replica between workers of one machine, the shard's writes
+// are therefore stopped, and one assignment then swaps the two workers.
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { hasCapacity } from "../choose.ts";
@@ -12,7 +12,7 @@ import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 import { beginMove } from "./start_move.ts";
 
-/** The least loaded worker that can take over the replica of `follower` on the same machine. */
+/** The least loaded other worker on `follower`'s machine that can take over its replica. */
 export function siblingFor(
   pass: Pass,
   shard: Shard,
@@ -28,7 +28,7 @@ export function siblingFor(
   ).sort((a, b) => a.roles - b.roles)[0];
 }
 
-/** Starts moving a follower's replica to `sibling`, a worker on its machine; the leader stays. */
+/** Starts moving a follower's replica to `sibling`, another worker on the same machine. */
 export function beginExchange(
   pass: Pass,
   shard: Shard,

@@ -219,7 +219,7 @@ export class Cluster {
   }
 }
 
-/** A cluster of `brokers` after the pass that first places its only stream, `s`. */
+/** Creates a cluster of `brokers` with one stream, `s`, and runs the planner once to place it. */
 export function placed(brokers: readonly string[], changes: Partial<Stream> = {}): Cluster {
   const cluster = new Cluster(brokers);
   cluster.streams = [streamOf("s", changes)];

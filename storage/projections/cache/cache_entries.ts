@@ -199,7 +199,7 @@ export class CacheEntries {
     bounds[block] = Math.min(bounds[block]!, expiresAtMs);
   }
 
-  /** Moves up to `max` entries expired at `nowMs` from the index snapshot to the key table. */
+  /** Loads up to `max` entries that have expired at `nowMs` from the index snapshot. */
   #loadExpired(nowMs: number, max: number): void {
     const snapshot = this.#snapshot;
     if (snapshot === null || nowMs < this.#nextExpiryMs) return;

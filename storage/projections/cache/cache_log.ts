@@ -132,7 +132,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#log.generations;
   }
 
-  /** All changes below this offset are visible. */
+  /** The offset below which every change has been applied and is visible to readers. */
   get frontier(): number {
     return this.projection.writes.applied;
   }
@@ -441,7 +441,7 @@ export class CacheLog implements CacheIndex, Compactable {
     if (change === null) return;
     if (change.op === "delete") replayed?.(change.key, null, record.offset);
     else if (change.version === null) replayed?.(change.key, change.value, record.offset);
-    // A put copied by compaction is not a change if its original has already been replayed.
+    // Report a put that compaction copied only if the original put was not replayed.
     else if (this.#entries.get(change.key)?.version !== change.version) {
       replayed?.(change.key, change.value, change.version);
     }

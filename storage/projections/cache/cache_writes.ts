@@ -51,7 +51,7 @@ export type CacheRequest =
   /** Deletes the expired `entry` if it is still the key's latest entry. */
   | { readonly op: "expire"; readonly key: string; readonly entry: CacheEntry };
 
-/** The parts of a cache log that its writes work on. */
+/** The methods and state of a `CacheLog` that a pending write (`CacheWrite`) uses. */
 export interface CacheIndex {
   /** For each key, the newest write that is in the log but not yet applied to the index. */
   readonly staged: Map<string, CacheWrite>;
@@ -85,7 +85,7 @@ export class CacheWrite implements Write {
   #bytes = 0;
   /** The value of a put or copy, in a buffer that this write owns. */
   #value: Uint8Array | null = null;
-  /** The value that a read or delete found. */
+  /** The key's existing value, which a read or a delete returns. */
   #held: Uint8Array | Promise<Uint8Array> | null = null;
 
   constructor(

@@ -215,7 +215,7 @@ class Numbered<Item> {
     return this.#items.length - this.#free.length;
   }
 
-  /** One above the highest index that has been assigned to an item. */
+  /** The exclusive upper bound of the numbers that have been given to items. */
   get end(): number {
     return this.#items.length;
   }

@@ -59,7 +59,8 @@ export class IndexSnapshots implements Snapshots {
     const { cuts } = this.#log.snapshotFile;
     while (this.#entries.loadRows(ROWS_PER_STEP)) await step(0);
     const captured = Promise.withResolvers<{ rows: SnapshotRows; bytes: number } | null>();
-    // Sealing the segment makes the records durable, and saves the next startup from scanning them.
+    // Close (seal) the active log segment: that fsyncs its records, and the next startup need not
+    // scan them.
     const next = await writes.seal((failure) => {
       const isExact = failure === null && this.#isExact(writes);
       captured.resolve(isExact ? { rows: this.#entries.capture(), bytes: logBytes() } : null);

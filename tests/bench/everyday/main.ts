@@ -68,7 +68,8 @@ const queueNames = ({ kind, queues }: Row) =>
   Array.from({ length: queues }, (_, at) => `${kind}${at}`);
 
 /**
- * Builds a load that tracks unhandled jobs. `work` starts a worker and returns its stop function.
+ * Builds a workload that adds jobs and counts those not handled yet. `work` starts a worker and
+ * returns its stop function.
  */
 function jobLoad(
   row: Row,

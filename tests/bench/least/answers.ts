@@ -81,7 +81,7 @@ export class LeastBroker {
     else this.#answerSlowly(body, out);
   }
 
-  /** Answers a `cache_get` by copying it with another type and a value before `,"request_id":`. */
+  /** Answers a `cache_get` with a copy of its JSON that has the response type and a value added. */
   #cacheValue(body: Uint8Array, out: Answers): void {
     const scopeAt = '{"type":"cache_get"'.length;
     const idAt = requestIdAt(body);

@@ -84,7 +84,7 @@ function overlapping({ name, use, ...plain }: Contender): Contender {
 }
 
 /**
- * The Felix setups to measure, by poll size and durability. Those that acknowledge a publish before
+ * The Felix setups to measure, by poll size and fsync mode. Those that acknowledge a publish before
  * its fsync are comparable to Redis.
  */
 function felixes(): Contender[] {

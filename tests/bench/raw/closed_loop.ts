@@ -22,7 +22,7 @@ export interface LoopPlan {
   readonly durationMs?: number;
 }
 
-/** A closed loop over streams of one connection, ready to run once or more. */
+/** A load that sends a new request for each response, on one connection; it can run repeatedly. */
 export class ClosedLoop {
   readonly #plan: LoopPlan;
   readonly #lanes: Lane[] = [];
@@ -31,7 +31,7 @@ export class ClosedLoop {
     this.#plan = plan;
   }
 
-  /** Opens the streams. `mode` is the `RawMode` in which the server handles them. */
+  /** Opens the benchmark's QUIC streams. `mode` (a `RawMode`) tells the server how to answer. */
   static async open(connection: Deno.QuicConn, plan: LoopPlan, mode: number): Promise<ClosedLoop> {
     const loop = new ClosedLoop(plan);
     const { requestBytes, answerBytes } = plan;

@@ -10,7 +10,7 @@ export class DurableFile {
   #running: Promise<void> = Promise.resolve();
   #next: Promise<void> | null = null;
 
-  /** Creates or truncates the file. */
+  /** Creates the file at `path`, or empties it if it exists. */
   constructor(path: string) {
     this.#descriptor = openSync(path, "w");
     this.#file = promises.open(path, "r+");

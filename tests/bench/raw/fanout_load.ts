@@ -98,7 +98,7 @@ export class FanoutLoad {
     return { completed, expected: completed, elapsedMs, ...percentiles };
   }
 
-  /** Sends one frame and waits for its ack. */
+  /** Publishes one frame to the baseline server and waits for its ack. */
   async oneInFlight(): Promise<void> {
     const frame = new Uint8Array(this.#frameBytes);
     const owed = this.#acked + ACK_BYTES;

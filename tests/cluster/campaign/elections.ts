@@ -82,8 +82,8 @@ export class Elections {
       if (this.#seen !== null) this.#changes.push({ ...change, seenMs: performance.now() });
       this.#seen = seen;
     }
-    // Count this poll as having seen the current leader only if that broker responded or has
-    // exited: one that is too busy to respond may have reopened the shard meanwhile.
+    // Advance the time at which this leadership was last seen only if its broker responded or has
+    // exited: a broker that is too busy to respond may have been re-elected meanwhile.
     if (reported !== null || !isRunning) this.#lastLookMs = lookMs;
   }
 }

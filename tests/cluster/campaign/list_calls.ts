@@ -103,7 +103,7 @@ function none(error: unknown): never[] {
   throw error;
 }
 
-/** Subscribes to a stream from its start, as one session across all failures. */
+/** A subscriber that reads a stream from its start, recorded as one session across faults. */
 export class Follower {
   readonly list: string;
   /** Offset after the last delivered record. */

@@ -97,7 +97,7 @@ export class Nemesis {
   readonly #names: readonly FaultName[];
   #round: FaultName[] = [];
   readonly #startMs = performance.now();
-  /** Waits until clients are served again; throws if they are not. */
+  /** Waits until the cluster serves the test's clients again; throws if it does not. */
   readonly #served: () => Promise<void>;
 
   constructor(

@@ -13,7 +13,7 @@ const WAIT_MS = 300;
 const BATCH = 4;
 const OF_GROUP = { object: QUEUE, shard: 0, group: GROUP } as const;
 
-/** Polls and settles records; returns how many arrived, or `null` if the poll failed. */
+/** Polls, then acks, nacks or abandons each record; returns their count, or `null` on failure. */
 export async function work(caller: Caller, isDraining: boolean): Promise<number | null> {
   const claims = await claimJobs(caller, BATCH);
   if (claims === null) return null;

@@ -155,7 +155,7 @@ export class Workload implements AsyncDisposable {
     return { name, client, recorder: this.#recorder, random, lostPolls };
   }
 
-  /** Awaits a client's loop and stores the first error of any client, except during shutdown. */
+  /** Awaits a client's loop and, unless the workload is stopping, stores the first client error. */
   async #noted(running: Promise<void>): Promise<void> {
     try {
       await running;

@@ -1,4 +1,4 @@
-// Connects a client of protocol version 0.8 to one broker of a cluster.
+// Connects a test client that speaks the newest Felix protocol (0.8) to one broker of a cluster.
 
 import { BaselineClient } from "../../conformance/baseline_client.ts";
 import { poll } from "../../support/poll.ts";

@@ -25,7 +25,7 @@ export function seenIn(event: {
   return { offset: Number(offset), value: event.text(), skippedBefore: Number(skippedBefore) };
 }
 
-/** Records a whole log, whose last record is at `end`; returns its number of records. */
+/** Reads a shard up to offset `end`, inclusive, into the test history; returns the record count. */
 export async function noteFinalLog(
   client: FelixClient,
   recorder: Recorder,

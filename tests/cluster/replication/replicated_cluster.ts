@@ -17,7 +17,7 @@ import type { BrokerPlan } from "./cluster_broker.ts";
 
 const TENANT = "t1";
 const FRESH: ClusterOrigin = { namespace: "ns", ids: ["b0", "b1", "b2"] };
-/** Maximum follower lag, in records, at which the cluster still counts as settled. */
+/** Maximum follower lag, in records, at which the cluster still counts as fully replicated. */
 const FEW_RECORDS = 50;
 
 const TIMING_OF_CONTROL_PLANE = {
@@ -84,11 +84,11 @@ export interface ClusterOrigin {
   readonly hasDefaults?: boolean;
   /** A checkout of the release to start with; restarted processes run this checkout. */
   readonly root?: string;
-  /** Clients learn of only the first broker, as if no other were reachable. */
+  /** Clients are given only the first broker's address, as if no other were reachable. */
   readonly hasOneEntry?: boolean;
   /**
-   * Callbacks that install the stored state of a release without replication. The brokers then
-   * start without peer certificates, which that release did not have.
+   * Callbacks that fill the data directories with the files of an old release that had no
+   * replication. The brokers then start without peer certificates, as that release did.
    */
   readonly stored?: {
     readonly controlPlane: (directory: string) => Promise<void>;
@@ -344,7 +344,7 @@ export class ReplicatedCluster implements AsyncDisposable {
     return [...copies, ...outputs].join("\n");
   }
 
-  /** Why the cluster has not settled; `null` if it has. */
+  /** Describes a down broker, moving shard or missing replica; `null` if the cluster is healthy. */
   async #lacking(): Promise<string | null> {
     const members = await this.members();
     const away = this.brokers.find(({ id }) => !members.includes(id));

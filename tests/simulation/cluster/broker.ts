@@ -179,7 +179,7 @@ export class SimulatedBroker {
   }
 }
 
-/** Retires all but the first `count` of a machine's `workers`, through the production code. */
+/** Removes all but a machine's first `count` workers from the cluster, using the real code. */
 export async function retireWorkers(
   plane: SimulatedControlPlane,
   workers: readonly SimulatedBroker[],

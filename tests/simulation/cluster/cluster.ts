@@ -199,7 +199,7 @@ export class SimulatedCluster {
     });
   }
 
-  /** Why the control plane does not report a settled, fully replicated cluster; else `null`. */
+  /** Describes a down broker, moving shard or missing replica; `null` if the cluster is healthy. */
   async problem(): Promise<string | null> {
     const live = await this.members();
     const absent = this.brokers.find(({ id }) => !live.includes(id));

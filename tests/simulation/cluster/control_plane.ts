@@ -24,7 +24,7 @@ const ENVIRONMENT: Readonly<Record<string, string>> = {
   FELIX_EXCHANGE_TOKEN_TTL_SECONDS: "86400",
 };
 
-/** A control plane of one instance. */
+/** A simulated control plane that runs as a single process, without a Raft group. */
 export class SimulatedControlPlane {
   readonly process: SimulatedProcess;
   /** Token for operators and brokers. */

@@ -14,7 +14,7 @@ export interface Scene {
   readonly random: Random;
   /** An earlier copy of the faulted broker's disk, for faults that restore old data. */
   readonly backup: SimulatedDisk;
-  /** Adds a detail to the timeline. */
+  /** Logs a detail about this fault in the simulation's trace. */
   readonly note: (text: string) => void;
 }
 
@@ -377,8 +377,8 @@ function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene
 }
 
 /**
- * Whether a fault may destroy a volume: only if the run's settings replace its lost replicas before
- * the recovery deadline. The default settings do not.
+ * Whether a fault may destroy a broker's disk. It may only if the control plane is configured to
+ * replace lost replicas before the test's recovery deadline; by default it waits longer.
  */
 function mayLoseVolume({ profile }: Scene["cluster"]): boolean {
   return profile.restoreAfterMs < LIVENESS_MS;

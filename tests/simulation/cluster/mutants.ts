@@ -93,7 +93,7 @@ export const MUTANTS: readonly Mutant[] = [
     to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
     profile: "an answered seek",
   },
-  // Safeguards against trusting a damaged or restored replica.
+  // Mutants that make an election or a leader trust a damaged or restored replica.
   {
     name: "an unverified replica decides an election",
     file: "replication/fence_majority.ts",

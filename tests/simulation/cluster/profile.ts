@@ -3,7 +3,7 @@
 import type { FsyncMode } from "@felix/storage";
 import { Random } from "../random.ts";
 
-/** The shape of a cluster and of all its streams and caches. */
+/** The size and settings of a simulated cluster and of all its streams and caches. */
 export interface Profile {
   /** The number of machines. */
   readonly brokers: number;

@@ -48,8 +48,8 @@ export async function replicaDifference(
     if (stream === SCRATCH) continue;
     for (const log of LOGS[kind]) {
       const name = `${log}/${stream}/${shard}`;
-      // Require the same first offset only if nothing is removed from the log: replicas need not
-      // compact, trim or apply retention at the same time.
+      // Require replicas to start at the same offset only if nothing is ever removed from the log:
+      // they need not compact, trim or apply retention at the same time.
       const isWhole = log === "streams" && ![SHARDED, LIMITED, WORKED, FLOWS].includes(stream);
       const expected = await readLog(before.get(leader)!, log, stream, shard);
       if (typeof expected === "string") return `${name} on leader ${leader} ${expected}`;

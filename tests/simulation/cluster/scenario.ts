@@ -5,7 +5,7 @@ import type { ClusterSettings } from "../../cluster/replication/replicated_clust
 import type { SimulatedCluster } from "./cluster.ts";
 import type { Profile } from "./profile.ts";
 
-/** How a scenario's cluster differs from `SCENARIO_PROFILE` and the production settings. */
+/** A scenario's overrides of the default cluster (`SCENARIO_PROFILE`) and production settings. */
 export interface Setup {
   readonly profile?: Partial<Profile>;
   readonly settings?: ClusterSettings;

@@ -18,7 +18,7 @@ const EXPOSURE_MS = 1000;
 /** The history rules for acks, dead letters and cursors, which survive a leader change. */
 const DURABLE_GROUP_RULES = ["Q4", "Q6", "Q7"];
 
-/** The periods in which an acknowledged write is not promised to survive. */
+/** The fault periods in which the cluster's settings allow acknowledged writes to be lost. */
 export function lossPeriods(profile: Profile, rounds: readonly Round[]): Period[] {
   const { consistency, replicas, fsync } = profile;
   return rounds.flatMap(({ faults, startMs, endMs }) => {

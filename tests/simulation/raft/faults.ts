@@ -17,8 +17,8 @@ export function injectFaults(world: World, untilMs: number): void {
 }
 
 /**
- * Injects faults at the worst moment: a member loses its volume just after a vote or an ack, and a
- * candidate freezes just after requesting votes.
+ * Injects faults right after a member has persisted a vote or an entry: the member loses its disk
+ * or, if it voted for itself, freezes.
  */
 export function strikePromises(world: World): void {
   const { queue, random, profile } = world;

@@ -22,7 +22,7 @@ export interface Profile {
   readonly late: number;
   readonly latestMs: number;
   readonly faults: readonly Fault[];
-  /** Fraction of votes and acks after which the member loses its volume or freezes. */
+  /** Probability that a member loses its disk or freezes just after persisting a vote or ack. */
   readonly struck: number;
   /** Maximum time between faults. */
   readonly pauseMs: number;
@@ -57,7 +57,7 @@ const CALM: Profile = {
 
 const ROUGH: Profile = { ...CALM, lost: 0.02, doubled: 0.02, late: 0.01 };
 
-/** A profile in which nearly all members start elections at once, and crash during them. */
+/** A fault profile in which members often start elections at once, and crash during them. */
 const RIVALS: Profile = {
   ...ROUGH,
   late: 0.2,

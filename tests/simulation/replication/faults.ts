@@ -45,8 +45,8 @@ const FAULTS: Readonly<Record<Fault, (world: World, broker: SimulatedBroker) => 
     const mayLose = isWhole(world);
     broker.crash({ names: "kept", data: "kept" });
     const history = broker.disk.paths().find((path) => path.endsWith("/epochs"));
-    // Damage the generation history only if every other replica's is intact: a replica without it
-    // cannot vote until a leader writes to it.
+    // Corrupt this replica's generation history only if every other replica's is intact: a replica
+    // without that history cannot vote until a leader writes to it.
     const others = [...world.brokers.values()].filter((other) => other !== broker);
     if (
       mayLose && history !== undefined &&

@@ -25,7 +25,7 @@ export class Witness {
     this.acknowledged.set(offset, text);
   }
 
-  /** Checks a broker that has begun to accept writes at `generation`. */
+  /** Checks that a new leader is alone in its generation and has every acknowledged record. */
   async opened(broker: string, generation: number, log: SegmentLog): Promise<void> {
     const other = this.#openedBy.get(generation);
     if (other !== undefined && other !== broker) {

@@ -257,7 +257,7 @@ export class World implements Surroundings {
     const { serves, leader: lead, log } = this.brokers.get(leader)!;
     const isWhole = replicas.length === this.profile.copies - 1 &&
       assignment!.joining === undefined;
-    // Tolerate missing replicas if the run has freezes: a frozen broker may have only just resumed.
+    // Accept an under-replicated shard if the run freezes brokers: one may have only just resumed.
     if (!isWhole && !this.profile.faults.includes("freeze")) {
       throw new Violation(`the shard is under-replicated at the end: ${replicas}`);
     }
@@ -284,7 +284,7 @@ export class World implements Surroundings {
     if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
   }
 
-  /** Checks that each replica has the leader's last trim, last atomic commit and untrimmed log. */
+  /** Checks that replicas have the leader's last trim and atomic commit, and all untrimmed data. */
   #checkLandmarks(ids: readonly string[]): void {
     const { trim, commit } = this.brokers.get(ids[0]!)!.log!.landmarks;
     const floor = trim?.before ?? 0;

@@ -8,7 +8,7 @@ import type { LogRecord, SegmentLog } from "@felix/storage";
 export class History {
   /** The versions of the log that a crash may leave, each with its payloads from `start` on. */
   #histories: { start: number; payloads: string[] }[] = [{ start: 0, payloads: [] }];
-  /** Records below this offset are acknowledged; they are in the newest version of the log. */
+  /** Records below this offset were acknowledged, so they must survive a crash. */
   acknowledged = 0;
   /** The highest offset below which a trim may have removed the log's records. */
   trimmed = 0;

@@ -6,7 +6,7 @@ import type { ClaimBatch } from "../journal/journal_format.ts";
 
 interface OpenBatch {
   readonly batch: ClaimBatch;
-  /** Every job of the batch below this offset has a newer journal entry that overrides it. */
+  /** Below this offset, each job's claim in the batch is superseded by a newer journal entry. */
   next: number;
 }
 
@@ -53,8 +53,8 @@ export class ClaimBatches {
 }
 
 /**
- * Moves `open.next` to the batch's first job that has no newer journal entry. Returns false if
- * there is no such job.
+ * Moves `open.next` to the batch's first job whose claim no newer journal entry has superseded.
+ * Returns false if there is no such job.
  */
 function advance(open: OpenBatch, stands: (offset: number) => boolean): boolean {
   for (const [from, to] of open.batch.runs) {

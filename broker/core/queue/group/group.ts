@@ -45,7 +45,7 @@ export class Group {
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
   #operations = 0;
-  /** The log's start offset when `#trim` last ran. It must run again once the log starts later. */
+  /** The log's start offset when the group last dropped the records that retention had removed. */
   #trimmedTo = 0;
   readonly #workers = new KnownWorkers();
   #lastToken: number;
@@ -182,7 +182,7 @@ export class Group {
     return wasRetrying;
   }
 
-  /** Waits until workers have had time to start or give back the jobs that they have prefetched. */
+  /** Waits out the time in which workers must start or give back the jobs that they prefetched. */
   reservesEnded(): Promise<void> {
     const { nowMs, after } = this.#on.environment;
     const leftMs = this.#deliveredMs + RESERVE_MS - nowMs();
@@ -195,7 +195,7 @@ export class Group {
     if (this.policy.isDurable) {
       const nowMs = this.#on.environment.nowMs();
       for (const [offset, { untilMs }] of state.tracker.held) {
-        // Skip claims whose poll has not responded yet; that poll journals them.
+        // Skip a claim that has no deadline yet: its poll is still running and will journal it.
         if (untilMs !== Infinity) state.claimed(offset, untilMs - nowMs);
       }
     }
@@ -260,8 +260,8 @@ export class Group {
    */
   checkClaim({ offset, attempts, token }: WorkerClaim): string {
     const { tracker, stepOwner, epochs: { epoch } } = this.#current();
-    // Steps may be saved only once the group's current epoch is journaled. The sweeper deletes
-    // steps of any other epoch.
+    // Accept a job's steps only once the group's epoch (its version, which each seek raises) is
+    // journaled. The background cleanup deletes steps of any other epoch.
     const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
     if (!isStored || !tracker.isHeldBy(offset, attempts, token)) throw stale(offset, attempts);
     return stepOwner;
@@ -522,8 +522,8 @@ export class Group {
   }
 
   /**
-   * Handles a worker's ack that arrives after the job has ended. If the job was dead-lettered only
-   * because this worker's claim expired, it is completed after all.
+   * Handles a worker's ack that arrives after the job was finished or dead-lettered. If the job was
+   * dead-lettered only because this worker's claim expired, the ack completes it.
    */
   async #ackLate(
     state: GroupProgress,
@@ -696,8 +696,8 @@ export class Group {
         const stored = this.#storeClaims(state, records, visibilityMs, worker);
         // Confirm leadership first: a newer leader may be delivering the same records.
         if (isShared) await shard.log!.confirm(stored);
-        // If the claims were not journaled above, try again: the group's settings may have switched
-        // to durable claims while leadership was being confirmed.
+        // If the claims were not journaled before the leadership check, try again: the group may
+        // have been configured to journal its claims during that check.
         await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
         const startMs = nowMs();
         for (const { offset, attempts } of records) {

@@ -38,8 +38,8 @@ export class GroupJobs {
       return state === "waiting" ? state : stateOfHeld(tracker.held.get(offset)!);
     }
     const letter = this.#on.journal.deadLetters(this.#name).get(offset);
-    // The ack of a redriven job takes effect only when its dead-letter entry is deleted. Until
-    // then, report the job as active.
+    // A job that an operator requeued from the dead letters counts as finished only once its ack
+    // has deleted the dead-letter entry. Until then, report it as active.
     return letter === undefined ? state : letter.state === "dead" ? "dead" : "active";
   }
 

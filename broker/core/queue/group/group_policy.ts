@@ -59,8 +59,8 @@ export class GroupPolicy {
   }
 
   /**
-   * Whether jobs are delivered by priority. Because that costs memory, only a group that has queue
-   * settings does so.
+   * Whether jobs are delivered by priority. That costs memory, so it is done only for a group whose
+   * queue settings have been configured.
    */
   get #isRanked(): boolean {
     return this.#on.journal.jobs.hasPriorities && this.isConfigured;

@@ -348,8 +348,8 @@ export class GroupProgress implements TrackerObserver {
         // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
         const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
-        // The journal does not store how many wake-ups a suspended (parked) job was waiting for. So
-        // let the first wake-up resume it.
+        // The journal does not store how many child jobs a suspended parent was waiting for, so
+        // resume the parent when the first child finishes.
         const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };
         this.tracker.schedule(offset, attempts, delayMs, now, parking);
       }

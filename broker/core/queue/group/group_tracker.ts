@@ -436,8 +436,8 @@ export class GroupTracker {
       this.#observer?.returned(offset, attempts, 0);
       give(offset, attempts);
     }
-    // Records that have used up their attempts (`exhausted`) do not count against the in-flight
-    // limit.
+    // Records found to have no attempts left (`exhausted`) are about to be dead-lettered, so they
+    // do not count against the in-flight limit.
     const hasCapacity = (): boolean =>
       claims.length < max && this.#freeSlots + exhausted.length > 0;
     while (hasCapacity()) {
@@ -487,7 +487,7 @@ export class GroupTracker {
       : isClaim(held, attempts, token);
     if (attempts === 0 || !isLatest) return false;
     this.#undo(offset, attempts);
-    // The claim had already expired and was journaled as an attempt. Journal the lower count.
+    // If the claim had already expired, it was journaled as an attempt, so journal the lower count.
     if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
     return true;
   }
@@ -516,8 +516,8 @@ export class GroupTracker {
   park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
     const { state, wakes: received } = this.#held.get(offset)!;
     const { wakes } = parking;
-    // Resume at once if enough child jobs have sent wake-ups. Also resume if the claim had expired,
-    // because the count of wake-ups was lost with it.
+    // Resume the parent job at once if enough of its children have reported finishing. Also resume
+    // it if its claim had expired, because the count of those reports was lost with the claim.
     const isWoken = !!wakes && (state === "lost" || received >= wakes);
     const delayMs = isWoken ? 0 : parking.delayMs;
     this.schedule(offset, attempts - 1, delayMs, nowMs, {
@@ -598,8 +598,8 @@ export class GroupTracker {
     for (const offset of spared) {
       const state = offset < base ? this.stateOf(offset) : "finished";
       if (state !== "finished") removed.delete(offset);
-      // Queue a waiting job below `base` that is still readable: the log scan starts at `base` and
-      // would miss it.
+      // Queue for delivery a waiting job that retention removed from the stream but that is still
+      // readable. The log scan starts at `base` and would miss it.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
       if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
     }

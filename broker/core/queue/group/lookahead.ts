@@ -49,11 +49,11 @@ export interface LaneTarget {
  * for an earlier waiting job with the same key.
  */
 export interface OrderCheck {
-  /** The offset at which the pass ends. */
+  /** The log offset at which the search for older jobs with the same keys stops. */
   readonly end: number;
   /** Checks one waiting job against the held-back jobs. Call it in ascending offset order. */
   visit(job: LaneJob): void;
-  /** Ends the search for earlier jobs. Call it once all waiting jobs below `end` are visited. */
+  /** Ends the search for older jobs with the same keys, once all jobs below `end` are visited. */
   finish(): void;
 }
 
@@ -70,7 +70,7 @@ export class Lookahead {
   readonly #entries = new Map<number, Entry>();
   /** Jobs held back until an `OrderCheck` has looked for earlier jobs with the same key. */
   readonly #unchecked = new Set<Entry>();
-  /** Maps a job's offset to the next job with the same key, which must not be queued before it. */
+  /** Maps a job's offset to the next job with the same key, which waits until it is queued. */
   readonly #successors = new Map<number, Entry>();
   /** Bloom filter of the keys of jobs that the lookahead has read past without queuing them. */
   #filter: Uint8Array | null = null;
@@ -130,12 +130,12 @@ export class Lookahead {
   }
 
   /**
-   * Starts a pass over the log that looks for earlier jobs with the same keys as the held-back
-   * high-priority jobs. Only one pass may run at a time.
+   * Starts a pass over the log that looks for older jobs that must be delivered before
+   * high-priority jobs with the same key. Only one pass may run at a time.
    */
   check(isWaiting: (offset: number) => boolean): OrderCheck {
     const batch = new Set(this.#unchecked);
-    /** By key, the offset of the latest visited job that is not queued. */
+    /** For each job key, the last offset seen in this pass whose job is not queued for delivery. */
     const latest = new Map<number, number | null>();
     let end = 0;
     for (const { lane, offset } of batch) {

@@ -13,8 +13,8 @@ const GAP_FACTOR = 5;
 /** The delay between two redeliveries if either is a job's last attempt. */
 const LAST_GAP_MS = 60_000;
 /**
- * Total time budget for pacing the redelivery of jobs whose worker stopped responding: each delay
- * is at most this divided by the number of such jobs. `last` applies if a last attempt is involved.
+ * Jobs whose worker died are redelivered with pauses between them. Each pause is at most this time
+ * divided by the number of such jobs; `last` applies before or after a job's last attempt.
  */
 const SHARED_MS = { usual: 60_000, last: 600_000 };
 /** Assumed delay from a job's redelivery to its start, until its worker reports the start. */

@@ -61,8 +61,8 @@ export class Lanes {
   /** Whether any job of the shard has a priority; set by the scan. */
   hasPriorities = (): boolean => false;
   /**
-   * The search of the log for earlier jobs with the same keys as the high-priority jobs in `ahead`;
-   * `null` if none is running.
+   * The running log search for older jobs that must be delivered before high-priority jobs with the
+   * same key; `null` if none is running.
    */
   checking: Promise<void> | null = null;
   /**

@@ -16,8 +16,9 @@ import { blockAt, type RecordPage } from "../shared/record_pages.ts";
  */
 const MAX_READS = 256;
 /**
- * Threshold of high-priority jobs that still need the log searched for earlier jobs with their key.
- * From this many on, deliveries wait for the search; with fewer, it runs in the background.
+ * Before a high-priority job is delivered, the log is searched for older jobs with its key. If at
+ * least this many jobs need that search, deliveries wait for it; otherwise it runs in the
+ * background.
  */
 const BULK_CHECK = 1000;
 

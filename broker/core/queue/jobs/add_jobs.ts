@@ -41,8 +41,8 @@ export interface AddedJob {
   readonly offset: number | null;
   readonly isDuplicate: boolean;
   /**
-   * Set if `offset` is `null`: the hash of the request that added the job. It distinguishes jobs
-   * that have had the same id.
+   * The hash of the request that added the job, which tells apart jobs that have had the same id.
+   * Set if the job is not in the stream (`offset` is `null`).
    */
   readonly request?: number;
 }

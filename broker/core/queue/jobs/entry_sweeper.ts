@@ -14,14 +14,14 @@ import { allEnded } from "./key_locks.ts";
 export const PASS_MS = 60_000;
 /** Maximum job outcomes in a version 3 journal. Those closest to expiry are evicted first. */
 export const MAX_OUTCOMES = 100_000;
-/** Maximum entries examined per `step` call. They are processed `TURN_ENTRIES` at a time. */
+/** Maximum journal entries that one `step` call examines, in chunks of `TURN_ENTRIES`. */
 const STEP_ENTRIES = 32_768;
 const TURN_ENTRIES = 1024;
 
 export class EntrySweeper {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
-  /** Entries found unneeded by the previous pass (`#marked`) and the running one (`#marking`). */
+  /** Journal entries that the previous sweep found unneeded; `#marking` has the running sweep's. */
   #marked = new Set<Entry>();
   #marking = new Set<Entry>();
   #pass: MapIterator<string> | null = null;

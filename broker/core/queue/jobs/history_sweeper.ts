@@ -177,8 +177,8 @@ export class HistorySweeper {
   }
 
   /**
-   * Advances `expiredBelow` past the outcomes in `parts`, which are about to be deleted. Without
-   * that, those jobs would be reported as completed instead of expired.
+   * Raises `expiredBelow` past the job outcomes in the history entries `parts`, which are about to
+   * be deleted. Otherwise those jobs would be reported as completed instead of expired.
    */
   async #expiring(parts: readonly Part[]): Promise<void> {
     const { jobs } = this.#on.journal;

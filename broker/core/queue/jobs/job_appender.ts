@@ -48,7 +48,7 @@ export class JobAppender {
     return this.#failure;
   }
 
-  /** The offset below which the `committed` callback has run for every appended job. */
+  /** Every job below this offset has been passed to the constructor's `committed` callback. */
   get reportedBelow(): number {
     return Math.min(this.#staged[0]?.first ?? Infinity, this.#shard.tail);
   }

@@ -96,7 +96,8 @@ export class JobLedger {
       from = next;
     }
     if (checkpoint.applied <= log.tail) return;
-    // The stream was truncated or restored, so drop entries for offsets that will be reused.
+    // The stream was truncated or restored, so delete the job id, producer and schedule entries
+    // that refer to offsets past its end. New jobs will reuse those offsets.
     const lost = [...entries].filter(([, entry]) => endOf(entry) > log.tail);
     await allEnded(lost.map(([key]) => this.put(key, null)));
     await this.writeCheckpoint();
@@ -179,8 +180,8 @@ export class JobLedger {
   }
 
   /**
-   * Journals the entries changed since the last checkpoint, then a new checkpoint. Calls must not
-   * overlap.
+   * Journals the job id, producer and schedule entries that have changed, then a checkpoint: the
+   * stream offset from which recovery must replay. Calls must not overlap.
    */
   async checkpoint(): Promise<void> {
     const applied = this.appender.reportedBelow;
@@ -300,8 +301,8 @@ function endOf(entry: Entry): number {
 }
 
 /**
- * Returns the id, producer or schedule entry as updated by the job record at `offset`. Returns
- * `null` if `before` already reflects that record.
+ * Returns the journal entry of a job id, producer or schedule after the job record at `offset` is
+ * applied to it. Returns `null` if the entry `before` already reflects that record.
  */
 function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): Entry | null {
   const { kind, request, timeMs, link } = stamp;

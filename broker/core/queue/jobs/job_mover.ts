@@ -72,8 +72,8 @@ export class JobMover {
   }
 
   /**
-   * Chooses the jobs to copy: as many of the oldest unfinished and dead jobs as possible, provided
-   * that retention can then remove `MIN_GAIN` records per copied job.
+   * Chooses the jobs to copy into the journal: as many of the oldest unfinished and dead jobs as
+   * possible, provided that retention can then remove `MIN_GAIN` stream records per copied job.
    */
   #worthMoving(until: number): number[] {
     const { journal, shard: { base, tail } } = this.#on;

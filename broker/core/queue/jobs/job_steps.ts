@@ -168,9 +168,8 @@ export class JobSteps {
   }
 
   /**
-   * Whether a job's steps are no longer needed, for one of two reasons. Either the journal shows
-   * the job as finished and not dead-lettered, or a seek or a deletion has reset the group since
-   * the steps were saved.
+   * Whether a job's saved steps may be deleted: the journal shows the job as finished and not
+   * dead-lettered, or a seek or a deletion has reset its group since the steps were saved.
    */
   #isOver({ owner, offset }: StepJob): boolean {
     const { group, epoch } = parseStepOwner(owner);

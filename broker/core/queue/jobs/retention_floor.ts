@@ -10,7 +10,7 @@ import { stampIn } from "../journal/job_stamp.ts";
 const STEP_RECORDS = 4096;
 const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 
-/** The checkpoint to assume if part of the journal is unreadable. It stops retention entirely. */
+/** The job checkpoint to assume if the journal is partly unreadable; retention deletes nothing. */
 const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
 
 /**

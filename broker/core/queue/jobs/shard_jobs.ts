@@ -53,7 +53,7 @@ export class ShardJobs {
   #skippedUpkeeps = 0;
   #lastFailure = "";
 
-  /** `onUpkeep` is called about once a second, once the shard has jobs. */
+  /** `onUpkeep` runs after each background cleanup: about once a second, if the shard has jobs. */
   constructor(on: GroupShard, onUpkeep: () => Promise<void>) {
     this.#on = on;
     this.#onUpkeep = onUpkeep;
@@ -76,7 +76,7 @@ export class ShardJobs {
     return this.#on.journal.mayRecord;
   }
 
-  /** Restores the shard's job state on opening, except for offsets past the stream's end. */
+  /** Restores the job state when the shard opens, deleting any for offsets past the log's end. */
   async recover(): Promise<void> {
     const { journal, log: { tail } } = this.#on;
     const { moved, idBlocks } = journal.jobs;
@@ -304,7 +304,7 @@ export class ShardJobs {
     return true;
   }
 
-  /** Journals the lowest offset that retention must spare. Call it if that offset may be lower. */
+  /** Journals the lowest offset that retention must spare. Call it when that may have decreased. */
   async protect(): Promise<void> {
     if (this.#isStarted) await this.ledger.writeCheckpoint();
   }
@@ -395,7 +395,8 @@ export class ShardJobs {
     if (this.#clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;
     await this.ledger.checkpoint();
-    // Stop if appends have failed: this broker may have become a follower during the checkpoint.
+    // Skip the cleanup if job appends have failed: this broker may have stopped being the leader
+    // while it wrote the checkpoint.
     if (this.ledger.appender.failure !== null) return;
     await this.#sweeper.step();
     await this.#history.step();

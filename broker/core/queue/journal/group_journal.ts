@@ -151,7 +151,7 @@ export class GroupJournal {
     return this.#main.cache;
   }
 
-  /** The oldest unfinished or dead offset of any group with the `keep` setting, or `Infinity`. */
+  /** The oldest offset that retention must spare as an unfinished or dead job, or `Infinity`. */
   get oldestRetained(): number {
     if (this.jobs.moved.size > 0) return this.needed(0, Infinity).first ?? Infinity;
     let oldest = Infinity;
@@ -236,13 +236,15 @@ export class GroupJournal {
    */
   epochsOf(group: string): Epochs {
     const stored = this.groups.get(group);
-    // In the legacy format, a group can have dead letters but no stored cursor; it gets the legacy
-    // epochs.
+    // In the legacy journal format, a group can have dead letters but no stored cursor or version
+    // numbers (epochs), so assume `LEGACY_EPOCHS` for it.
     const isLegacy = stored !== undefined && this.#state.version < Version.unified;
     return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
 
-  /** Allocates a group's epochs (versions) for a seek, or a new group if `previous` is `null`. */
+  /**
+   * Allocates a group's version numbers after a seek, or for a new group (`previous` is `null`).
+   */
   nextEpochs(previous: Epochs | null): Epochs {
     if (!this.isUnified) return LEGACY_EPOCHS;
     const epoch = ++this.#state.lastEpoch;

@@ -36,7 +36,7 @@ export interface Part {
   readonly to: number;
   readonly newestMs: number;
   readonly bytes: number;
-  /** Offsets of the jobs that still needed this entry when it was last checked for expiry. */
+  /** Offsets of the jobs whose events kept this history entry from expiring at the last check. */
   pinnedBy: readonly number[] | null;
 }
 

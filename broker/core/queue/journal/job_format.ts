@@ -96,7 +96,7 @@ export interface Schedule {
   readonly fired?: { readonly count: number; readonly offset: number };
 }
 
-/** A journal entry that is updated when a job is appended. The objects are immutable. */
+/** The immutable journal entry of a job id, producer or schedule; a job append replaces it. */
 export type Entry = IdEntry | ProducerEntry | Schedule;
 
 /** A group's queue settings, in their stored and wire form. An absent setting has its default. */
@@ -138,13 +138,13 @@ export interface Checkpoint {
   /** Whether any job has had a priority. */
   readonly priorities: boolean;
   /**
-   * The offset from which every finished job has had its outcome stored. Requires journal version
+   * Jobs at or above this offset have their outcome stored when they finish. Needs journal version
    * 4.
    */
   readonly recorded?: number;
   /**
-   * Age at which retention removes the records of finished jobs, which are those below offset
-   * `floor`. Needs journal version 4.
+   * Age at which retention removes records below offset `floor`, whose jobs are all finished. Needs
+   * journal version 4.
    */
   readonly retention_ms?: number;
 }

@@ -20,7 +20,7 @@ const CACHED_PARTS = 4;
  */
 const OPEN = { events: 16, bytes: 256 };
 
-/** A group's newest history entry (part), while it is small enough to be extended. */
+/** A group's newest journal entry of job history, while it is small enough to take more events. */
 interface OpenPart {
   readonly page: number;
   readonly key: string;
@@ -42,7 +42,7 @@ export class JobHistory {
   readonly #reading = new Map<Part, Promise<readonly JobEvent[]>>();
   /** For each group, its newest history entry, if that is committed and small enough to extend. */
   readonly #open = new Map<string, OpenPart>();
-  /** Keys of the small history entries that are being written. */
+  /** Journal keys of the extendable (small) job history entries whose write is in flight. */
   readonly #writing = new Set<string>();
 
   constructor(journal: GroupJournal) {
@@ -79,8 +79,8 @@ export class JobHistory {
   }
 
   /**
-   * Stops `append` from adding events to a history entry. Returns false if a write of that entry is
-   * still in flight.
+   * Closes a job history entry, so that `append` adds no more events to it. Returns false if a
+   * write of that entry is still in flight.
    */
   seal(owner: string, { key }: Part): boolean {
     if (this.#open.get(owner)?.key === key) this.#open.delete(owner);
@@ -143,7 +143,8 @@ export class JobHistory {
     const written = this.#journal.write(part.key, encodePart(part.events));
     written.then(() => {
       this.#writing.delete(part.key);
-      // Only the newest history entry may be extended, because readers order events by their entry.
+      // Let later events be added to this history entry only if it is the newest, because readers
+      // order events by the entry that holds them.
       const isNewest = sequence === this.#journal.jobs.history.lastSequence;
       if (isNewest && isSmall(part.events)) this.#open.set(owner, part);
     }, () => this.#writing.delete(part.key));

@@ -39,7 +39,7 @@ export interface Position extends Epochs {
 /** A bitmap of finished offsets above the cursor, for one range of `PAGE_OFFSETS` offsets. */
 export interface Page {
   readonly epoch: number;
-  /** All offsets from this one up to the start of the bitmap are finished too. */
+  /** All offsets from this one up to the bitmap's first are finished, though they have no bits. */
   readonly from: number;
   readonly bitmap: Uint8Array;
 }
@@ -110,7 +110,7 @@ export interface DeadLetterCause {
 export interface Letter extends DeadLetterCause {
   readonly epoch: number;
   readonly state: "dead" | "redriven";
-  /** Whether this entry also marks its record as finished, until the group's next seek. */
+  /** Whether this dead letter also marks its record as finished, until the group's next seek. */
   readonly finishes: boolean;
   /** Unix time at which this entry was written. Requires journal version 4. */
   readonly sinceMs?: number;

@@ -152,7 +152,7 @@ export class JournalState {
     }
   }
 
-  /** Drops a group's bitmaps of finished offsets that the later bitmap `index` makes redundant. */
+  /** Drops the finished-offset bitmaps inside the finished range that bitmap `index` stores. */
   #dropCovered(name: string, group: StoredGroup, index: number): void {
     const page = group.pages.get(index);
     if (page !== undefined) this.#dropPages(name, group, pageOf(page.from - 1) + 1, index);

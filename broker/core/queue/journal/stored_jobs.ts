@@ -57,7 +57,7 @@ export class StoredJobs {
     this.expiredBelow = Math.max(this.expiredBelow, Math.min(offset, this.recordedFrom));
   }
 
-  /** Applies a record that is read from the log. Returns false if it is not understood. */
+  /** Applies a journal record read at startup. Returns false if the record is not understood. */
   replay(key: string, value: Uint8Array | null, version: number): boolean {
     try {
       if (!isLedgerKey(key)) return this.apply(key, value);

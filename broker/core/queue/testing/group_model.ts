@@ -147,8 +147,8 @@ export class GroupModel {
   }
 
   /**
-   * Simulates a restart with a legacy journal, which also loses attempt counts, delays and acks
-   * above the cursor.
+   * Simulates a restart with the legacy journal format, which loses the claims, attempt counts,
+   * delays and acks above the cursor.
    */
   restartLegacy(): void {
     const cursor = this.#cursor ?? 0;

@@ -79,7 +79,7 @@ export async function create(
   return brokers as [SimulatedBroker, SimulatedBroker, SimulatedBroker];
 }
 
-/** Waits until a broker other than `former` is assigned to lead `name`, and returns it. */
+/** Waits until shard 0 of `name` is assigned to a leader other than `former`; returns it. */
 export function nextLeader(cluster: SimulatedCluster, name: string, former: SimulatedBroker) {
   return poll(async () => {
     const leader = await cluster.leaderOf(name);
@@ -119,7 +119,7 @@ export async function fill(broker: SimulatedBroker): Promise<void> {
   await poll(async () => await failures() > before, { what: `a full disk on ${broker.id}` });
 }
 
-/** Waits until a new write fails; none may be acknowledged meanwhile. */
+/** Waits until a new write fails for lack of a majority, and asserts that none was acknowledged. */
 export async function isWithoutMajority({ load }: Scene): Promise<void> {
   const sinceMs = performance.now();
   await poll(() => load.failedSince(sinceMs).length > 0, { what: "a write without a majority" });

@@ -100,8 +100,9 @@ function* checkRecord({ runs, info, addedMs }: JobLife, { epochMs }: Circumstanc
 function* checkAttempts({ runs, info, addedMs }: JobLife, world: Circumstances) {
   const { claimMs, epochMs, hosts, outages } = world;
   const hasRun = (attempt: number) => runs.some(({ job }) => job.attempts === attempt);
-  // Fail if an attempt was used up without a handler call, unless the job is old enough to have
-  // lost a worker: only then does a worker report the start before it calls the handler.
+  // Fail if an attempt was used up without a handler call. Exempt a job old enough to have been
+  // redelivered after a worker died: its next worker reports the attempt before it calls the
+  // handler, and may die in between.
   for (const { job: { attempts }, startMs } of runs) {
     if (attempts === 1 || hasRun(attempts - 1) || startMs - addedMs >= 2 * claimMs) continue;
     yield `used attempt ${attempts - 1} without a handler`;

@@ -9,7 +9,7 @@ import { type Period, SimulatedProcess } from "../scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
-/** Maximum time after a worker's stall until its timer aborts the jobs whose claims expired. */
+/** Maximum time that a worker needs, after a freeze, to abort the jobs whose claims expired. */
 const TICK_MS = 101;
 
 /**

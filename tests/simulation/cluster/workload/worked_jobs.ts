@@ -75,7 +75,8 @@ export class WorkedJobs {
     await this.#watched(random.pick<() => Promise<unknown>>([
       () => addAny(),
       () => addAny({ id: `id-${random.below(4)}`, dedupeMs: 0, delayMs: random.pick([0, 300]) }),
-      // Add fast jobs along with a random one, so that the workers prefetch the random one.
+      // Add a random job together with jobs that finish instantly, to make the workers prefetch the
+      // random one.
       async () => {
         const fast = Array.from({ length: random.pick([1, 10]) }, () => this.add("plain", 0));
         const [last] = await Promise.all([addAny(), ...fast]);
@@ -133,7 +134,8 @@ export class WorkedJobs {
     );
     if (ended !== null) {
       const [before, now] = [outcomeOf(ended), outcomeOf(info)];
-      // A dead job can still be cancelled, or completed by a worker that was presumed lost.
+      // Allow a dead job's outcome to change: it can still be cancelled or, if it died of an
+      // expired claim, be completed by the worker that held the claim.
       const mayChange = ended.state === "dead" &&
         (info.state === "cancelled" || (info.state === "completed" && isLapse(ended.error)));
       this.#check(before === now || mayChange, `${name} changed from ${before} to ${now}`);

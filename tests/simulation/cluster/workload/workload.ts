@@ -142,7 +142,7 @@ export class Workload {
     this.signsOfLoss.push(...this.#jobs.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 
-  /** Checks that subscribers and the watcher have caught up; call it after `finish`. */
+  /** Checks that stream subscribers and the cache watch have caught up; call it after `finish`. */
   async checkReaders(): Promise<void> {
     await eventually("a subscriber is stuck", () => {
       const stuck = [...this.#followers].find(({ list, next }) => next < this.#ends.get(list)!);
