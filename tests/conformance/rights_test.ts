@@ -19,6 +19,8 @@ interface Vector {
 
 const SECRET = btoa("what is stored");
 const SUM = 7_654_321;
+/** Matches the counter, also after small additions, but no part of a random id. */
+const NEAR_SUM = /\b7654\d{3}\b/;
 
 /** One sample request per type from the test vectors, skipping those with numbers of 16+ digits. */
 function requests(): Message[] {
@@ -96,7 +98,7 @@ async function writers(broker: DevBroker, namespace: string): Promise<void> {
       token,
       about(request, namespace, "events", "sessions"),
     );
-    const isSecret = response.includes(SECRET) || response.includes(String(SUM).slice(0, 4));
+    const isSecret = response.includes(SECRET) || NEAR_SUM.test(response);
     assert(!isSecret, `${JSON.stringify(request)}: ${response}`);
   }
   assertEquals((await owner.ask({ type: "cache_delete", ...names }))["value"], SECRET);
