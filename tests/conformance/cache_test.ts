@@ -147,7 +147,7 @@ for (const durable of [false, true]) {
     await test.step("unusual keys and values round-trip", () => unusualKeysAndValues(connection));
     await test.step("request ids past 2^53 round-trip", () => requestIdsPast53Bits(connection));
     await test.step("values expire", () => expiry(connection));
-    await test.step("values up to 8 MiB round-trip", () => tooLarge(connection));
+    await test.step("a value over 8 MiB is refused", () => tooLarge(connection));
     await test.step("a sharded cache serves every key", () => widerThanOneShard(connection));
     await test.step("the connection is still usable after the cache requests", () =>
       connection.assertServes());

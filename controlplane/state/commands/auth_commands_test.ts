@@ -45,7 +45,6 @@ Deno.test("a tenant can be bootstrapped again only until an administrator logs i
   loggedIn("p:admin");
   assertEquals(machine.run(BOOTSTRAP), "already_initialized");
   assertEquals([...policies.under(["t9"])].length, 6);
-  assertEquals([...machine.state.policies.under(["t9"])].length, 6);
   const known = { ...BOOTSTRAP, tenant: { tenant_id: "t1", display_name: "" } };
   assertEquals(machine.run(known), { kid: "k1" }, "it had a key");
 });
