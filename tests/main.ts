@@ -2,12 +2,13 @@
 // the quick tier, or with a path both tiers (`support/tiers.ts`). Other flags go to `deno test`. A
 // run that skips a tier reports that at the end.
 
-import { relative, resolve } from "@std/path";
+import { dirname, join, relative, resolve } from "@std/path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { print } from "./support/print.ts";
 import { REPOSITORY_ROOT, repositoryFiles } from "./support/repository.ts";
+import { temporaryFolder } from "./support/temporary_folder.ts";
 import { CONFORMANCE, hasSlowName, runsOf, SLOW_FOLDERS, type TestRun } from "./support/tiers.ts";
 
 /** These files run one at a time in their own process: the quiche binding is not thread-safe. */
@@ -43,6 +44,19 @@ async function selectedFiles(): Promise<string[]> {
   return [...new Set([...first, ...selected])];
 }
 
+/**
+ * Writes into `folder` one module per source folder that imports its test files. Deno loads each
+ * test module into a new isolate, which takes longer than most tests without I/O do.
+ */
+function joinByFolder(files: readonly string[], folder: string): string[] {
+  return [...Map.groupBy(files, dirname)].map(([name, group]) => {
+    const path = join(folder, `${name.replaceAll("/", ".")}.ts`);
+    const imports = group.map((file) => `import "${new URL(file, REPOSITORY_ROOT)}";\n`);
+    Deno.writeTextFileSync(path, imports.join(""));
+    return path;
+  });
+}
+
 /** Runs one tier, in up to three processes at once. Returns the names of those that failed. */
 async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise<string[]> {
   const having = (permissions: TestRun["permissions"]) =>
@@ -55,8 +69,11 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
   // transport.
   const isMeant = (file: string) =>
     !file.startsWith(CONFORMANCE) || !Deno.env.has("TEST_TRANSPORT");
+  await using folder = await temporaryFolder();
+  const pure = having("none").filter(isMeant);
+  const joined = tier === "quick" && paths.length === 0 ? joinByFolder(pure, folder.path) : pure;
   const parts = [
-    { name: "without permissions", options: ["--parallel"], files: having("none").filter(isMeant) },
+    { name: "without permissions", options: ["--parallel"], files: joined },
     {
       name: "with permissions",
       options: ["--parallel", ...PERMISSIONS],
