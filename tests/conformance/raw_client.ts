@@ -157,7 +157,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     broker: Broker,
     alpn: readonly string[] = [],
   ): Promise<RawConnection<Broker>> {
-    // The ALPN port is QUIC only.
+    // A test that offers its own ALPN ids always uses QUIC, whatever `TEST_TRANSPORT` says.
     const engines = { quic: nativeTransport, tcp: tcpTransport, websocket: webSocketTransport };
     const transport = broker.transport ?? engines[alpn.length === 0 ? TEST_TRANSPORT : "quic"];
     const connection = await transport.connect({

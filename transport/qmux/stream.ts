@@ -16,7 +16,7 @@ export interface StreamOwner {
   readonly sparePages: Uint8Array[];
   /** The stream has data or a FIN to send. */
   wantsToSend(stream: QmuxStream): void;
-  /** The stream has control frames to send, or may be ready to retire. */
+  /** The stream has control frames to send, or may have ended and can be forgotten. */
   changed(stream: QmuxStream): void;
 }
 

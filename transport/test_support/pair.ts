@@ -145,7 +145,7 @@ export async function withPair(
   }
 }
 
-/** Like `eachTransport`, for tests that run in `withPair`. */
+/** Registers a test per transport that gets a connected client and server. */
 export function eachPair(
   name: string,
   fn: (pair: Pair) => Promise<void>,

@@ -8,7 +8,7 @@ import { median } from "../statistics.ts";
 import type { Contender } from "./contenders.ts";
 import type { QueueFigures, QueueMeasure, QueueTask } from "./task.ts";
 
-/** Figures of one queue in one row, medians over the trials. */
+/** The results of one queue system for one workload (row): medians over the trials. */
 export interface QueueResult {
   readonly row: string;
   readonly queue: string;
