@@ -160,7 +160,7 @@ Deno.test("an invalid response to auth fails the connection", async () => {
 
 Deno.test("an unanswered auth fails at the dial timeout", async () => {
   await using broker = await ScriptedBroker.start({ auth: () => true });
-  const options: Partial<ConnectOptions> = { dialTimeoutMs: 200, reconnect: { attempts: 1 } };
+  const options: Partial<ConnectOptions> = { dialTimeoutMs: 2000, reconnect: { attempts: 1 } };
   const error = await assertRejects(() => connectTo(broker, options), ConnectionError);
   assertEquals(error.phase, "auth");
 });

@@ -273,7 +273,8 @@ Deno.test("a request can be aborted before and after it is sent", async () => {
 Deno.test("after a timeout, a read fails and a write has an unknown outcome", async () => {
   const script = first(3, () => undefined);
   await using broker = await ScriptedBroker.start(script);
-  await using client = await connectTo(broker, { requestTimeoutMs: 100 });
+  // Open the cache connection first: a put that times out during the dial was never sent.
+  await using client = await connectTo(broker, { requestTimeoutMs: 100, pools: { eager: true } });
   const sessions = client.cache("sessions");
   const read = await assertRejects(() => sessions.get("k", { timeoutMs: 40 }), TimeoutError);
   assertEquals([read.code, read.retryable, read.timeoutMs], ["timeout", true, 40]);

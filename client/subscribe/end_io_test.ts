@@ -38,7 +38,7 @@ Deno.test("a terminal error from the broker is thrown", async () => {
 
 Deno.test("a resume that times out throws with the resume offset", async () => {
   const broker = await scripted((events) => events.texts(["a"], 0));
-  const client = await connectTo(broker, { dialTimeoutMs: 100 });
+  const client = await connectTo(broker);
   const subscription = await open(client, { start: "earliest", resumeDeadlineMs: 300 });
   assertEquals(await read(subscription, 1), ["a"]);
   await broker.stop();

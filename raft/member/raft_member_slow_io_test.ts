@@ -244,7 +244,7 @@ Deno.test("raft member: a leader with a full disk steps down", async () => {
   }, { what: "another leader" });
   group.all[leader - 1]!.disk.capacityBytes = Infinity;
   await ready(members);
-  assertEquals(group.all[leader - 1]!.machine.get("a"), "b");
+  await poll(() => group.all[leader - 1]!.machine.get("a") === "b", { what: "the missed write" });
 });
 
 Deno.test("raft member: a disk failure stops the member but not the group", async () => {

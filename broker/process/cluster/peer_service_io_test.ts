@@ -80,7 +80,7 @@ Deno.test("peer link: records reach followers, which are then reported as caught
     link.replicas?.follow({ ...SHARD, kind: "stream" });
   }
   const open = () => brokers.map(({ store }) => store.logs.length);
-  await poll(() => open()[2] === 0, { what: "a copy that is closed" });
+  await poll(() => open()[1] === 0 && open()[2] === 0, { what: "both copies to be closed" });
   assertEquals(open(), [1, 0, 0], "the only copy is served on, from the same log");
   for (const { link, store } of brokers) {
     await link.close();
