@@ -35,6 +35,7 @@ Deno.test("watches, mirrors and counters survive broker restarts", async () => {
   assertEquals(await counters.add("n", 2n ** 60n), 2n ** 60n);
   for (let round = 0; round < 3; round++) {
     for (let key = 0; key < 5; key++) await cache.put(`k${key}`, `${round}`);
+    await poll(() => mirror.has("k4"), { what: "the key in the mirror" });
     await cache.delete("k4");
     const seen = await next(6);
     const wanted = [0, 1, 2, 3, 4].map((key) => `k${key}=${round}`);

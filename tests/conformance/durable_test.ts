@@ -123,14 +123,17 @@ Deno.test("reading below retention gives `too_old` and the first offset [ST11, S
   await using felix = await connectTo(broker);
   await publishAll(felix, 0, 4000);
   await using connection = await RawConnection.connect(broker);
-  const answer = await poll(async () => {
+  // Retention may run again between the two requests, and then they disagree on the first offset.
+  const { answer, first } = await poll(async () => {
     const answer = await answerTo(connection, { offset: 2 });
-    return answer["type"] === "subscribe_cursor_error" ? answer : null;
+    if (answer["type"] !== "subscribe_cursor_error") return null;
+    const [first] = await readFrom(felix, "earliest", Number(answer["available"]), 10);
+    return { answer, first };
   }, { what: "retention" });
   assertEquals([answer["reason"], answer["requested"]], ["too_old", 2]);
   const base = Number(answer["available"]);
   assert(base > 2 && base < 4000);
-  assertEquals((await readFrom(felix, "earliest", base, 10))[0], text(base));
+  assertEquals(first, text(base));
 });
 
 testWithPermissions(

@@ -17,7 +17,7 @@ Deno.test("a viewer sees queues, jobs and dead letters, and cannot change them",
   await poll(async () => (await own.counts()).dead === 1);
   await worker.stop();
   await own.add("waits", { id: "b" });
-  await own.schedule("daily", { everyMs: 86_400_000 }, "tick");
+  await own.schedule("daily", { everyMs: 86_400_000, startAt: new Date("2090-01-01") }, "tick");
   const [summary] = await owner.queues();
 
   const token = await broker.mintToken([`group.read:stream:${EVENTS}`]);
