@@ -232,9 +232,9 @@ testWith("chromium", "the console handles jobs, large values and read-only users
   const steps = {
     "a job is added and found, and shows its attempts, log, steps and children": jobPage,
     "workers and brokers are listed, and an active job is cancelled": activeJob,
-    "settings are edited, a schedule is run, and rates are charted": settingsAndSchedules,
+    "queue settings are edited, a schedule is run, job rates are charted": settingsAndSchedules,
     "job lists show previews and cut long keys": largeJobs,
-    "shards are merged and counted, and pages of large values are short": largeValues,
+    "records of all shards are listed by time; large values make pages shorter": largeValues,
     "a viewer sees no button that changes anything": viewer,
   };
   for (const [name, step] of Object.entries(steps)) {

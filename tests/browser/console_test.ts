@@ -337,7 +337,7 @@ testWith("chromium", "the console shows and manages a development broker", async
   const steps = {
     "streams are created, read, followed, edited and deleted": streams,
     "dead jobs are listed as a problem, and can be retried or discarded": queues,
-    "a queue needs no worker, and actions name exactly one job": jobActions,
+    "a queue with no worker is listed; a reused job id does not redirect an action": jobActions,
     "keys are listed live, put and deleted": caches,
     "publishes, deliveries, jobs and cache requests are charted": charts,
     "a sign-in link works once, and a read-only token only reads": readOnlyToken,

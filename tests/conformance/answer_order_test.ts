@@ -88,6 +88,6 @@ async function behindPublishes(broker: DevBroker, namespace: string): Promise<vo
 }
 
 testsOnOneBroker("responses stay in request order", { durable: true }, {
-  "no response overtakes a cache write that awaits fsync": behindWrites,
-  "no refusal overtakes an earlier publish": behindPublishes,
+  "a request's response never precedes that of an earlier cache write awaiting fsync": behindWrites,
+  "an `error` without a request id follows the acks of earlier publishes": behindPublishes,
 });

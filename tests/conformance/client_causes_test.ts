@@ -60,7 +60,7 @@ testsOnOneBroker("the client reports why a record or value was removed", { durab
     assertEquals((await later.stream("events").groups()).map(({ group }) => group), ["jobs"]);
   },
 
-  "a worker gets its attempts, and the last error is stored": withClient(async (client) => {
+  "a dead letter keeps the error of its last allowed attempt": withClient(async (client) => {
     await client.stream("events").publish("job");
     for (const [expected, limit] of [[10, { maxAttempts: 10 }], [5, {}]] as const) {
       const group = client.group("events", `group-${expected}`);
@@ -72,7 +72,7 @@ testsOnOneBroker("the client reports why a record or value was removed", { durab
     }
   }),
 
-  "more dead letters than a page are all read": withClient(async (client) => {
+  "listing dead letters returns all of them, across pages": withClient(async (client) => {
     const texts = Array.from({ length: 300 }, (_, at) => `${at}`);
     await client.stream("events").publishBatch(texts);
     const claims = await client.group("events", "jobs").poll({ maxRecords: 300 });

@@ -68,7 +68,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     assertEquals([seen, await dataIn(queue, "delayed")], [[300, 600], ["next year"]]);
   }),
 
-  "replace debounces a delayed job": onQueue(async (queue) => {
+  "adding with `replace` overwrites the delayed job of that id": onQueue(async (queue) => {
     for (const data of [1, 2, 3]) {
       await queue.add(data, { id: "x", delayMs: HOUR_MS, replace: true });
     }
@@ -144,7 +144,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     }
   }),
 
-  "plain consumers obey pause, concurrency and rate": onQueue(async (queue, client) => {
+  "group.poll() obeys the queue's pause, concurrency and rate": onQueue(async (queue, client) => {
     const take = () => client.group("events", "workers").poll({ maxRecords: 10, waitMs: 0 });
     await client.stream("events").publishBatch(Array.from({ length: 10 }, () => "1"));
     await queue.configure({ concurrency: 2, rate: { max: 3, perMs: HOUR_MS } });
@@ -183,7 +183,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     assertEquals((await bad!.info())?.attempts, 1);
   }),
 
-  "an oversized result makes a dead letter, and is refused on an ack": onQueue(
+  "a result over 64 KiB is refused by ack(), and fails the job if a handler returns it": onQueue(
     async (queue, client) => {
       const job = await queue.add(0);
       const [claim] = await client.group("events", "workers").poll();

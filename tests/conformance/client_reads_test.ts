@@ -29,7 +29,7 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     await assertRejects(() => client.stream("passing").read(), FelixError);
   }),
 
-  "can be subscribed to up to an end offset": withClient(async (client) => {
+  "ends a subscription at the requested end offset": withClient(async (client) => {
     const events = client.stream("events");
     await events.publishBatch(["a", "b", "c"]);
     const all = await Promise.all([1n, 2n, 4n].map((end) => events.subscribe({ start: 1n, end })));
@@ -46,7 +46,7 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     assertEquals((await client.stream("passing").ackDurability()).fsync, null);
   }),
 
-  "can be searched by time and reports record times": async (broker, namespace) => {
+  "gives each record a timestamp, and finds an offset by time": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace, times: true });
     const events = client.stream("events");
     const before = new Date();
@@ -61,7 +61,7 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     assertEquals(await events.offsetAt(new Date(Date.now() + 60_000)), null);
   },
 
-  "accepts a conditional publish only at the expected offset": withClient(async (client) => {
+  "accepts a publish only if expectedOffset is the next offset": withClient(async (client) => {
     const events = client.stream("events");
     const { offset } = await events.publish("a", { expectedOffset: 0n });
     assertEquals(offset, 0n);
@@ -74,7 +74,7 @@ testsOnOneBroker("a durable stream", { durable: true }, {
 });
 
 testsOnOneBroker("versioned cache values", { durable: true }, {
-  "are replaced or removed only with the current version": withClient(async (client) => {
+  "putIf and deleteIf apply only if the key's version matches": withClient(async (client) => {
     const cache = client.cache("sessions");
     assertEquals(await cache.entry("k"), null);
     const first = await cache.putIf("k", "a", "absent");

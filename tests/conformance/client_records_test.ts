@@ -17,7 +17,7 @@ function felixOn(broker: DevBroker, namespace: string): Felix {
 }
 
 testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "true" } }, {
-  "records have keys, headers and a publisher, live and in history": async (broker, namespace) => {
+  "live and replayed records carry key, headers and publisher": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace, publishers: true, times: true });
     const events = client.stream("events");
     await using live = await events.subscribe({ end: 3n });
@@ -70,7 +70,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(wide.publish("e", { shard: 999 })), "invalid_request");
   }),
 
-  "a commit stores records and state together": withClient(async (client) => {
+  "stream.commit() stores a record and key-value state together": withClient(async (client) => {
     const events = client.stream("events");
     await events.commit("made", { key: "e", changes: { a: "1", b: "2" } });
     const second = () =>
@@ -85,7 +85,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await codeOf(client.stream("passing").commit("e")), "invalid_request");
   }),
 
-  "records are trimmed, and late readers are notified": withClient(async (client) => {
+  "a read of trimmed offsets fails and reports the oldest offset": withClient(async (client) => {
     const events = client.stream("events");
     await events.publishBatch(["a", "b", "c"]);
     const group = events.group("g");
@@ -105,7 +105,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   }),
 
-  "felix pub --header and stream trim": needingPermissions(async (broker, namespace) => {
+  "the CLI publishes headers and trims a stream": needingPermissions(async (broker, namespace) => {
     const felix = felixOn(broker, namespace);
     await done(felix, "pub events a --count 3 --header h=1=2 --header h= --record-key k");
     const { headers, record_key } = JSON.parse(
@@ -124,7 +124,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals(await done(felix, "stream read events --from 3 --count 1"), "b\n");
   }),
 
-  "felix stream commit and state": needingPermissions(async (broker, namespace) => {
+  "the CLI commits and reads key-value state": needingPermissions(async (broker, namespace) => {
     const felix = felixOn(broker, namespace);
     assertEquals(await done(felix, "stream commit events e --put a=1 --put b=2"), "0\n");
     assertEquals(await done(felix, "stream commit events f --delete b --expect 1"), "1\n");

@@ -307,10 +307,10 @@ const conditions = own(async (broker) => {
 });
 
 testsOnOneBroker("watches and conditions", { durable: true }, {
-  "watches of a key, a prefix and of retained values [CA16, CA17, CA20]": watches,
+  "key and prefix watches get changes, and current values if asked [CA16, CA17, CA20]": watches,
   "an expiry reaches a watch as a delete [CA25]": expiry,
   "invalid watches are refused [CA21, CA22, CA24]": amiss,
-  "conditional writes and versions [CA27, CA28]": conditions,
+  "a conditional put or delete applies only if the key's version matches [CA27, CA28]": conditions,
 });
 
 Deno.test("without storage, cache watches and counters are unsupported [CA26]", async () => {

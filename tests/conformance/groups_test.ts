@@ -243,8 +243,8 @@ const listed = own(async (broker) => {
 });
 
 testsOnOneBroker("groups: waiting, permissions and lists", { durable: true }, {
-  "a poll waits, and one whose client is gone claims nothing [QU39, QU42]": pollsWait,
-  "group requests check permissions and the stream [QU36, QU52, QU66]": permissions,
+  "a long poll waits for a record, but claims none after a disconnect [QU39, QU42]": pollsWait,
+  "group requests need permission, a known shard and valid names [QU36, QU52, QU66]": permissions,
   "a stream's groups are listed to callers who may use them": listed,
 });
 

@@ -206,16 +206,16 @@ const keepsOrder = connected(async (world) => {
 });
 
 testsOnOneBroker("idempotent producers on durable streams", { durable: true }, {
-  "sequence checks for a single producer [ID1 to ID6]": scenarios(true),
+  "retries are stored once; gaps and reused sequences are refused [ID1 to ID6]": scenarios(true),
   "the broker offers idempotent producers": offered,
-  "reused sequences are reported as the client negotiated": reusedSequences,
-  "refusals are reported as the client negotiated": refusals,
-  "an unwritten batch gets a JSON response, and the stream continues": notWritten,
-  "responses stay in order with the stream's other publishes": keepsOrder,
+  "without SEQUENCE_REUSED, a different batch with a used sequence is a duplicate": reusedSequences,
+  "a client that negotiated no features gets a sequence gap as `publish_error`": refusals,
+  "an invalid batch gets `publish_error`, and later batches are still accepted": notWritten,
+  "responses to mixed idempotent and plain publishes arrive in request order": keepsOrder,
 });
 
 testsOnOneBroker("idempotent producers in memory", {}, {
-  "sequence checks for a single producer [ID1 to ID6]": scenarios(false),
+  "retries are stored once; gaps and reused sequences are refused [ID1 to ID6]": scenarios(false),
   "the broker offers idempotent producers": offered,
   "producer ids are random and below 2^53": randomIds,
 });

@@ -101,11 +101,11 @@ async function clients(broker: DevBroker, namespace: string): Promise<void> {
 
 for (const durable of [false, true]) {
   testsOnOneBroker(`inspection ${durable ? "with logs" : "in memory"}`, { durable }, {
-    "a shard shows as leader and active; refusals leave the stream open": shards,
-    "inspection is refused with any other permission": strangers,
+    "`shard_inspect` reports role and offsets, also after refused requests": shards,
+    "inspection is refused without the permission `node.view:cluster:*`": strangers,
     "the broker's statistics count its traffic": figures,
     "subscriptions come in order, filtered and in pages": pages,
-    "inspection works from the client and the command": needingPermissions(clients),
+    "shards and subscriptions can be inspected by client and CLI": needingPermissions(clients),
   });
 }
 

@@ -16,7 +16,7 @@ const aborted = ({ signal }: Job) =>
   new Promise((resolve) => signal.addEventListener("abort", () => resolve(signal.reason.code)));
 
 testsOnOneBroker("job control", { durable: true }, {
-  "a timeout fires the signal and fails the attempt": onQueue(async (queue) => {
+  "an attempt that times out fails and aborts job.signal": onQueue(async (queue) => {
     const reasons: unknown[] = [];
     await using _ = queue.work(async (job) => {
       if (job.data === "listens") reasons.push(await aborted(job));
@@ -29,7 +29,7 @@ testsOnOneBroker("job control", { durable: true }, {
     assertEquals(reasons, ["timeout", "timeout"]);
   }),
 
-  "a running job is cancelled only by force, which fires its signal": onQueue(async (queue) => {
+  "only a forced cancel stops a running job; it aborts job.signal": onQueue(async (queue) => {
     const [started, reason] = [Promise.withResolvers<void>(), Promise.withResolvers<unknown>()];
     await using _ = queue.work(async (job) => {
       started.resolve();
@@ -78,7 +78,7 @@ testsOnOneBroker("job control", { durable: true }, {
     }
   }),
 
-  "events report each change of state in order": onQueue(async (queue) => {
+  "queue.events() reports each state change of a job, in order": onQueue(async (queue) => {
     using events = await queue.events();
     await queue.add(null, { id: "a", delayMs: 1, attempts: 2 });
     await using _ = queue.work(async (job) => {
@@ -99,7 +99,7 @@ testsOnOneBroker("job control", { durable: true }, {
     );
   }),
 
-  "retryAfter uses no attempt, and can delay the whole key": onQueue(async (queue) => {
+  "retryAfter uses no attempt, and can delay all jobs of the key": onQueue(async (queue) => {
     const runs: string[] = [];
     await using _ = queue.work(async (job) => {
       const isFirst = runs.push(`${job.data}#${job.attempts}`) === 1;
@@ -144,7 +144,7 @@ testsOnOneBroker("job control", { durable: true }, {
     await assertRejects(() => queue.add(0, { backoff: 5 as never }), InvalidArgumentError);
   }),
 
-  "each job of a batch has its own outcome": onQueue(async (queue) => {
+  "when one job of a workBatch() call fails, only it is retried": onQueue(async (queue) => {
     const jobs = await queue.addMany(Array.from({ length: 25 }, (_, data) => ({ data })));
     const sizes: number[] = [];
     await using _ = queue.workBatch((batch) => {
@@ -158,7 +158,7 @@ testsOnOneBroker("job control", { durable: true }, {
     assertEquals([Math.max(...sizes), sizes.reduce((sum, size) => sum + size)], [10, 26]);
   }),
 
-  "a schedule has a start, an end and a count, and can run now": onQueue(async (queue) => {
+  "schedules obey startAt, endAt and count, and can run on demand": onQueue(async (queue) => {
     const startAt = new Date(Math.ceil(Date.now() / HOUR_MS + 5) * HOUR_MS);
     await queue.schedule("later", { everyMs: HOUR_MS, startAt, overlap: "skip" }, 1, { name: "n" });
     await queue.schedule("over", { everyMs: 100, endAt: 1 }, 2);

@@ -51,7 +51,7 @@ testsOnOneBroker("job inputs", { durable: true }, {
     }
   },
 
-  "data that fails the schema once it is stored is refused": withClient(async (client) => {
+  "data that would fail its schema after encoding is refused": withClient(async (client) => {
     const rows: [z.ZodType, unknown][] = [
       [z.object({ at: z.date() }), { at: new Date(0) }],
       [z.set(z.string()), new Set(["a"])],

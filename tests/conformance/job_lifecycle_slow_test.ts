@@ -33,7 +33,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     gate.resolve();
   }),
 
-  "no job starts after a pause, and one that has not started is cancelled": onQueue(
+  "a worker starts no prefetched job after it is cancelled or the queue is paused": onQueue(
     async (queue) => {
       const jobs = await queue.addMany(numbers(1000));
       const gate = Promise.withResolvers<void>();
@@ -59,7 +59,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     assertEquals(await job.result(WAIT), 1);
   }),
 
-  "claim expiry fires the signal; a job that never reads it can finish": onQueue(
+  "claim expiry aborts job.signal; a handler that never reads it can still finish": onQueue(
     async (queue) => {
       await queue.configure({ attempts: 1 });
       const [aware, unaware] = await queue.addMany(numbers(2));
@@ -78,7 +78,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     },
   ),
 
-  "a retrying job shows its error, keeps a long back-off, and can be promoted": onQueue(
+  "a retrying job shows its error and 3-day back-off; promote() runs it now": onQueue(
     async (queue) => {
       const job = await queue.add(1);
       await using _worker = queue.work(function chargeTheCard({ attempts }) {
@@ -95,7 +95,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     },
   ),
 
-  "a result that cannot be stored fails nothing but result()": onQueue(async (queue) => {
+  "a job with an unstorable result completes, but result() rejects": onQueue(async (queue) => {
     const results = [7n, "x".repeat(70_000)];
     const jobs = await queue.addMany(numbers(2));
     await using _worker = queue.work(({ data }) => results[data as number]);
@@ -124,7 +124,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     assertEquals((await queue.job("a").info())!.data, "third");
   }),
 
-  "a drain cancels waiting jobs; lists can be newest first": onQueue(async (queue) => {
+  "drain() cancels waiting jobs; jobs() can list newest first": onQueue(async (queue) => {
     const jobs = await queue.addMany(numbers(250));
     await queue.addMany([1, 2].map((data) => ({ data, delayMs: data * DAY_MS })));
     const newest = (state: "cancelled" | "delayed") =>
@@ -135,7 +135,7 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     assertEquals(await queue.drain({ delayed: true }), 2);
   }),
 
-  "retention removes finished jobs around a dead one": onQueue(async (_, client) => {
+  "retention removes completed jobs but keeps an older dead job": onQueue(async (_, client) => {
     const queue = client.queue("events", { create: { retentionMs: 500 } });
     const dead = await queue.add("dead", { attempts: 1 });
     const done = await queue.addMany(numbers(20));

@@ -46,7 +46,7 @@ const TESTS: Record<string, Test> = {
     assertEquals(steps!.map(({ name }) => name), ["date", "none", "flaky"]);
   },
 
-  "a sleep holds no slot, uses no attempt and runs no catch or finally": async (queue) => {
+  "a sleeping job frees its worker, uses no attempt and skips catch and finally": async (queue) => {
     await queue.configure({ concurrency: 1, attempts: 1 });
     const seen: string[] = [];
     await using _ = queue.work(async (job) => {
@@ -77,7 +77,7 @@ const TESTS: Record<string, Test> = {
     ]);
   },
 
-  "a job is suspended only after its concurrent steps are stored": async (queue) => {
+  "job.sleep() suspends a job only after its running steps are stored": async (queue) => {
     let runs = 0;
     const slow = () => new Promise((resolve) => setTimeout(resolve, 100, ++runs));
     await using _ = queue.work((job) =>
@@ -209,7 +209,7 @@ const TESTS: Record<string, Test> = {
     await assertRejects(() => job.result(SOON), JobError, "not found");
   },
 
-  "misuse and limits fail the job with a typed error": async (queue) => {
+  "invalid or excess steps fail the job with a typed error": async (queue) => {
     const codes: Record<string, unknown> = {};
     await using _ = queue.work(async (job) => {
       const step = (name: string, value: unknown = 0) => job.step(name, () => value);

@@ -90,7 +90,7 @@ const durability: SharedTest = async (broker, namespace) => {
 
 testsOnOneBroker("publish responses", { durable: true }, {
   "a client may opt in to out-of-order responses": plain,
-  "a producer's batches keep their order": numbered,
-  "the broker offers out-of-order responses with a publish window": offered,
-  "the ack guarantee is reported to clients that ask": durability,
+  "out-of-order responses still keep an idempotent producer's batches in order": numbered,
+  "out-of-order responses are offered only to clients that pipeline publishes": offered,
+  "`stream_shards` reports how durable an ack is, if the client negotiated it": durability,
 });

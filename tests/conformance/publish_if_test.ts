@@ -85,8 +85,8 @@ const refusals = connected(async ({ stream, publish }) => {
 
 testsOnOneBroker("conditional publishes to a durable stream", { durable: true }, {
   "a batch is written as a whole, or not at all": allOrNothing,
-  "only one concurrent writer wins the offset [ID11]": racing,
-  "invalid conditional publishes are refused or end the stream": refusals,
+  "of concurrent publishes that expect the same offset, only one succeeds [ID11]": racing,
+  "invalid conditional publishes are refused; a wrong tenant closes the stream": refusals,
   "conditional publishes are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assert((Number(answer["server_features"]) & PUBLISH_CONDITIONAL) !== 0);
@@ -95,7 +95,7 @@ testsOnOneBroker("conditional publishes to a durable stream", { durable: true },
 });
 
 testsOnOneBroker("conditional publishes without storage", {}, {
-  "are not offered, and are refused as unsupported": connected(async ({ connection, publish }) => {
+  "`publish_if` is neither offered nor accepted": connected(async ({ connection, publish }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & PUBLISH_CONDITIONAL, 0);
     await stream.finish();

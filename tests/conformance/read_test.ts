@@ -124,8 +124,8 @@ testsOnOneBroker("reads of a durable stream", { durable: true }, {
   "a paged read stops at its requested bounds": pages,
   "a page holds 4 MiB, or one record that is larger": large,
   "an offset can be looked up by timestamp": times,
-  "invalid reads are refused or end the stream": refusals,
-  "responses stay in request order": order,
+  "invalid reads are refused; a wrong tenant also closes the request stream": refusals,
+  "read errors and other responses arrive in request order": order,
   "reads are offered": connected(async ({ connection }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assert((Number(answer["server_features"]) & STREAM_READ) !== 0);
@@ -134,7 +134,7 @@ testsOnOneBroker("reads of a durable stream", { durable: true }, {
 });
 
 testsOnOneBroker("reads without storage", {}, {
-  "are not offered, and are refused as unsupported": connected(async ({ connection, ask }) => {
+  "reads are not offered, and get `unsupported`": connected(async ({ connection, ask }) => {
     const { answer, stream } = await connection.authenticated(FULL_OFFER);
     assertEquals(Number(answer["server_features"]) & STREAM_READ, 0);
     await stream.finish();

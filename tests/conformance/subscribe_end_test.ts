@@ -116,10 +116,10 @@ testsOnOneBroker("bounded subscriptions", {
   env: { FELIX_STREAM_RING_RECORDS: "64", FELIX_SUB_QUEUE_POLICY: "drop_new" },
 }, {
   "an end offset in history": history,
-  "an end offset in the future cuts the batch that crosses it": live,
+  "a live subscription stops at its end offset, even in the middle of a batch": live,
   "a subscription ends at an end offset far back in the stored log": fromDisk,
-  "a bounded subscription ends early when records are dropped": tooSlow,
-  "a bounded subscription needs offsets": refusals,
+  "a subscriber too slow to reach its end offset gets `subscription_lagged`": tooSlow,
+  "an end offset is refused for in-memory streams and clients without event offsets": refusals,
   "bounded subscriptions are offered": offered,
 });
 

@@ -48,7 +48,7 @@ const UNNOTICED: Readonly<Record<string, Fault>> = {
     assertEquals((await cluster.leaderOf(stream)).id, destination!.id);
     assertEquals(load.failedSince(sinceMs), []);
   },
-  "F42 the command line cancels a stalled move [MO10]": async ({ cluster }) => {
+  "F42 `felix shard cancel` cancels a stalled shard move [MO10]": async ({ cluster }) => {
     await cluster.createStream("single", 1, 1);
     await using client = await cluster.connect();
     await client.stream("single").publish("record");

@@ -55,7 +55,7 @@ async function beginStalledMove(scene: Scene): Promise<SimulatedBroker> {
 }
 
 const TO_A_FOLLOWER = underLoad({
-  "F42 a fenced shard answers no worker until its move is cancelled [MO10]": async (scene) => {
+  "F42 cancelling a stalled move lets the old leader accept acks again [MO10]": async (scene) => {
     const { cluster, stream, leader, load } = scene;
     const ask = await connectRaw(cluster, leader);
     const ack = () => ask("group_ack", { stream, shard: 0, group: "load", offset: 0 });
@@ -66,16 +66,16 @@ const TO_A_FOLLOWER = underLoad({
     await load.flows();
     assertEquals(await ack(), "cache_ok");
   },
-  "F41 the destination of a fenced shard is killed [MO8]": async (scene) => {
+  "F41 a move's destination is killed after the old leader stops serving [MO8]": async (scene) => {
     await fenceForStalledMove(scene, hangDisk);
     scene.followers[0].kill();
     await scene.load.flows();
   },
-  "F20 the destination of a fenced shard stores nothing": async (scene) => {
+  "F20 a move's destination has a full disk when the old leader stops serving": async (scene) => {
     await fenceForStalledMove(scene, fill);
     await scene.load.flows();
   },
-  "MO11 a move takes too long": async (scene) => {
+  "MO11 a shard move that times out is abandoned, and the leader stays": async (scene) => {
     const { cluster, stream, followers: [destination], load } = scene;
     await areReached(scene, 3);
     hangDisk(destination);

@@ -223,7 +223,7 @@ export const SCENARIOS = underLoad({
     scene.leader.kill();
     (await nextLeader(scene.cluster, scene.stream, scene.leader)).kill();
   },
-  "FE1 a leader whose lease never ends is partitioned, then rejoins": async (scene) => {
+  "FE1 a partitioned leader whose slow clock keeps its lease is still deposed": async (scene) => {
     const { cluster, leader, followers, load } = scene;
     leader.process.setClockRate(0.01);
     cluster.cut(leader, cluster.plane);

@@ -143,7 +143,7 @@ export const SCENARIOS: Scenarios = {
     await jobs.workers.stop(runs[0]!.host);
     await poll(() => runs.length === 2, { deadlineMs: 2000, what: "a second run" });
   }),
-  "only the job that kills its workers dies": withWorkers(async (_, jobs) => {
+  "a job that kills its workers fails no other job": withWorkers(async (_, jobs) => {
     const add = (kind: JobKind) => jobs.add(kind, 0, { attempts: 1 });
     const addPlain = () => Array.from({ length: 20 }, () => add("plain"));
     await Promise.all(addPlain());
