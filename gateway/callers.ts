@@ -78,7 +78,7 @@ export class Callers {
     let view = caller.views.get(key);
     if (view !== undefined) return view;
     const plain = caller.connected!.namespace(namespace);
-    // Reuse the queue handle: it rotates through the shards, so that none is starved.
+    // Reuse one queue handle: it polls the shards in turn, so that no shard is starved.
     let handle: QueueHandle | undefined;
     const queue = (name: string, options: QueueOptions) => handle ??= plain.queue(name, options);
     caller.views.set(key, view = { ...plain, queue } as NamespaceView);

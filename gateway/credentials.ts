@@ -51,7 +51,7 @@ export async function identify(
   return { tenant, token: (await credentialTokens(controlPlane, tenant, name, secret!)).broker };
 }
 
-/** The tokens of a credential. */
+/** Sources of the tokens that the control plane issues for a credential (name and secret). */
 export interface CredentialTokens {
   /** Provides tokens for brokers, refreshing them automatically. */
   readonly broker: TokenProvider;
@@ -70,7 +70,7 @@ export async function credentialTokens(
   secret: string,
 ): Promise<CredentialTokens> {
   const ask = (audience: string) => exchange(controlPlane, tenant, { name, secret, audience });
-  // Check the control plane token, because a broker token does not list all permissions.
+  // Look for administrative permissions in a control plane token; a broker token omits some.
   const { perms } = claimsOf(await ask("felix-controlplane"));
   const found = (perms as string[]).find((permission) => ADMINISTRATIVE.test(permission));
   if (found !== undefined) {

@@ -38,7 +38,7 @@ interface Match {
   route?: Route | undefined;
   params?: Record<string, string>;
   query?: Record<string, string[]>;
-  /** The result of validating `query` against the route's schema; absent until then. */
+  /** The query parameters after validation by the route's schema; absent until then. */
   checked?: object;
   /** Produces the response for a path that needs no authentication. */
   reply?: (() => Reply) | undefined;
@@ -148,8 +148,8 @@ export class Gateway {
         reply = await this.#handle(exchange, match, caller, link);
       }
       const bytes = (reply.body as string | Uint8Array | undefined)?.length ?? 0;
-      // Count the response towards the memory budget. Only a read may be refused for exceeding it,
-      // because a write has already been applied.
+      // Count the response towards the memory budget. If it does not fit, refuse only a GET: any
+      // other request has already taken effect.
       if (!exchange.hold(bytes, bytes === 0 || request.method !== "GET")) throw overloaded();
     } catch (error) {
       reply = this.#replyTo(error, exchange, route);
@@ -230,7 +230,7 @@ export class Gateway {
     const reading = exchange.readBody(this.#options.maxBodyBytes, [caller, this.#budget]);
     if (caller.connected === null) await Promise.all([caller.client, reading]);
     const bytes = await reading;
-    // Pipelined requests are applied in order, and not at all once the connection is closing.
+    // Wait for the connection's previous request; refuse this one if the connection is closing.
     if (previous !== null) {
       await previous;
       if (!link.writable) throw invalid("the connection was closed after an earlier request");

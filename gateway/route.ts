@@ -38,9 +38,12 @@ export interface Route<Query = unknown, Body = unknown> {
   readonly body?: z.ZodType<Body>;
   /** Descriptions of the request headers that the route reads. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** Accepts the token as `access_token` in the query, since `EventSource` cannot set headers. */
+  /**
+   * Marks a server-sent events route, which also accepts the token as the `access_token` query
+   * parameter, since `EventSource` cannot set headers.
+   */
   readonly isEventStream?: true;
-  /** Set if the route is not idempotent: the error advice for a request with `Idempotency-Key`. */
+  /** If set, a request with `Idempotency-Key` is refused, with this advice in the error. */
   readonly withoutKey?: string;
   readonly responses: Readonly<Record<number, readonly [description: string, Payload]>>;
   handle(call: Call<Query, Body>): Promise<Reply>;

@@ -1,5 +1,5 @@
-// Routes with which workers claim and settle jobs (spec/http.md §6.1). The gateway stores no
-// claims: a receipt identifies its claim at any broker.
+// Routes with which workers claim jobs and report their outcome (spec/http.md §6.1). The gateway
+// stores no claims: the receipt that a worker gets with a job identifies its claim at any broker.
 
 import { z } from "zod";
 import { CONTENT, contentOf, ENCODING, HEADERS, jsonOf } from "../content.ts";

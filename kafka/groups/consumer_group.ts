@@ -113,8 +113,8 @@ export class ConsumerGroup {
   #phase: Phase = { state: "Empty" };
   #generationId = 0;
   /**
-   * The highest generation that a member has reported since a restore; `null` once a new generation
-   * has started.
+   * The highest group generation that a member has reported since the group was restored from a
+   * snapshot; `null` once a new generation has started.
    */
   #seenGenerationId: number | null = null;
   #protocolType = "";
@@ -283,7 +283,7 @@ export class ConsumerGroup {
     this.#flush();
   }
 
-  /** Returns an error code, or 0 if `respond` has been or will be called. */
+  /** Processes JoinGroup. Returns an error code, or 0 if `respond` gets the response. */
   #join(
     body: Request<"JoinGroup">,
     client: JoiningClient,
@@ -379,8 +379,8 @@ export class ConsumerGroup {
     this.#refuseJoin(member, ErrorCode.REBALANCE_IN_PROGRESS);
     member.stored = stored;
     member.joinWaiter = respond;
-    // A member that rejoins unchanged has probably lost its response. A stable group's leader,
-    // however, rejoins to ask for a new assignment, for example because a topic has appeared.
+    // An unchanged rejoin is a retry after a lost response, and needs no rebalance. The exception
+    // is a stable group's leader, which rejoins to reassign, for example when a topic appears.
     const isRetry = this.state === "CompletingRebalance" ||
       (this.state === "Stable" && stored.memberId !== this.#leaderId);
     if (isUnchanged && isRetry) this.#answerJoin(member, nowMs);
@@ -402,9 +402,9 @@ export class ConsumerGroup {
     const member = this.#add(stored, nowMs);
     member.joinWaiter = respond;
     if (wasLeader) this.#leaderId = stored.memberId;
-    // During CompletingRebalance the leader assigns to the old member id, so the rebalance must
-    // restart. If the preferences are unchanged, skip the protocol vote, where a tie could flip the
-    // result.
+    // Rebalance unless the group is stable and keeps its protocol: in CompletingRebalance the
+    // leader would assign to the old member id. If the member lists the same protocols as before,
+    // skip the protocol vote, where a tie could flip the result.
     const keepsProtocol = sameNames(previous.stored, stored) ||
       selectProtocol(this.#stored()) === this.#protocolName;
     if (this.state !== "Stable" || !keepsProtocol) return this.#rebalance(nowMs);
@@ -412,11 +412,12 @@ export class ConsumerGroup {
     this.#store((errorCode, nowMs) => {
       member.lastSeenMs = nowMs;
       if (errorCode !== ErrorCode.NONE) {
-        // Do not reveal the new member id, so that the client's retry replaces the member again.
+        // The snapshot was not stored. Omit the new member id, so that the client retries as a
+        // restarted instance and the replacement is stored again.
         return this.#refuseJoin(member, errorCode, "");
       }
-      // A stable group would ignore a new assignment. An older client cannot be told to skip
-      // assigning (KIP-814), so the response does not name it as the leader.
+      // Keep a restarted leader from computing an assignment, which a stable group would ignore:
+      // set `skipAssignment` (KIP-814), or for an older client name its old id as the leader.
       const asLeader = version >= SKIP_ASSIGNMENT_VERSION
         ? { skipAssignment: true }
         : { leader: previousId, members: [] };
@@ -424,7 +425,7 @@ export class ConsumerGroup {
     });
   }
 
-  /** Returns an error code, or 0 if `respond` has been or will be called. */
+  /** Processes SyncGroup. Returns an error code, or 0 if `respond` gets the response. */
   #sync(body: Request<"SyncGroup">, nowMs: number, respond: SyncResponder): number {
     const member = this.#current(body.generationId, body.memberId, body.groupInstanceId, nowMs);
     if (typeof member === "number") return member;
@@ -495,8 +496,9 @@ export class ConsumerGroup {
       : this.#instance(groupInstanceId);
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
     if (member.stored.memberId !== memberId) {
-      // After a restore the sender may be a newer instance that the snapshot lacks, so do not fence
-      // it: fencing is fatal to a client.
+      // If the member was restored from a snapshot and has sent nothing since, the sender may be
+      // its newer instance. Answer UNKNOWN_MEMBER_ID then, because being fenced is fatal to a
+      // client.
       return member.isConfirmed ? ErrorCode.FENCED_INSTANCE_ID : ErrorCode.UNKNOWN_MEMBER_ID;
     }
     member.isConfirmed = true;
@@ -588,7 +590,7 @@ export class ConsumerGroup {
     if (joined.length === 0) {
       this.#protocolName = this.#leaderId = null;
       this.#phase = { state: "Empty" };
-      // If this snapshot write fails, the next coordinator restores members that then time out.
+      // Ignore a failed write: the next coordinator would restore the old members, which time out.
       return this.#store(() => {});
     }
     this.#protocolName = selectProtocol(this.#stored());
@@ -607,9 +609,7 @@ export class ConsumerGroup {
     for (const member of joined) this.#answerJoin(member, nowMs);
   }
 
-  /**
-   * Stores a snapshot. `then` runs at most once, and only if the phase has not changed meanwhile.
-   */
+  /** Stores a group snapshot, then calls `then` unless the group has changed state meanwhile. */
   #store(then: (errorCode: number, nowMs: number) => void): void {
     const phase = this.#phase;
     const snapshot = {

@@ -83,7 +83,8 @@ class Harness {
 }
 
 /**
- * A group where m1 (the leader) and m2 have joined generation 2; if static, as instances a and b.
+ * Returns a group in generation 2 with members m1 (the leader) and m2. If `isStatic`, their
+ * instance ids are `a` and `b`.
  */
 function joined(isStatic = false, limits: Partial<GroupLimits> = {}): Harness {
   const harness = new Harness(limits);
@@ -158,7 +159,7 @@ Deno.test("joins outside the limits or without a common protocol are refused", (
   assertEquals(harness.stores, []);
 });
 
-Deno.test("K4: the leader's first assignment is stored before members receive it", () => {
+Deno.test("K4: a generation's first assignment wins, and is stored before members get it", () => {
   const harness = joined();
   const [follower, first, repeated] = [
     harness.sync("m2", 2),
@@ -267,7 +268,7 @@ Deno.test("a restored group rebalances if a member reports a later generation", 
   assertEquals(harness.join({ memberId: "m2" })[0]!.generationId, 5);
 });
 
-Deno.test("a restored group does not fence a static member that its snapshot lacks", () => {
+Deno.test("a restored static member fences other instances only after its first request", () => {
   const harness = new Harness({}, stable(true).stores[0]!.snapshot);
   assertEquals(harness.heartbeat("m3", 3, "a"), UNKNOWN_MEMBER_ID);
   harness.heartbeat("m1", 2, "a");

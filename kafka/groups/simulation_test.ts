@@ -37,7 +37,7 @@ class Simulation {
   readonly #unanswered = new Set<object>();
   /** The id of the assignment that members received, by generation. */
   readonly #handedOut = new Map<number, number>();
-  /** Every pair of generation and assignment that was ever stored in a snapshot. */
+  /** Every pair of group generation and assignment id that a snapshot has ever stored. */
   readonly #durable = new Set<string>();
   #writes: { snapshot: GroupSnapshot; done: (code: number, nowMs: number) => void }[] = [];
   #stored: Uint8Array | undefined;

@@ -56,7 +56,7 @@ export interface CommittedOffset {
   readonly leaderEpoch: number;
   /** Arbitrary text that the client committed with the offset. */
   readonly metadata: string;
-  /** Identifies the stream that the offset belongs to, as opposed to a deleted one of that name. */
+  /** Distinguishes the offset's stream from a deleted stream that had the same name. */
   readonly incarnation: string;
   /** The time of the commit, in milliseconds since the epoch. */
   readonly committedAtMs: number;
