@@ -4,12 +4,12 @@
 import fc from "fast-check";
 import { testVariable } from "../tests/support/permissions.ts";
 import { APIS } from "./messages/apis.ts";
-import { anyBody } from "./messages/bodies_fixture.ts";
+import { anyBody } from "./testing/bodies_fixture.ts";
 import { decodeBatches, decodeRequest, encodeRequest, KafkaError } from "./mod.ts";
 import { AT } from "./records/batch.ts";
 import { decompress } from "./records/compression.ts";
 import { crc32c } from "./records/crc32c.ts";
-import { BATCHES, COMPRESSED } from "./records/samples_fixture.ts";
+import { BATCHES, COMPRESSED } from "./testing/samples_fixture.ts";
 
 const seed = Number(testVariable("FELIX_FUZZ_SEED") ?? Math.floor(Math.random() * 2 ** 31));
 

@@ -6,7 +6,7 @@ import { Buffer } from "node:buffer";
 import { assert, assertEquals } from "@std/assert";
 import { quicheTransport, tcpTransport, webSocketTransport } from "./mod.ts";
 import type { ConnectOptions, Transport } from "./mod.ts";
-import { certificates } from "./test_support/certificates.ts";
+import { certificates } from "./testing/certificates.ts";
 import {
   bytesOf,
   connect,
@@ -16,7 +16,7 @@ import {
   readExactly,
   textOf,
   withPair,
-} from "./test_support/pair.ts";
+} from "./testing/pair.ts";
 
 function mutual(name: string, fn: (transport: Transport) => Promise<void>): void {
   eachEngine(`client certificates: ${name}`, fn, [

@@ -4,7 +4,7 @@ import { assertEquals, assertGreater, assertLess, assertMatch, assertThrows } fr
 import { issueCertificate } from "./certificates.ts";
 import { TransportError } from "./mod.ts";
 import type { Connection, Listener, Transport } from "./mod.ts";
-import { certificates } from "./test_support/certificates.ts";
+import { certificates } from "./testing/certificates.ts";
 import {
   acceptOne,
   bytesOf,
@@ -20,9 +20,9 @@ import {
   readExactly,
   textOf,
   withPair,
-} from "./test_support/pair.ts";
-import { udpRelay } from "./test_support/udp_relay.ts";
-import { tcpRelay } from "./test_support/tcp_relay.ts";
+} from "./testing/pair.ts";
+import { udpRelay } from "./testing/udp_relay.ts";
+import { tcpRelay } from "./testing/tcp_relay.ts";
 
 function isOverTcp({ name }: Transport): boolean {
   return name === "tcp" || name === "websocket";

@@ -15,7 +15,7 @@ import {
   readExactly,
   textOf,
   until,
-} from "./test_support/pair.ts";
+} from "./testing/pair.ts";
 
 /** Echoes every bidirectional stream until the connection ends. */
 async function echo(connection: Connection): Promise<void> {

@@ -14,8 +14,8 @@ import {
   pause,
   readExactly,
   textOf,
-} from "./test_support/pair.ts";
-import { udpRelay } from "./test_support/udp_relay.ts";
+} from "./testing/pair.ts";
+import { udpRelay } from "./testing/udp_relay.ts";
 import type { Listener, Transport } from "./mod.ts";
 
 /** Sends datagrams to `port` and waits until all have been sent. */

@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { type Connection, nativeTransport, quicheTransport, type Transport } from "./mod.ts";
-import { certificates } from "./test_support/certificates.ts";
+import { certificates } from "./testing/certificates.ts";
 import {
   acceptOne,
   assertStopped,
@@ -18,7 +18,7 @@ import {
   readAll,
   readExactly,
   textOf,
-} from "./test_support/pair.ts";
+} from "./testing/pair.ts";
 
 const alpn = ["felix/1"];
 

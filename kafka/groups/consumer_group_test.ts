@@ -16,7 +16,7 @@ import {
   REBALANCE_MS,
   SESSION_MS,
   syncBody,
-} from "./requests_fixture.ts";
+} from "../testing/requests_fixture.ts";
 
 const { NONE, REBALANCE_IN_PROGRESS, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID } = ErrorCode;
 

@@ -12,7 +12,13 @@ import {
   type GroupSnapshot,
   type Response,
 } from "../mod.ts";
-import { joinBody, LIMITS, protocols, REBALANCE_MS, syncBody } from "./requests_fixture.ts";
+import {
+  joinBody,
+  LIMITS,
+  protocols,
+  REBALANCE_MS,
+  syncBody,
+} from "../testing/requests_fixture.ts";
 
 const STEP_MS = 50;
 const RUNS = 100;

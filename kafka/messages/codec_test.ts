@@ -13,7 +13,7 @@ import {
   type Request,
 } from "../mod.ts";
 import { APIS } from "./apis.ts";
-import { anyBody } from "./bodies_fixture.ts";
+import { anyBody } from "../testing/bodies_fixture.ts";
 import { concatenate } from "./writer.ts";
 
 const hex = (text: string) => Uint8Array.fromHex(text.replaceAll(" ", ""));

@@ -14,7 +14,7 @@ import {
 } from "../mod.ts";
 import { AT } from "./batch.ts";
 import { crc32c } from "./crc32c.ts";
-import { BATCHES } from "./samples_fixture.ts";
+import { BATCHES } from "../testing/samples_fixture.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 const SAMPLE = {

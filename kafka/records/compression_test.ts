@@ -3,7 +3,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { ErrorCode, KafkaError } from "../errors.ts";
 import { CODEC, decompress } from "./compression.ts";
-import { COMPRESSED, PLAIN } from "./samples_fixture.ts";
+import { COMPRESSED, PLAIN } from "../testing/samples_fixture.ts";
 
 function refusal(codec: number, bytes: Uint8Array, budget = { remainingBytes: 1 << 20 }): number {
   return assertThrows(() => decompress(codec, bytes, budget), KafkaError).code;

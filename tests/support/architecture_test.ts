@@ -21,7 +21,7 @@ const allowed: [string, string][] = [
   ["wire/a.ts", "./b.ts"],
   ["wire/a_test.ts", "@std/assert"],
   ["wire/a_test.ts", "fast-check"],
-  ["transport/test_support/a.ts", "@std/assert"],
+  ["transport/testing/a.ts", "@std/assert"],
   ["wire/a_test.ts", "../tests/support/vectors.ts"],
   ["transport/a.ts", "@peculiar/x509"],
   ["transport/quiche/a.ts", "node:dgram"],

@@ -26,7 +26,7 @@ export const REPOSITORY_ROOT: URL = new URL("../../", import.meta.url);
 
 /** Whether a file is a test or a test helper. */
 export function isForTests(path: string): boolean {
-  return /(?:_test|_fixture)\.ts$|\/(?:test_support|testing)\//.test(path);
+  return /(?:_test|_fixture)\.ts$|\/testing\//.test(path);
 }
 
 async function* walk(folder: URL, prefix: string): AsyncGenerator<RepositoryFile> {

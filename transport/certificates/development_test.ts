@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { join } from "node:path";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
-import { connect, listen } from "../test_support/pair.ts";
+import { connect, listen } from "../testing/pair.ts";
 import { nativeTransport } from "../mod.ts";
 import {
   createCertificateAuthority,

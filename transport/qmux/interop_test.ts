@@ -4,7 +4,7 @@
 import Session from "@moq/qmux";
 import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";
-import { pattern, readAll } from "../test_support/pair.ts";
+import { pattern, readAll } from "../testing/pair.ts";
 import { RecordReader } from "./record_reader.ts";
 import { QmuxSession } from "./session.ts";
 

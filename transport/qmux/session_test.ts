@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { Buffer } from "node:buffer";
-import { bytesOf, pattern, readAll, textOf } from "../test_support/pair.ts";
+import { bytesOf, pattern, readAll, textOf } from "../testing/pair.ts";
 import type { CloseInfo, CommonOptions } from "../transport.ts";
 import { type Frame, parseRecord, VIOLATION } from "./frames.ts";
 import { RecordReader } from "./record_reader.ts";

@@ -2,8 +2,8 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nativeTransport, quicheTransport } from "../mod.ts";
-import { acceptOne, connect, failureOf, listen, readExactly } from "../test_support/pair.ts";
-import { udpRelay } from "../test_support/udp_relay.ts";
+import { acceptOne, connect, failureOf, listen, readExactly } from "../testing/pair.ts";
+import { udpRelay } from "../testing/udp_relay.ts";
 
 for (
   const [cause, options] of [["unknown CA", { caCerts: [] }], ["server name", {

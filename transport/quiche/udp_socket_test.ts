@@ -1,8 +1,8 @@
 // Tests both UDP socket implementations, and the quiche engine on `node:dgram`.
 
 import { assertEquals } from "@std/assert";
-import { certificates } from "../test_support/certificates.ts";
-import { failureOf, pattern, readAll, until, withPair } from "../test_support/pair.ts";
+import { certificates } from "../testing/certificates.ts";
+import { failureOf, pattern, readAll, until, withPair } from "../testing/pair.ts";
 import { createQuicheTransport } from "./quiche_transport.ts";
 import { bindDenoUdp, bindNodeUdp, type BindUdp } from "./udp_socket.ts";
 

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { type AddressInfo, Socket } from "node:net";
 import { connect, createServer } from "node:tls";
-import { certificates } from "../test_support/certificates.ts";
+import { certificates } from "../testing/certificates.ts";
 import { reuseCiphertextBuffer } from "./ciphertext_buffer.ts";
 
 const ignore = Deno.build.os !== "linux";

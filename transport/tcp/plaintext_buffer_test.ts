@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, Socket } from "node:net";
 import { connect, createServer } from "node:tls";
-import { certificates } from "../test_support/certificates.ts";
+import { certificates } from "../testing/certificates.ts";
 import { reusePlaintextBuffer } from "./plaintext_buffer.ts";
 
 const ignore = Deno.build.os !== "linux";

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { poll, sleep } from "../../tests/support/poll.ts";
-import { certificates } from "../test_support/certificates.ts";
+import { certificates } from "../testing/certificates.ts";
 import { type ByteSocket, listenToSockets, type SocketListenOptions } from "./socket_listener.ts";
 
 const hostname = "127.0.0.1";

@@ -3,8 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
-import { certificates } from "../test_support/certificates.ts";
-import { acceptOne, failureOf, listen, pause, readAll, withPair } from "../test_support/pair.ts";
+import { certificates } from "../testing/certificates.ts";
+import { acceptOne, failureOf, listen, pause, readAll, withPair } from "../testing/pair.ts";
 import { tcpTransport } from "./tcp_transport.ts";
 
 const ALPNProtocols = ["qmux-02.felix/1"];

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { MAX_RECORD_BYTES } from "../qmux/frames.ts";
-import { bytesOf, pattern } from "../test_support/pair.ts";
+import { bytesOf, pattern } from "../testing/pair.ts";
 import { WebSocketFraming } from "./framing.ts";
 
 const HELLO = [...bytesOf("Hello")];

@@ -9,7 +9,7 @@ import { connect as connectTls } from "node:tls";
 import { isLoopback } from "../address.ts";
 import { browserDialer } from "../browser.ts";
 import { type Listener, tcpTransport, type Transport, webSocketTransport } from "../mod.ts";
-import { certificates } from "../test_support/certificates.ts";
+import { certificates } from "../testing/certificates.ts";
 import {
   acceptOne,
   connect,
@@ -19,7 +19,7 @@ import {
   pause,
   readAll,
   withPair,
-} from "../test_support/pair.ts";
+} from "../testing/pair.ts";
 import { ServerUnavailable } from "./target.ts";
 import { MAX_HEAD_BYTES } from "./upgrade.ts";
 

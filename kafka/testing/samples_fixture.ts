@@ -1,6 +1,6 @@
 // Output of other implementations: Python's gzip, zstandard, python-snappy, lz4 and kafka-python.
 
-import { CODEC } from "./compression.ts";
+import { CODEC } from "../records/compression.ts";
 
 /** Every compressed sample holds a prefix of these bytes. */
 export const PLAIN: Uint8Array = Uint8Array.from([

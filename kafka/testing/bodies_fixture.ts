@@ -1,7 +1,7 @@
 // Arbitrary message bodies, derived from the field tables.
 
 import fc from "fast-check";
-import type { Field, Primitives } from "./fields.ts";
+import type { Field, Primitives } from "../messages/fields.ts";
 
 const PRIMITIVES: Record<keyof Primitives, fc.Arbitrary<unknown>> = {
   bool: fc.boolean(),
