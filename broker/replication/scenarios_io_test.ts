@@ -10,11 +10,11 @@ const FOLDER = new URL("./testdata/", import.meta.url);
  * appended to its test name.
  */
 const SHOWN: Readonly<Record<string, string>> = {
-  "a_copy_that_is_too_old_begins_anew.txt": " [SH5]",
-  "a_promise_binds.txt": " [FE2]",
-  "an_inherited_record_keeps_its_writer.txt": " [FE5 FE6]",
-  "batches_are_compared_before_they_are_kept.txt": " [SH2]",
-  "nothing_committed_is_given_up.txt": " [SH3]",
+  "follower_behind_retention_is_rebuilt.txt": " [SH5]",
+  "fence_rejects_other_leaders.txt": " [FE2]",
+  "inherited_record_needs_start_record.txt": " [FE5 FE6]",
+  "divergent_suffix_is_truncated.txt": " [SH2]",
+  "committed_records_are_never_truncated.txt": " [SH3]",
 };
 
 /** The file with its expected responses replaced by the actual ones. */
