@@ -1,4 +1,4 @@
-# What alerts say, for `promtool test rules`; monitoring_test.ts runs it.
+# Expected alert annotations, for `promtool test rules`; monitoring_test.ts runs it.
 
 rule_files: [../../deploy/alerts.yml]
 evaluation_interval: 1m

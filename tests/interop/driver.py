@@ -153,7 +153,7 @@ def group(a):
 
 
 def group_poll(a):
-    """Claims records and keeps them by offset for `group_nack`, which takes a whole one."""
+    """Claims records and keeps them by offset for `group_nack`, which takes a record."""
     client, names = group(a)
     options = {name: a[name] for name in ("max_records", "wait", "consumer", "reclaim") if name in a}
     records = client.group_poll(*names, **options)
@@ -243,7 +243,7 @@ COMMANDS = {
 def serve(command):
     try:
         answer = {"id": command["id"], "result": COMMANDS[command["op"]](command)}
-    except Exception as error:  # every failure is the test's to judge
+    except Exception as error:  # the test checks every failure
         facts = {name: getattr(error, name, None) for name in ("code", "retry", "detail")}
         answer = {
             "id": command["id"],

@@ -1,4 +1,4 @@
-"""The published Python client as a load: threads with one call each in flight.
+"""Load generator for the published Python client: each thread has one call in flight.
 
 Speaks the harness's JSON lines (worker.ts): prepare, run, finish. Everything that is measured
 happens inside felix-client; this file only keeps its threads busy and notes how long calls took.
@@ -98,7 +98,7 @@ def main():
             else:
                 load = None
                 answer({"ok": True})
-        except Exception as error:  # the harness voids the cell and says why
+        except Exception as error:  # the harness discards the measurement and reports why
             answer({"error": f"{type(error).__name__}: {error}"})
 
 
