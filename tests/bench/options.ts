@@ -18,6 +18,11 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["timer-burst", "queue/timer_burst.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["five-million-jobs", "queue/five_million_jobs.ts"],
+  ["cache-memory", "../cluster/cache_memory.ts"],
+  ["cache-start", "../cluster/cache_start.ts"],
+  ["failover", "../cluster/replication/fail_over.ts"],
+  ["scale", "../cluster/replication/scale.ts"],
+  ["idle-groups", "../../broker/core/queue/testing/idle_groups.ts"],
 ]);
 
 export interface Options extends RunOptions<Row> {

@@ -1,5 +1,5 @@
 // Measures a broker's memory overhead per cache entry, excluding the key and any in-memory value:
-// `deno run -A tests/cluster/cache_memory.ts [memory] [durable] [replicated] [--keys N] [--ttl]`.
+// `deno task bench cache-memory [memory] [durable] [replicated] [--keys N] [--ttl]`.
 // Every figure is the difference from the same broker with an almost empty cache.
 
 import { parseArgs } from "node:util";

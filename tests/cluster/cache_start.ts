@@ -1,5 +1,5 @@
 // Measures the time from starting a broker process to its first answer from a large cache:
-// `deno run -A tests/cluster/cache_start.ts [KEYS]`, with and without the index snapshot.
+// `deno task bench cache-start [KEYS]`, with and without the index snapshot.
 
 import { CacheLog, LogStore, RealDisk, Throttle, ValueMemory } from "@felix/storage";
 import { connectTo } from "../support/dev_client.ts";

@@ -1,4 +1,4 @@
-// `deno run -A tests/cluster/replication/fail_over.ts [kill|suspend|terminate] [--rounds N]
+// `deno task bench failover [kill|suspend|terminate] [--rounds N]
 // [--transport tcp]`: the longest pause of a publisher, a worker and a cache client when the broker
 // that leads their shards fails. Clients, brokers and the control plane have their default timing.
 

@@ -1,4 +1,4 @@
-// `deno run -A tests/cluster/replication/scale.ts [--shards N]` measures three brokers with many
+// `deno task bench scale [--shards N]` measures three brokers with many
 // replicated shards and default settings: idle cost, cost per record, and failover time after a
 // kill. `--keys N` measures one cache with many keys instead.
 

@@ -1,22 +1,21 @@
 // Measures the memory of unused groups and past consumers, in the broker's core alone.
-// deno run -A --v8-flags=--expose-gc broker/core/queue/testing/idle_groups.ts
+// Run it with `deno task bench idle-groups`.
 
 import { GroupWorld, PLAIN_POLL } from "./group_fixture.ts";
+import { collectGarbage } from "../../../../tests/support/collect_garbage.ts";
 import { temporaryFolder } from "../../../../tests/support/temporary_folder.ts";
 
 const GROUPS = 100_000;
 const CONSUMERS = 1_000_000;
 const AT_ONCE = 1000;
 
-const collect = (globalThis as { gc?: () => void }).gc;
-
 function print(line: string): void {
   Deno.stdout.writeSync(new TextEncoder().encode(`${line}\n`));
 }
 
-/** Returns the heap bytes in use, after a garbage collection if `--expose-gc` is set. */
+/** Returns the heap bytes in use, after a garbage collection. */
 function usedBytes(): number {
-  collect?.();
+  collectGarbage();
   return Deno.memoryUsage().heapUsed;
 }
 
