@@ -67,7 +67,7 @@ export interface AdvertiseSettings {
   readonly workers: number;
 }
 
-/** An authenticated client, shared by its streams that offered the same capabilities. */
+/** A client's identity and features; transport streams that negotiated alike share one. */
 export interface ClientInfo {
   readonly tenant: string;
   readonly grants: Grants;

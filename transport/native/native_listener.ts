@@ -1,6 +1,6 @@
-// A listening socket of the built-in engine. Nothing is read from an incoming connection before it
-// is accepted, as reading its address would break it. `accept` never rejects, and returns `null`
-// once accepting stops, although the engine's own call stays pending until the socket closes.
+// A listening socket of Deno's built-in QUIC. It reads a peer's address only after accepting: an
+// earlier read makes Deno's `accept()` fail. Our `accept` never rejects, and returns `null` once
+// accepting stops, although Deno's call stays pending until the socket closes.
 
 import { messageOf } from "../ended.ts";
 import { formatAddress } from "../address.ts";
