@@ -115,7 +115,7 @@ export class Client implements FelixClient {
   readonly tenant: string;
   readonly inspect: FelixClient["inspect"];
   readonly #core: Core;
-  readonly #fleet: BrokerSet;
+  readonly #brokers: BrokerSet;
   readonly #queries: Queries;
   readonly #publisher: Publisher;
   readonly #producers: Producers;
@@ -142,21 +142,21 @@ export class Client implements FelixClient {
     this.tenant = settings.tenant;
     this.#access = options.controlPlane;
     this.#core = new Core(settings, counters, hooks, tokens);
-    this.#fleet = new BrokerSet(this.#core, (entry) => void this.#discover(entry));
-    this.#queries = new Queries(this.#core, this.#fleet);
-    this.#routes = new Routes(this.#core, this.#fleet, this.#queries);
+    this.#brokers = new BrokerSet(this.#core, (entry) => void this.#discover(entry));
+    this.#queries = new Queries(this.#core, this.#brokers);
+    this.#routes = new Routes(this.#core, this.#brokers, this.#queries);
     this.#creator = new Creator(this.#core, this.#queries, options.controlPlane);
-    this.#publisher = new Publisher(this.#core, this.#fleet, this.#routes);
+    this.#publisher = new Publisher(this.#core, this.#brokers, this.#routes);
     this.#producers = new Producers({
       core: this.#core,
-      fleet: this.#fleet,
+      brokers: this.#brokers,
       routes: this.#routes,
       queries: this.#queries,
       budget: this.#publisher.budget,
       stallMs: this.#publisher.stallMs,
     });
-    this.#cache = new CacheEngine(this.#core, this.#fleet, this.#routes);
-    const context = { core: this.#core, fleet: this.#fleet, routes: this.#routes };
+    this.#cache = new CacheEngine(this.#core, this.#brokers, this.#routes);
+    const context = { core: this.#core, brokers: this.#brokers, routes: this.#routes };
     this.#subscriptions = new Subscriptions(context, this.#queries);
     this.#watches = new Watches(context, this.#queries);
     this.#groups = new Groups(context, this.#queries);
@@ -166,7 +166,7 @@ export class Client implements FelixClient {
 
   /** The brokers of a client, for CLI commands that send requests to them directly. */
   static brokersOf(client: FelixClient): BrokerSet {
-    return (client as Client).#fleet;
+    return (client as Client).#brokers;
   }
 
   /** Connects to the first reachable broker, retrying according to the policy. */
@@ -177,11 +177,11 @@ export class Client implements FelixClient {
       await withRetries(
         this.#core,
         { operation: "connect", resource: undefined, guard },
-        () => this.#fleet.reach(),
+        () => this.#brokers.reach(),
       );
       if (settings.pools.eager) await guard.wait(this.#openAll());
     } catch (error) {
-      const { lastErrors } = this.#fleet;
+      const { lastErrors } = this.#brokers;
       await this.close({ drainMs: 0 });
       if (!(error instanceof TimeoutError)) throw error;
       throw new TimeoutError(error.timeoutMs, {
@@ -197,13 +197,13 @@ export class Client implements FelixClient {
     // connections.
     const stallMs = Math.max(settings.idleTimeoutMs - settings.keepAliveMs, 4 * SWEEP_MS);
     this.#core.clock.watchStalls(stallMs, (blockedMs) => {
-      for (const { links } of this.#fleet.brokers) {
+      for (const { links } of this.#brokers.brokers) {
         for (const link of links) link.afterStall(blockedMs);
       }
     });
     this.#stops.push(backgroundInterval(() => this.#sweep(), SWEEP_MS));
     if (settings.discovery) {
-      const again = (): void => void this.#discover(this.#fleet.entry);
+      const again = (): void => void this.#discover(this.#brokers.entry);
       this.#stops.push(backgroundInterval(again, DISCOVERY_MS));
     }
   }
@@ -241,7 +241,7 @@ export class Client implements FelixClient {
       routes: this.#routes,
       queries: this.#queries,
       core: this.#core,
-      fleet: this.#fleet,
+      brokers: this.#brokers,
       subscriptions: this.#subscriptions,
       jobs: this.#jobs,
       group: (group: string, options: StreamGroupOptions) =>
@@ -261,7 +261,7 @@ export class Client implements FelixClient {
     const parts = {
       core: this.#core,
       engine: this.#cache,
-      fleet: this.#fleet,
+      brokers: this.#brokers,
       routes: this.#routes,
       queries: this.#queries,
       watches: this.#watches,
@@ -317,7 +317,7 @@ export class Client implements FelixClient {
     this.#core.hooks.optionNames.check("queues", options, known.OWNERS);
     const { namespace: _, ...call } = options;
     const namespace = this.#namespace(options);
-    const find = () => findQueues(this.#fleet, this.#queries, namespace);
+    const find = () => findQueues(this.#brokers, this.#queries, namespace);
     const names = await this.#ask("queues", namespace, call, find);
     return countQueues(
       names,
@@ -331,7 +331,7 @@ export class Client implements FelixClient {
   ): Promise<KafkaGroupList> {
     this.#core.hooks.optionNames.check("kafkaGroups", options, known.KAFKA_GROUPS);
     const namespace = this.#namespace(options);
-    const find = () => findKafkaGroups(this.#fleet, this.#queries, namespace, options.topic);
+    const find = () => findKafkaGroups(this.#brokers, this.#queries, namespace, options.topic);
     return await this.#ask("kafkaGroups", namespace, options, find);
   }
 
@@ -356,17 +356,17 @@ export class Client implements FelixClient {
   }
 
   endpoints(): readonly string[] {
-    return this.#fleet.endpoints().map((address) => address.text);
+    return this.#brokers.endpoints().map((address) => address.text);
   }
 
   async refreshTopology(options: CallOptions = {}): Promise<readonly BrokerInfo[]> {
     this.#core.hooks.optionNames.check("refreshTopology", options, known.CALL);
     return await this.#ask("topology", undefined, options, async () => {
-      const entry = await this.#fleet.reach();
+      const entry = await this.#brokers.reach();
       if (!this.#queries.canAsk("topology")) throw this.#unsupported("topology");
-      const brokers = await this.#queries.topology(entry);
-      this.#fleet.discover(brokers);
-      return brokers;
+      const topology = await this.#queries.topology(entry);
+      this.#brokers.discover(topology);
+      return topology;
     });
   }
 
@@ -387,12 +387,12 @@ export class Client implements FelixClient {
   }
 
   supports(feature: FeatureName): boolean {
-    const with_ = this.#fleet.entry.negotiated;
+    const with_ = this.#brokers.entry.negotiated;
     return with_ !== null && serves(with_, feature);
   }
 
   connections(): readonly ConnectionInfo[] {
-    return this.#fleet.connections();
+    return this.#brokers.connections();
   }
 
   async flush(options: CallOptions = {}): Promise<void> {
@@ -447,7 +447,7 @@ export class Client implements FelixClient {
     this.#watches.close();
     this.#controlPlane?.close();
     this.#core.tokenRequests.close();
-    await this.#fleet.close();
+    await this.#brokers.close();
   }
 
   #handle<Handle extends object>(handle: Handle, route: Route, { create }: HandleOptions): Handle {
@@ -483,7 +483,7 @@ export class Client implements FelixClient {
   }
 
   async #openAll(): Promise<void> {
-    const { entry } = this.#fleet;
+    const { entry } = this.#brokers;
     const { pools } = this.#core.settings;
     if (pools.shared) return;
     await Promise.all([entry.pool("event").acquire(), entry.pool("cache").acquire()]);
@@ -496,7 +496,7 @@ export class Client implements FelixClient {
     if (!asks || this.#discovering) return;
     this.#discovering = true;
     try {
-      this.#fleet.discover(await this.#queries.topology(entry));
+      this.#brokers.discover(await this.#queries.topology(entry));
     } catch (error) {
       hooks.log("debug", "discovery failed", {
         broker: entry.address.text,
@@ -513,7 +513,7 @@ export class Client implements FelixClient {
     this.#publisher.sweep(now);
     this.#cache.sweep(now);
     this.#groups.sweep(now);
-    for (const broker of this.#fleet.brokers) {
+    for (const broker of this.#brokers.brokers) {
       for (const link of broker.links) link.sweep(now);
     }
   }

@@ -142,7 +142,7 @@ export class LogStore {
       encodeBuffer: new EncodeBuffer(),
       openSegments: new OpenSegments(files, () => files.limit >> 1),
       counters: new StorageCounters(),
-      pace: new InlineSyncPolicy(),
+      syncPolicy: new InlineSyncPolicy(),
       plans: new Map(),
       ...(warn === undefined ? {} : { warn }),
     };

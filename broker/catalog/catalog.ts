@@ -73,6 +73,8 @@ export interface CatalogOptions {
   /** Whether this broker serves a shard; absent: it serves them all. */
   readonly serves?: (shard: CatalogShard) => boolean;
   /** Whether replication, not the catalog, opens and closes a shard's logs. Default: false. */
+  readonly isReplicated?: (shard: CatalogShard) => boolean;
+  /** @deprecated Use `isReplicated`. */
   readonly isCopied?: (shard: CatalogShard) => boolean;
 }
 
@@ -102,8 +104,8 @@ export class ListedCatalog implements Catalog {
     this.caches = new CacheRegistry({ budgetBytes: options.cacheMemoryBytes });
     this.#retention = options.retention ?? {};
     this.#serves = options.serves ?? (() => true);
-    const { store = null, isCopied = () => false } = options;
-    const durable = store && durableParts(store, isCopied, options);
+    const { store = null, isReplicated = options.isCopied ?? (() => false) } = options;
+    const durable = store && durableParts(store, isReplicated, options);
     this.#store = store;
     this.#durableCaches = durable?.caches ?? null;
     this.groups = durable?.groups ?? null;
@@ -114,7 +116,7 @@ export class ListedCatalog implements Catalog {
       store,
       policyByStream: this.#policyByStream,
       serves: this.#serves,
-      isReplicated: isCopied,
+      isReplicated,
     });
     this.backups = store && new ShardBackups(this.shards, store);
   }
@@ -395,7 +397,7 @@ function durableParts(
       },
       mayConvert: options.mayConvertJournals ?? (() => true),
       mayRecord: options.mayRecordJobs ?? (() => true),
-      isCopied: (shard) => isReplicated({ kind: "stream", ...shard }),
+      isReplicated: (shard) => isReplicated({ kind: "stream", ...shard }),
     }),
   };
 }

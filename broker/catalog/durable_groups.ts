@@ -28,7 +28,7 @@ export interface DurableGroupsOptions {
   readonly logs: CacheEnvironment;
   readonly groups: GroupEnvironment;
   /** Whether replication, rather than this class, closes a shard's logs. */
-  readonly isCopied: (shard: ShardKey) => boolean;
+  readonly isReplicated: (shard: ShardKey) => boolean;
   /** Whether group journals may merge cursors and dead letters into one log (unified format). */
   readonly mayConvert: () => boolean;
   /** Whether journals may be upgraded to the format with a record per job. */
@@ -66,7 +66,7 @@ export class DurableGroups {
 
   constructor(options: DurableGroupsOptions) {
     this.#options = options;
-    const { store, isCopied: isReplicated, groups: { after, warn } } = options;
+    const { store, isReplicated, groups: { after, warn } } = options;
     const groupsOf = (key: ShardKey): ShardGroups | undefined => {
       const log = store.find("streams", key);
       return this.open().find(([shard, groups]) => shard.active && groups.log === log)?.[1];
@@ -260,7 +260,7 @@ export class DurableGroups {
   }
 
   async #closeLogs(key: ShardKey): Promise<void> {
-    if (this.#options.isCopied(key)) return;
+    if (this.#options.isReplicated(key)) return;
     await this.#options.store.closeLog("groups", key);
     await this.#options.store.closeLog("dead-letters", key);
   }

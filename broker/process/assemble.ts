@@ -59,7 +59,7 @@ export function makeParts(
   const catalog = new ListedCatalog({
     store,
     ...(view === null ? {} : { serves: (shard) => view.serves(shard) }),
-    isCopied: isReplicated,
+    isReplicated,
     retention: retentionOf(settings),
     streams: {
       ringRecords: settings.streamRingRecords,

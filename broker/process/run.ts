@@ -12,7 +12,7 @@ import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
 import type { Parts, Serving } from "./assemble.ts";
 import { applyCatalog, reloadCatalog } from "./catalog_reload.ts";
 import { generatedCertificates, readTlsFiles } from "./certificates.ts";
-import { ClusterLink } from "./cluster/cluster_node.ts";
+import { ClusterNode } from "./cluster/cluster_node.ts";
 import { describeRunning, forgetRunning, touchRunning } from "./dev_file.ts";
 import { realHost } from "./host.ts";
 import type { BrokerHost, ProbeListener, StopRequests } from "./host.ts";
@@ -71,7 +71,7 @@ export async function runBroker(
 /** The process-wide components, as opposed to the per-worker `Parts`. */
 interface Links {
   /** The connection to the cluster; `null` for a standalone broker. */
-  readonly cluster: ClusterLink | null;
+  readonly cluster: ClusterNode | null;
   /** The additional workers; `null` if the broker has only its main thread. */
   readonly workers: Workers | null;
   readonly certificates: CertificateWatch;
@@ -83,10 +83,10 @@ async function clusterLink(
   host: BrokerHost,
   log: Logger,
   clock: ClusterClock,
-): Promise<ClusterLink> {
+): Promise<ClusterNode> {
   const { durableStorageDir: directory } = settings;
   const storeId = directory === null ? null : await storeIdOf(host.disk, resolve(directory));
-  return new ClusterLink(settings, storeId, host, log.child("cluster"), clock);
+  return new ClusterNode(settings, storeId, host, log.child("cluster"), clock);
 }
 
 async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<number> {

@@ -153,7 +153,7 @@ export class ReplicationDriver {
 
   /** A replica's status for operators; `null`: there is no replica. */
   inspect(shard: ReplicatedShard): ReplicaStatus | null {
-    return this.replicaOf(shard)?.standing ?? null;
+    return this.replicaOf(shard)?.status ?? null;
   }
 
   /** A log of a replica, by default the main one; `null` while it is not open. */
@@ -193,22 +193,34 @@ export class ReplicationDriver {
   }
 
   /** Unhealthy replicas, by reason. */
-  ailments(): Record<NonNullable<Replica["ailment"]>, number> {
+  unhealthyReasons(): Record<NonNullable<Replica["unhealthyReason"]>, number> {
     const unhealthy = { damaged: 0, storage_error: 0, unverified: 0 };
-    for (const { ailment } of this.#replicas.values()) if (ailment !== null) unhealthy[ailment]++;
+    for (const { unhealthyReason } of this.#replicas.values()) {
+      if (unhealthyReason !== null) unhealthy[unhealthyReason]++;
+    }
     return unhealthy;
   }
 
-  /** The largest lag and the number of halted followers, over all shards led by this broker. */
+  /** @deprecated Use `unhealthyReasons`. */
+  ailments(): ReturnType<ReplicationDriver["unhealthyReasons"]> {
+    return this.unhealthyReasons();
+  }
+
+  /** @deprecated Use `status`. */
   standing(): FollowerStatus {
+    return this.status();
+  }
+
+  /** The largest lag and the number of halted followers, over all shards led by this broker. */
+  status(): FollowerStatus {
     let lagRecords = 0;
     let halted = 0;
     for (const { shippers } of this.#leaderships()) {
       const stopped = new Set<string>();
-      for (const { kept, followers } of shippers) {
+      for (const { durableEnd, followers } of shippers) {
         for (const { node, cursor } of followers) {
-          if (cursor.halted === null) lagRecords = Math.max(lagRecords, kept - cursor.confirmed);
-          else stopped.add(node);
+          if (cursor.halted !== null) stopped.add(node);
+          else lagRecords = Math.max(lagRecords, durableEnd - cursor.confirmed);
         }
       }
       halted += stopped.size;

@@ -144,13 +144,13 @@ Deno.test("faults: replication resumes after a follower restarts, even empty [SH
     await logOf(again).append(RecordRun.of(recordOf("w")));
     await write(a, "w");
     await pass();
-    assertEquals([await held(again), a.driver.standing().lagRecords], [expected += "w", 0]);
+    assertEquals([await held(again), a.driver.status().lagRecords], [expected += "w", 0]);
   }
 });
 
 Deno.test("faults: a halted replica is reported as halted, then rebuilt [SH4 SH8]", async () => {
   const { pass, a, c } = await three();
-  const shown = () => [a.driver.standing(), a.report?.halted];
+  const shown = () => [a.driver.status(), a.report?.halted];
   await pass("c");
   await write(a, "y");
   await expire(a);
@@ -172,7 +172,7 @@ Deno.test("faults: a learner queued for a rebuild is not reported as failed", as
   await brokers.assign({ generation: 2, joining: "c", joining_is_learner: true });
   const endOther = a.throttle.begin()!;
   await pass();
-  assertEquals([a.driver.standing().halted, a.report?.halted], [1, []]);
+  assertEquals([a.driver.status().halted, a.report?.halted], [1, []]);
   endOther();
   await pass();
   assertEquals(await held(c), await held(a));

@@ -68,13 +68,14 @@ for (const [what, lose] of Object.entries(LOSSES)) {
     // incomplete.
     const again = await restart("b", brokers.of("b").disk);
     await brokers.assign({});
-    assertEquals([again.logged, again.driver.ailments().unverified], [["replica_unverified"], 1]);
+    assertEquals(again.logged, ["replica_unverified"]);
+    assertEquals(again.driver.unhealthyReasons().unverified, 1);
     await brokers.assign({ generation: 2, leader: "c", replicas: ["a", "b"] });
     await pass("a");
     assertEquals(brokers.of("c").leader, null);
     await pass();
     assertEquals([await held(again), await held(again, "group_cursors")], ["xy", "ack"]);
-    assertEquals(again.driver.ailments().unverified, 0);
+    assertEquals(again.driver.unhealthyReasons().unverified, 0);
     brokers.cutOff = ["c"];
     await brokers.assign({ generation: 3 });
     assertEquals(a.leader?.isServing, true, "it votes again");
@@ -115,7 +116,7 @@ Deno.test("health: an idle leader resends its log to a follower that lost it", a
   const again = await restart("b", LOSSES["a deleted directory"]!(b.disk, b.disk));
   await brokers.assign({});
   await pass();
-  assertEquals([await held(again), again.driver.ailments().unverified], ["x", 0]);
+  assertEquals([await held(again), again.driver.unhealthyReasons().unverified], ["x", 0]);
 });
 
 for (const name of ["stream", "group_cursors"] as const) {
@@ -136,7 +137,8 @@ for (const name of ["stream", "group_cursors"] as const) {
       await again.store.scrub({ budgetBytes: 1e6, intervalMs: 1 }, 0);
       await pass();
       assertEquals(a.report?.halted, [{ node: "b", reason: "diverged" }]);
-      assertEquals([again.driver.ailments().damaged, again.store.replicas.setAsideLogs], [1, 0]);
+      assertEquals(again.driver.unhealthyReasons().damaged, 1);
+      assertEquals(again.store.replicas.setAsideLogs, 0);
       await brokers.assign(B_LEARNS);
       await pass();
       assertEquals(await held(again, name), await held(a, name));

@@ -145,11 +145,16 @@ export class Replica {
   }
 
   /** Why the replica does not vote; `null` if it is healthy or not a member. */
-  get ailment(): "damaged" | "storage_error" | "unverified" | null {
+  get unhealthyReason(): "damaged" | "storage_error" | "unverified" | null {
     if (!this.isMember) return null;
     if (this.#damage !== null) return "damaged";
     if (this.#state.kind === "failed" || this.#faultTicks > 0) return "storage_error";
     return this.#logs?.isUnverified ? "unverified" : null;
+  }
+
+  /** @deprecated Use `unhealthyReason`. */
+  get ailment(): Replica["unhealthyReason"] {
+    return this.unhealthyReason;
   }
 
   /** The leadership phase; `null` if this broker is not assigned to lead the shard. */
@@ -160,7 +165,12 @@ export class Replica {
     return this.leader?.isServing ? "active" : "fencing";
   }
 
+  /** @deprecated Use `status`. */
   get standing(): ReplicaStatus {
+    return this.status;
+  }
+
+  get status(): ReplicaStatus {
     const { phase, leader } = this;
     const log = this.logOf();
     return {

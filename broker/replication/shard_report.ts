@@ -65,8 +65,8 @@ export function reportOf(
   const caughtUp = reached.filter(({ node, isVoter }) =>
     shippers.every((shipper) => {
       if (isDraining || !isQuorum && !isVoter) return shipper.isInSync(node);
-      const { mark, inherited, recentTail } = shipper;
-      return shipper.holds(node, isQuorum ? Math.max(mark, inherited) : recentTail);
+      const { highWatermark, inherited, recentTail } = shipper;
+      return shipper.holds(node, isQuorum ? Math.max(highWatermark, inherited) : recentTail);
     })
   ).map(({ node }) => node);
   const offsets = reached.map(({ node, cursor }) => [node, cursor.confirmed] as const);

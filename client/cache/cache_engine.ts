@@ -36,7 +36,7 @@ export class CacheEngine implements CacheStreamHost {
   /** The `getOrSet` calls in flight. */
   readonly loads: SharedLoads = new SharedLoads();
   readonly #core: ClientCore;
-  readonly #fleet: BrokerSet;
+  readonly #brokers: BrokerSet;
   readonly #routes: Routes;
   readonly #streams = new Map<Broker, BrokerStreams>();
   readonly #waiting: Deque<CacheCall> = new Deque();
@@ -48,9 +48,9 @@ export class CacheEngine implements CacheStreamHost {
   #idle: (() => void)[] = [];
 
   /** Creates an engine; streams open on demand. */
-  constructor(core: ClientCore, fleet: BrokerSet, routes: Routes) {
+  constructor(core: ClientCore, brokers: BrokerSet, routes: Routes) {
     this.#core = core;
-    this.#fleet = fleet;
+    this.#brokers = brokers;
     this.#routes = routes;
     this.stallMs = Math.max(STALL_MS, core.settings.requestTimeoutMs);
   }
@@ -157,7 +157,7 @@ export class CacheEngine implements CacheStreamHost {
       broker = this.#routes.reachedOwnerOf(route, call.work.shard);
       call.work.viaOwner = broker !== null;
     }
-    const { entry } = this.#fleet;
+    const { entry } = this.#brokers;
     if (broker === null && entry.connected && !entry.suspect) broker = entry;
     const stream = broker === null ? undefined : this.#pick(broker);
     if (stream !== undefined) return this.#send(call, stream);
@@ -190,7 +190,7 @@ export class CacheEngine implements CacheStreamHost {
 
   async #openFor(call: CacheCall, known: Broker | null): Promise<void> {
     try {
-      const broker = known ?? await this.#fleet.reach();
+      const broker = known ?? await this.#brokers.reach();
       let streams = this.#streams.get(broker);
       if (streams === undefined) this.#streams.set(broker, streams = { open: [], opening: null });
       if (!streams.open.some((stream) => stream.usable)) {

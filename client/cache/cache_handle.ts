@@ -154,7 +154,7 @@ export interface CacheHandle {
 
 export interface CacheParts {
   readonly core: ClientCore;
-  readonly fleet: BrokerSet;
+  readonly brokers: BrokerSet;
   readonly routes: Routes;
   readonly engine: CacheEngine;
   readonly queries: Queries;
@@ -179,7 +179,7 @@ export class FelixCache implements CacheHandle {
     this.namespace = scope.namespace;
     this.name = scope.cache;
     this.#core = core;
-    this.#context = { core, fleet: parts.fleet, routes: parts.routes };
+    this.#context = { core, brokers: parts.brokers, routes: parts.routes };
     this.#engine = engine;
     this.#queries = queries;
     this.#scope = scope;

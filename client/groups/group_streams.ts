@@ -43,10 +43,10 @@ export class GroupStreams {
 
   /** The broker to try first for a shard; `null` if none is known yet. */
   brokerOf({ route }: GroupScope, shard: number): Broker | null {
-    const { fleet, routes } = this.#context;
+    const { brokers, routes } = this.#context;
     const owner = routes.ownerOf(route, shard);
     if (owner !== null) return owner;
-    return fleet.entry.connected && !fleet.entry.suspect ? fleet.entry : null;
+    return brokers.entry.connected && !brokers.entry.suspect ? brokers.entry : null;
   }
 
   /** Allocates the id and send time of a request. */

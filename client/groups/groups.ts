@@ -62,7 +62,7 @@ export class Groups {
    * most of `drainMs` are abandoned, which leaves time to return their records.
    */
   async drained(drainMs: number): Promise<void> {
-    const stop = backgroundTimeout(() => this.#hurry(), drainMs * TIMEOUT_SHARE);
+    const stop = backgroundTimeout(() => this.#cancelWaits(), drainMs * TIMEOUT_SHARE);
     try {
       await Promise.all([...this.#workers].map((worker) => worker.stop()));
       await this.settles.drained();
@@ -74,10 +74,10 @@ export class Groups {
   /** Rejects further acks and nacks, and stops waiting for handlers. */
   close(): void {
     this.settles.close();
-    this.#hurry();
+    this.#cancelWaits();
   }
 
-  #hurry(): void {
-    for (const worker of this.#workers) worker.hurry();
+  #cancelWaits(): void {
+    for (const worker of this.#workers) worker.cancelWaits();
   }
 }

@@ -13,7 +13,7 @@ import type { KafkaGroup, KafkaGroupList } from "./group_types.ts";
 
 /** Lists the groups, or those with offsets in `topic`. @throws {UnsupportedError} */
 export async function findKafkaGroups(
-  fleet: BrokerSet,
+  brokers: BrokerSet,
   queries: Queries,
   namespace: string,
   topic: string | undefined,
@@ -21,7 +21,7 @@ export async function findKafkaGroups(
   const entries = new Map<string, KafkaGroupEntry>();
   const failed = new Set<Broker>();
   let isComplete = true;
-  await visit(fleet, failed, async (broker) => {
+  await visit(brokers, failed, async (broker) => {
     for (let after = "";;) {
       const page = await queries.kafkaGroups(broker, namespace, topic, after);
       for (const entry of page.groups) entries.set(`${entry.topic}\0${entry.group}`, entry);
@@ -38,7 +38,7 @@ export async function findKafkaGroups(
   const ends = new Map<string, bigint>();
   while (topics.length > 0) {
     const batch = topics.splice(0, MAX_KAFKA_END_TOPICS);
-    await visit(fleet, failed, async (broker) => {
+    await visit(brokers, failed, async (broker) => {
       const answer = await queries.kafkaEnds(broker, namespace, batch);
       for (const { topic, offsets } of answer.topics) {
         for (const { partition, offset } of offsets) ends.set(`${topic}/${partition}`, offset);
@@ -56,19 +56,19 @@ export async function findKafkaGroups(
 
 /** Queries the entry broker and every broker named in a response, skipping those in `failed`. */
 async function visit(
-  fleet: BrokerSet,
+  brokers: BrokerSet,
   failed: Set<Broker>,
   ask: (broker: Broker) => Promise<readonly string[]>,
 ): Promise<void> {
-  const entry = await fleet.reach();
-  const brokers = new Set([entry]);
+  const entry = await brokers.reach();
+  const toVisit = new Set([entry]);
   // The loop also visits the brokers that it adds.
-  for (const broker of brokers) {
+  for (const broker of toVisit) {
     if (failed.has(broker)) continue;
     try {
       for (const leader of await ask(broker)) {
         const address = parseAdvertisedAddress(leader);
-        if (address !== null) brokers.add(fleet.broker(address));
+        if (address !== null) toVisit.add(brokers.broker(address));
       }
     } catch (error) {
       if (broker === entry || !(error instanceof FelixError)) throw error;

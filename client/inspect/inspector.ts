@@ -34,12 +34,12 @@ type Guarded = <Result>(
 const operation = "inspect";
 
 export function inspectorOf(
-  { core, fleet }: { readonly core: ClientCore; readonly fleet: BrokerSet },
+  { core, brokers }: { readonly core: ClientCore; readonly brokers: BrokerSet },
   queries: Queries,
   guarded: Guarded,
 ): Inspector {
   const target = ({ broker }: InspectOptions) =>
-    broker === undefined ? fleet.reach() : fleet.broker(parseAddress(broker));
+    broker === undefined ? brokers.reach() : brokers.broker(parseAddress(broker));
   const numbered = () => ({ request_id: BigInt(core.nextRequestId()) });
   return {
     broker: (options = {}) =>

@@ -26,7 +26,7 @@ export async function publishDelayed(
   if (expectedOffset !== undefined) {
     refuse("delayMs cannot be combined with expectedOffset", operation);
   }
-  const { core, routes, fleet } = jobs.groups.context;
+  const { core, routes, brokers } = jobs.groups.context;
   const routed = payloads.map((payload, at) => (
     { job: contentOf(payload, blocks?.each[at], { delayMs }, jobs.newId, operation), to }
   ));
@@ -36,7 +36,7 @@ export async function publishDelayed(
     offset: null,
     count: payloads.length,
     shard,
-    broker: (routes.ownerOf(route, shard) ?? fleet.entry).address.text,
+    broker: (routes.ownerOf(route, shard) ?? brokers.entry).address.text,
     forwarded: false,
     attempts: 1,
     mayBeDuplicated: false,

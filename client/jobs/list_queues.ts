@@ -15,20 +15,20 @@ const COUNT_BATCH = 8;
 
 /** The names of the queues, by stream and then by group. @throws {UnsupportedError} */
 export async function findQueues(
-  fleet: BrokerSet,
+  brokers: BrokerSet,
   queries: Queries,
   namespace: string,
 ): Promise<QueueEntry[]> {
   const found = new Map<string, QueueEntry>();
-  const brokers = new Set([await fleet.reach()]);
+  const toVisit = new Set([await brokers.reach()]);
   // The loop also visits the brokers that it adds.
-  for (const broker of brokers) {
+  for (const broker of toVisit) {
     for (let after: string | undefined = ""; after !== undefined;) {
       const page = await queries.queues(broker, namespace, after);
       for (const queue of page.queues) found.set(`${queue.stream}\0${queue.group}`, queue);
       for (const leader of page.leaders) {
         const address = parseAdvertisedAddress(leader);
-        if (address !== null) brokers.add(fleet.broker(address));
+        if (address !== null) toVisit.add(brokers.broker(address));
       }
       after = page.next;
     }

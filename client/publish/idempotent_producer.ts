@@ -39,7 +39,7 @@ const AROUND_BYTES = 12 + 16;
 /** The client components that producers use. */
 export interface ProducerParts {
   readonly core: ClientCore;
-  readonly fleet: BrokerSet;
+  readonly brokers: BrokerSet;
   readonly routes: Routes;
   readonly queries: Queries;
   /** The in-flight byte budget, which producers share with all other publishes. */
@@ -106,9 +106,9 @@ export class Producers {
   }
 
   async #newId(resource: string): Promise<bigint> {
-    const { core, fleet, queries } = this.#parts;
+    const { core, brokers, queries } = this.#parts;
     const context = { operation: "producer", resource };
-    const link = await (await fleet.reach()).anyLink();
+    const link = await (await brokers.reach()).anyLink();
     if (!queries.canAsk("idempotentProducer")) {
       throw new UnsupportedError({
         message: "the broker does not serve idempotent producers",
@@ -134,7 +134,7 @@ interface ProducerHost extends ProducerParts {
 
 class Producer implements IdempotentProducer, ShardHost {
   readonly core: ClientCore;
-  readonly fleet: BrokerSet;
+  readonly brokers: BrokerSet;
   readonly routes: Routes;
   readonly budget: ByteBudget;
   readonly window: number;
@@ -151,7 +151,7 @@ class Producer implements IdempotentProducer, ShardHost {
 
   constructor(scope: PublishScope, id: bigint, options: ProducerOptions, host: ProducerHost) {
     this.core = host.core;
-    this.fleet = host.fleet;
+    this.brokers = host.brokers;
     this.routes = host.routes;
     this.budget = host.budget;
     this.window = host.window;

@@ -32,7 +32,7 @@ const MAX_HOPS = 3;
 /** State shared by a producer's shards. */
 export interface ShardHost {
   readonly core: ClientCore;
-  readonly fleet: BrokerSet;
+  readonly brokers: BrokerSet;
   readonly routes: Routes;
   readonly budget: ByteBudget;
   readonly window: number;
@@ -225,7 +225,7 @@ export class ProducerShard implements RetryState {
     const generation = route.owner(this.#shard)?.generation ?? 0n;
     const advertised = { nodeId: leader.node_id, addr: leader.addr, generation };
     const known = this.#host.routes.learn(route, this.#shard, advertised);
-    const next = known ? this.#host.fleet.broker(route.owner(this.#shard)!.address) : null;
+    const next = known ? this.#host.brokers.broker(route.owner(this.#shard)!.address) : null;
     if (next?.isOutOfReach) {
       this.#viaOwner = false;
       return this.#failed(next.outOfReachError());
@@ -340,12 +340,12 @@ export class ProducerShard implements RetryState {
   }
 
   async #open(): Promise<void> {
-    const { routes, fleet, window, stallMs } = this.#host;
+    const { routes, brokers, window, stallMs } = this.#host;
     this.#opening = true;
     try {
       const owner = routes.ownerOf(this.#scope.route, this.#shard);
       this.#viaOwner = owner !== null;
-      const broker = owner ?? await fleet.reach();
+      const broker = owner ?? await brokers.reach();
       const link = await broker.pool("publish").acquire();
       const channel = await link.openChannel();
       if (this.#ended) return void channel.finish();

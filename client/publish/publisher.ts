@@ -33,7 +33,7 @@ const MAX_HOLD_MS = 1000;
 export class Publisher implements LaneHost, WriterHost {
   readonly stallMs: number;
   readonly #core: ClientCore;
-  readonly #fleet: BrokerSet;
+  readonly #brokers: BrokerSet;
   readonly #routes: Routes;
   /** The in-flight byte budget that all publishes of the client share. */
   readonly budget: ByteBudget;
@@ -54,9 +54,9 @@ export class Publisher implements LaneHost, WriterHost {
   #idle: { done: () => void; unackedOnly: boolean }[] = [];
 
   /** Creates a publisher; streams open on demand. */
-  constructor(core: ClientCore, fleet: BrokerSet, routes: Routes) {
+  constructor(core: ClientCore, brokers: BrokerSet, routes: Routes) {
     this.#core = core;
-    this.#fleet = fleet;
+    this.#brokers = brokers;
     this.#routes = routes;
     this.budget = new ByteBudget(core.settings.publishInflightBytes);
     this.#seed = Math.floor(core.random() * 0x7fff_ffff);
@@ -201,12 +201,12 @@ export class Publisher implements LaneHost, WriterHost {
     if (lane.shard === null) return undefined;
     const address = lane.scope.route.owner(lane.shard)?.address;
     if (address === undefined) return undefined;
-    return !lane.viaOwner && this.#fleet.broker(address).isUnreached ? undefined : address.text;
+    return !lane.viaOwner && this.#brokers.broker(address).isUnreached ? undefined : address.text;
   }
 
   async bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }> {
     const owner = this.#routes.reachedOwnerOf(lane.scope.route, lane.shard);
-    const broker = owner ?? await this.#fleet.reach();
+    const broker = owner ?? await this.#brokers.reach();
     let writers = this.#writers.get(broker);
     if (writers === undefined) {
       const { pools, publishQueueDepth } = this.#core.settings;

@@ -19,7 +19,7 @@ const MAX_HOPS = 3;
 
 export interface LeaderContext {
   readonly core: ClientCore;
-  readonly fleet: BrokerSet;
+  readonly brokers: BrokerSet;
   readonly routes: Routes;
 }
 
@@ -72,14 +72,14 @@ class Search<T> {
   }
 
   async run(attempt: Attempt): Promise<T> {
-    const { fleet, routes } = this.#context;
+    const { brokers, routes } = this.#context;
     const { route, shard, hint } = this.#request;
     let broker: Broker;
-    const owner = hint ? fleet.broker(hint) : routes.ownerOf(route, shard);
+    const owner = hint ? brokers.broker(hint) : routes.ownerOf(route, shard);
     if (owner !== null) {
       broker = owner;
       attempt.forgetOwner = () => route.forget(shard, owner.address.text);
-    } else broker = await fleet.reach();
+    } else broker = await brokers.reach();
     for (;;) {
       this.#visited.add(broker);
       const next = await this.#ask(broker);
@@ -97,12 +97,12 @@ class Search<T> {
       if (this.#hops === 0 || this.#returned || !isNotReady(error)) throw error;
       this.#returned = true;
       this.#request.route.forget(this.#request.shard, broker.address.text);
-      return { to: await this.#context.fleet.reach() };
+      return { to: await this.#context.brokers.reach() };
     }
   }
 
   #follow(from: Broker, message: NotLeaderMessage): Broker {
-    const { core, fleet, routes } = this.#context;
+    const { core, brokers, routes } = this.#context;
     const { route, shard, operation, resource } = this.#request;
     const advertised = {
       nodeId: message.node_id,
@@ -115,8 +115,8 @@ class Search<T> {
     const known = route.owner(shard);
     const address = known !== undefined && known.generation > message.generation
       ? known.address
-      : parseAdvertisedAddress(message.addr) ?? fleet.addressOfNode(message.node_id);
-    const next = address === null ? null : fleet.broker(address);
+      : parseAdvertisedAddress(message.addr) ?? brokers.addressOfNode(message.node_id);
+    const next = address === null ? null : brokers.broker(address);
     if (next?.isOutOfReach) throw next.outOfReachError();
     if (next === null || this.#visited.has(next) || this.#hops >= MAX_HOPS) {
       route.forget(shard);

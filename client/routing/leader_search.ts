@@ -21,27 +21,27 @@ export class LeaderSearch {
   #startedMs = -Infinity;
 
   constructor(
-    readonly context: { core: ClientCore; fleet: BrokerSet; queries: Queries },
+    readonly context: { core: ClientCore; brokers: BrokerSet; queries: Queries },
     readonly route: Route,
     readonly onOwner: (owner: ShardOwner) => void,
   ) {}
 
   /** Asks brokers for the shard leaders in the background, unless a search has just started. */
   start(): void {
-    const { core, fleet } = this.context;
+    const { core, brokers } = this.context;
     if (core.closed || monotonicMs() - this.#startedMs < INTERVAL_MS) return;
     this.#startedMs = monotonicMs();
-    const others = fleet.others().filter((broker) => !this.#pending.has(broker));
+    const others = brokers.others().filter((broker) => !this.#pending.has(broker));
     if (others.length === 0) return;
     const healthy = others.filter(({ suspect }) => !suspect);
-    const { entry } = fleet;
+    const { entry } = brokers;
     const entryView = entry.connected ? this.#ask(entry) : [];
     for (const broker of (healthy.length > 0 ? healthy : others).slice(0, OTHER_BROKERS)) {
       void Promise.all([this.#ask(broker), entryView]).then(([view, known]) => {
         const isNewer = known.some(({ generation }, at) =>
           generation < (view[at]?.generation ?? 0)
         );
-        if (isNewer && fleet.entry === entry) fleet.useAsEntry(broker);
+        if (isNewer && brokers.entry === entry) brokers.useAsEntry(broker);
       });
     }
   }

@@ -40,16 +40,16 @@ type Numbered = Extract<
 
 export class Queries {
   readonly #core: ClientCore;
-  readonly #fleet: BrokerSet;
+  readonly #brokers: BrokerSet;
 
-  constructor(core: ClientCore, fleet: BrokerSet) {
+  constructor(core: ClientCore, brokers: BrokerSet) {
     this.#core = core;
-    this.#fleet = fleet;
+    this.#brokers = brokers;
   }
 
   /** Whether the entry (bootstrap) broker supports `feature`; false before the first connection. */
   canAsk(feature: FeatureName): boolean {
-    const with_ = this.#fleet.entry.negotiated;
+    const with_ = this.#brokers.entry.negotiated;
     return with_ !== null && serves(with_, feature);
   }
 
@@ -192,7 +192,7 @@ export class Queries {
     request: Message & { readonly request_id?: bigint },
     target?: Broker,
   ): Promise<Extract<Numbered, { type: Type }>> {
-    const broker = target ?? await this.#fleet.reach();
+    const broker = target ?? await this.#brokers.reach();
     const link = await broker.anyLink();
     if (broker.negotiated === null || !serves(broker.negotiated, feature)) {
       throw new UnsupportedError({

@@ -25,14 +25,14 @@ const PROBE_PAUSE_DIALS = 2;
 
 export class Routes {
   readonly #core: ClientCore;
-  readonly #fleet: BrokerSet;
+  readonly #brokers: BrokerSet;
   readonly #queries: Queries;
   readonly #routes = new Map<string, Route>();
   readonly #searches = new Map<Route, LeaderSearch>();
 
-  constructor(core: ClientCore, fleet: BrokerSet, queries: Queries) {
+  constructor(core: ClientCore, brokers: BrokerSet, queries: Queries) {
     this.#core = core;
-    this.#fleet = fleet;
+    this.#brokers = brokers;
     this.#queries = queries;
   }
 
@@ -55,7 +55,7 @@ export class Routes {
       return route.ensure().then(load, load);
     }
     // The broker's features are unknown before the first connection, so connect first.
-    if (this.#fleet.entry.negotiated === null) return this.#loadOnce(route);
+    if (this.#brokers.entry.negotiated === null) return this.#loadOnce(route);
     const wantsShardCount = needsShardCount && route.shardCount === null &&
       route.kind === "stream" &&
       this.#queries.canAsk("streamShards");
@@ -93,13 +93,13 @@ export class Routes {
   #knownOwner(route: Route, shard: number | null): Broker | null {
     const owner = shard === null ? undefined : route.owner(shard);
     if (owner === undefined) return null;
-    const broker = this.#fleet.broker(owner.address);
+    const broker = this.#brokers.broker(owner.address);
     return broker.suspect && broker.lostMs > owner.reportedMs ? null : broker;
   }
 
   /** Every broker that leads a shard; the entry broker stands in for unknown leaders. */
   async leaders(route: Route): Promise<ReadonlySet<Broker>> {
-    const entry = await this.#fleet.reach();
+    const entry = await this.#brokers.reach();
     if (!this.#hasKnownOwners) return new Set([entry]);
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);
     for (const owner of owners) {
@@ -113,17 +113,18 @@ export class Routes {
   learn(
     route: Route,
     shard: number,
-    told: { nodeId: string; addr: string | undefined | null; generation: bigint },
+    leader: { nodeId: string; addr: string | undefined | null; generation: bigint },
   ): boolean {
-    const advertised = parseAdvertisedAddress(told.addr) ?? this.#fleet.addressOfNode(told.nodeId);
+    const advertised = parseAdvertisedAddress(leader.addr) ??
+      this.#brokers.addressOfNode(leader.nodeId);
     if (advertised === null) return false;
-    const { address } = this.#fleet.broker(advertised);
+    const { address } = this.#brokers.broker(advertised);
     const reportedMs = monotonicMs();
     const known = route.owner(shard);
-    if (known && known.generation < told.generation && known.address.text !== address.text) {
-      this.#fleet.broker(known.address).replacedMs = reportedMs;
+    if (known && known.generation < leader.generation && known.address.text !== address.text) {
+      this.#brokers.broker(known.address).replacedMs = reportedMs;
     }
-    return route.learn(shard, { address, generation: told.generation, reportedMs });
+    return route.learn(shard, { address, generation: leader.generation, reportedMs });
   }
 
   /** Handles a failed request: asks other brokers for the leaders if they may have changed. */
@@ -140,7 +141,7 @@ export class Routes {
    * leaders that were never reached.
    */
   sweep(): void {
-    for (const broker of this.#fleet.brokers) {
+    for (const broker of this.#brokers.brokers) {
       if (broker.isUnreached && this.#leadsAny(broker)) {
         broker.probe(PROBE_PAUSE_DIALS * this.#core.settings.dialTimeoutMs);
       }
@@ -160,7 +161,7 @@ export class Routes {
     if (!this.#hasKnownOwners) return;
     let search = this.#searches.get(route);
     if (search === undefined) {
-      const context = { core: this.#core, fleet: this.#fleet, queries: this.#queries };
+      const context = { core: this.#core, brokers: this.#brokers, queries: this.#queries };
       search = new LeaderSearch(context, route, (owner) => this.learn(route, owner.shard, owner));
       this.#searches.set(route, search);
     }
@@ -184,7 +185,7 @@ export class Routes {
   async #load(route: Route): Promise<void> {
     const guard = new CallGuard("routing", {}, LOOK_UP_MS);
     try {
-      await guard.wait(this.#fleet.reach());
+      await guard.wait(this.#brokers.reach());
       await Promise.all([
         this.#quietly(route, () => guard.wait(this.#loadOwners(route))),
         this.#quietly(route, () => guard.wait(this.#loadShardCount(route))),

@@ -146,7 +146,7 @@ export interface StreamParts {
   readonly routes: Routes;
   readonly queries: Queries;
   readonly core: ClientCore;
-  readonly fleet: BrokerSet;
+  readonly brokers: BrokerSet;
   readonly subscriptions: Subscriptions;
   readonly jobs: Jobs;
   group(name: string, options: StreamGroupOptions): GroupHandle;

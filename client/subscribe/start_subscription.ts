@@ -47,7 +47,7 @@ export async function startSubscription(
     });
   // Connect first, because the request's form depends on the entry broker's features. Ignore a
   // failure here: `open` reports it.
-  await guard.wait(context.fleet.reach().then(() => undefined, () => undefined));
+  await guard.wait(context.brokers.reach().then(() => undefined, () => undefined));
   try {
     return await open(request.start);
   } catch (error) {

@@ -15,7 +15,7 @@ export function subscribeMessage(
   start: StartPosition,
   { queueCapacity, end }: ShardOptions,
 ): Readonly<SubscribeMessage> {
-  const with_ = context.fleet.entry.negotiated;
+  const with_ = context.brokers.entry.negotiated;
   // A broker without offsets accepts only a request without `start`, which means "latest".
   const plain = start === "latest" && (with_ === null || !serves(with_, "eventOffsets"));
   const asksQueue = queueCapacity !== undefined && with_ !== null &&

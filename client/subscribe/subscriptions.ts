@@ -75,13 +75,13 @@ export class Subscriptions {
 
   /** A stream's shards; only shard 0 if the broker does not report the count. */
   async #allShards(route: Route, guard: CallGuard): Promise<number[]> {
-    const { core, fleet } = this.#context;
+    const { core, brokers } = this.#context;
     const { namespace, name, resource } = route;
     const shardCount = await withRetries(
       core,
       { operation: "subscribe", resource, guard },
       async () => {
-        await fleet.reach();
+        await brokers.reach();
         if (!this.#queries.canAsk("streamShards")) return 1;
         const known = await this.#queries.streamRouting(namespace, name, "subscribe");
         route.mapping = known.mapping;

@@ -115,7 +115,7 @@ export class ShardPlacement {
     return {
       streams: [...state.streams.values()],
       caches: [...state.caches.values()],
-      copiesAwait: {
+      replicationAwaits: {
         ...(state.features.has(STREAMS) ? {} : { stream: STREAMS }),
         ...(state.features.has(CACHES) ? {} : { cache: CACHES }),
       },

@@ -125,7 +125,7 @@ export function furthest(
 ): string | undefined {
   const ranked = ids.map((id) => ({
     id,
-    live: fleet.standing(shard, id) === "live" ? 1 : 0,
+    live: fleet.availability(shard, id) === "live" ? 1 : 0,
     offset: lastOffset(shard.report, id),
     score: fleet.score(shard, id),
   }));

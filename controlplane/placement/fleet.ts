@@ -28,7 +28,7 @@ export interface Broker {
   readonly machine: string;
   /** Failure domain: its zone, or its machine if it has none. */
   readonly domain: string;
-  readonly standing: NodeAvailability;
+  readonly availability: NodeAvailability;
   readonly silentMs: number;
   /** Why the broker should not lead; `undefined` if it may. */
   readonly impairment: "clock" | "disk" | undefined;
@@ -52,7 +52,7 @@ function brokers(input: PlacementInput): Broker[] {
   return input.nodes.map(({ node_id, spec, status }): Broker => {
     const silentMs = silence(input, status.last_heartbeat_at_millis);
     const serves = status.lifecycle === "live" || status.lifecycle === "draining";
-    const inWindow = silentMs <= expiryTimeoutMs + regrantMarginMs;
+    const absence = silentMs <= expiryTimeoutMs + regrantMarginMs ? "leaving" : "gone";
     const machine = machineOf(node_id);
     return {
       id: node_id,
@@ -62,7 +62,7 @@ function brokers(input: PlacementInput): Broker[] {
       hasStorage: status.store_id !== undefined,
       storeId: status.store_id,
       domain: spec.zone === undefined ? `node ${machine}` : `zone ${spec.zone}`,
-      standing: serves ? status.lifecycle as "live" | "draining" : inWindow ? "leaving" : "gone",
+      availability: serves ? status.lifecycle as "live" | "draining" : absence,
       silentMs,
       impairment: input.impaired?.get(node_id),
       weight: spec.capacity.weight,
@@ -98,7 +98,7 @@ export class Fleet {
   constructor(input: PlacementInput, shards: readonly Shard[]) {
     const all = brokers(input);
     this.#byId = new Map(all.map((broker) => [broker.id, broker]));
-    this.#eligible = all.filter(({ standing, weight }) => standing === "live" && weight > 0);
+    this.#eligible = all.filter((broker) => broker.availability === "live" && broker.weight > 0);
     this.hasWorkers = new Set(this.#eligible.map(({ machine }) => machine)).size <
       this.#eligible.length;
     this.#bridges = new Set(
@@ -128,11 +128,11 @@ export class Fleet {
   }
 
   /** Whether broker `id` can serve the shard; `draining` if its region is not allowed for it. */
-  standing(shard: Shard, id: string): NodeAvailability {
+  availability(shard: Shard, id: string): NodeAvailability {
     const broker = this.#byId.get(id);
     if (broker === undefined) return "gone";
     const mayStay = this.allows(shard.owner.region, broker.region);
-    return broker.standing === "live" && !mayStay ? "draining" : broker.standing;
+    return broker.availability === "live" && !mayStay ? "draining" : broker.availability;
   }
 
   /** Brokers that may host this shard, including full ones, sorted by id. */
@@ -151,7 +151,7 @@ export class Fleet {
   /** Stopped brokers that could take a replica of the shard if they were running, sorted by id. */
   absent(shard: Shard): Broker[] {
     return [...this.#byId.values()].filter((broker) =>
-      (broker.standing === "leaving" || broker.standing === "gone") && broker.weight > 0 &&
+      (broker.availability === "leaving" || broker.availability === "gone") && broker.weight > 0 &&
       broker.hasStorage && this.allows(shard.owner.region, broker.region)
     );
   }
@@ -233,7 +233,7 @@ export class Fleet {
     const { leader, successor, move_reason } = assignment;
     const stays = successor === undefined || move_reason === "replace";
     const next = stays ? undefined : this.#byId.get(successor);
-    const broker = next?.standing === "live" ? next : this.#byId.get(leader);
+    const broker = next?.availability === "live" ? next : this.#byId.get(leader);
     if (broker === undefined) return;
     broker.leads += change;
     const owner = ownerText(assignment);

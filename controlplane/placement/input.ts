@@ -85,6 +85,8 @@ export interface PlacementInput {
   readonly policy: PlacementPolicy;
   readonly paused: boolean;
   /** The fleet feature that replication of streams or caches is waiting for, if any. */
+  readonly replicationAwaits?: { readonly stream?: string; readonly cache?: string };
+  /** @deprecated Use `replicationAwaits`. */
   readonly copiesAwait?: { readonly stream?: string; readonly cache?: string };
   /** Whether brokers support leader handover; default true. */
   readonly movesLeaders?: boolean;

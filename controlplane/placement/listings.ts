@@ -87,7 +87,7 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const { fleet } = pass;
   const remedy = remedyFor(pass, shard);
   const { key, owner, assignment, report } = shard;
-  const isServing = (id: string) => ["live", "draining"].includes(fleet.standing(shard, id));
+  const isServing = (id: string) => ["live", "draining"].includes(fleet.availability(shard, id));
   const { leader, replicas = [], successor_is_learner, successor, joining } = assignment ?? {};
   const unseated = [joining, successor_is_learner ? successor : undefined];
   const replicaSet = leader === undefined ? [] : [leader, ...replicas];
@@ -157,7 +157,7 @@ export function countBehind(input: PlacementInput, node: string): number {
     const { leader, replicas = [] } = shard.assignment ?? {};
     const isMember = leader === node || replicas.includes(node);
     if (!isMember || !shard.owner.durable || replicas.length === 0) return false;
-    if (!["live", "draining"].includes(fleet.standing(shard, node))) return true;
+    if (!["live", "draining"].includes(fleet.availability(shard, node))) return true;
     const report = currentReport(input, shard);
     if (leader === node) return report?.leader_offset === undefined;
     return !isNear(report, node, input.policy.fenceMaxLagRecords);

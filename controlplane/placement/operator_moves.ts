@@ -57,7 +57,7 @@ function isLeaderReady(
   current: ShardAssignment,
   destination: string,
 ): boolean {
-  const availability = fleet.standing(shard, current.leader);
+  const availability = fleet.availability(shard, current.leader);
   const hasReported = !shard.owner.durable || current.replicas.length === 0 ||
     currentReport(input, shard) !== undefined;
   return (availability === "live" || availability === "draining") && hasReported &&
@@ -77,7 +77,7 @@ function checkDestination(
   const broker = fleet.broker(destination);
   if (broker === undefined) return refuse("unknown_node", "is not registered");
   if (current.leader === destination) refuse("already_leader", "leads the shard already");
-  if (broker.standing !== "live") refuse("destination_not_live", "is not live");
+  if (broker.availability !== "live") refuse("destination_not_live", "is not live");
   if (!fleet.allows(shard.owner.region, broker.region)) {
     refuse("region_not_allowed", `is in region ${broker.region}, which the shard may not use`);
   }
@@ -156,7 +156,7 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
     const assignment = revise(current, replicas, current.state, { move_started_at_millis });
     return requested(shard, { action: "cancel", assignment });
   }
-  const availability = pass.fleet.standing(shard, current.leader);
+  const availability = pass.fleet.availability(shard, current.leader);
   if (availability !== "live" && availability !== "draining") {
     const why = `broker ${current.leader}, which led the shard, is not serving`;
     throw new PlacementRefusal("leader_unavailable", why);

@@ -137,8 +137,8 @@ Deno.test("operator: replicas that wait for a fleet feature are listed with that
     streamOf("memory", { replication_factor: 2, durable: false }),
     streamOf("single"),
   ];
-  const listed = (copiesAwait: PlacementInput["copiesAwait"] = {}) =>
-    listReplication({ ...cluster.input(), copiesAwait }).items.map((item) => [
+  const listed = (replicationAwaits: PlacementInput["replicationAwaits"] = {}) =>
+    listReplication({ ...cluster.input(), replicationAwaits }).items.map((item) => [
       item.stream,
       item.current_replicas,
       item.desired_replicas,

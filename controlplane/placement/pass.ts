@@ -68,7 +68,7 @@ export function* openingPass(input: PlacementInput): Slices<Pass> {
   const slots = new Slots(maxConcurrentMoves, maxMovesPerNode);
   for (const { assignment } of shards) {
     if (assignment === undefined || !isMoving(assignment)) continue;
-    if ((fleet.broker(assignment.leader)?.standing ?? "gone") === "gone") continue;
+    if ((fleet.broker(assignment.leader)?.availability ?? "gone") === "gone") continue;
     slots.take(assignment.leader, assignment.successor ?? assignment.joining);
   }
   return { input, shards, fleet, slots };

@@ -22,7 +22,7 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   if (!shard.owner.durable) return planInMemory(pass, shard, current);
   if (hasLostLeader(pass, shard, current)) return planFailover(pass, shard, current);
   if (isMoving(current)) return planRunningMove(pass, shard, current);
-  if (pass.fleet.standing(shard, current.leader) === "leaving") {
+  if (pass.fleet.availability(shard, current.leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }
   const handOver = planImpairedLeader(pass, shard, current);

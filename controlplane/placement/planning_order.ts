@@ -11,9 +11,10 @@ import type { Shard } from "./shard.ts";
 function urgency({ fleet }: Pass, shard: Shard): number {
   const { assignment, owner } = shard;
   if (assignment === undefined) return 2;
-  if (isMoving(assignment) || fleet.standing(shard, assignment.leader) !== "live") return 0;
+  const isLive = (id: string) => fleet.availability(shard, id) === "live";
+  if (isMoving(assignment) || !isLive(assignment.leader)) return 0;
   const isWhole = assignment.replicas.length >= owner.factor - 1 &&
-    assignment.replicas.every((id) => fleet.standing(shard, id) === "live" && !isHalted(shard, id));
+    assignment.replicas.every((id) => isLive(id) && !isHalted(shard, id));
   return isWhole ? 2 : 1;
 }
 

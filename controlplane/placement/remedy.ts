@@ -9,7 +9,7 @@ import type { Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
 
 function isSound({ fleet }: Pass, shard: Shard, id: string): boolean {
-  return ["live", "draining"].includes(fleet.standing(shard, id)) && !isHalted(shard, id);
+  return ["live", "draining"].includes(fleet.availability(shard, id)) && !isHalted(shard, id);
 }
 
 /**
@@ -19,7 +19,7 @@ function isSound({ fleet }: Pass, shard: Shard, id: string): boolean {
  */
 export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
   if (isSound(pass, shard, id)) return true;
-  return ["live", "draining"].includes(pass.fleet.standing(shard, id)) &&
+  return ["live", "draining"].includes(pass.fleet.availability(shard, id)) &&
     shard.report!.halted[id]!.reason === "needs_bootstrap" && id === current.leader &&
     !isHaltedNow(shard, id) && hasItsDisk(pass, current, id);
 }
@@ -34,7 +34,7 @@ function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignmen
   const isSilent = input.nowMillis - (shard.report?.reported_at_millis ?? 0) > limitMs;
   return shard.owner.durable && isSilent &&
     members(current).some((id) =>
-      fleet.standing(shard, id) === "gone" && (fleet.broker(id)?.silentMs ?? Infinity) > limitMs
+      fleet.availability(shard, id) === "gone" && (fleet.broker(id)?.silentMs ?? Infinity) > limitMs
     );
 }
 
@@ -58,7 +58,7 @@ export function remedyFor(pass: Pass, shard: Shard): string | undefined {
   const { assignment: current, owner, key } = shard;
   if (current === undefined || !owner.durable || canBeServed(pass, shard, current)) return;
   const counted = members(current);
-  const gone = counted.filter((id) => pass.fleet.standing(shard, id) === "gone");
+  const gone = counted.filter((id) => pass.fleet.availability(shard, id) === "gone");
   const wiped = counted.filter((id) => !gone.includes(id) && !hasItsDisk(pass, current, id));
   if (gone.length + wiped.length === 0) return;
   const usable = counted.filter((id) => canKeep(pass, shard, current, id));

@@ -41,7 +41,7 @@ export function planRestore(
     if (assignment === undefined) throw new PlacementRefusal("unplaceable", `${name}: ${reason}`);
     pass.fleet.replace(undefined, assignment);
     const members = [assignment.leader, ...assignment.replicas];
-    return members.filter((id) => pass.fleet.standing(shard, id) === "live").map((node_id) => {
+    return members.filter((id) => pass.fleet.availability(shard, id) === "live").map((node_id) => {
       const { spec: { client_addr: addr }, status: { store_id } } = nodes.get(node_id)!;
       if (addr && store_id !== undefined) return { node_id, store_id, addr };
       throw new PlacementRefusal("no_storage", `${node_id} has no data directory`);

@@ -73,7 +73,7 @@ export function canDrop(
   const rest = members(current).filter((other) => other !== id);
   if (rest.length % 2 === 1) return true;
   const serving = rest.filter((other) =>
-    ["live", "draining"].includes(fleet.standing(shard, other))
+    ["live", "draining"].includes(fleet.availability(shard, other))
   );
   return serving.length > rest.length / 2;
 }

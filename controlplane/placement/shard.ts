@@ -66,12 +66,13 @@ function replicasOf(asked: number, feature: string | undefined) {
 }
 
 function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
+  const features = input.replicationAwaits ?? input.copiesAwait;
   for (const stream of input.streams) {
     // Skip a stream being restored: the restore assigns its shards to the brokers it sent records
     // to.
     if (stream.restoring) continue;
     const { tenant_id, namespace, shards, durable, region } = stream;
-    const replicaSet = replicasOf(stream.replication_factor, input.copiesAwait?.stream);
+    const replicaSet = replicasOf(stream.replication_factor, features?.stream);
     const isQuorum = durable && stream.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: stream.stream, kind: "stream" };
     const storage = durable ? "needed" : "any";
@@ -80,7 +81,7 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   for (const cache of input.caches) {
     if (cache.restoring) continue;
     const { tenant_id, namespace, shards } = cache;
-    const replicaSet = replicasOf(cache.replication_factor, input.copiesAwait?.cache);
+    const replicaSet = replicasOf(cache.replication_factor, features?.cache);
     const isQuorum = cache.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: cache.cache, kind: "cache" };
     const rest = { durable: true, storage: "preferred", region: undefined } as const;

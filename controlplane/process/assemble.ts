@@ -184,7 +184,7 @@ function placementPolicy(settings: ControlPlaneSettings): PlacementPolicy {
 /** Builds the authentication and token services. */
 function authOf(
   { settings, store, log }: InstanceOptions,
-  { tokens: told }: InstanceMetrics,
+  { tokens: tokenMetrics }: InstanceMetrics,
   { audit, nowMs }: BaseOptions,
 ) {
   const nowSeconds = () => Math.floor(nowMs() / 1000);
@@ -194,9 +194,9 @@ function authOf(
     allowPrivate: settings.oidcAllowPrivateIdp,
   });
   const tokenEvents: TokenEvents = {
-    issued: told.issued,
+    issued: tokenMetrics.issued,
     replayed(replay) {
-      told.replayed(replay);
+      tokenMetrics.replayed(replay);
       const { tenant, principal } = replay;
       audit({
         ts: new Date(nowMs()).toISOString(),
@@ -210,11 +210,11 @@ function authOf(
       log.warn("a refresh token was reused", { ...replay });
     },
     badSecret(tenant) {
-      told.badSecret(tenant);
+      tokenMetrics.badSecret(tenant);
       log.warn("a refresh token had a wrong secret", { tenant });
     },
     revoked(count) {
-      told.revoked(count);
+      tokenMetrics.revoked(count);
       log.info("refresh tokens were revoked", { count });
     },
   };

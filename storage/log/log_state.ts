@@ -56,7 +56,7 @@ export class LogState {
     this.commits = new GroupCommit(
       active.next,
       (isForOne) => this.sync(isForOne),
-      environment.pace,
+      environment.syncPolicy ?? environment.pace,
     );
   }
 
@@ -171,12 +171,13 @@ export class LogState {
     const { id, next, bytes } = active;
     if (next <= this.commits.durable) return next;
     const appends = next - this.commits.durable;
-    const { pace, nowMicros } = environment;
+    const { syncPolicy = environment.pace, nowMicros } = environment;
     const began = nowMicros();
     try {
-      const heldUp = isForOne && pace?.isQuick === true && active.file.syncDataNow?.() === true;
+      const heldUp = isForOne && syncPolicy?.isQuick === true &&
+        active.file.syncDataNow?.() === true;
       if (!heldUp) await (this.syncing = active.file.syncData());
-      pace?.took(nowMicros() - began, heldUp);
+      syncPolicy?.took(nowMicros() - began, heldUp);
     } catch (error) {
       environment.counters.syncFailures++;
       throw this.poison("an fsync failed", error);

@@ -61,6 +61,8 @@ export interface LogEnvironment {
    * Decides when an fsync may block the main thread; shared by the logs of one disk. If absent,
    * fsyncs never run inline.
    */
+  readonly syncPolicy?: InlineSyncPolicy;
+  /** @deprecated Use `syncPolicy`. */
   readonly pace?: InlineSyncPolicy;
   /** Used by `checkSpace`. If absent, the log may use the reserved space. */
   readonly reserve?: DiskReserve;

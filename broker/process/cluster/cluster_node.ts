@@ -34,7 +34,7 @@ import type { PeerIdentity } from "../certificates.ts";
 import { fileVersion, replaceSecret } from "../files.ts";
 import type { Forwarding } from "./forward_link.ts";
 import type { BrokerHost } from "../host.ts";
-import { PeerLink } from "./peer_service.ts";
+import { PeerService } from "./peer_service.ts";
 import { interruptibleSleep } from "../shutdown.ts";
 import { retentionOf } from "../storage.ts";
 import type { OpenStorage } from "../storage.ts";
@@ -50,7 +50,7 @@ const REPLICATION_FEATURES = ["replicated_streams", "replicated_caches"];
 export type Fetch = typeof fetch;
 
 /** The cluster components of a broker process. */
-export class ClusterLink {
+export class ClusterNode {
   readonly map: ClusterMap;
   /** Fetches the keys that verify tokens. */
   readonly fetchKeys: Fetch;
@@ -85,7 +85,7 @@ export class ClusterLink {
   /** When this broker first learned of a shard, on the monotonic clock. */
   #firstShardMs = Infinity;
   /** `null` without a peer listener. */
-  #peers: PeerLink | null = null;
+  #peers: PeerService | null = null;
   /** Deletes logs that are no longer needed; `null` if the broker has no storage. */
   #collector: LogCollector | null = null;
   #membering: Promise<unknown> = Promise.resolve();
@@ -174,7 +174,7 @@ export class ClusterLink {
       ? null
       : { store: open.store, storeId, retention: retentionOf(settings) };
     try {
-      this.#peers = await PeerLink.open({
+      this.#peers = await PeerService.open({
         settings,
         identity,
         transport: this.#host.peerTransport,

@@ -5,7 +5,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { load } from "../../config/testing/config_fixture.ts";
 import { ClusterClock } from "../../cluster/cluster_clock.ts";
 import { makeParts } from "../assemble.ts";
-import { ClusterLink } from "./cluster_node.ts";
+import { ClusterNode } from "./cluster_node.ts";
 import { realHost } from "../host.ts";
 
 /** Returns the level and hint of each line logged by a broker without peer certificates. */
@@ -22,7 +22,7 @@ async function linesOf(storeId: string | null): Promise<[level: string, hint: st
       FELIX_CONTROLPLANE_URL: "http://127.0.0.1:9",
     },
   });
-  const link = new ClusterLink(
+  const link = new ClusterNode(
     settings,
     storeId,
     realHost(settings, null),

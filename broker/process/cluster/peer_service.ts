@@ -35,7 +35,7 @@ const CHECKS_PER_PERIOD = 4;
  */
 const MAX_CHECK_MS = 1000;
 
-export interface PeerLinkOptions {
+export interface PeerServiceOptions {
   readonly settings: BrokerSettings;
   readonly identity: PeerIdentity;
   /** The QUIC engine. Default: the one built into Deno. */
@@ -52,8 +52,8 @@ export interface PeerLinkOptions {
   readonly log: Logger;
 }
 
-export class PeerLink {
-  readonly #options: PeerLinkOptions;
+export class PeerService {
+  readonly #options: PeerServiceOptions;
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
   readonly replication: ReplicationReadings | null;
@@ -65,7 +65,7 @@ export class PeerLink {
   /** Reports a dead broker. Set only while `watchLeaders` runs. */
   #onGone: ((node: string) => void) | null = null;
 
-  private constructor(options: PeerLinkOptions) {
+  private constructor(options: PeerServiceOptions) {
     const { settings, storage, map, controlPlane, log } = options;
     this.#options = options;
     const replication = storage && this.#startReplication(storage);
@@ -94,8 +94,8 @@ export class PeerLink {
   }
 
   /** Starts the peer listener. @throws {TransportError} `bind_failed`, `bad_certificate` */
-  static async open(options: PeerLinkOptions): Promise<PeerLink> {
-    const link = new PeerLink(options);
+  static async open(options: PeerServiceOptions): Promise<PeerService> {
+    const link = new PeerService(options);
     link.#peers = await link.#listen();
     const transport = options.settings.internalTransport;
     options.log.info("internal listener started", { addr: link.#peers.address, transport });

@@ -14,7 +14,7 @@ import { ControlPlane } from "../../cluster/control_plane/control_plane_client.t
 import { assignmentOf, QUORUM_STREAM } from "../../cluster/testing/cluster_fixture.ts";
 import { makeParts } from "../assemble.ts";
 import { peerAddressOf } from "./cluster_node.ts";
-import { PeerLink } from "./peer_service.ts";
+import { PeerService } from "./peer_service.ts";
 import { authority, configurePeer, directory } from "./testing/forwarding_fixture.ts";
 
 const NODES = ["a", "b", "c"];
@@ -27,7 +27,7 @@ async function start(node: string, url: string, env: Readonly<Record<string, str
   const store = await simulatedStore();
   const map = new ClusterMap({ node_id: node, addr: "127.0.0.1:1" }, `disk of ${node}`);
   const { catalog } = makeParts(settings, store, map, silentLog);
-  const link = await PeerLink.open({
+  const link = await PeerService.open({
     expiryTimeoutMs: () => 15_000,
     settings,
     identity,

@@ -114,7 +114,7 @@ const POLL = {
   visibilityMs: 0,
   holder: { connection: 1, member: null },
   reclaim: false,
-  hurry: signal,
+  stopWaiting: signal,
   gone: signal,
 };
 

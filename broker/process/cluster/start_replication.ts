@@ -94,13 +94,13 @@ export function startReplication(options: ReplicationOptions): Replication {
     failed,
     cacheReads,
     get followers() {
-      return driver.standing();
+      return driver.status();
     },
     get phases() {
       return driver.phases();
     },
     get unhealthy() {
-      return driver.ailments();
+      return driver.unhealthyReasons();
     },
     get rebuilding() {
       return throttle.rebuilding;

@@ -128,8 +128,8 @@ export class Leader implements ShardLeader {
   /** How far the main log is replicated. */
   get state(): LeadState {
     const { generation, isDraining } = this.#set;
-    const { kept, mark, followers } = this.#logs.get(this.#shard.kind)!.shipper;
-    return { generation, isDraining, kept, mark, followers };
+    const { durableEnd, highWatermark, followers } = this.#logs.get(this.#shard.kind)!.shipper;
+    return { generation, isDraining, kept: durableEnd, mark: highWatermark, followers };
   }
 
   /** Whether any replica that is elected next would have every acknowledged record. */
@@ -218,7 +218,7 @@ export class Leader implements ShardLeader {
   committed(name: ShardLogName): number {
     const shipper = this.#logs.get(name)?.shipper;
     if (shipper === undefined || this.#phase === "ended") return 0;
-    return this.isQuorum ? shipper.mark : shipper.kept;
+    return this.isQuorum ? shipper.highWatermark : shipper.durableEnd;
   }
 
   replicated(name: ShardLogName): number {
@@ -386,7 +386,7 @@ export class Leader implements ShardLeader {
 
   #settle(): void {
     if (this.#phase !== "settling" || this.#isOpeningDeferred) return;
-    if (this.shippers.every(({ mark, inherited }) => mark >= inherited)) this.#enter("serving");
+    if (this.shippers.every((log) => log.highWatermark >= log.inherited)) this.#enter("serving");
   }
 
   #enter(phase: "serving" | "suspended"): void {

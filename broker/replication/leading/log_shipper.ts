@@ -134,14 +134,24 @@ export class LogShipper {
   }
 
   /** One past the last record that a majority holds at this generation; 0: none. */
-  get mark(): number {
+  get highWatermark(): number {
     return this.#watermark;
   }
 
   /** The end of the leader's fsynced records; of all its records unless it fsyncs on commit. */
-  get kept(): number {
+  get durableEnd(): number {
     const { log } = this.#setup.copy;
     return log.isSynced ? log.durable : log.tail;
+  }
+
+  /** @deprecated Use `highWatermark`. */
+  get mark(): number {
+    return this.highWatermark;
+  }
+
+  /** @deprecated Use `durableEnd`. */
+  get kept(): number {
+    return this.durableEnd;
   }
 
   /** Whether a majority holds the whole log. */
@@ -302,7 +312,7 @@ export class LogShipper {
   #isToTrim({ cursor, base }: Follower): boolean {
     const { copy: { log }, isCompacted } = this.#setup;
     if (!isCompacted || base >= log.base) return false;
-    if (this.#trimmed.base < log.base) this.#trimmed = { base: log.base, until: this.kept };
+    if (this.#trimmed.base < log.base) this.#trimmed = { base: log.base, until: this.durableEnd };
     return cursor.confirmed >= this.#trimmed.until;
   }
 
@@ -360,7 +370,7 @@ export class LogShipper {
       follower.failures = follower.failedRebuilds = 0;
       if (request.kind === "bootstrap") follower.base = request.base;
       follower.cursor = movedBy(cursor, request, answer.durable);
-      if (follower.endRebuild !== null && follower.cursor.next >= this.kept) {
+      if (follower.endRebuild !== null && follower.cursor.next >= this.durableEnd) {
         follower.endRebuild();
         follower.endRebuild = null;
       }
@@ -407,7 +417,7 @@ export class LogShipper {
 
   #updateHighWatermark(): void {
     const { copy: { log }, start, onHighWatermark } = this.#setup;
-    const own = this.kept;
+    const own = this.durableEnd;
     const voters = this.#followers.filter(({ isVoter }) => isVoter);
     const confirmed = voters.filter(({ cursor }) => cursor.halted === null)
       .map(({ cursor }) => Math.min(cursor.confirmed, log.tail));

@@ -87,7 +87,7 @@ Deno.test("a leader reads its log only for a follower that has fallen behind", a
     for (; count > 0; count--) await log.append([{ payload: new Uint8Array(10) }]);
     shipper.wake();
     for (let turn = 0; turn < 500; turn++) await null;
-    return [shipper.mark, store.counters.readRecords, throttle.recent.bytes];
+    return [shipper.highWatermark, store.counters.readRecords, throttle.recent.bytes];
   }
 
   assertEquals(await write(3), [3, 0, 0]);

@@ -46,7 +46,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     reclaim: request.reclaim,
     maxAttempts: request.max_attempts,
     worker,
-    hurry: stopWaiting,
+    stopWaiting,
     gone,
   });
   context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;

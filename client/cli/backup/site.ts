@@ -117,10 +117,10 @@ export class Site implements AsyncDisposable {
   async transfer<Opened extends Message["type"], Result>(
     plan: TransferPlan<Opened, Result>,
   ): Promise<Result> {
-    const fleet = Client.brokersOf(this.client);
+    const brokers = Client.brokersOf(this.client);
     const brokerAt = (addr: string | undefined): Broker | null => {
       const address = parseAdvertisedAddress(addr);
-      return address && fleet.broker(address);
+      return address && brokers.broker(address);
     };
     const { timeoutMs = this.#timeoutMs } = plan;
     let progressMs = performance.now();
@@ -129,7 +129,7 @@ export class Site implements AsyncDisposable {
       try {
         const isRedirected = leader !== null;
         using stream = await TransferStream.open(
-          brokerAt(plan.address) ?? leader ?? await fleet.reach(),
+          brokerAt(plan.address) ?? leader ?? await brokers.reach(),
         );
         stream.send(plan.request);
         const opened: Message = await stream.message<Message["type"]>(plan.opened, "not_leader");
@@ -144,7 +144,7 @@ export class Site implements AsyncDisposable {
         if (!isTransient(error) || performance.now() - progressMs > timeoutMs) throw error;
         if (await plan.isWorthRetrying?.(error) === false) throw error;
         // Use another entry broker next: a partitioned one would keep giving the same answer.
-        if (leader === null && plan.address === undefined) fleet.entry.suspect = true;
+        if (leader === null && plan.address === undefined) brokers.entry.suspect = true;
         leader = null;
         await pause();
       }

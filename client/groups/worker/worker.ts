@@ -76,7 +76,7 @@ export class ClaimWorker implements GroupWorker {
   #plan: WorkerPlan | null = null;
   /** Number of unsettled records. */
   #open = 0;
-  #hurried = false;
+  #waitsCancelled = false;
   #hasEnded = false;
   #hasReportedQuota = false;
   /** While set, no handler starts, so that pending polls are written first. */
@@ -126,8 +126,8 @@ export class ClaimWorker implements GroupWorker {
   }
 
   /** Makes a stopping worker stop waiting for its running handlers. */
-  hurry(): void {
-    this.#hurried = true;
+  cancelWaits(): void {
+    this.#waitsCancelled = true;
     this.#quiet?.();
   }
 
@@ -391,7 +391,7 @@ export class ClaimWorker implements GroupWorker {
   }
 
   async #settledWithin(limitMs: number): Promise<void> {
-    if (this.#open === 0 || this.#hurried) return;
+    if (this.#open === 0 || this.#waitsCancelled) return;
     let stopTimer: (() => void) | undefined;
     await new Promise<void>((resolve) => {
       this.#quiet = resolve;

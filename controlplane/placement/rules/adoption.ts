@@ -54,14 +54,14 @@ function sharedStore(fleet: Fleet, { node, from }: AdoptRequest): string {
     const unknown = heir === undefined ? node : from;
     throw new PlacementRefusal("unknown_node", `broker ${unknown} is not registered`);
   }
-  if (heir.standing !== "live") {
+  if (heir.availability !== "live") {
     throw new PlacementRefusal("destination_not_live", `broker ${node} is not live`);
   }
   if (heir.storeId === undefined || heir.storeId !== former.storeId) {
     const why = `broker ${node} was not started with the data directory of ${from}`;
     throw new PlacementRefusal("other_store", why);
   }
-  if (former.standing !== "gone") {
+  if (former.availability !== "gone") {
     const why = `broker ${from} may still be serving: stop it and wait for its lease to expire`;
     throw new PlacementRefusal("source_not_gone", why);
   }

@@ -26,7 +26,7 @@ interface SetChange {
 export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolean {
   const { restoreAfterMs } = input.policy;
   if (restoreAfterMs === 0) return false;
-  if (fleet.standing(shard, id) === "gone") {
+  if (fleet.availability(shard, id) === "gone") {
     return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
   }
   if (!isHalted(shard, id)) return false;
@@ -73,7 +73,7 @@ function findChange(
 ): SetChange | Decision | null {
   const { fleet } = pass;
   const { leader, replicas } = current;
-  const draining = replicas.find((id) => fleet.standing(shard, id) === "draining");
+  const draining = replicas.find((id) => fleet.availability(shard, id) === "draining");
   const lost = replicas.find((id) => isLost(pass, shard, id));
   const isShort = replicas.length < shard.owner.factor - 1;
   const isCrowded = fleet.spread([leader, ...replicas]) <= replicas.length;
@@ -90,7 +90,8 @@ function findChange(
   }
   // Replace a departing replica with another worker on its machine if possible, so that the shard
   // keeps its machines and zones.
-  const leaving = draining ?? (lost && fleet.standing(shard, lost) === "gone" ? lost : undefined);
+  const leaving = draining ??
+    (lost && fleet.availability(shard, lost) === "gone" ? lost : undefined);
   const sibling = leaving && siblingFor(pass, shard, current, leaving);
   if (sibling) return { newcomer: sibling.id, replacing: leaving, reason: "replace" };
   if (draining !== undefined) {
@@ -102,7 +103,8 @@ function findChange(
     const newcomer = pick(sound, lost);
     if (newcomer !== undefined) return { newcomer, replacing: lost, reason: "restore" };
     // No other broker is available, so rebuild the replica in place if its broker is live.
-    const canReturn = fleet.standing(shard, lost) === "live" && canDrop(pass, shard, current, lost);
+    const canReturn = fleet.availability(shard, lost) === "live" &&
+      canDrop(pass, shard, current, lost);
     return canReturn ? { newcomer: lost, reason: "restore" } : null;
   }
   return findBetterZone(pass, shard, current, sound);
@@ -122,7 +124,7 @@ function planTrim(
   const { replicas } = current;
   if (report === undefined || !isSettled(shard)) return null;
   const worth = (id: string): number => {
-    if (fleet.standing(shard, id) !== "live" || isHalted(shard, id)) return 0;
+    if (fleet.availability(shard, id) !== "live" || isHalted(shard, id)) return 0;
     return report.caught_up.includes(id) ? 2 : 1;
   };
   const least = Math.min(...replicas.map(worth));
@@ -150,7 +152,7 @@ function planHalfPair(
   if (other === undefined || more.length > 0 || isHalted(shard, current.leader)) return null;
   const isHalf = shard.owner.isQuorum
     ? isLost(pass, shard, other) && isSettled(shard)
-    : isLost(pass, shard, other) || pass.fleet.standing(shard, other) === "gone";
+    : isLost(pass, shard, other) || pass.fleet.availability(shard, other) === "gone";
   if (!isHalf) return null;
   const assignment = revise(current, [], current.state);
   return { action: "halted", assignment };

@@ -22,9 +22,9 @@ function leavingMember(
   const old = members(current);
   const sibling = fleet.onMachineOf(newcomer, old);
   if (sibling !== undefined) return sibling;
-  const isLive = (id: string) => fleet.standing(shard, id) === "live" && !isHalted(shard, id);
+  const isLive = (id: string) => fleet.availability(shard, id) === "live" && !isHalted(shard, id);
   if (!isLive(current.leader)) return current.leader;
-  const lost = old.find((id) => fleet.standing(shard, id) !== "draining" && !isLive(id)) ??
+  const lost = old.find((id) => fleet.availability(shard, id) !== "draining" && !isLive(id)) ??
     old.find((id) => !isLive(id));
   if (lost !== undefined) return lost;
   const ranked = old.map((id) => ({
@@ -59,7 +59,7 @@ export function planCutOver(
   drained: ReplicaReport,
 ): Decision {
   const learner = learnerOf(current);
-  const availability = (id: string) => pass.fleet.standing(shard, id);
+  const availability = (id: string) => pass.fleet.availability(shard, id);
   const inSync = current.replicas.filter((id) =>
     drained.caught_up.includes(id) && availability(id) === "live" && !isHalted(shard, id)
   );

@@ -53,8 +53,8 @@ function dropFollower(
   node: string,
 ): Decision | null {
   const { fleet, input } = pass;
-  const availability = fleet.standing(shard, node);
-  const isLed = fleet.standing(shard, current.leader) === "live";
+  const availability = fleet.availability(shard, node);
+  const isLed = fleet.availability(shard, current.leader) === "live";
   if (availability === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
   const rest = without(members(current), node);
   // If another broker can take the replica, a draining broker keeps it: normal placement will move

@@ -17,7 +17,7 @@ import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
 const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
-  const availability = fleet.standing(shard, id);
+  const availability = fleet.availability(shard, id);
   return availability === "live" || availability === "draining";
 };
 
@@ -91,7 +91,7 @@ function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { report } = shard;
   const isHandedOn = report?.drained === true && report.generation === current.generation;
   return !isLeaderPair(shard, current) && !isHandedOn &&
-    pass.fleet.standing(shard, current.leader) === "leaving" &&
+    pass.fleet.availability(shard, current.leader) === "leaving" &&
     successors(pass, shard, current).length > 0;
 }
 
@@ -100,13 +100,13 @@ function isHandedOver({ fleet }: Pass, shard: Shard, current: ShardAssignment): 
   const { report } = shard;
   const { successor, generation } = current;
   return successor !== undefined && report?.generation === generation && report.drained &&
-    report.caught_up.includes(successor) && fleet.standing(shard, successor) === "live";
+    report.caught_up.includes(successor) && fleet.availability(shard, successor) === "live";
 }
 
 /** Whether a durable shard needs another leader at once. */
 export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   if (isHandedOver(pass, shard, current)) return false;
-  return pass.fleet.standing(shard, current.leader) === "gone" ||
+  return pass.fleet.availability(shard, current.leader) === "gone" ||
     isHaltedNow(shard, current.leader) || hasLeft(pass, shard, current) ||
     hasRestarted(shard, current) || isDeposed(pass, shard, current);
 }

@@ -21,7 +21,7 @@ export function planImpairedLeader(
   if (fleet.isHealthy(leader) || input.paused || input.movesLeaders === false) return null;
   const report = currentReport(input, shard);
   const followers = replicas.filter((id) =>
-    fleet.standing(shard, id) === "live" && fleet.isHealthy(id) && !isHalted(shard, id) &&
+    fleet.availability(shard, id) === "live" && fleet.isHealthy(id) && !isHalted(shard, id) &&
     !isSuspected(input, id, leader) && isNear(report, id, input.policy.fenceMaxLagRecords)
   );
   const successor = furthest(fleet, shard, followers);

@@ -18,7 +18,7 @@ export function handOver(
   leader: string,
 ): ShardAssignment {
   const old = [current.leader, ...current.replicas];
-  const live = old.filter((id) => id !== leader && fleet.standing(shard, id) === "live");
+  const live = old.filter((id) => id !== leader && fleet.availability(shard, id) === "live");
   const followers = chooseFollowers(fleet, shard, leader, shard.owner.factor - 1, live);
   return assign(shard.key, current.generation, leader, followers);
 }
@@ -49,7 +49,7 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
 function planFollowers(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
   const { fleet, input } = pass;
   const wanted = shard.owner.factor - 1;
-  const live = current.replicas.filter((id) => fleet.standing(shard, id) === "live");
+  const live = current.replicas.filter((id) => fleet.availability(shard, id) === "live");
   if (input.paused || (live.length === wanted && current.replicas.length === wanted)) return null;
   const followers = chooseFollowers(fleet, shard, current.leader, wanted, live);
   const isSame = followers.length === current.replicas.length &&
@@ -63,7 +63,7 @@ export function planInMemory(
   shard: Shard,
   current: ShardAssignment,
 ): Decision | null {
-  const availability = pass.fleet.standing(shard, current.leader);
+  const availability = pass.fleet.availability(shard, current.leader);
   if (availability === "live") {
     return planBalance(pass, shard, current) ?? planFollowers(pass, shard, current);
   }

@@ -30,7 +30,7 @@ function standsStill(pass: Pass, { key, assignment }: Shard, limitMs: number): b
 
 /** Why the destination has failed; `null` if it has not. */
 function failureOf(pass: Pass, shard: Shard, receiver: string): "abandon" | "halted" | null {
-  if (pass.fleet.standing(shard, receiver) !== "live") return "abandon";
+  if (pass.fleet.availability(shard, receiver) !== "live") return "abandon";
   return isHaltedNow(shard, receiver) ? "halted" : null;
 }
 
@@ -136,7 +136,7 @@ function planJoining(
   const isRestore = move_reason === "restore";
   const failure = failureOf(pass, shard, joining);
   const isBack = isRestore && replacing !== undefined && !isHalted(shard, replacing) &&
-    pass.fleet.standing(shard, replacing) === "live";
+    pass.fleet.availability(shard, replacing) === "live";
   const mayGo = canDrop(pass, shard, current, joining);
   if (mayGo && (failure !== null || isBack)) {
     const move = afterFailure(failure ?? "abandon", current);
@@ -167,7 +167,7 @@ export function planRunningMove(pass: Pass, shard: Shard, current: ShardAssignme
   }
   // The leader has deregistered. Write nothing: a new generation would invalidate its last report,
   // by which its successor is chosen.
-  if (pass.fleet.standing(shard, current.leader) === "leaving") {
+  if (pass.fleet.availability(shard, current.leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }
   if (isFenced) return planFenced(pass, shard, current);

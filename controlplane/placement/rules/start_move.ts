@@ -57,7 +57,7 @@ function chooseDestination(
   const isReached = (id: string): boolean =>
     ![current.leader, ...current.replicas].some((by) => isSuspected(pass.input, id, by));
   const replicaSet = current.replicas.filter((id) =>
-    fleet.standing(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
+    fleet.availability(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
   );
   const isBalance = reason === "balance";
   const helps = (id: string) => !isBalance || improvesBalance(pass, shard, current.leader, id);
@@ -105,7 +105,7 @@ export function planLeaderMove(
   // Job timers need a correct clock. If the leader's clock is wrong and it has no follower to take
   // over, move the shard away as if the leader's broker were draining.
   const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
-  const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
+  const reason = fleet.availability(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";
   if (isBalance && !isOverShare(pass, leader) && !leadsTooMuchOf(pass, shard, leader)) return null;
   // A leader with followers may still be recovering; only its report proves it has the records.

@@ -52,7 +52,7 @@ export function planWorkerBalance(
   const report = currentReport(input, shard);
   // A move stops writes until all followers catch up, so skip a shard with one down or lagging.
   const isWhole = current.replicas.every((id) =>
-    fleet.standing(shard, id) === "live" && report?.caught_up.includes(id)
+    fleet.availability(shard, id) === "live" && report?.caught_up.includes(id)
   );
   if (!isWhole || !isSettled(shard)) return null;
   for (const id of current.replicas) {

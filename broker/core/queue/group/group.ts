@@ -104,7 +104,7 @@ export class Group {
         const records = await this.#claim(request);
         const leftMs = endMs - nowMs();
         if (records.length > 0 || leftMs <= 0 || request.maxRecords === 0) return records;
-        if (!await this.#wait(leftMs, request.hurry)) return [];
+        if (!await this.#wait(leftMs, request.stopWaiting)) return [];
       }
     } finally {
       this.#operations--;

@@ -14,7 +14,7 @@ class Poll {
     const request = {
       waitMs: 30_000,
       ...options,
-      hurry: this.#gone.signal,
+      stopWaiting: this.#gone.signal,
       gone: this.#gone.signal,
     };
     world.poll(max, request).then((result) => this.result = result);

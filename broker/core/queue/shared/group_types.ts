@@ -26,7 +26,7 @@ export interface PollRequest {
   /** Set if the consumer is a job worker, which reports when it starts each job's handler. */
   readonly worker?: WorkerPoll | undefined;
   /** Fires when the poll should stop waiting and respond. It also fires whenever `gone` does. */
-  readonly hurry: AbortSignal;
+  readonly stopWaiting: AbortSignal;
   /** Fires when the consumer has disconnected. */
   readonly gone: AbortSignal;
 }

@@ -254,7 +254,7 @@ const POLL: PollRequest = {
   visibilityMs: 0,
   holder: { connection: 1, member: null },
   reclaim: false,
-  hurry: new AbortController().signal,
+  stopWaiting: new AbortController().signal,
   gone: new AbortController().signal,
 };
 

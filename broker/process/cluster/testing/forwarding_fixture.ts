@@ -17,7 +17,7 @@ import { assignmentOf, QUORUM_STREAM } from "../../../cluster/testing/cluster_fi
 import type { ServeForward } from "../../../server/forwarding/types.ts";
 import { startBroker } from "../../../server/server.ts";
 import { makeParts } from "../../assemble.ts";
-import { PeerLink } from "../peer_service.ts";
+import { PeerService } from "../peer_service.ts";
 
 const FIRST = { tenant: "t1", namespace: "ns", shard: 0 };
 export const ORDERS = { ...FIRST, kind: "stream", name: "orders" } as const;
@@ -96,7 +96,7 @@ async function startLinked(node: string, options: LinkedOptions) {
   const store = options.memory ? null : await simulatedStore();
   const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, node);
   const parts = makeParts(settings, store, map, silentLog, (shard) => !!map.replicas?.has(shard));
-  const link = await PeerLink.open({
+  const link = await PeerService.open({
     settings,
     identity,
     storage: options.consistency && store ? { store, storeId: node, retention: {} } : null,
