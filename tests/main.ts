@@ -49,7 +49,7 @@ async function selectedFiles(): Promise<string[]> {
  * test module into a new isolate, which takes longer than most tests without I/O do.
  */
 function joinByFolder(files: readonly string[], folder: string): string[] {
-  return [...Map.groupBy(files, dirname)].map(([name, group]) => {
+  return [...Map.groupBy(files, (file) => dirname(file))].map(([name, group]) => {
     const path = join(folder, `${name.replaceAll("/", ".")}.ts`);
     const imports = group.map((file) => `import "${new URL(file, REPOSITORY_ROOT)}";\n`);
     Deno.writeTextFileSync(path, imports.join(""));
