@@ -17,9 +17,32 @@ import {
   URL_TEXT,
   URLS,
 } from "@felix/service";
-import { ADDRESS_RANGES } from "./address_ranges.ts";
+import type { Kind } from "@felix/service";
+import { isIP } from "node:net";
 import { CIPHER_SUITES } from "./cipher_suites.ts";
 import { ORIGINS } from "./origins.ts";
+
+const ADDRESS_RANGE = /^([^/%]+)(?:\/(\d{1,3}))?$/;
+
+/**
+ * IP addresses and CIDR ranges, separated by commas. Host names are refused: the listener compares
+ * addresses and resolves nothing.
+ */
+const ADDRESS_RANGES: Kind<string> = {
+  takes: "IP or CIDR range, ...",
+  parse(text) {
+    const ranges = text.split(",").map((item) => item.trim());
+    for (const range of ranges) {
+      const [, address = "", bits = "0"] = ADDRESS_RANGE.exec(range) ?? [];
+      const family = isIP(address);
+      if (family === 0 || Number(bits) > (family === 4 ? 32 : 128)) {
+        const examples = "10.0.0.5 or 10.0.0.0/24";
+        return { problem: `must list addresses such as ${examples}, not ${JSON.stringify(range)}` };
+      }
+    }
+    return { value: ranges.join(",") };
+  },
+};
 
 /** Listeners and TLS (spec/operations.md §3.1). */
 export const LISTENER_SETTINGS = {

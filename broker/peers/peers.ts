@@ -1,7 +1,7 @@
 // A broker's listeners for, and connections to, other brokers (spec/replication.md §4). It routes
 // and authenticates requests; `broker/replication` interprets them.
 
-import type { Connection, IncomingConnection, Listener } from "@felix/transport";
+import type { Connection, IncomingConnection, Listener, ListenOptions } from "@felix/transport";
 import { TransportError } from "@felix/transport";
 import type { ShardKey } from "@felix/storage";
 import type { Leadership, LogAnswer, LogRequest } from "../replication/mod.ts";
@@ -11,13 +11,15 @@ import type { AnswerForward, ForwardMessage } from "./forward_handler.ts";
 import { Inbound } from "./inbound.ts";
 import type { AnswerReplica, InboundSetup } from "./inbound.ts";
 import type { PeerOutcome } from "./link.ts";
-import { openListeners } from "./listeners.ts";
 import { Peer } from "./peer.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { LogName } from "./protocol/mod.ts";
 import { ALPN, CloseCode, DEFAULT_PEER_SETTINGS, silence } from "./setup.ts";
 import type { PeerCertificate, PeerSettings, PeerSetup } from "./setup.ts";
 import { Tickets } from "./tickets.ts";
+
+/** For port 0, how many free TCP ports are tried to find one whose UDP port is free too. */
+const PORT_ATTEMPTS = 16;
 
 /** Streams that another broker may have open on a connection. */
 const MAX_STREAMS = 64;
@@ -203,5 +205,27 @@ export class Peers {
     const left = this.#inbound.get(source)! - 1;
     if (left === 0) this.#inbound.delete(source);
     else this.#inbound.set(source, left);
+  }
+}
+
+/**
+ * Opens all listeners or none (spec/replication.md §4.4): QUIC, and for a broker that uses TCP also
+ * mutual TLS on the same port number. @throws {TransportError} `bind_failed`, `bad_certificate`
+ */
+async function openListeners(
+  { transport, tcp, ca }: Pick<PeerSetup, "transport" | "tcp" | "ca">,
+  options: ListenOptions,
+): Promise<readonly Listener[]> {
+  if (tcp === undefined) return [await transport.listen(options)];
+  for (let attempt = 1;; attempt++) {
+    // TCP first: the native QUIC engine does not release its port promptly when it is closed.
+    const overTcp = await tcp.transport.listen({ ...options, clientCa: ca });
+    try {
+      return [overTcp, await transport.listen({ ...options, port: overTcp.port })];
+    } catch (error) {
+      await overTcp.close();
+      const isTaken = error instanceof TransportError && error.code === "bind_failed";
+      if (!isTaken || options.port !== 0 || attempt === PORT_ATTEMPTS) throw error;
+    }
   }
 }

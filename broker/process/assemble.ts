@@ -13,6 +13,7 @@ import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { createBrokerMetrics } from "../metrics/counters.ts";
+import type { BrokerHealth } from "../server/context.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import { brokerFamilies } from "../metrics/families.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
@@ -26,7 +27,6 @@ import type { RunningBroker } from "../server/server.ts";
 import type { Fetch } from "./cluster/cluster_node.ts";
 import { keyFile } from "./files.ts";
 import { groupEnvironment } from "./group_environment.ts";
-import { readHealth } from "./health.ts";
 import type { BrokerHost } from "./host.ts";
 import type { Prepared } from "./prepare.ts";
 import { retentionOf } from "./storage.ts";
@@ -239,4 +239,24 @@ export async function listen(
     log.error(`${name} listener cannot be started`, fields);
     return null;
   }
+}
+
+/** The health of the process, storage and certificates. Unreadable values are omitted. */
+function readHealth(
+  store: LogStore | null,
+  certificates: CertificateWatch | null,
+): BrokerHealth {
+  const certificate = certificates?.firstToExpire;
+  const process = { version: VERSION, memoryBytes: Deno.memoryUsage().rss, certificate };
+  if (store === null) return process;
+  const disk = store.reserve.measure();
+  return {
+    ...process,
+    fullWrites: store.counters.fullWrites,
+    failedLogs: store.logs.filter(({ failure }) => failure !== null).length,
+    damagedLogs: store.damagedLogs,
+    disk: disk === null
+      ? undefined
+      : { bytes: BigInt(disk.bytes), freeBytes: BigInt(disk.freeBytes) },
+  };
 }

@@ -4,11 +4,10 @@
 
 import { isHiddenNamespace, type Logger } from "@felix/service";
 import { LogStore, StorageError } from "@felix/storage";
-import type { Disk, RetentionPolicy } from "@felix/storage";
+import type { Disk, DiskReserve, RetentionPolicy } from "@felix/storage";
 import { resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
-import { watchDisk } from "./disk_watch.ts";
 
 /** Interval between free space checks. */
 const DISK_WATCH_MS = 1000;
@@ -155,4 +154,23 @@ function startTimers(
   };
   if (scrub.budgetBytes > 0) every(1000, () => store.scrub(scrub, performance.now()));
   return () => timers.forEach((timer) => clearInterval(timer));
+}
+
+/** Returns a check that logs when the disk fills up or has space again (spec/storage.md §16). */
+function watchDisk(reserve: DiskReserve, log: Logger): () => void {
+  let wasLow = false;
+  return () => {
+    const status = reserve.measure();
+    const isLow = status?.isLow ?? false;
+    if (isLow === wasLow) return;
+    const fields = { free_bytes: status?.freeBytes, reserve_bytes: status?.reserveBytes };
+    if (isLow) {
+      log.error("the disk is full; new data is refused", {
+        ...fields,
+        code: "disk_full",
+        hint: "lower the retention of a stream, trim or delete one, or enlarge the volume",
+      });
+    } else log.info("the disk has space again; writes resume", fields);
+    wasLow = isLow;
+  };
 }

@@ -22,7 +22,6 @@ import type {
 } from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
-import { isNewer } from "./rules/is_newer.ts";
 import { checkSender, votingFollowers } from "./rules/check_sender.ts";
 import type { ReplicaSet } from "./rules/check_sender.ts";
 import { isGroupLog, LOGS_OF, ShardLogs } from "./shard_logs.ts";
@@ -608,4 +607,13 @@ async function holdRetention(logs: ShardLogs, set: ReplicaSet, self: string): Pr
     if (isRaised) await generations.advance(base);
     await generations.hold(isQuorum && followers.length > 0);
   }
+}
+
+/**
+ * Orders two replica sets (spec/replication.md §9.1). A change to `Quorum` applies at once; after a
+ * change back, a shard stays `Quorum` until its generation ends.
+ */
+function isNewer(set: ReplicaSet, known: ReplicaSet): boolean {
+  if (set.generation !== known.generation) return set.generation > known.generation;
+  return set.isQuorum && !known.isQuorum;
 }

@@ -10,7 +10,6 @@ import type { BrokerContext } from "./context.ts";
 import type { ClientInfo } from "./negotiation.ts";
 import { REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
-import { answerProducerInit } from "./streams/producer_init.ts";
 import type { Publisher } from "./streams/publisher.ts";
 import { subscribe } from "./streams/subscribe.ts";
 import type { Serve } from "./streams/subscribe.ts";
@@ -80,7 +79,8 @@ const HANDLERS: { readonly [Request in Message as Request["type"]]?: Handler<Req
     session.publisherOf(client).declareShardCount(message);
     return null;
   },
-  producer_init: (session, _, message) => session.respond(answerProducerInit(message)),
+  producer_init: (session, _, { request_id }) =>
+    session.respond({ type: "producer_init_ok", request_id, producer_id: newProducerId() }),
 
   subscribe: (session, client, message) => session.serveLast(client, message, subscribe),
   cache_watch: (session, client, message) =>
@@ -110,4 +110,16 @@ const HANDLERS: { readonly [Request in Message as Request["type"]]?: Handler<Req
 /** The handler of a message; `undefined` if the session does not serve it itself. */
 export function sessionHandlerOf({ type }: Message): Handler<Message> | undefined {
   return HANDLERS[type] as Handler<Message> | undefined;
+}
+
+/**
+ * A random id in [1, 2^53 - 1] (spec/semantics.md §5.1). It needs no state, so it is valid on every
+ * shard and broker, and every language represents it exactly.
+ */
+function newProducerId(): bigint {
+  const words = new BigUint64Array(1);
+  for (;;) {
+    const id = crypto.getRandomValues(words)[0]! & BigInt(Number.MAX_SAFE_INTEGER);
+    if (id !== 0n) return id;
+  }
 }

@@ -1,7 +1,7 @@
 // Creating, checking and publishing signing keys, and deriving principal ids.
 
 import { assertEquals, assertNotEquals, assertThrows } from "@std/assert";
-import { principalId } from "./principal_id.ts";
+import { principalId } from "./token_exchange.ts";
 import {
   checkSigningKey,
   createSigningKey,

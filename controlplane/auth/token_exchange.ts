@@ -2,6 +2,7 @@
 // §6). Permissions are recomputed from the current policies each time; a refresh token stores only
 // the principal and the narrowing.
 
+import { createHash } from "node:crypto";
 import type { Narrowing, RefreshToken } from "../model/records.ts";
 import { bearerToken } from "./caller.ts";
 import type { Caller } from "./caller.ts";
@@ -12,7 +13,6 @@ import type { Audience } from "./felix_token.ts";
 import type { IdentityProviders } from "./providers/identity_provider.ts";
 import { checkNarrowing, forBrokers, narrow } from "./narrowing.ts";
 import type { Permission } from "./permissions.ts";
-import { principalId } from "./principal_id.ts";
 import { groupsOfIssuers, groupSubject, withUnscopedGroups } from "./providers/provider_groups.ts";
 import { Refused } from "./refusal.ts";
 import { familyOf } from "./refresh_family.ts";
@@ -304,4 +304,12 @@ function nothingLeft(): Refused {
 /** The error for any unusable refresh token; one message, so that an attacker gets no hints. */
 function refreshRefused(): Refused {
   return new Refused("refresh_refused", "the refresh token cannot be used");
+}
+
+/**
+ * A user's id (spec/auth.md §2): 64 hex digits. It includes the issuer, so two providers never
+ * share a principal. `checkIssuer` bans `|` in issuers.
+ */
+export function principalId(issuer: string, subject: string): string {
+  return createHash("sha256").update(`${issuer}|${subject}`).digest("hex");
 }

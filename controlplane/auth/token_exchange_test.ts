@@ -4,7 +4,6 @@ import { assertEquals, assertRejects } from "@std/assert";
 import type { Narrowing, RefreshToken } from "../model/records.ts";
 import { verifyToken } from "./felix_token.ts";
 import type { TokenClaims } from "./felix_token.ts";
-import { principalId } from "./principal_id.ts";
 import { groupSubject } from "./providers/provider_groups.ts";
 import { createSigningKey } from "./signing_keys.ts";
 import { MemoryTokenState } from "./testing/memory_token_state.ts";
@@ -16,7 +15,7 @@ import {
   providerToken,
 } from "./testing/provider_lab.ts";
 import { NOW, refusalOf, RFC_KEY } from "./testing/token_lab.ts";
-import { TokenExchange } from "./token_exchange.ts";
+import { principalId, TokenExchange } from "./token_exchange.ts";
 import type { IssuedTokens } from "./token_exchange.ts";
 
 const key = await providerKey("k1");

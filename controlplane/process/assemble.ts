@@ -29,7 +29,7 @@ import { StoreTokenState } from "../store/store_token_state.ts";
 import { countChanges } from "./change_counts.ts";
 import { InstanceMetrics } from "./instance_metrics.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
-import { VERSION } from "./version.ts";
+import manifest from "../deno.json" with { type: "json" };
 
 export interface InstanceOptions {
   readonly settings: ControlPlaneSettings;
@@ -111,7 +111,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     defaultReplicationFactor: settings.defaultReplicationFactor,
     initialBrokers: settings.initialBrokers,
     changesPerPage: CHANGES_PER_PAGE,
-    version: VERSION,
+    version: manifest.version,
   });
   const { bootstrapToken, bootstrapTokenPrevious } = settings;
   const bootstrap = settings.bootstrapEnabled

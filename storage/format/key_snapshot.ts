@@ -3,7 +3,6 @@
 // absent.
 
 import { crc32 } from "./crc32.ts";
-import { getU64Le, setU64Le } from "./little_endian.ts";
 import { decodeUtf8 } from "./utf8.ts";
 
 /** "FKEY", little-endian. */
@@ -236,4 +235,16 @@ function writeKey(file: Uint8Array, start: number, key: string): number {
     file[start + at] = unit;
   }
   return start + key.length;
+}
+
+/** Writes a safe integer (0 to 2^53 - 1) as little-endian u64. */
+function setU64Le(view: DataView, at: number, value: number): void {
+  view.setUint32(at, value % 2 ** 32, true);
+  view.setUint32(at + 4, Math.floor(value / 2 ** 32), true);
+}
+
+/** Reads a little-endian u64; -1 when it is above 2^53 - 1. */
+function getU64Le(view: DataView, at: number): number {
+  const high = view.getUint32(at + 4, true);
+  return high >= 0x20_0000 ? -1 : high * 2 ** 32 + view.getUint32(at, true);
 }

@@ -4,19 +4,19 @@
 import type { CertifiedListener, Logger } from "@felix/service";
 import { nativeTransport, TransportError } from "@felix/transport";
 import type { Transport } from "@felix/transport";
+import type { LogStore } from "@felix/storage";
 import type { ListedCatalog } from "../../catalog/catalog.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { ReplicationReadings } from "../../metrics/peer_families.ts";
 import { LeaderWatch, partitionFile, Peers } from "../../peers/mod.ts";
 import type { AnswerReplica, PeerCounters } from "../../peers/mod.ts";
-import { refusal } from "../../replication/mod.ts";
-import type { KnownLease, ReplicationDriver } from "../../replication/mod.ts";
+import { refusal, reportOfLost } from "../../replication/mod.ts";
+import type { KnownLease, ReplicationDriver, ReportedShard } from "../../replication/mod.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 import type { ControlPlane } from "../../cluster/control_plane/control_plane_client.ts";
 import { ReplicaReporter } from "../../cluster/replica_reporter.ts";
 import { readPeerFiles } from "../certificates.ts";
 import type { PeerIdentity } from "../certificates.ts";
-import { damagedShards } from "./damaged_shards.ts";
 import { Forwarding } from "./forward_link.ts";
 import { startReplication } from "./start_replication.ts";
 import type { ReplicaStorage, Replication } from "./start_replication.ts";
@@ -237,4 +237,19 @@ export class PeerService {
 function later(delayMs: number, run: () => void): () => void {
   const timer = setTimeout(run, delayMs);
   return () => clearTimeout(timer);
+}
+
+/**
+ * Reports for the damaged, unreplicated shards that this broker leads, which the control plane
+ * would otherwise assume are healthy. A repair requires a restart.
+ */
+function damagedShards(map: ClusterMap, store: LogStore): ReportedShard[] {
+  if (store.damagedLogs === 0) return [];
+  return [...map.assignments.values()].flatMap((assignment) => {
+    const { kind, tenant_id: tenant, namespace, stream: name, shard, leader } = assignment;
+    const named = { kind, tenant, namespace, name, shard };
+    const only = leader === map.nodeId && !map.replicas?.has(named) ? map.replicasOf(named) : null;
+    const isDamaged = only !== null && store.isDamaged(`${kind}s`, only.shard);
+    return isDamaged ? [{ kind, report: reportOfLost(only) }] : [];
+  });
 }

@@ -21,7 +21,6 @@ import { bodyBytes, recordBatchOf } from "../../core/mod.ts";
 import type { ConnectionBudget, PublishOutcome, RecordBatch, StreamShard } from "../../core/mod.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
 import type { BrokerContext } from "../context.ts";
-import { DeclaredShardCount } from "./declared_shard_count.ts";
 import { MAX_FORWARDED_RECORDS } from "../forwarding/types.ts";
 import { isRedirectedForShutdown } from "../redirect.ts";
 import { offers } from "../negotiation.ts";
@@ -38,6 +37,28 @@ import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
+
+/**
+ * The latest shard count declared on one transport stream, for a single Felix stream (spec/wire.md
+ * §4.4). A batch routed with another count is refused, because it would break per-key order.
+ */
+class DeclaredShardCount {
+  #declared: PublishWidthMessage | null = null;
+
+  /** Sets the shard count that the client says it routes by, replacing its earlier declaration. */
+  declare(message: PublishWidthMessage): void {
+    this.#declared = message;
+  }
+
+  /** Whether keyed batches for `scope` were routed with an outdated shard count or routing. */
+  isStale(scope: PublishScope): boolean {
+    const declared = this.#declared;
+    if (declared?.stream !== scope.name || declared.namespace !== scope.namespace) return false;
+    const known = scope.stream()?.definition;
+    if (known === undefined || declared.tenant_id !== scope.tenant) return false;
+    return declared.shards !== known.shards || (declared.routing ?? "modulo") !== known.routing;
+  }
+}
 
 /**
  * The most bytes queued for a shard that slow subscribers are blocking. Beyond this the stream is

@@ -1,6 +1,6 @@
 // Test fixture: every API route with the permissions it needs, in dependency order.
 
-import { principalId } from "../../auth/principal_id.ts";
+import { principalId } from "../../auth/token_exchange.ts";
 import { ISSUER, labIssuer } from "../../auth/testing/provider_lab.ts";
 import type { Answer, TestApi } from "./api_fixture.ts";
 
