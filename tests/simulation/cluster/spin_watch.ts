@@ -34,7 +34,7 @@ export function watchEvents(
     v8.promiseHooks.onInit(() => {
       if (++promises !== MAX_PROMISES) return;
       const frames = new Error().stack!.split("\n").slice(2);
-      report(frames.filter((frame) => frame.includes("file:")).join("\n"));
+      report(frames.filter((frame) => !/\b(?:ext|node):|<anonymous>/.test(frame)).join("\n"));
     });
   };
 }
