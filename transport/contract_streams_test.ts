@@ -137,9 +137,9 @@ eachPair(
     } else {
       assertEquals(await far.read(new Uint8Array(8)), null);
     }
-    await far.write(bytesOf("the other half goes on"));
+    await far.write(bytesOf("the other half is open"));
     await far.finish();
-    assertEquals(textOf(await readAll(near)), "the other half goes on");
+    assertEquals(textOf(await readAll(near)), "the other half is open");
   },
 );
 

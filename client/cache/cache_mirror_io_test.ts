@@ -199,7 +199,7 @@ Deno.test("a mirror removes the keys that a new snapshot omits", async () => {
   await mirror.close();
 });
 
-Deno.test("if a shard's watch fails for good, the mirror and its change readers fail", async () => {
+Deno.test("a permanent watch failure on a shard fails the mirror and its readers", async () => {
   const { source, mirror } = make();
   const changes = mirror.changes()[Symbol.asyncIterator]();
   await source.bring(put("a", "1", 1));

@@ -40,7 +40,7 @@ Deno.test("a listener that requires ALPN accepts only felix/1", async () => {
   await assertRejects(() => dial(strict, ["felix-internal/1"]), TransportError);
 });
 
-Deno.test("a client that uses ALPN is told the broker's ALPN port in the topology", async () => {
+Deno.test("the topology reports the broker's ALPN port to a client that uses ALPN", async () => {
   const env = {
     FELIX_QUIC_ALPN_BIND: "127.0.0.1:0",
     FELIX_CLIENT_ADVERTISE_ADDR: "broker.example:20000",
@@ -115,7 +115,7 @@ async function unreadAnswers(broker: DevBroker): Promise<void> {
   await stream.finish();
 }
 
-Deno.test("a client refused by the broker's connection limit is told that setting", async () => {
+Deno.test("a refusal at the broker's connection limit names that setting", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "1" } });
   await using _held = await RawConnection.connect(broker);
   for (const transport of ["quic", "tcp", "websocket"] as const) {

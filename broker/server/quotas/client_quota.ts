@@ -30,8 +30,8 @@ export interface QuotaLedger extends Readonly<Record<Held, ByScope<Tally>>> {
 const SCOPES = ["principal", "tenant"] as const;
 
 /**
- * A throttled client is told to wait at least a tenth of the burst duration, so that it is refused
- * less often. This caps that minimum.
+ * Cap on the minimum retry delay that a throttled client receives. That minimum is a tenth of the
+ * burst duration, so that the client is refused less often.
  */
 const PAUSE_MS = 100;
 
