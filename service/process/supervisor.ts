@@ -41,7 +41,10 @@ export class Child {
   }
 
   /** Waits for the JSON file that the server writes once it is ready; `null` if it exits first. */
-  async read<Contents>(path: string, isCurrent = (_: Contents) => true): Promise<Contents | null> {
+  async read<Contents>(
+    path: string,
+    isCurrent: (contents: Contents) => boolean = () => true,
+  ): Promise<Contents | null> {
     while (!this.hasExited) {
       const contents = await Deno.readTextFile(path).then(JSON.parse).catch(() => null);
       if (contents !== null && isCurrent(contents)) return contents;

@@ -118,6 +118,7 @@ export class TypeText {
     const args = typeParams.map((each: Described) => this.type(each));
     const isGiven = resolution === undefined || resolution.kind === "typeParam";
     const name = isGiven ? typeName : this.#name(typeName, resolution);
+    if (name === "Parameters" && args[0].startsWith("(any)")) return "any[]";
     return name === "any" || args.length === 0 ? name : `${name}<${args.join(", ")}>`;
   }
 

@@ -40,7 +40,8 @@ async function symbolsOf(file: string): Promise<Described[]> {
     stderr: "inherit",
   }).output();
   const { nodes } = JSON.parse(new TextDecoder().decode(stdout)) as Described;
-  return Object.values(nodes).flatMap(({ symbols }: Described) => symbols);
+  return Object.values(nodes).flatMap(({ symbols }: Described) => symbols)
+    .filter(({ declarations }: Described) => declarations[0].declarationKind !== "private");
 }
 
 class EntryPoint {
@@ -79,6 +80,8 @@ class EntryPoint {
       const functions: Described[] = [];
       for (const { kind, def } of declarations) {
         if (kind === "function") functions.push(def);
+        // A value that is exported under a second name has its type recorded under the first.
+        else if (kind === "reference" && this.#values.has(name)) lines.push(`${name}: unknown;`);
         else if (kind === "variable") lines.push(`${name}: ${this.#constant(def)};`);
         else lines.push(this.#type(name, kind, def));
         if (kind === "class" && this.#values.has(name)) {
@@ -105,7 +108,8 @@ class EntryPoint {
     const start = `type ${name}${text.generic(def.typeParams)} =`;
     if (kind === "typeAlias") {
       const how = def.tsType.kind === "union" ? "Grown" : "Named";
-      return `${start} ${how}<${now}, ${text.type(def.tsType)}>;`;
+      // The keys of a private type cannot be written down, and may be the bound of a parameter.
+      return `${start} ${how}<${now}, ${text.type(def.tsType).replace(/^keyof any$/, now)}>;`;
     }
     if (kind === "class") {
       const parent = def.extends === "Error"

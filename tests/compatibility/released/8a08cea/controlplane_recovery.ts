@@ -1,0 +1,11 @@
+// deno-fmt-ignore-file
+// deno-lint-ignore-file -- names and signatures of a release stay as they were
+// What this release added or changed. Written by write_surface.ts; do not edit.
+
+import type * as now from "@felix/controlplane/recovery";
+import type { Grown, Kept, Named, Without } from "../../kept.ts";
+
+type ModuleValues = Kept<typeof now, {
+  createAdministrator: (request: any) => Promise<void>;
+  recoverDirectory: (request: any) => Promise<any>;
+}>;

@@ -1,0 +1,17 @@
+// deno-fmt-ignore-file
+// deno-lint-ignore-file -- names and signatures of a release stay as they were
+// What this release added or changed. Written by write_surface.ts; do not edit.
+
+import type * as now from "@felix/gateway/credentials";
+import type { Grown, Kept, Named, Without } from "../../kept.ts";
+
+export type Identity = Named<now.Identity, { tenant: string;
+  token: import("@felix/client/tokens").TokenProvider }>;
+export type CredentialTokens = Named<now.CredentialTokens, {
+  broker: import("@felix/client/tokens").TokenProvider; controlPlane: () => Promise<string> }>;
+type ModuleValues = Kept<typeof now, {
+  identify: (authorization: string, controlPlane: (any)["controlPlane"]) => Promise<Identity>;
+  credentialTokens: (controlPlane: any, tenant: string, name: string,
+    secret: string) => Promise<CredentialTokens>;
+  claimsOf: (token: string) => Record<string, unknown>;
+}>;
