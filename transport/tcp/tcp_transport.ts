@@ -27,7 +27,8 @@ import { TcpConnection } from "./tcp_connection.ts";
 import { TcpListener } from "./tcp_listener.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
 
-const IS_NODE = !("Deno" in globalThis || "Bun" in globalThis);
+const IS_DENO = "Deno" in globalThis;
+const IS_NODE = !IS_DENO && !("Bun" in globalThis);
 
 /** QUIC's streams over TLS and TCP (QMux). Needs no add-on, and in Deno only `--allow-net`. */
 export const tcpTransport: RenewableTransport = {
@@ -73,7 +74,12 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
   return new Promise((resolve, reject) => {
     if (signal?.aborted) throw failure(carrier, options, "dial_failed", "cancelled", signal.reason);
     let receiver: TcpConnection | undefined;
-    const socket = openSocket(carrier, options, (bytes) => receiver?.receive(bytes));
+    const receive = (bytes: Uint8Array) => receiver?.receive(bytes);
+    const { clientCertificate } = options;
+    if (clientCertificate) checkCertificate(clientCertificate.cert, clientCertificate.key);
+    // Deno never frees a TLS socket that failed to connect, so there TLS starts after TCP.
+    const startsPlain = carrier.alpn === null || IS_DENO;
+    let socket = openSocket(carrier, options, startsPlain ? null : { receive });
     let isSettled = false;
     const settle = (): void => {
       isSettled = true;
@@ -91,8 +97,6 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
       fail("timeout", `no handshake within ${handshakeTimeoutMs} ms`);
     }, timerMs(handshakeTimeoutMs));
     signal?.addEventListener("abort", onAbort);
-    socket.on("error", (error) => fail(codeOf(error), error.message, error));
-    socket.on("close", () => fail("handshake_failed", "the server closed the connection"));
     const begin = (framing?: WebSocketFraming): TcpConnection =>
       receiver = new TcpConnection(socket, "client", options, {
         onFailed: (reason) => {
@@ -103,33 +107,48 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
           resolve(connection);
         },
       }, framing);
-    const connected = carrier.alpn === null ? "connect" : "secureConnect";
-    socket.once(connected, () => carrier.prepare(socket, begin, fail));
+    const when = (event: string, next: () => void): void => {
+      socket.on("error", (error) => fail(codeOf(error), error.message, error));
+      socket.on("close", () => fail("handshake_failed", "the server closed the connection"));
+      socket.once(event, next);
+    };
+    const prepare = (): void => carrier.prepare(socket, begin, fail);
+    if (!startsPlain) return when("secureConnect", prepare);
+    when("connect", () => {
+      if (carrier.alpn === null) return prepare();
+      try {
+        socket = openSocket(carrier, options, { receive, socket });
+      } catch (error) {
+        return fail("dial_failed", messageOf((error as Error).cause), error);
+      }
+      when("secureConnect", prepare);
+    });
   });
 }
 
+/** Opens a TCP socket or, with `tls`, a TLS socket: on `tls.socket` if that is given. */
 function openSocket(
   carrier: Carrier,
   options: ConnectOptions,
-  receive: (bytes: Uint8Array) => void,
+  tls: { readonly receive: (bytes: Uint8Array) => void; readonly socket?: Socket } | null,
 ): Socket {
-  const { hostname, port, localHostname, serverName = hostname, clientCertificate } = options;
-  if (clientCertificate) checkCertificate(clientCertificate.cert, clientCertificate.key);
+  const { hostname, port, localHostname, serverName = hostname } = options;
   const target = {
     host: hostname,
     port,
     ...(localHostname === undefined ? {} : { localAddress: localHostname }),
   };
   try {
-    if (carrier.alpn === null) return connectTcp(target);
-    const reads = carrier.isBare ? (IS_NODE ? gatheringBuffer : plainBuffer)(receive) : null;
+    if (tls === null) return connectTcp(target);
+    const reads = carrier.isBare ? (IS_NODE ? gatheringBuffer : plainBuffer)(tls.receive) : null;
     const socket = connectTls({
       ...target,
+      ...tls.socket && { socket: tls.socket },
       // SNI cannot carry an address (RFC 6066 §3).
       ...(isIpLiteral(serverName) ? {} : { servername: serverName }),
       checkServerIdentity: (_, certificate) => checkServerIdentity(serverName, certificate),
       rejectUnauthorized: true,
-      ALPNProtocols: carrier.alpn,
+      ALPNProtocols: carrier.alpn!,
       secureContext: contextOf(options),
       ...reads && { onread: reads.onread },
     });
@@ -166,7 +185,7 @@ function contextOf({ caCerts = [], clientCertificate }: ConnectOptions): SecureC
  * are the only roots.
  */
 function builtInRoots(): readonly string[] {
-  const isAllowed = !("Deno" in globalThis) ||
+  const isAllowed = !IS_DENO ||
     Deno.permissions.querySync({ name: "sys" }).state === "granted";
   return isAllowed ? rootCertificates : [];
 }

@@ -3,6 +3,8 @@
 import { assertEquals } from "@std/assert";
 import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { certificates } from "../testing/certificates.ts";
 import { acceptOne, failureOf, listen, pause, readAll, withPair } from "../testing/pair.ts";
 import { tcpTransport } from "./tcp_transport.ts";
@@ -66,4 +68,24 @@ Deno.test({
   name: "tcp: the transport needs no Deno permission other than `net`",
   permissions: { net: true },
   fn: () => withPair(tcpTransport, async () => {}),
+});
+
+Deno.test("tcp: a refused dial leaves nothing in memory", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc");
+  const listener = await listen(tcpTransport);
+  await listener.close();
+  const dial = async () => {
+    const { signal } = new AbortController();
+    await failureOf(tcpTransport.connect({ hostname: "127.0.0.1", port: listener.port, signal }));
+    return new WeakRef(signal);
+  };
+  const signals = await Promise.all(Array.from({ length: 20 }, dial));
+  const held = () => signals.filter((signal) => signal.deref() !== undefined).length;
+  for (let round = 0; round < 100 && held() > 1; round++) {
+    await pause(20);
+    collect();
+  }
+  // The runtime may still refer to its latest socket.
+  assertEquals(held() <= 1, true, `${held()} dials are still in memory`);
 });
