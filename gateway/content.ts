@@ -2,8 +2,10 @@
 // value.
 
 import type { StoredRecord } from "@felix/client";
+import { JsonError, JsonScanner } from "@felix/service/internal";
+import { isUtf8 } from "node:buffer";
 import { z } from "zod";
-import { invalid } from "./problem.ts";
+import { invalid, Problem } from "./problem.ts";
 import { JsonText } from "./reply.ts";
 
 /** The JSON fields that can hold a payload. */
@@ -25,11 +27,12 @@ export const HEADERS = z.record(z.string(), z.string());
 
 type Content = { data?: unknown; text?: string | undefined; base64?: string | undefined };
 
-/** Matches the last digit of a JSON number that may not round-trip through a double. */
-const INEXACT = /\d(?=\s*[,\]}])(?<=\d{16}|\.\d+|[eE][-+]?\d+|-0)/;
+const COMMA = 0x2c;
+const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
+/** The members of a request that hold the caller's own JSON, which is stored without being parsed. */
+const UNPARSED = new Set(["data", "result"]);
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const lenientUtf8 = new TextDecoder("utf-8", { ignoreBOM: true });
-const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
 
 /** The text of UTF-8 bytes; `null` if they are not valid. */
 export function textOf(bytes: Uint8Array): string | null {
@@ -41,40 +44,52 @@ export function textOf(bytes: Uint8Array): string | null {
 }
 
 /**
- * Parses a request body: an object or an array of objects. Numbers in `data` and `result` are
- * preserved exactly as written. @throws {Problem}
+ * Parses a request body: an object or an array of objects. Their `data` and `result` become the
+ * bytes of compact JSON, with numbers and strings exactly as written. @throws {Problem}
  */
 export function parseBody(bytes: Uint8Array): unknown {
-  let text = textOf(bytes);
-  if (text === null) throw invalid("the body is not UTF-8");
-  if (text.startsWith("\uFEFF")) text = text.slice(1);
-  if (text === "") return {};
+  if (!isUtf8(bytes)) throw invalid("the body is not UTF-8");
+  const scanner = new JsonScanner(bytes);
+  if (scanner.at === bytes.length) return {};
   try {
-    const body = JSON.parse(text);
-    if (!INEXACT.test(text)) return body;
-    const exact = [JSON.parse(text, keepNumber)].flat();
-    for (const [at, item] of [body].flat().entries()) {
-      for (const name of ["data", "result"]) {
-        if (item?.[name] !== undefined) item[name] = exact[at][name];
-      }
-    }
+    const body = scanner.take(OPEN_ARRAY) ? readItems(scanner, bytes) : readItem(scanner, bytes);
+    scanner.end();
     return body;
   } catch (error) {
-    throw invalid(`the body is not JSON: ${(error as Error).message}`);
+    if (!(error instanceof JsonError)) throw error;
+    if (!error.isLimit) throw invalid(`the body is not valid JSON: ${error.message}`);
+    throw new Problem(413, "limit_exceeded", `apart from its payloads, ${error.message}`);
   }
 }
 
-function keepNumber(_: string, value: unknown, context?: { source?: string }): unknown {
-  return typeof value === "number" ? rawJSON(context!.source!) : value;
+function readItems(scanner: JsonScanner, bytes: Uint8Array): unknown[] {
+  const items: unknown[] = [];
+  if (scanner.take(CLOSE_ARRAY)) return items;
+  do items.push(readItem(scanner, bytes)); while (scanner.take(COMMA));
+  scanner.expect(CLOSE_ARRAY);
+  return items;
 }
 
-/** Serializes a value from a parsed body as JSON. @throws {Problem} */
-export function jsonOf(value: unknown): string {
-  try {
-    return JSON.stringify(value);
-  } catch {
-    throw invalid("the value is nested too deeply");
-  }
+function readItem(scanner: JsonScanner, bytes: Uint8Array): unknown {
+  if (!scanner.take(OPEN_OBJECT)) return readValue(scanner, bytes);
+  const item: Record<string, unknown> = {};
+  scanner.count(1);
+  if (scanner.take(CLOSE_OBJECT)) return item;
+  do {
+    scanner.count(1);
+    const start = scanner.at;
+    const name = JSON.parse(utf8.decode(bytes.subarray(start, scanner.skipName())));
+    if (name === "__proto__") throw invalid('body: Unrecognized key: "__proto__"');
+    item[name] = UNPARSED.has(name) ? scanner.compact() : readValue(scanner, bytes);
+  } while (scanner.take(COMMA));
+  scanner.expect(CLOSE_OBJECT);
+  return item;
+}
+
+function readValue(scanner: JsonScanner, bytes: Uint8Array): unknown {
+  const start = scanner.at;
+  scanner.count(scanner.skip());
+  return JSON.parse(utf8.decode(bytes.subarray(start, scanner.at)));
 }
 
 /** Extracts the payload from a request's `data`, `text` or `base64`. @throws {Problem} */
@@ -83,20 +98,26 @@ export function payloadOf({ data, text, base64 }: Content): string | Uint8Array 
     throw invalid('give exactly one of "data", "text" and "base64"');
   }
   if (text?.isWellFormed() === false) throw invalid("text has a lone surrogate");
-  return text ?? (base64 === undefined ? jsonOf(data) : Uint8Array.fromBase64(base64));
+  return text ?? (base64 === undefined ? data as Uint8Array : Uint8Array.fromBase64(base64));
 }
 
 export function contentOf(payload: Uint8Array, encoding: z.infer<typeof ENCODING>): Content {
   const text = encoding === "base64" ? null : textOf(payload);
   if (text === null) return { base64: payload.toBase64() };
-  if (encoding === "text") return { text };
-  try {
-    JSON.parse(text);
-  } catch {
-    return { text };
-  }
+  if (encoding === "text" || !isJson(payload)) return { text };
   // Line breaks in JSON are only white space, and a server-sent event must fit on one line.
   return { data: new JsonText(text.replace(/[\r\n]/g, " ")) };
+}
+
+function isJson(payload: Uint8Array): boolean {
+  const scanner = new JsonScanner(payload);
+  if (scanner.at > 0) return false;
+  try {
+    scanner.skip(Infinity);
+    return scanner.peek() === -1;
+  } catch {
+    return false;
+  }
 }
 
 /**

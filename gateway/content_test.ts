@@ -8,7 +8,8 @@ import { stringify } from "./reply.ts";
 
 const bytesOf = (text: string | Uint8Array) =>
   typeof text === "string" ? new TextEncoder().encode(text) : text;
-const stored = (body: string) => payloadOf(parseBody(bytesOf(body)) as object);
+const storedBytes = (body: string) => bytesOf(payloadOf(parseBody(bytesOf(body)) as object));
+const stored = (body: string) => new TextDecoder().decode(storedBytes(body));
 
 Deno.test("a number in data is stored as it was written", () => {
   const number = fc.stringMatching(/^-?(0|[1-9]\d{0,25})(\.\d{1,25})?([eE][-+]?\d{1,3})?$/);
@@ -29,7 +30,7 @@ Deno.test("a job's options are parsed as plain numbers, unlike the numbers in it
 Deno.test("a payload that was read can be republished unchanged", () => {
   const payload = fc.oneof(fc.uint8Array(), fc.string({ unit: "grapheme" }).map(bytesOf));
   fc.assert(fc.property(payload, fc.constantFrom("text", "base64"), (bytes, encoding) => {
-    assertEquals(bytesOf(stored(stringify(contentOf(bytes, encoding)))), bytes);
+    assertEquals(storedBytes(stringify(contentOf(bytes, encoding))), bytes);
   }));
 });
 
@@ -44,4 +45,21 @@ Deno.test("exactly one payload field is required, and text must be well-formed",
     assertThrows(() => stored(body), Problem);
   }
   assertEquals(stored('{"data":null}'), "null");
+});
+
+Deno.test("a body parses as with JSON.parse, apart from its payloads", () => {
+  const item = fc.dictionary(fc.string().filter((name) => name !== "__proto__"), fc.jsonValue());
+  fc.assert(fc.property(fc.oneof(item, fc.array(item)), fc.nat(2), (body, indent) => {
+    fc.pre(![body].flat().some((each) => "data" in each || "result" in each));
+    const text = JSON.stringify(body, null, indent);
+    assertEquals(parseBody(bytesOf(`\uFEFF${text}`)), JSON.parse(text));
+  }));
+});
+
+Deno.test("only the values outside of payloads are limited in number", () => {
+  const many = `[${Array(300_000).fill("0.25")}]`;
+  assertEquals(stored(`{"data":${many}}`), many);
+  for (const body of [many, `{"headers":${many}}`, `[${Array(300_000).fill("{}")}]`]) {
+    assertEquals(assertThrows(() => stored(body), Problem).status, 413);
+  }
 });

@@ -3,6 +3,7 @@
 // `dev` needs no control plane process.
 
 import { ALL_BROKER_ACTIONS, STREAM_NAME } from "@felix/service";
+import { checkJson } from "@felix/service/internal";
 import * as z from "zod";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { namespaceIn } from "./dev_catalog.ts";
@@ -68,7 +69,10 @@ export function adminApi(
         return Response.json({ status: "ok" });
       }
       const token = request.headers.get("authorization")?.replace(/^Bearer /i, "") ?? "";
-      const body: unknown = await request.json().catch(() => null);
+      const body: unknown = await request.bytes().then((bytes) => {
+        checkJson(bytes);
+        return JSON.parse(new TextDecoder().decode(bytes));
+      }).catch(() => null);
       const topic = changedStream(request, body);
       if (!await isOperator(token) && !(topic && await managesStream(token, ...topic))) {
         throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");

@@ -3,7 +3,6 @@
 // leave in one write. An error ends the stream, never the connection.
 
 import {
-  decodeMessage,
   encodeMessage,
   FEATURE_UNSUPPORTED,
   FLAG_BINARY_PUBLISH_BATCH,
@@ -11,6 +10,7 @@ import {
   KNOWN_FLAGS,
   WireError,
 } from "@felix/wire";
+import { decodeRequest } from "@felix/wire/internal";
 import type { AuthMessage, Frame, Message } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
@@ -174,7 +174,7 @@ export class Session implements SessionControl {
     if (this.#requests.serveQuick(payload)) return null;
     let message: Message;
     try {
-      message = decodeMessage(payload);
+      message = decodeRequest(payload);
     } catch (error) {
       return this.#undecodable(error);
     }

@@ -1,6 +1,7 @@
 // Declares an API route: its guard, schemas and audit event. The guard runs before validation, so
 // an unauthorized caller learns nothing from the response.
 
+import { checkJson, JsonError } from "@felix/service/internal";
 import type { Context } from "@hono/hono";
 import { createRoute, z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -9,7 +10,7 @@ import type { ApiVariables } from "./api_context.ts";
 import { audited } from "./audit.ts";
 import type { AuditSource } from "./audit.ts";
 import type { AuditEventName } from "./audit_event.ts";
-import { ErrorBody } from "./errors.ts";
+import { ApiError, ErrorBody } from "./errors.ts";
 
 /** Rejects unauthorized callers. @throws {Refused} */
 export type Guard<Surroundings> = (
@@ -129,15 +130,29 @@ export function routesOf<Surroundings extends AuditSource>(
 
 function middlewareOf<Surroundings extends AuditSource>(
   context: Surroundings,
-  { audit, guard }: RouteForm<Surroundings, unknown, unknown, unknown, unknown>,
+  { audit, guard, body }: RouteForm<Surroundings, unknown, unknown, unknown, unknown>,
 ) {
   return [
     ...(audit === undefined ? [] : [audited(context, audit)]),
     async (request: Context<ApiVariables>, next: () => Promise<void>) => {
       await guard?.(request, context);
+      if (body !== undefined) checkBody(await request.req.arrayBuffer());
       await next();
     },
   ];
+}
+
+/** Refuses a body that would take long to parse or to validate. @throws {ApiError} */
+function checkBody(body: ArrayBuffer): void {
+  try {
+    if (body.byteLength > 0) checkJson(new Uint8Array(body));
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error;
+    const message = `the body is not accepted as JSON: ${error.message}`;
+    throw error.isLimit
+      ? new ApiError(413, "payload_too_large", message)
+      : new ApiError(400, "validation_error", message);
+  }
 }
 
 function describe(

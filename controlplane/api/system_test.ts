@@ -40,6 +40,9 @@ Deno.test("oversized, non-JSON and wrongly typed bodies are rejected", async () 
   const large = " ".repeat(2 * 1024 * 1024 + 1);
   assertEquals(await send(large), [413, "payload_too_large"]);
   assertEquals(await send(new Blob([large]).stream()), [413, "payload_too_large"], "no length");
+  assertEquals(await send(`{"x":[${Array(300_000).fill(0)}]}`), [413, "payload_too_large"]);
+  const deep = `{"tenant_id":"a","display_name":"a","x":${"[".repeat(1000)}${"]".repeat(1000)}}`;
+  assertEquals(await send(deep), [400, "validation_error"]);
   assertEquals(await send("{"), [400, "validation_error"]);
   assertEquals(await send("{}", "text/plain"), [400, "validation_error"]);
 });

@@ -2,7 +2,7 @@
 // stores no claims: the receipt that a worker gets with a job identifies its claim at any broker.
 
 import { z } from "zod";
-import { CONTENT, contentOf, ENCODING, HEADERS, jsonOf } from "../content.ts";
+import { CONTENT, contentOf, ENCODING, HEADERS } from "../content.ts";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
 import { GROUP, queueOf } from "./jobs.ts";
@@ -73,9 +73,8 @@ const complete = route({
   body: z.strictObject({ result: z.unknown().optional().describe("Up to 64 KiB of JSON.") }),
   responses: { 204: ["Completed", null] },
   async handle(call) {
-    const { result } = call.body;
     const held = queueOf(call).claimed(call.params["receipt"]!);
-    await held.complete(result === undefined ? undefined : jsonOf(result));
+    await held.complete(call.body.result as Uint8Array | undefined);
     return NO_CONTENT;
   },
 });

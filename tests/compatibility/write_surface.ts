@@ -25,6 +25,7 @@ async function entryPoints(): Promise<[string, string][]> {
     );
     const all = typeof exports === "string" ? { ".": exports } : exports as Record<string, string>;
     for (const [entry, file] of Object.entries(all)) {
+      if (entry === "./internal") continue;
       found.push([name + entry.slice(1), member + file.slice(1)]);
     }
   }

@@ -61,7 +61,10 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
     ],
   },
   client: { workspace: ["wire", "transport"], external: ["node:", "@std/"] },
-  gateway: { workspace: ["client", "transport"], external: ["node:", "@hono/hono", "zod"] },
+  gateway: {
+    workspace: ["client", "service", "transport"],
+    external: ["node:", "@hono/hono", "zod"],
+  },
   kafka: { workspace: [], external: ["node:zlib"] },
   console: { workspace: ["client"], external: ["node:", "@std/", "preact", "uplot"] },
 };

@@ -14,6 +14,8 @@ const TYPE_AT = '{"type":"'.length;
 /** Maximum length of a type name. */
 const TYPE_MAX_BYTES = 32;
 const QUOTE = 0x22;
+/** Maximum number of list elements and object members in a request (spec/wire.md §4.1). */
+const MAX_REQUEST_VALUES = 262_144;
 
 /** Message schemas by the hash of their type name. */
 const BY_HASH: ReadonlyMap<number, MessageSchema> = new Map(
@@ -25,12 +27,25 @@ const BY_HASH: ReadonlyMap<number, MessageSchema> = new Map(
  * @throws {WireError} `malformed`; with `unknownType` if the JSON is valid but its type is unknown
  */
 export function decodeMessage(payload: Uint8Array): Message {
-  const reader = new JsonReader(payload);
+  return decode(payload, Infinity);
+}
+
+/**
+ * Decodes a client's frame like `decodeMessage`, with a limit on the number of values: each costs
+ * far more time and memory than its few bytes.
+ * @throws {WireError} `malformed`
+ */
+export function decodeRequest(payload: Uint8Array): Message {
+  return decode(payload, MAX_REQUEST_VALUES);
+}
+
+function decode(payload: Uint8Array, maxValues: number): Message {
+  const reader = new JsonReader(payload, maxValues);
   const canonical = BY_HASH.get(hashOfType(payload));
   if (canonical !== undefined && reader.enter(canonical.start)) {
     return readMessage(reader, canonical, true);
   }
-  const type = findType(payload);
+  const type = findType(payload, maxValues);
   const schema = SCHEMAS.get(type);
   if (schema === undefined) throw unknownType(payload, type);
   return readMessage(reader, schema, false);
@@ -213,7 +228,7 @@ function readTagged(
   variants: Readonly<Record<string, readonly JsonMember[]>>,
 ): Fields {
   const start = reader.at;
-  const depth = new JsonReader(reader.bytes);
+  const depth = new JsonReader(reader.bytes, reader.maxValues);
   depth.at = start;
   const word = tagOf(depth, tag);
   const members = Object.hasOwn(variants, word) ? variants[word] : undefined;
@@ -251,14 +266,18 @@ function readAny(reader: JsonReader): unknown {
   const start = reader.at;
   reader.skip();
   const text = new TextDecoder().decode(reader.bytes.subarray(start, reader.at));
-  return JSON.parse(text, (_, value) => {
-    if (value === Infinity || value === -Infinity) throw malformed("a number out of range");
-    return value;
-  });
+  const value: unknown = JSON.parse(text);
+  if (hasInfinity(value)) throw malformed("a number out of range");
+  return value;
 }
 
-function findType(payload: Uint8Array): string {
-  const reader = new JsonReader(payload);
+function hasInfinity(value: unknown): boolean {
+  if (typeof value === "number") return !Number.isFinite(value);
+  return typeof value === "object" && value !== null && Object.values(value).some(hasInfinity);
+}
+
+function findType(payload: Uint8Array, maxValues: number): string {
+  const reader = new JsonReader(payload, maxValues);
   const type = tagOf(reader, "type");
   reader.end();
   return type;

@@ -1,8 +1,8 @@
 // The decoder accepts exactly the JSON that spec/wire.md §4.1 allows.
 
-import { assert, assertEquals, assertInstanceOf } from "@std/assert";
+import { assert, assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
 import fc from "fast-check";
-import { decodeMessage } from "./json_decode.ts";
+import { decodeMessage, decodeRequest } from "./json_decode.ts";
 import type { Message } from "../messages/messages.ts";
 import { WireError } from "../wire_error.ts";
 
@@ -291,4 +291,21 @@ Deno.test("a `subscriptions_list` without a filter matches all subscriptions", (
     decodeAs("subscriptions_list", '{"type":"subscriptions_list","request_id":1}').filter,
     { dropping: false },
   );
+});
+
+Deno.test("a request has at most 262,144 values wherever they are, a response any number", () => {
+  const many = (count: number) => `[${Array(count).fill('""')}]`;
+  const batch = '"type":"publish_batch","tenant_id":"t","namespace":"n","stream":"s"';
+  for (
+    const form of [
+      (list: string) => `{${batch},"payloads":${list}}`,
+      (list: string) => `{"x":${list},"type":"topology"}`,
+      (list: string) => `{"type":"extension","name":"n","body":${list}}`,
+    ]
+  ) {
+    decodeRequest(encoder.encode(form(many(262_000))));
+    const tooMany = encoder.encode(form(many(262_145)));
+    assertThrows(() => decodeRequest(tooMany), WireError, "more than 262144 values");
+    decodeMessage(tooMany);
+  }
 });

@@ -22,6 +22,8 @@ const MAX_U64 = 0xffff_ffff_ffff_ffffn;
 const MAX_I64 = 0x7fff_ffff_ffff_ffffn;
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const encoder = new TextEncoder();
+const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** A cursor over JSON text. Every method consumes what it reads or throws `malformed`. */
 export class JsonReader {
@@ -30,10 +32,11 @@ export class JsonReader {
   /** Whether `base64` returns views of one shared buffer instead of allocating for each value. */
   sharesBytes = false;
   #depth = 0;
+  #values = 0;
   #shared: Uint8Array | null = null;
 
-  /** `bytes` is the JSON text in UTF-8. */
-  constructor(readonly bytes: Uint8Array) {}
+  /** `bytes` is the JSON text in UTF-8; `maxValues` limits its list elements and members. */
+  constructor(readonly bytes: Uint8Array, readonly maxValues = Infinity) {}
 
   /** Skips white space and returns the next byte without consuming it; -1 at the end. */
   peek(): number {
@@ -199,7 +202,7 @@ export class JsonReader {
   /** Reads base64 that contains JSON escapes, such as `\/`. */
   #escapedBase64(start: number): Uint8Array {
     this.at = start - 1;
-    const text = new TextEncoder().encode(this.text());
+    const text = encoder.encode(this.text());
     const decoded = decodeBase64(text, 0, text.length);
     if (decoded === null) throw malformed("not base64");
     return decoded;
@@ -218,6 +221,9 @@ export class JsonReader {
   #next(closing: number): boolean {
     const byte = this.peek();
     this.at++;
+    if (++this.#values > this.maxValues) {
+      throw malformed(`more than ${this.maxValues} values; send fewer in one request`);
+    }
     if (byte === COMMA) return true;
     if (byte !== closing) throw malformed("expected a comma or a closing bracket");
     this.#depth--;
@@ -303,79 +309,39 @@ export class JsonReader {
   /** Reads a string that has escapes or non-ASCII characters. */
   #escaped(start: number): string {
     const { bytes } = this;
-    const parts: string[] = [];
-    let from = start;
+    let hasEscapes = false;
     let at = start;
-    for (;;) {
-      const byte = bytes[at];
+    for (let byte = bytes[at]; byte !== QUOTE; byte = bytes[++at]) {
       if (byte === undefined) throw malformed("unterminated string");
       if (byte < 0x20) throw malformed("a bare control character");
-      if (byte === QUOTE) break;
-      if (byte !== BACKSLASH) {
-        at++;
-        continue;
-      }
-      parts.push(this.#utf8(from, at));
-      this.at = at + 1;
-      parts.push(this.#escape());
-      from = at = this.at;
+      if (byte !== BACKSLASH) continue;
+      hasEscapes = true;
+      at++;
     }
-    parts.push(this.#utf8(from, at));
     this.at = at + 1;
-    return parts.join("");
+    return hasEscapes ? unescaped(this.#utf8(start - 1, at + 1)) : this.#utf8(start, at);
   }
 
   #utf8(start: number, end: number): string {
-    if (start === end) return "";
     try {
       return strictUtf8.decode(this.bytes.subarray(start, end));
     } catch {
       throw malformed("text that is not UTF-8");
     }
   }
-
-  #escape(): string {
-    const byte = this.bytes[this.at++];
-    if (byte === 0x75) return this.#unicodeEscape();
-    const simple = byte === undefined ? undefined : ESCAPES.get(byte);
-    if (simple === undefined) throw malformed("an unknown escape");
-    return simple;
-  }
-
-  #unicodeEscape(): string {
-    const unit = this.#hex4();
-    if (unit < 0xd800 || unit > 0xdfff) return String.fromCharCode(unit);
-    const low = unit < 0xdc00 && this.bytes[this.at] === BACKSLASH &&
-        this.bytes[this.at + 1] === 0x75
-      ? (this.at += 2, this.#hex4())
-      : 0;
-    if (low < 0xdc00 || low > 0xdfff) throw malformed("a lone surrogate");
-    return String.fromCharCode(unit, low);
-  }
-
-  #hex4(): number {
-    let value = 0;
-    for (let digit = 0; digit < 4; digit++) {
-      const byte = this.bytes[this.at++] ?? 0;
-      const lower = byte | 0x20;
-      if (byte >= 0x30 && byte <= 0x39) value = value * 16 + byte - 0x30;
-      else if (lower >= 0x61 && lower <= 0x66) value = value * 16 + lower - 0x57;
-      else throw malformed("not a hexadecimal digit");
-    }
-    return value;
-  }
 }
 
-const ESCAPES: ReadonlyMap<number, string> = new Map([
-  [0x22, '"'],
-  [0x5c, "\\"],
-  [0x2f, "/"],
-  [0x62, "\b"],
-  [0x66, "\f"],
-  [0x6e, "\n"],
-  [0x72, "\r"],
-  [0x74, "\t"],
-]);
+/** The value of a JSON string, given with its quotes. */
+function unescaped(quoted: string): string {
+  let text: string;
+  try {
+    text = JSON.parse(quoted);
+  } catch {
+    throw malformed("an unknown escape");
+  }
+  if (LONE_SURROGATE.test(text)) throw malformed("a lone surrogate");
+  return text;
+}
 
 /** Decodes ASCII bytes. For short text, `String.fromCharCode` with up to 8 arguments is fastest. */
 function asciiText(bytes: Uint8Array, start: number, end: number): string {

@@ -2,7 +2,8 @@
 // may open one, and any refusal ends it. Its snapshots and partial logs are released when it ends
 // or times out.
 
-import { decodeMessage, encodeMessage, FLAG_LOG_BYTES, WireError } from "@felix/wire";
+import { encodeMessage, FLAG_LOG_BYTES, WireError } from "@felix/wire";
+import { decodeRequest } from "@felix/wire/internal";
 import type { BackupShard, ByteWriter, Frame, Message } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { BrokerContext } from "../context.ts";
@@ -96,7 +97,7 @@ export class Transfer {
       const isExpected = flags === FLAG_LOG_BYTES && shard instanceof Upload;
       return isExpected ? await shard.write(payload) : REFUSAL.unknownFlags;
     }
-    const request = decodeMessage(payload);
+    const request = decodeRequest(payload);
     if (shard instanceof Download && request.type === "deno.backup_read") {
       return this.#respond(await shard.read());
     }

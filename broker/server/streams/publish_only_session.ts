@@ -2,13 +2,13 @@
 // ends it (spec/wire.md §10, last column).
 
 import {
-  decodeMessage,
   FLAG_BINARY_PUBLISH_BATCH,
   FLAG_BINARY_PUBLISH_KEYED,
   FLAG_EXTENDED,
   FrameReader,
   WireError,
 } from "@felix/wire";
+import { decodeRequest } from "@felix/wire/internal";
 import type { Frame } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ReceiveStream } from "@felix/transport";
@@ -84,14 +84,14 @@ export class PublishOnlySession {
   }
 
   #message(publisher: Publisher, payload: Uint8Array): void {
-    const message = decodeMessage(payload);
+    const message = decodeRequest(payload);
     if (message.type === "publish_width") return publisher.declareShardCount(message);
     const served = message.type === "publish" || message.type === "publish_batch";
     if (!served || publisher.message(message) === "end") this.#ended = true;
   }
 
   async #authenticate({ flags, payload }: Frame): Promise<void> {
-    const message = flags === 0 ? decodeMessage(payload) : null;
+    const message = flags === 0 ? decodeRequest(payload) : null;
     const client = message?.type === "auth" ? await this.#connection.authenticate(message) : null;
     if (client === null || "code" in client || this.#context.draining()) {
       this.#ended = true;
