@@ -29,7 +29,7 @@ type Content = { data?: unknown; text?: string | undefined; base64?: string | un
 
 const COMMA = 0x2c;
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
-/** The members of a request that hold the caller's own JSON, which is stored without being parsed. */
+/** The members of a request that hold the caller's own JSON, which is stored unparsed. */
 const UNPARSED = new Set(["data", "result"]);
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const lenientUtf8 = new TextDecoder("utf-8", { ignoreBOM: true });
