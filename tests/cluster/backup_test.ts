@@ -109,7 +109,16 @@ Deno.test("a backup under load and through a failover restores into another clus
   await shell.type("rm -r prod machines");
   await machines.launch([1, 2]);
   await assertRejects(() => felix("backup create backups"), Error, "another cluster");
+  const overtaken = assertRejects(() => felix("backup restore backups --mib-per-second 1"));
+  await poll(async () => /restore_unfinished/.test(await felix("cluster status || true")), {
+    what: "the slow restore",
+    deadlineMs: DEADLINE_MS,
+  });
+  for (const line of ["backup create backups --keep 1", "backup create elsewhere"]) {
+    await assertRejects(() => felix(line), Error, "is unfinished");
+  }
   assertMatch(await shell.type(restoreAll!), /^Restored backup 3 /);
+  await overtaken;
   assertMatch(await shell.type(restoreAll!), /sent 0 B/);
   await felix("credential delete app --yes");
   const question = "Bring back credential default/app? Confirm with --yes";

@@ -7,8 +7,8 @@ import type { BackupLog } from "@felix/wire";
 import { ProtocolError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
-import { holdsKafkaGroups, labelOf, shardId, storedShards } from "./manifest.ts";
-import type { Manifest, Piece, Resource, SavedLog } from "./manifest.ts";
+import { holdsKafkaGroups, kindOf, labelOf, shardId, storedShards } from "./manifest.ts";
+import type { Manifest, Metadata, Piece, Resource, SavedLog } from "./manifest.ts";
 import { PieceWriter } from "./piece_writer.ts";
 import type { Progress } from "./progress.ts";
 import { isTransient, shardOf } from "./site.ts";
@@ -41,6 +41,7 @@ export async function createBackup(
   }
   const started_at = new Date().toISOString();
   const metadata = await site.metadata();
+  refuseUnfinishedRestore(metadata, earlier);
   const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
   // Copy Kafka groups first, so that no committed offset is past the end of its stream's backup.
   const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring)
@@ -96,6 +97,23 @@ export async function createBackup(
 
 function endOf(logs: readonly SavedLog[] = []): number {
   return Math.max(0, ...logs.map(({ next }) => next));
+}
+
+/**
+ * Refuses to back up a cluster that a restore has yet to complete. A copy that is being restored
+ * from this folder under a new name is no part of the cluster yet, and is only left out.
+ */
+function refuseUnfinishedRestore(metadata: Metadata, earlier: readonly Manifest[]): void {
+  const all = ({ streams, caches }: Metadata) => [...streams, ...caches];
+  for (const resource of all(metadata).filter(({ restoring }) => restoring)) {
+    const label = labelOf(resource);
+    const source = earlier.find(({ id }) => id === resource.restored_from);
+    if (source && !all(source.metadata).some((each) => labelOf(each) === label)) continue;
+    const message = `no backup was taken, because the restore of ${label} is unfinished: ` +
+      "wait for it, run felix backup restore again if it was interrupted, or delete that " +
+      kindOf(resource);
+    throw new FelixError("restore_unfinished", { message, operation: "backup" });
+  }
 }
 
 /**

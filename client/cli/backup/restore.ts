@@ -1,6 +1,6 @@
 // Restores a backup (spec/backup.md §4). Rules: existing resources are never replaced; a stream or
 // cache is served only once its replicas hold all of its data; rerunning the command resumes an
-// interrupted restore.
+// interrupted restore; until nothing is missing, some resource is `restoring`, which stops backups.
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
@@ -84,22 +84,25 @@ export class Restore {
     // Reserve all names first, so that no application can create an empty stream or cache under one
     // of them during the restore.
     const begun: Selected[] = [];
-    for (const { source, target } of selected) {
+    const isInMemory = ({ source }: Selected) => Number(storedShards(source).length === 0);
+    for (const { source, target } of selected.toSorted((a, b) => isInMemory(a) - isInMemory(b))) {
       const held = existing.get(labelOf(target));
       if (held === undefined || held.restoring || !isOurs(held)) {
         begun.push(await this.#begin(source, target));
       } else this.#progress.note(`${labelOf(target)} was restored from this backup earlier`);
     }
     this.#progress.shards = begun.flatMap(({ source }) => storedShards(source)).length;
-    for (const [done, each] of begun.entries()) {
-      await this.#fill(each).catch(async (error) => {
+    const stored = begun.filter((each) => !isInMemory(each));
+    const addRest = () => this.#addEntries(entries.filter((entry) => !isScope(entry)));
+    if (stored.length === 0) await addRest();
+    for (const [done, each] of stored.entries()) {
+      await this.#fill(each, each === stored.at(-1) ? addRest : null).catch(async (error) => {
         if (await this.#isReplaced(each.target)) throw replaced(each.target);
-        const more = done + 1 < begun.length ? ` and ${begun.length - done - 1} more` : "";
+        const more = done + 1 < stored.length ? ` and ${stored.length - done - 1} more` : "";
         this.#progress.note(`not served until restored or deleted: ${labelOf(each.target)}${more}`);
         throw error;
       });
     }
-    await this.#addEntries(entries.filter((entry) => !isScope(entry)));
     for (const each of begun) await this.#awaitServed(each);
   }
 
@@ -193,10 +196,12 @@ export class Restore {
 
   /**
    * Uploads each shard to the brokers planned as its replicas, then has the control plane assign
-   * the shard to those brokers.
+   * the shard to those brokers. `beforeFinish` runs in between.
    */
-  async #fill({ source, target }: Selected): Promise<void> {
-    if (storedShards(source).length === 0) return;
+  async #fill(
+    { source, target }: Selected,
+    beforeFinish: (() => Promise<void>) | null,
+  ): Promise<void> {
     const { tenant_id, namespace, incarnation } = target;
     const key = { tenant_id, namespace, stream: nameOf(target), kind: kindOf(target) };
     const { shards } = await this.#site.ask<{ shards: PlannedReplica[][] }>(
@@ -212,6 +217,7 @@ export class Restore {
       await Promise.all(replicas.map(({ addr }) => this.#upload(target, shard, logs, addr)));
       this.#progress.shardsDone++;
     }
+    await beforeFinish?.();
     await this.#site.ask("POST", "/v1/restore/finish", { key, incarnation, generation, shards });
   }
 
