@@ -3,7 +3,7 @@
 // reserved until their results are stored, so each child is added once.
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
-import { StaleClaimError } from "../errors/classes.ts";
+import { JobError, StaleClaimError } from "../errors/classes.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
 import { cancelChildren, childBatches, holdChildren } from "./child_requests.ts";
 import { refuse } from "./job_content.ts";
@@ -141,9 +141,8 @@ async function add(call: ChildrenCall, planned: ChildSet | undefined): Promise<"
   } catch (error) {
     // If the parent was cancelled meanwhile, cancel its children here: that cancellation missed the
     // ones added after it.
-    if (error instanceof StaleClaimError && await isCancelled(parent)) {
-      await cancelChildren(link.jobs, set, {});
-    }
+    const isLost = error instanceof StaleClaimError || error instanceof JobError;
+    if (isLost && await isCancelled(parent)) await cancelChildren(link.jobs, set, {});
     throw error;
   }
   return planned === undefined ? "all" : "some";

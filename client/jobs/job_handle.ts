@@ -1,6 +1,6 @@
 // A reference to one job. An id alone does not determine the shard, because the job may have been
 // routed by key, so a lookup by id queries every shard. Once a handle has found its job, it keeps
-// referring to that job, even if the id is reused.
+// referring to that job, even if the id is reused, and to a job that replaces it while delayed.
 
 import type { JobChangedMessage, JobGetMessage } from "@felix/wire";
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
@@ -16,7 +16,7 @@ import type { QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobCodec, JobInfo, JobStep } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
 import { cancelChildrenIn } from "./child_requests.ts";
-import { META_HEADER, parseMeta } from "./job_meta.ts";
+import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from "./step_format.ts";
 
 /** Pause before a failed request for a job's state is retried. */
@@ -45,9 +45,8 @@ export function infoOf<Data, Result>(
 ): JobInfo<Data, Result> {
   const { id, offset, nonce, superseded, priority, attempts, errors = [], truncated } = entry;
   const state = entry.parked ? "parked" : entry.state;
-  const { key, headers = [] } = entry.block ? decodeRecordBlock(entry.block) : {};
-  const meta = headers.findLast(({ name }) => name === META_HEADER);
-  const { name, parent } = parseMeta(meta && fromUtf8(meta.value));
+  const { key } = entry.block ? decodeRecordBlock(entry.block) : {};
+  const { name, parent } = metaOf(entry);
   const progress = decodeProgress(entry.progress);
   const ref = offset !== undefined
     ? positionId(shard, offset)
@@ -89,6 +88,12 @@ export function infoOf<Data, Result>(
     ...error !== undefined && { error },
     ...failures.length > 0 && { errors: failures },
   };
+}
+
+function metaOf({ block }: JobEntry): JobMeta {
+  const header = block &&
+    decodeRecordBlock(block).headers?.findLast(({ name }) => name === META_HEADER);
+  return parseMeta(header && fromUtf8(header.value));
 }
 
 /** Builds one `JobStep` per step name, in the order in which the steps were first stored. */
@@ -140,6 +145,9 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   #shard: number | undefined;
   #reference: JobReference;
   readonly #followsId: boolean;
+  /** False for a `ref`, and once the job is known to be cancelled rather than replaced. */
+  #mayBeReplaced: boolean;
+  #replacements = 0;
 
   /**
    * Identifies the job by `id` (an id or a `ref`), by `placed` (the result of adding it), or by
@@ -150,6 +158,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     const [, shard, number, name] = parsed ?? [];
     this.#link = link;
     this.#followsId = followsId;
+    this.#mayBeReplaced = parsed === null;
     this.#shard = parsed === null ? placed?.shard : Number(shard);
     this.id = name ?? id ?? positionId(this.#shard!, placed!.receipt.offset!);
     this.duplicate = placed?.receipt.duplicate ?? false;
@@ -182,7 +191,9 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
       let entry = await this.#outlasting(guard, () => this.#get({}, call));
       const { payload, block, priority = 0, added_ms } = entry ?? {};
       const content = { priority, ...payload && { payload }, ...block && { block } };
+      const replacements = this.#replacements;
       for (let seen = ""; entry !== undefined;) {
+        if (replacements !== this.#replacements) return yield* this.follow(options);
         const { state, parked, attempts, progress_version = 0n } = entry;
         const current = [state, parked, attempts, progress_version].join();
         const job = { id: this.id, ...added_ms && { added_ms }, ...entry, ...content };
@@ -250,20 +261,43 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     options: CallOptions,
   ): Promise<JobChangedMessage | undefined> {
     if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return undefined;
-    const body = { ...this.#reference, ...members };
-    return await this.#link.ask(this.#shard!, type, body, options).catch(ifGone);
+    for (;;) {
+      const [job, replacements] = [this.#reference, this.#replacements];
+      const body = { ...job, ...members };
+      const answer = await this.#link.ask(this.#shard!, type, body, options).catch(ifGone);
+      // A replaced job counts as cancelled, so the answer does not show that it has a replacement.
+      if ("nonce" in job && this.#mayBeReplaced) await this.#get({ wait_ms: 0 }, options);
+      if (replacements === this.#replacements) return answer;
+    }
+  }
+
+  /** Moves on from a delayed `job` that is gone to its replacement; false if it has none. */
+  async #followReplacement(job: JobReference, options: CallOptions): Promise<boolean> {
+    if (!("nonce" in job) || !this.#mayBeReplaced) return false;
+    const page = await this.#link.ask(this.#shard!, "deno.job_get", { id: this.id }, options);
+    if (this.#reference !== job) return true;
+    const [newest] = page.jobs;
+    if (newest === undefined || newest.nonce === job.nonce || !metaOf(newest).replace) {
+      return this.#mayBeReplaced = false;
+    }
+    this.#replacements++;
+    this.#pin(newest, true);
+    return this.#reference !== job;
   }
 
   /** Pins this handle to the job that a broker returned, in case the id is reused later. */
   #pin({ offset, nonce }: Pick<JobEntry, "offset" | "nonce">, evenIfDelayed: boolean): void {
     if ("offset" in this.#reference) return;
     if (offset !== undefined) this.#reference = { offset };
-    else if (nonce !== undefined && evenIfDelayed) this.#reference = { id: this.id, nonce };
+    else if (nonce !== undefined && evenIfDelayed && nonce !== this.#reference.nonce) {
+      this.#reference = { id: this.id, nonce };
+    }
   }
 
   #wait(guard: CallGuard): Promise<JobEntry | undefined> {
-    const [link, job] = [this.#link, this.#reference];
-    const ask = (shard: number) => link.jobs.results.wait(link, shard, job, guard.signal);
+    const link = this.#link;
+    const ask = (shard: number, job: JobReference) =>
+      link.jobs.results.wait(link, shard, job, guard.signal);
     return this.#outlasting(guard, () => this.#find(ask, { signal: guard.signal }));
   }
 
@@ -284,23 +318,26 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     members: Pick<JobGetMessage, "wait_ms" | "with_steps" | "progress_version">,
     options: CallOptions,
   ): Promise<JobEntry | undefined> {
-    const body = { ...this.#reference, ...members };
-    const ask = async (shard: number) =>
-      (await this.#link.ask(shard, "deno.job_get", body, options)).jobs[0];
+    const ask = async (shard: number, job: JobReference) =>
+      (await this.#link.ask(shard, "deno.job_get", { ...job, ...members }, options)).jobs[0];
     return this.#find(ask, options);
   }
 
   /** Asks the job's shard, or all shards if that is not known yet. */
   async #find(
-    ask: (shard: number) => Promise<JobEntry | undefined>,
+    ask: (shard: number, job: JobReference) => Promise<JobEntry | undefined>,
     options: CallOptions,
   ): Promise<JobEntry | undefined> {
     const shards = this.#shard === undefined ? await this.#link.shards(options) : [this.#shard];
-    const entries = await Promise.all(shards.map((shard) => ask(shard).catch(ifGone)));
+    const job = this.#reference;
+    const entries = await Promise.all(shards.map((shard) => ask(shard, job).catch(ifGone)));
     const at = entries.findIndex((entry) => entry !== undefined);
+    const { state = "cancelled", offset } = entries[at] ?? {};
+    const isGone = state === "cancelled" && offset === undefined;
+    if (isGone && await this.#followReplacement(job, options)) return this.#find(ask, options);
     if (at < 0) return undefined;
     this.#shard = shards[at];
-    this.#pin(entries[at]!, !this.#followsId);
+    if (this.#reference === job) this.#pin(entries[at]!, !this.#followsId);
     return entries[at];
   }
 }

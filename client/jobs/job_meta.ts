@@ -1,9 +1,9 @@
-// The options of a job that only workers act on. They travel as JSON in one header, which brokers
+// The options of a job that only clients act on. They travel as JSON in one header, which brokers
 // do not read (spec/jobs.md §7). Any producer can write it, so malformed members are ignored.
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { refuse, whole } from "./job_content.ts";
-import type { JobBackoff, JobFields, JobName } from "./queue_types.ts";
+import type { JobBackoff, JobName, JobOptions } from "./queue_types.ts";
 
 export const META_HEADER = "felix-job";
 
@@ -21,23 +21,31 @@ export interface JobMeta {
   readonly timeoutMs?: number | undefined;
   readonly backoff?: JobBackoff | undefined;
   readonly parent?: ParentPlace | undefined;
+  /** Whether the job was added with `replace`. */
+  readonly replace?: boolean;
 }
 
 const NO_META: JobMeta = {};
 
 /** Encodes a job's metadata header; `null` if it needs none. @throws {InvalidArgumentError} */
 export function metaText(
-  { name, attemptTimeoutMs: timeoutMs, backoff }: JobFields<JobName>,
+  { name, attemptTimeoutMs: timeoutMs, backoff, replace }: JobOptions<JobName>,
   parent: ParentPlace | undefined,
   operation: string,
 ): string | null {
-  if ((name ?? timeoutMs ?? backoff ?? parent) === undefined) return null;
+  if ((name ?? timeoutMs ?? backoff ?? parent) === undefined && !replace) return null;
   if (name !== undefined) refuse(nameProblem("a job's name", name), operation);
   if (timeoutMs !== undefined) {
     whole(timeoutMs, "attemptTimeoutMs", 1, JOB_LIMITS.timeMs, operation);
   }
   const checked = backoff === undefined ? undefined : checkBackoff(backoff, operation);
-  return JSON.stringify({ name, timeoutMs, backoff: checked, parent });
+  return JSON.stringify({
+    name,
+    timeoutMs,
+    backoff: checked,
+    parent,
+    ...replace && { replace: true },
+  });
 }
 
 /** A back-off with its default filled in. @throws {InvalidArgumentError} */
@@ -51,7 +59,7 @@ export function checkBackoff(backoff: JobBackoff, operation: string): Required<J
 export function parseMeta(text: string | undefined): JobMeta {
   if (text === undefined) return NO_META;
   try {
-    const { name, timeoutMs, backoff, parent } = JSON.parse(text);
+    const { name, timeoutMs, backoff, parent, replace } = JSON.parse(text);
     const isPlace = [parent?.namespace, parent?.queue, parent?.group].every(isText) &&
       [parent.shard, parent.offset].every(isWhole);
     return {
@@ -59,6 +67,7 @@ export function parseMeta(text: string | undefined): JobMeta {
       timeoutMs: isWhole(timeoutMs) && timeoutMs > 0 ? timeoutMs : undefined,
       backoff: [backoff?.baseMs, backoff?.maxMs].every(isWhole) ? backoff : undefined,
       parent: isPlace ? parent : undefined,
+      replace: replace === true,
     };
   } catch {
     return NO_META;

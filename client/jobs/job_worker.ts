@@ -64,8 +64,11 @@ class JobRunner<Data> {
 
   readonly run = async (claim: Claim, context: WorkerJob): Promise<AckWith | Park | undefined> => {
     const [link, schema, handler] = [this.#link, this.#schema, this.#handler];
-    let interrupt: (park: Park) => void;
-    const job = new RunningJob<Data>(link, context, (park) => interrupt(park));
+    let park: (park: Park) => void, fail: (error: unknown) => void;
+    const job = new RunningJob<Data>(link, context, (outcome) => {
+      if (outcome instanceof Park) park(outcome);
+      else fail(outcome);
+    });
     const { parent, timeoutMs = this.#options.timeoutMs } = job.meta;
     if (parent !== undefined) context.onSettled = (done) => this.#wake(parent, claim, done);
     let isPermanent = true;
@@ -80,7 +83,8 @@ class JobRunner<Data> {
       job.data = schema === undefined ? data : outputOf(checked!, OPERATION);
       isPermanent = false;
       const value = await new Promise((resolve, reject) => {
-        interrupt = resolve;
+        park = resolve;
+        fail = reject;
         if (timeoutMs !== undefined) {
           const init = { message: `the job timed out after ${timeoutMs} ms`, operation: OPERATION };
           const expire = (): void => reject(timedOut = new TimeoutError(timeoutMs, init));

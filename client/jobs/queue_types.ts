@@ -252,7 +252,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
 
 /**
  * A reference to one job. Once the handle has found its job, it ignores newer jobs with the same
- * id.
+ * id, except one that replaces it while it is delayed.
  */
 export interface JobHandle<Data = unknown, Result = unknown> {
   /** The id that the job was added with, or a generated one. */

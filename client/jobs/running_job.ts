@@ -1,6 +1,8 @@
 // A job as its handler sees it (spec/jobs.md §8). Rule: a call that has to wait, such as `sleep`,
 // never settles, so no `catch` or `finally` of the handler runs. Once no step is running, the job
-// is parked: returned to the broker until the wait ends.
+// is parked: returned to the broker until the wait ends. Nor does a call settle if its run was
+// interrupted or its step cannot be stored, so the handler never compensates for a step that
+// another run may finish.
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { InvalidArgumentError, JobError } from "../errors/classes.ts";
@@ -8,7 +10,6 @@ import { FelixError } from "../errors/felix_error.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
 import { isPassing } from "../groups/worker/worker_plan.ts";
-import type { Park } from "../groups/worker/worker_verdict.ts";
 import { fromUtf8 } from "../internal/bytes.ts";
 import * as known from "../internal/known_options.ts";
 import { afterWrites, asyncContext, backgroundTimeout } from "../runtime/runtime.ts";
@@ -52,6 +53,8 @@ interface Steps {
 /** A step, sleep or other call of a handler; `outer` is the step whose function made the call. */
 interface Call {
   readonly outer: Call | undefined;
+  /** Whether the step's function has thrown, or a child has failed. */
+  hasFailed: boolean;
 }
 
 /**
@@ -72,15 +75,18 @@ export class RunningJob<Data> implements types.Job<Data> {
   readonly #claim: FelixClaim;
   readonly #job: WorkerJob;
   readonly #meta: JobMeta;
-  readonly #onPark: (park: Park) => void;
+  readonly #onHalt: (outcome: unknown) => void;
   #steps: Steps | undefined;
   #abort: AbortController | undefined;
   #stopWatching: (() => void) | undefined;
   /** Set once the run has ended; `reason` is the abort reason if the signal should fire. */
   #end: { readonly reason: unknown } | undefined;
 
-  /** `onPark` is called if the handler has to wait; its promise then never settles. */
-  constructor(link: QueueLink, job: WorkerJob, onPark: (park: Park) => void) {
+  /**
+   * `onHalt` gets a `Park` if the handler has to wait, or the error that ends the run. The
+   * handler's promise then never settles.
+   */
+  constructor(link: QueueLink, job: WorkerJob, onHalt: (outcome: unknown) => void) {
     const claim = job.claim as FelixClaim;
     const { recordKey, record: { job_id, schedule: name, tick_ms, block } } = claim;
     this.#meta = parseMeta(block && claim.header(META_HEADER));
@@ -92,7 +98,7 @@ export class RunningJob<Data> implements types.Job<Data> {
     this.#link = link;
     this.#claim = claim;
     this.#job = job;
-    this.#onPark = onPark;
+    this.#onHalt = onHalt;
   }
 
   get ref(): string {
@@ -125,8 +131,7 @@ export class RunningJob<Data> implements types.Job<Data> {
     const [operation, { codec }] = ["job.step", this.#link];
     return this.#call(name, "step", async ({ store }, stored, call) => {
       refuse(typeof run === "function" ? null : "a step needs a function", operation);
-      const data = stored?.data ??
-        encodeResult(codec, name, await (currentStep ??= asyncContext()).run(call, run));
+      const data = stored?.data ?? encodeResult(codec, name, await runStep(call, run));
       if (stored === undefined) await store.save({ kind: "step", name, data });
       // Return the decoded result even if the step has just run, so that every run of the handler
       // sees the same value.
@@ -148,7 +153,7 @@ export class RunningJob<Data> implements types.Job<Data> {
     items: readonly Input[],
     options: types.ChildOptions<Input> = {},
   ): Promise<Result[]> {
-    return this.#call(name, "planned", async ({ store, childFailures }) => {
+    return this.#call(name, "planned", async ({ store, childFailures }, _, call) => {
       const target = queue as unknown as ChildQueue<Input>;
       const isValid = typeof target?.childJobs === "function" && Array.isArray(items);
       refuse(isValid ? null : "children needs a name, a queue and an array", "job.children");
@@ -167,6 +172,7 @@ export class RunningJob<Data> implements types.Job<Data> {
         const { failure: { state: why, ...init }, set } = state;
         const error = new JobError(why, { ...init, operation: "job.children" });
         childFailures.set(error, { name, release: () => holdChildren(link, set, null) });
+        call.hasFailed = true;
         throw error;
       }
       if (!("results" in state)) return state;
@@ -235,11 +241,13 @@ export class RunningJob<Data> implements types.Job<Data> {
     if (reason !== undefined) this.#abort?.abort(reason);
     if (this.#steps === undefined) return null;
     const { store, reports, childFailures } = this.#steps;
+    const isCompleted = outcome === "returned" && store.interruption === undefined;
+    if (reason !== undefined) store.stop(reason);
     const name = typeof outcome === "object" ? this.#failedChildren(outcome.error) : undefined;
     return Promise.allSettled([
       ...reports,
       name !== undefined && store.save({ kind: "uncaught", name }),
-      ...outcome === "returned" ? [...childFailures.values()].map((call) => call.release()) : [],
+      ...isCompleted ? [...childFailures.values()].map((call) => call.release()) : [],
     ]).then(() => store.idle);
   }
 
@@ -279,32 +287,30 @@ export class RunningJob<Data> implements types.Job<Data> {
       refuse(steps.names.has(name) ? `the step name "${name}" is used twice` : null, operation);
       steps.names.add(name);
     }
-    const call = { outer: currentStep?.getStore() };
+    const call = { outer: currentStep?.getStore(), hasFailed: false };
+    const { store } = steps;
     steps.busy.add(call);
     try {
       // Once this run of the handler has ended, only a step that is still running may make further
       // calls.
-      const mayStart = (): boolean => this.#end === undefined || steps.busy.has(call.outer!);
-      if (mayStart()) await steps.store.load();
+      const mayStart = (): boolean =>
+        store.interruption === undefined &&
+        (this.#end === undefined || steps.busy.has(call.outer!));
+      if (mayStart()) await store.load();
       if (mayStart()) {
-        const [stored] = name === null ? [] : steps.store.entriesOf(name);
+        const [stored] = name === null ? [] : store.entriesOf(name);
         const isSame = stored === undefined || stored.kind === kind;
         refuse(isSame ? null : `"${name}" was another kind of step before`, operation);
         const state = await run(steps, stored, call);
-        if (!("value" in state)) {
-          steps.waits.push(state);
-          // This step, sleep or `children` call has to wait, so stop counting the steps that
-          // enclose it as running: they cannot finish in this run of the handler.
-          for (let { outer } = call; outer !== undefined; { outer } = outer) {
-            steps.busy.delete(outer);
-          }
-        } else if (this.#end === undefined || call.outer !== undefined) return state.value;
+        if (!("value" in state)) steps.waits.push(state);
+        else if (this.#maySettle(call)) return state.value;
       }
+      this.#halt(call, store.interruption);
     } catch (error) {
       if (name !== null && kind === "step") steps.names.delete(name);
-      // Rethrow to the handler, unless its run has ended; a call made inside a step always
-      // rethrows.
-      if (this.#end === undefined || call.outer !== undefined) throw error;
+      const mayBeCaught = call.hasFailed || !isStoreFailure(error);
+      if (mayBeCaught && this.#maySettle(call)) throw error;
+      this.#halt(call, store.interruption ?? error);
     } finally {
       steps.busy.delete(call);
       if (steps.busy.size === 0) steps.onIdle?.();
@@ -317,20 +323,37 @@ export class RunningJob<Data> implements types.Job<Data> {
     return await new Promise<never>(() => {});
   }
 
+  /** Whether `call` may return or throw. After the run's end, only one inside a step may. */
+  #maySettle({ outer }: Call): boolean {
+    if (this.#steps!.store.interruption !== undefined) return false;
+    return this.#end === undefined || outer !== undefined;
+  }
+
+  /** Leaves `call` unsettled. With an `error`, the run fails once its other steps have ended. */
+  #halt(call: Call, error: unknown): void {
+    // The steps that enclose the call cannot finish in this run, so stop counting them as running.
+    for (let { outer } = call; outer !== undefined; { outer } = outer) {
+      this.#steps!.busy.delete(outer);
+    }
+    if (error === undefined || this.#end !== undefined) return;
+    void Promise.resolve(this.end()).then(() => this.#onHalt(error));
+  }
+
   #parkIfIdle({ busy, waits, store }: Steps): void {
     if (busy.size > 0 || this.#end !== undefined) return;
     const retry = waits.find(({ wakes }) => wakes === undefined);
     if (retry !== undefined) {
-      return this.#onPark(store.park(retry.untilMs, { whole_key: retry.wholeKey! }));
+      return this.#onHalt(store.park(retry.untilMs, { whole_key: retry.wholeKey! }));
     }
     const counts = waits.flatMap(({ wakes }) => wakes || []);
     const wakes = counts.length === 0 ? 0 : Math.min(...counts);
-    this.#onPark(store.park(Math.min(...waits.map(({ untilMs }) => untilMs)), { wakes }));
+    this.#onHalt(store.park(Math.min(...waits.map(({ untilMs }) => untilMs)), { wakes }));
   }
 
   #report(change: (entry: ProgressEntry) => void): Promise<void> {
     if (this.#end !== undefined) return Promise.resolve();
     const { store, reports } = this.#useSteps();
+    if (store.interruption !== undefined) return Promise.resolve();
     const report = store.report(change).catch((error) => {
       const fields = { queue: this.#link.scope.route.name, id: this.id, reason: String(error) };
       this.#link.jobs.groups.context.core.hooks.log("warn", "progress was not stored", fields);
@@ -361,6 +384,21 @@ export class RunningJob<Data> implements types.Job<Data> {
       this.#stopWatching = backgroundTimeout(() => void this.#watchForCancel(), 4 * WATCH_AFTER_MS);
     }
   }
+}
+
+async function runStep<Value>(call: Call, run: () => Value | Promise<Value>): Promise<Value> {
+  try {
+    return await (currentStep ??= asyncContext()).run(call, run);
+  } catch (error) {
+    call.hasFailed = true;
+    throw error;
+  }
+}
+
+/** Whether the client failed to load or store a call, rather than refused its arguments. */
+function isStoreFailure(error: unknown): boolean {
+  if (error instanceof InvalidArgumentError) return error.detail?.reason === "step_result";
+  return error instanceof FelixError;
 }
 
 /** Encodes a step's result. @throws {InvalidArgumentError} with the reason `step_result` */

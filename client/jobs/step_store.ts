@@ -54,6 +54,7 @@ export class StepStore {
    */
   #next: Promise<void> | null = null;
   #last: Promise<unknown> = Promise.resolve();
+  #stopReason: unknown;
 
   constructor(link: QueueLink, job: WorkerJob) {
     this.#link = link;
@@ -70,6 +71,16 @@ export class StepStore {
     return this.#last;
   }
 
+  /** Why this run may no longer load or save steps; `undefined` while it may. */
+  get interruption(): unknown {
+    return this.#stopReason ?? this.#job.interruption;
+  }
+
+  /** Makes `load` and `save` throw `reason` from now on. */
+  stop(reason: unknown): void {
+    this.#stopReason ??= reason;
+  }
+
   /** The stored entries of one step, oldest first. Needs `load`. */
   entriesOf(name: string): readonly StepEntry[] {
     return this.#entries.get(name) ?? [];
@@ -79,6 +90,7 @@ export class StepStore {
   async load(): Promise<void> {
     // Check the claim after loading too: it expires if this process stalls during the load.
     for (;; await this.#flush()) {
+      this.#check();
       await this.retrying(() => this.#job.renewIfLapsed());
       // Reload if the job's claim has changed: another worker may have stored steps in between.
       if (this.#loadedBy === this.#job.claim) return;
@@ -87,6 +99,7 @@ export class StepStore {
 
   /** Stores an entry. @throws {FelixError} */
   async save(fields: Omit<StepEntry, "at">): Promise<void> {
+    this.#check();
     const entry = { ...fields, at: this.nowMs };
     const bytes = encodeStep(entry);
     if (
@@ -127,12 +140,20 @@ export class StepStore {
         return await work();
       } catch (error) {
         if (error instanceof StaleClaimError && claim !== job.claim) continue;
-        if (error instanceof StaleClaimError) job.abort(error);
-        const isOver = job.state !== "running" || job.isRefused || !(error instanceof FelixError);
-        if (isOver || error instanceof NotFoundError || !isPassing(error)) throw error;
+        if (error instanceof StaleClaimError) {
+          job.abort(error);
+          this.stop(error);
+        }
+        const isOver = job.state !== "running" || this.interruption !== undefined;
+        const isFinal = !(error instanceof FelixError) || error instanceof NotFoundError;
+        if (isOver || isFinal || !isPassing(error)) throw error;
       }
       await new Promise<void>((resolve) => backgroundTimeout(resolve, RETRY_MS));
     }
+  }
+
+  #check(): void {
+    if (this.interruption !== undefined) throw this.interruption;
   }
 
   #flush(): Promise<void> {

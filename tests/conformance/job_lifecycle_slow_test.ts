@@ -124,6 +124,29 @@ testsOnOneBroker("job lifecycle", { durable: true, env }, {
     assertEquals((await queue.job("a").info())!.data, "third");
   }),
 
+  "a handle follows its job when that is rescheduled": onQueue(async (queue, client) => {
+    const reschedule = (id: string, delayMs: number) =>
+      client.queue(queue.name).add("new", { id, delayMs, replace: true });
+    const [sooner, later, promoted] = await queue.addMany(
+      ["sooner", "later", "promoted"].map((id) => ({ data: "old", id, delayMs: DAY_MS })),
+    );
+    const byId = queue.job("sooner");
+    const { ref } = (await byId.info())!;
+    await using _worker = queue.work(({ data }) => data);
+    const waiting = sooner!.result(WAIT);
+    await reschedule("sooner", 1);
+    assertEquals([await waiting, await byId.result(WAIT)], ["new", "new"]);
+    assertEquals((await queue.job(ref!).info())!.state, "cancelled");
+
+    for (const days of [2, 3]) await reschedule("promoted", days * DAY_MS);
+    assertEquals([await promoted!.promote(), await promoted!.result(WAIT)], [true, "new"]);
+
+    await reschedule("later", 2 * DAY_MS);
+    assertEquals([await later!.cancel(), (await queue.counts()).delayed], [true, 0]);
+    await reschedule("later", DAY_MS);
+    assertEquals((await later!.info())!.state, "cancelled");
+  }),
+
   "drain() cancels waiting jobs; jobs() can list newest first": onQueue(async (queue) => {
     const jobs = await queue.addMany(numbers(250));
     await queue.addMany([1, 2].map((data) => ({ data, delayMs: data * DAY_MS })));

@@ -196,6 +196,51 @@ const TESTS: Record<string, Test> = {
     assertEquals([await (await queue.add(null)).result(SOON), charges], [[1, "sent"], 1]);
   },
 
+  "an interrupted run starts and stores nothing, and skips catch": async (queue) => {
+    for (const how of ["stop", "cancel", "timeout"]) {
+      for (const ending of ["throws", "returns", "nests"]) {
+        const did: string[] = [];
+        const [started, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+        const worker = queue.work(async (job) => {
+          const ship = async () => {
+            started.resolve();
+            await new Promise((resolve) => job.signal.addEventListener("abort", resolve));
+            void job.log("late");
+            void job.step("beside", () => did.push("beside"));
+            ended.resolve();
+            if (ending === "throws") throw job.signal.reason;
+            if (ending === "nests") await job.step("inner", () => did.push("inner"));
+          };
+          await job.step("ship", ship).then(() => did.push("then"), () => did.push("catch"));
+        }, { drainMs: 0, ...how === "timeout" && { timeoutMs: 500 } });
+        const job = await queue.add(null, { attempts: 1 });
+        await started.promise;
+        if (how === "stop") await worker.stop();
+        if (how === "cancel") await job.cancel({ force: true });
+        await ended.promise;
+        await until(job, { stop: "waiting", cancel: "cancelled", timeout: "dead" }[how]!);
+        await worker.stop();
+        const { steps = [], logs = [] } = (await job.info({ steps: true }))!;
+        assertEquals([how, ending, did, steps, logs], [how, ending, [], [], []]);
+        await job.cancel();
+      }
+    }
+  },
+
+  "a step that ran but cannot be stored ends the run, and skips catch": async (queue) => {
+    const caught: unknown[] = [];
+    await using worker = queue.work(async (job) => {
+      const ship = async () => {
+        if (job.data === "cancelled") await queue.job(job.ref).cancel({ force: true });
+        return job.data === "bigint" ? 1n : "x".repeat(job.data === "large" ? 5_000_000 : 1);
+      };
+      await job.step("ship", ship).catch((error) => caught.push(error));
+    });
+    for (const data of ["cancelled", "bigint", "large"]) await queue.add(data);
+    await poll(() => worker.stats().failed + worker.stats().handled === 3n);
+    assertEquals(caught, []);
+  },
+
   "a step that has thrown can be tried again in the same run": async (queue) => {
     await using _ = queue.work((job) =>
       job.step("a", () => Promise.reject(new Error("no"))).catch(() => job.step("a", () => 1))

@@ -75,6 +75,14 @@ export class WorkerJob {
   }
 
   /**
+   * The abort reason, once the handler must not continue. A claim that has merely expired may still
+   * be renewed, unless the handler's signal has fired.
+   */
+  get interruption(): unknown {
+    return this.isAborted || this.isRefused || this.state !== "running" ? this.#reason : undefined;
+  }
+
+  /**
    * Whether the claim has a fencing token. A broker that issues such tokens rejects stale acks and
    * nacks, and counts only attempts whose handler started.
    */
