@@ -1,13 +1,14 @@
 // When a failed call is tried again, where, and after how long (spec/client.md §12.5). Pure: time
 // and randomness come in as arguments.
 
-import type { FelixError } from "../errors/felix_error.ts";
+import { ConnectionError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 
 /** How often and how fast failed calls are tried again. */
 export interface ReconnectPolicy {
   /**
    * Maximum attempts per call, including the first; default 5. Unless this or a backoff is set, a
-   * call is also retried for 5 seconds while its shard has no leader.
+   * call is also retried until it times out while its shard has no leader or no broker answers.
    */
   readonly attempts?: number;
   /** Upper bound of the first random backoff, in milliseconds; doubles per retry. Default 200. */
@@ -24,17 +25,34 @@ export interface ResolvedPolicy {
   readonly backoffMs: number;
   readonly maxBackoffMs: number;
   readonly deadlineMs: number;
-  /** Whether retries during a change of leader are limited by time instead of `attempts`. */
+  /** Whether retries during an outage are limited by the call's timeout instead of `attempts`. */
   readonly awaitsFailover?: boolean;
 }
 
-/** How long a call waits for a new leader by default, and its longest backoff meanwhile. */
+/** How long a call without a timeout waits in an outage, and the longest backoff in a failover. */
 const FAILOVER = { waitMs: 5000, maxBackoffMs: 400 };
 const LEADER_CHANGE_CODES = ["shard_unavailable", "not_leader", "leadership_lost", "draining"];
 
 /** Whether the error means that the broker cannot serve the shard, but another broker soon may. */
 export function isLeaderChange(error: FelixError): boolean {
   return LEADER_CHANGE_CODES.includes(error.brokerCode ?? error.code);
+}
+
+/** Whether the error means that the shard has no leader, or that a broker is down. */
+export function isOutage(error: FelixError): boolean {
+  if (isLeaderChange(error)) return true;
+  return error instanceof ConnectionError && error.retryable &&
+    error.detail?.reason !== "out_of_reach";
+}
+
+/**
+ * Whether the error is a broker's response that proves that the request changed nothing. For a
+ * request that is safe to repeat, a broker marks `leadership_lost` and `storage` as retryable even
+ * if it has written some of it.
+ */
+export function isRefusal(error: unknown): boolean {
+  if (!(error instanceof FelixError) || error.outcomeUnknown) return false;
+  return ![undefined, "leadership_lost", "storage"].includes(error.brokerCode);
 }
 
 /** Fills in the defaults. */
@@ -131,17 +149,20 @@ export function decideRetry(
   if (failed.viaOwner && reroutes && error.code !== "stale_claim") return { kind: "reroute" };
   if (!idempotent && !failed.retrySafe) return REJECT;
   if (!idempotent && error.code === "broker_error") return REJECT;
-  const awaitsLeader = policy.awaitsFailover && isLeaderChange(error) &&
-    failed.elapsedMs < FAILOVER.waitMs &&
-    (failed.remainingMs ?? Infinity) > FAILOVER.maxBackoffMs + ANSWER_MARGIN_MS;
-  if (failed.attempts >= policy.attempts && !awaitsLeader) return REJECT;
+  const { remainingMs = Infinity } = failed;
+  const hasTime = remainingMs === Infinity
+    ? failed.elapsedMs < FAILOVER.waitMs
+    : remainingMs > FAILOVER.maxBackoffMs + ANSWER_MARGIN_MS;
+  const waits = policy.awaitsFailover && isOutage(error) && hasTime;
+  if (failed.attempts >= policy.attempts && !waits) return REJECT;
   if (error.code === "not_found" && failed.notFoundMs >= NOT_FOUND_RETRY_MS) return REJECT;
-  const { maxBackoffMs } = awaitsLeader ? FAILOVER : policy;
+  const { maxBackoffMs } = waits && isLeaderChange(error) ? FAILOVER : policy;
   const drawn = backoffDelayMs({ ...policy, maxBackoffMs }, failed.attempts - 1, random);
-  const delayMs = Math.max(drawn, retryAfterMs(error));
+  const latestMs = waits ? remainingMs - ANSWER_MARGIN_MS : Infinity;
+  const delayMs = Math.max(Math.min(drawn, latestMs), retryAfterMs(error));
   if (failed.elapsedMs + delayMs > policy.deadlineMs) return REJECT;
   // Do not retry if the call would time out first: the timeout would hide the broker's error.
-  const isTooLate = delayMs + ANSWER_MARGIN_MS > (failed.remainingMs ?? Infinity);
+  const isTooLate = delayMs + ANSWER_MARGIN_MS > remainingMs;
   const isOverQuota = error.detail?.reason === "tenant_quota";
   if ((error.code === "not_found" || isOverQuota) && isTooLate) return REJECT;
   return { kind: "again", delayMs, elsewhere: isConnectionFailure(error) };

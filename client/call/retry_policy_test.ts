@@ -118,3 +118,13 @@ Deno.test("the attempt limit and the deadline bound all retries", () => {
   assertEquals(decideRetry(failed, bounded, 0.9).kind, "reject");
   assertEquals(decideRetry(failed, bounded, 0.1).kind, "again");
 });
+
+Deno.test("an outage is waited out until just before the call's timeout", () => {
+  const down = new ConnectionError("dial", { message: "down", operation: "test" });
+  const late = { ...write, attempts: 50, elapsedMs: 60_000 };
+  for (const error of [coded("shard_unavailable", "retry"), down]) {
+    const decision = decide(error, { ...late, remainingMs: 1000 });
+    assert(decision.kind === "again" && decision.delayMs <= 750);
+    assertEquals(decide(error, { ...late, remainingMs: 500 }).kind, "reject");
+  }
+});

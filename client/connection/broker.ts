@@ -143,8 +143,8 @@ export class Broker {
   outOfReachError(): ConnectionError {
     this.probe(0);
     const message = `${this.lastError}. ${OUT_OF_REACH}`;
-    const broker = this.address.text;
-    return new ConnectionError("dial", { message, operation: "connect", broker });
+    const [broker, detail] = [this.address.text, { reason: "out_of_reach" }];
+    return new ConnectionError("dial", { message, operation: "connect", broker, detail });
   }
 
   /**

@@ -11,6 +11,7 @@ import type {
   JobSavedMessage,
   Message,
 } from "@felix/wire";
+import { isRefusal } from "../call/retry_policy.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
@@ -33,7 +34,7 @@ export interface StreamRequest {
   readonly answer: GroupAnswer["type"];
   /** Builds the request; `named` is true if the broker accepts fields that identify the claim. */
   message(requestId: bigint, named: boolean): Message;
-  /** Called after a redirect or a quota rejection, both of which mean that nothing was applied. */
+  /** Called after a redirect or a refusal, both of which mean that nothing was applied. */
   notApplied?(): void;
   /** Called when the broker rejects the request because its disk is full. */
   refusedAsFull?(): void;
@@ -165,11 +166,12 @@ export class GroupStream implements ChannelUser {
       case "error": {
         const { call, error } = this.#pending.refused(message);
         if (message.detail?.reason === "disk_full") call.request.refusedAsFull?.();
-        if (message.detail?.reason === "tenant_quota") call.request.notApplied?.();
+        else if (isRefusal(error)) call.request.notApplied?.();
         return call.reject(error);
       }
       case "unsupported": {
         const call = this.#pending.unsupported(message.request_id);
+        call.request.notApplied?.();
         return call.reject(this.#pending.unknownType(call, message.request_type));
       }
       default:

@@ -3,6 +3,7 @@
 // slower retry path. Every request is safe to send twice.
 
 import { CallGuard } from "../call/call_guard.ts";
+import { isRefusal } from "../call/retry_policy.ts";
 import { ClosedError, OutcomeUnknownError } from "../errors/classes.ts";
 import type { Broker } from "../connection/broker.ts";
 import { withRetries } from "../connection/retrier.ts";
@@ -85,7 +86,8 @@ export class Settles {
     const resource = groupResource(scope, shard);
     const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
     let failed = first;
-    let sent = first !== null;
+    /** Attempts that a broker may have applied. */
+    let inDoubt = first === null || isRefusal(first.error) ? 0 : 1;
     try {
       return await withRetries(core, { operation, resource, guard }, (attempt) => {
         if (failed !== null) {
@@ -99,14 +101,20 @@ export class Settles {
         const ask = async (broker: Broker): Promise<GroupAnswer | Redirect> => {
           const stream = await this.#streams.take(broker, request);
           guard.check();
-          sent = true;
-          return await stream.ask(request, this.#streams.sentAs(attempt.attempts));
+          const asked = stream.ask(request, this.#streams.sentAs(attempt.attempts));
+          inDoubt++;
+          const answer = await asked.catch((error) => {
+            if (isRefusal(error)) inDoubt--;
+            throw error;
+          });
+          if (answer instanceof Redirect) inDoubt--;
+          return answer;
         };
         const question = { operation, resource, route: scope.route, shard, ask };
         return askLeader(this.#context, question, attempt);
       });
     } catch (cause) {
-      if (!sent || !guard.signal.aborted) throw cause;
+      if (inDoubt === 0 || !guard.signal.aborted) throw cause;
       const message = "cancelled before the response arrived";
       throw new OutcomeUnknownError({ message, operation, resource, cause });
     } finally {

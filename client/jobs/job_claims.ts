@@ -10,15 +10,17 @@ import { describeError } from "../groups/worker/describe_error.ts";
 import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
 import { fromUtf8 } from "../internal/bytes.ts";
 import * as known from "../internal/known_options.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 import { ALL_WAKES, ParentWakes } from "./child_requests.ts";
-import { decoded, encode, refuse, whole } from "./job_content.ts";
+import { checkedData, decoded, encode, refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { checkBackoff, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
 
 const DEFAULT_VISIBILITY_MS = 30_000;
+const DEFAULT_WAIT_MS = 5000;
 const DEFAULT_BACKOFF_MS = 1000;
 
 interface Receipt extends Delivery {
@@ -30,30 +32,42 @@ interface Receipt extends Delivery {
 /** Claims up to `max` jobs, waiting until at least one is available or the wait ends. */
 export async function claimJobs<Data, Result>(
   link: QueueLink,
+  schema: types.JobSchema<Data> | undefined,
   options: types.ClaimOptions,
 ): Promise<types.ClaimedJob<Data, Result>[]> {
   const { max = 1, visibilityMs = DEFAULT_VISIBILITY_MS, ...rest } = options;
   whole(max, "max", 1, 1000, "queue.claim");
   whole(visibilityMs, "visibilityMs", 1, JOB_LIMITS.timeMs, "queue.claim");
+  const startedMs = monotonicMs();
   const [id] = crypto.getRandomValues(new Uint32Array(1));
   const worker = { id: id!, free: max, isQueue: true };
   const claims = await link.group.pollAs(worker, { ...rest, maxRecords: max, visibilityMs });
   const started = await Promise.allSettled(
-    claims.map((claim) => start<Data, Result>(link, claim as FelixClaim, visibilityMs)),
+    claims.map((claim) => start<Data, Result>(link, schema, claim as FelixClaim, visibilityMs)),
   );
   if (options.signal?.aborted) {
     await Promise.allSettled(claims.map((claim) => claim.release()));
     throw options.signal.reason;
   }
   // Omit jobs whose start could not be reported; they are redelivered when their claims expire.
-  return started.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
+  const jobs = started.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
+  const valid = jobs.filter((job) => job !== null);
+  if (valid.length > 0 || jobs.length === 0) return valid;
+  // The schema has rejected every job. An empty result would suggest that the queue is empty.
+  const { waitMs = DEFAULT_WAIT_MS, timeoutMs = Infinity } = options;
+  const leftOf = (ms: number) => Math.max(0, Math.floor(ms - (monotonicMs() - startedMs)));
+  if (leftOf(timeoutMs) === 0) return [];
+  const limit = timeoutMs !== Infinity && { timeoutMs: leftOf(timeoutMs) || 1 };
+  return await claimJobs(link, schema, { ...options, waitMs: leftOf(waitMs), ...limit });
 }
 
+/** Reports a job's start. Fails the job and returns `null` if `schema` does not accept it. */
 async function start<Data, Result>(
   link: QueueLink,
+  schema: types.JobSchema<Data> | undefined,
   claim: FelixClaim,
   visibilityMs: number,
-): Promise<types.ClaimedJob<Data, Result>> {
+): Promise<types.ClaimedJob<Data, Result> | null> {
   const { shard, offset, attempts, logId, token, recordKey } = claim;
   const { name, timeoutMs, backoff, parent } = parseMeta(claim.header(META_HEADER));
   const grantedMs = await claim.extend(Math.min(visibilityMs, timeoutMs ?? Infinity));
@@ -61,10 +75,18 @@ async function start<Data, Result>(
   const fields = [shard, Number(offset), attempts, token, logId, deadlineMs];
   const meta = (backoff ?? parent) === undefined ? [] : [{ backoff, parent }];
   const headers = claim.headers.filter(([name]) => name !== META_HEADER);
-  return Object.assign(new FelixJobClaim<Result>(link, toReceipt([...fields, ...meta])), {
+  const held = new FelixJobClaim<Result>(link, toReceipt([...fields, ...meta]));
+  const content = schema === undefined
+    ? decoded(link.codec, "data", claim.payload) as { data?: Data }
+    : await checkedData(link.codec, schema, claim.payload, "queue.claim");
+  if ("error" in content) {
+    await held.fail(content.error, { retry: !content.isPermanent });
+    return null;
+  }
+  return Object.assign(held, {
     id: claim.record.job_id ?? positionId(shard, offset),
     data: undefined as Data | undefined,
-    ...decoded(link.codec, "data", claim.payload),
+    ...content,
     key: recordKey && fromUtf8(recordKey),
     name,
     attempts,

@@ -81,7 +81,7 @@ export function decoded(codec: JobCodec, name: string, bytes: Uint8Array | undef
 }
 
 /** The output of a schema. @throws {InvalidArgumentError} it reported issues */
-export function outputOf<Data>(result: SchemaResult<Data>, operation: string, hint = ""): Data {
+function outputOf<Data>(result: SchemaResult<Data>, operation: string, hint = ""): Data {
   if (!result.issues) return result.value;
   const problems = result.issues.map(({ path = [], message }) => {
     const names = path.map((part) => String(typeof part === "object" ? part.key : part));
@@ -89,6 +89,26 @@ export function outputOf<Data>(result: SchemaResult<Data>, operation: string, hi
   });
   const message = problems.join("; ") + hint;
   throw new InvalidArgumentError({ message, operation, cause: result.issues });
+}
+
+/** Decodes a stored job's data and applies `schema`. A permanent error would recur in a retry. */
+export async function checkedData<Data>(
+  codec: JobCodec,
+  schema: JobSchema<Data>,
+  payload: Uint8Array,
+  operation: string,
+): Promise<{ data: Data } | { error: unknown; isPermanent: boolean }> {
+  let isPermanent = true;
+  try {
+    const stored = codec.decode(payload);
+    // If the validator itself throws, the data may still be valid.
+    isPermanent = false;
+    const result = await schema["~standard"].validate(stored);
+    isPermanent = true;
+    return { data: outputOf(result, operation) };
+  } catch (error) {
+    return { error, isPermanent };
+  }
 }
 
 /**

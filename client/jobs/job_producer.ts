@@ -3,27 +3,48 @@
 
 import { JOB_LIMITS, type JobAddedMessage, type JobContent, type JobReceipt } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
-import { NotFoundError, OutcomeUnknownError, ProtocolError } from "../errors/classes.ts";
+import { isOutage } from "../call/retry_policy.ts";
+import {
+  ClosedError,
+  InvalidArgumentError,
+  OutcomeUnknownError,
+  ProtocolError,
+  TimeoutError,
+} from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
 import { microtask } from "../internal/microtask.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
 /** Maximum bytes of jobs per request; a single job may be larger. */
 const REQUEST_BYTES = 512 * 1024;
 /** A broker deduplicates a request for one minute, so retries must stop before that. */
 const MAX_RETRY_MS = 45_000;
+/** How often the deadlines of calls are checked while a request takes long. */
+const SWEEP_MS = 1000;
 
 /** Receives the outcome of the jobs of one add call. */
 export interface AddCall {
   readonly operation: string;
+  /** When the call times out, on the monotonic clock. */
+  readonly deadlineMs: number;
   /** Whether the call has failed or was cancelled; its remaining jobs are then not sent. */
   readonly isOver: boolean;
-  /** Whether any of the call's jobs was included in a request. */
-  isSent: boolean;
+  /** Counts the jobs in attempts that a broker has applied or may have: sent, and not refused. */
+  inDoubt(change: number): void;
   added(index: number, receipt: JobReceipt, logId: string | undefined): void;
   fail(error: unknown): void;
+  /** Fails the call because its deadline has passed. */
+  expire(): void;
+}
+
+/** The jobs of one request. */
+interface Batch {
+  items: readonly Queued[];
+  /** Attempts that a broker may have applied. While there are none, `items` may still change. */
+  inDoubt: number;
 }
 
 interface Queued {
@@ -81,25 +102,44 @@ export class JobProducer {
    * Sends a batch. A rejected batch is bisected until only the calls that caused the rejection
    * fail.
    */
-  async #add(batch: readonly Queued[]): Promise<void> {
-    const sent = { count: 0 };
+  async #add(items: readonly Queued[]): Promise<void> {
+    const batch = { items: items.filter(isWanted), inDoubt: 0 };
+    if (batch.items.length === 0) return;
+    const sweep = (): void => {
+      const nowMs = monotonicMs();
+      for (const { call } of [...batch.items, ...this.#queue]) {
+        if (!call.isOver && nowMs >= call.deadlineMs) call.expire();
+      }
+      stopSweeping = backgroundTimeout(sweep, SWEEP_MS);
+    };
+    let stopSweeping = backgroundTimeout(sweep, SWEEP_MS);
     try {
-      const jobs = batch.map(({ job }) => job);
-      const { jobs: receipts, log_id } = await this.#send(jobs, batch[0]!.call.operation, sent);
-      batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
+      const { jobs: receipts, log_id } = await this.#send(batch).finally(() => stopSweeping());
+      batch.items.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
     } catch (error) {
-      const calls = [...new Set(batch.map(({ call }) => call))];
-      // Do not split a request that was sent more than once: an earlier attempt may have added its
-      // jobs, and a new sequence number would add them again.
-      if (calls.length === 1 || sent.count !== 1 || !mayConcernOneCall(error)) {
+      const calls = [...new Set(batch.items.map(({ call }) => call))];
+      // Do not send jobs that may have been added: a new sequence number would add them again.
+      const isRefused = batch.inDoubt === 0;
+      if (isRefused && this.#hasRunOutOfTime(error)) {
+        // A request has the client's default timeout, but some calls may have longer.
+        const soonMs = monotonicMs() + SWEEP_MS;
+        for (const call of calls) if (call.deadlineMs < soonMs) call.fail(error);
+        return await this.#add(batch.items);
+      }
+      if (calls.length === 1 || !isRefused || !mayConcernOneCall(error)) {
         return calls.forEach((call) => call.fail(error));
       }
-      const middle = batch.findIndex(({ call }) => call === calls[calls.length >> 1]);
-      for (const half of [batch.slice(0, middle), batch.slice(middle)]) {
-        const left = half.filter(({ call }) => !call.isOver);
-        if (left.length > 0) await this.#add(left);
-      }
+      const middle = batch.items.findIndex(({ call }) => call === calls[calls.length >> 1]);
+      await this.#add(batch.items.slice(0, middle));
+      await this.#add(batch.items.slice(middle));
     }
+  }
+
+  /** Whether a request has failed only because an outage lasted longer than its timeout. */
+  #hasRunOutOfTime(error: unknown): boolean {
+    const { closed, settings: { policy } } = this.#groups.context.core;
+    if (closed || !policy.awaitsFailover || policy.deadlineMs !== Infinity) return false;
+    return error instanceof TimeoutError || error instanceof FelixError && isOutage(error);
   }
 
   #take(): Queued[] {
@@ -109,19 +149,18 @@ export class JobProducer {
       bytes += sizeOf(next.job);
       if (bytes > REQUEST_BYTES && batch.length > 0) break;
       this.#queue.shift();
-      if (next.call.isOver) continue;
-      next.call.isSent = true;
-      batch.push(next);
+      if (isWanted(next)) batch.push(next);
     }
     return batch;
   }
 
-  /** Sends one request. `sent.count` counts the attempts that a broker may have applied. */
-  async #send(
-    jobs: readonly JobContent[],
-    operation: string,
-    sent: { count: number },
-  ): Promise<JobAddedMessage> {
+  /** Sends one request. */
+  async #send(batch: Batch): Promise<JobAddedMessage> {
+    const { operation } = batch.items[0]!.call;
+    const count = (change: number): void => {
+      batch.inDoubt += change;
+      for (const { call } of batch.items) call.inDoubt(change);
+    };
     const [scope, shard, sequence] = [this.#scope, this.#shard, this.#sequence++ % 2 ** 32];
     const producer = this.#name = sequence === 0 ? randomName() : this.#name;
     const { group, ...fields } = groupFields(scope, shard);
@@ -136,34 +175,44 @@ export class JobProducer {
         shard,
         feature: "consumerGroup",
         answer: "deno.job_added",
-        notApplied: () => sent.count--,
+        notApplied: () => count(-1),
         refusedAsFull: () => {
           // Count the attempt as not applied only for a single job or a batch without delayed jobs:
           // the broker writes delayed jobs separately, so on a full disk it may have added part of
           // the batch.
-          const isPlain = jobs.every((job) =>
+          const isPlain = batch.items.every(({ job }) =>
             job.delay_ms === undefined && job.at_ms === undefined
           );
-          if (isPlain || jobs.length === 1) sent.count--;
+          if (isPlain || batch.items.length === 1) count(-1);
         },
         message: (request_id) => {
-          sent.count++;
+          // A call that has ended with a refusal must not have its jobs added by a retry.
+          if (batch.inDoubt === 0) batch.items = batch.items.filter(isWanted);
+          if (batch.items.length === 0) throw new ClosedError({ message: "cancelled", ...about });
+          count(1);
+          const jobs = batch.items.map(({ job }) => job);
           const body = { request_id, producer, sequence, jobs, shards, ...routing };
           return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
         },
       }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
       const added = answer as JobAddedMessage;
-      if (added.jobs.length === jobs.length) return added;
+      if (added.jobs.length === batch.items.length) return added;
       throw new ProtocolError({ message: "the response does not match the jobs sent", ...about });
     } catch (cause) {
       if (cause instanceof FelixError && cause.code === "stale_width") scope.route.reset();
-      const isRefusal = !(cause instanceof FelixError) || cause instanceof NotFoundError ||
-        !cause.retryable;
-      if (sent.count === 0 || isRefusal) throw cause;
+      // The request could not be encoded, so no attempt was sent.
+      if (cause instanceof InvalidArgumentError) count(-batch.inDoubt);
+      if (batch.inDoubt === 0 || !(cause instanceof FelixError) || cause.outcomeUnknown) {
+        throw cause;
+      }
       const message = `the jobs may have been added: ${cause.message}`;
       throw new OutcomeUnknownError({ message, ...about, cause });
     }
   }
+}
+
+function isWanted({ call }: Queued): boolean {
+  return !call.isOver;
 }
 
 /**

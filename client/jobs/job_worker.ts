@@ -11,7 +11,7 @@ import { AckWith, isVerdict, Park, redeliveryDelayMs } from "../groups/worker/wo
 import { startTimeout } from "../internal/timeout.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { ALL_WAKES, ParentWakes } from "./child_requests.ts";
-import { encode, outputOf, refuse, whole } from "./job_content.ts";
+import { checkedData, encode, refuse, whole } from "./job_content.ts";
 import { checkBackoff, type ParentPlace } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { Job, JobBackoff, JobSchema, WorkOptions } from "./queue_types.ts";
@@ -75,13 +75,12 @@ class JobRunner<Data> {
     let timedOut: TimeoutError | undefined;
     let stopTimer: (() => void) | undefined;
     try {
-      const data = link.codec.decode(claim.payload) as Data;
-      // If the validator itself throws, the data may still be valid, so the job is retried.
-      isPermanent = false;
-      const checked = schema && await schema["~standard"].validate(data);
-      isPermanent = true;
-      job.data = schema === undefined ? data : outputOf(checked!, OPERATION);
-      isPermanent = false;
+      const content = schema === undefined
+        ? { data: link.codec.decode(claim.payload) as Data }
+        : await checkedData(link.codec, schema, claim.payload, OPERATION);
+      isPermanent = "error" in content && content.isPermanent;
+      if ("error" in content) throw content.error;
+      job.data = content.data;
       const value = await new Promise((resolve, reject) => {
         park = resolve;
         fail = reject;

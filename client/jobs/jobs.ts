@@ -4,10 +4,12 @@
 import { type JobContent, type JobReceipt, shardForKey } from "@felix/wire";
 import { checkTimeout, watchCall } from "../call/call_guard.ts";
 import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
 import type { Route } from "../routing/route.ts";
 import { askRouting } from "../routing/stream_routing.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, StreamRouting } from "../types.ts";
 import { type AddCall, JobProducer, randomName, sizeOf } from "./job_producer.ts";
 import { ResultWaits } from "./result_waits.ts";
@@ -27,6 +29,70 @@ export interface PlacedJob {
   readonly receipt: JobReceipt;
   /** Identity of the shard's log when the job was added, if the broker reported it. */
   readonly logId?: string | undefined;
+}
+
+/** One add call. It fails with a retryable error only if none of its jobs was added. */
+class PendingAdd implements AddCall {
+  readonly operation: string;
+  readonly deadlineMs: number;
+  readonly done: Promise<PlacedJob[]>;
+  /** The shard of each job. */
+  readonly shards: number[] = [];
+  isOver = false;
+  readonly #about: { readonly operation: string; readonly resource: string };
+  readonly #timeoutMs: number;
+  readonly #placed: PlacedJob[];
+  #unplaced: number;
+  #inDoubt = 0;
+  /** A retryable failure, which is held back until the call's other requests are answered. */
+  #failure: FelixError | undefined;
+  #resolve!: (placed: PlacedJob[]) => void;
+  #reject!: (error: unknown) => void;
+
+  constructor(about: { operation: string; resource: string }, count: number, timeoutMs: number) {
+    this.operation = about.operation;
+    this.deadlineMs = monotonicMs() + timeoutMs;
+    this.#about = about;
+    this.#timeoutMs = timeoutMs;
+    this.#placed = new Array(this.#unplaced = count);
+    this.done = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+  }
+
+  inDoubt(change: number): void {
+    this.#inDoubt += change;
+    if (this.#inDoubt === 0 && this.#failure !== undefined) this.#reject(this.#failure);
+  }
+
+  added(index: number, receipt: JobReceipt, logId: string | undefined): void {
+    this.#placed[index] = { shard: this.shards[index]!, receipt, logId };
+    if (--this.#unplaced === 0) this.#resolve(this.#placed);
+    else if (this.#failure !== undefined) this.cancel(this.#failure);
+  }
+
+  fail(error: unknown): void {
+    this.isOver = true;
+    const isPassing = error instanceof TimeoutError ||
+      error instanceof FelixError && error.retryable;
+    if (!isPassing) this.#reject(error);
+    else if (this.#inDoubt === 0 || this.#unplaced < this.#placed.length) this.cancel(error);
+    else this.#failure ??= error;
+  }
+
+  expire(): void {
+    const message = `${this.operation} took longer than ${this.#timeoutMs} ms`;
+    this.cancel(new TimeoutError(this.#timeoutMs, { message, ...this.#about }));
+  }
+
+  /** Rejects with `cause`, or as outcome unknown if any job may have been added. */
+  cancel(cause: unknown): void {
+    this.isOver = true;
+    if (this.#inDoubt === 0) return this.#reject(cause);
+    const message = `jobs may have been added: ${cause instanceof Error ? cause.message : cause}`;
+    this.#reject(new OutcomeUnknownError({ message, ...this.#about, cause }));
+  }
 }
 
 /** The state shared by all job queues of one client. */
@@ -92,42 +158,25 @@ export class Jobs {
         ...about,
       });
     }
-    const shards: number[] = [];
-    const placed = new Array<PlacedJob>(jobs.length);
-    let left = jobs.length;
-    let call!: AddCall & { isOver: boolean };
-    const done = new Promise<PlacedJob[]>((resolve, reject) => {
-      const added = (index: number, receipt: JobReceipt, logId: string | undefined): void => {
-        placed[index] = { shard: shards[index]!, receipt, logId };
-        if (--left === 0) resolve(placed);
-      };
-      const fail = (error: unknown): void => {
-        call.isOver = true;
-        reject(error);
-      };
-      call = { operation, isOver: false, isSent: false, added, fail };
-    });
-    const message = "cancelled before the response arrived";
-    const giveUp = (cause: unknown): void =>
-      call.fail(call.isSent ? new OutcomeUnknownError({ message, ...about, cause }) : cause);
-    const expire = (): void => giveUp(new TimeoutError(options.timeoutMs!, { message, ...about }));
-    const stopWatching = watchCall(options, giveUp, expire);
+    const { requestTimeoutMs } = this.groups.context.core.settings;
+    const call = new PendingAdd(about, jobs.length, options.timeoutMs ?? requestTimeoutMs);
+    const stopWatching = watchCall(options, (cause) => call.cancel(cause), () => call.expire());
     const bytes = jobs.reduce((sum, { job }) => sum + sizeOf(job), 0);
     this.#pendingBytes += bytes;
     this.shardCount(scope.route).then((shardCount) => {
       const routing = { shards: shardCount, mapping: scope.route.mapping };
       const producers = this.#producersOf(scope, routing);
       jobs.forEach(({ job, to }, index) => {
-        const shard = shards[index] = this.#shardOf(routing, to);
+        const shard = call.shards[index] = this.#shardOf(routing, to);
         (producers[shard] ??= new JobProducer(this.groups, scope, shard, routing)).push(
           job,
           call,
           index,
         );
       });
-    }, call.fail);
+    }, (error) => call.fail(error));
     try {
-      return await done;
+      return await call.done;
     } finally {
       stopWatching?.();
       this.#pendingBytes -= bytes;

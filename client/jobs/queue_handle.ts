@@ -102,7 +102,7 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {
     this.#core.hooks.optionNames.check("queue.claim", options, known.CLAIM);
-    return await claimJobs(this.#link, options);
+    return await claimJobs(this.#link, this.#schema, options);
   }
 
   claimed(receipt: string): types.JobClaim<Result> {

@@ -409,7 +409,7 @@ export interface JobClaim<Result = unknown> {
 /** A job that `queue.claim` has returned. */
 export interface ClaimedJob<Data = unknown, Result = unknown>
   extends JobClaim<Result>, Pick<Job<Data>, "id" | "key" | "name" | "attempts"> {
-  /** The job's data, not checked against a schema; `undefined` if it cannot be decoded. */
+  /** The job's data, as `work` gets it. Without a schema, `undefined` if it cannot be decoded. */
   readonly data: Data | undefined;
   /** The job's headers as text. */
   readonly headers: Readonly<Record<string, string>>;

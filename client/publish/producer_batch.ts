@@ -5,6 +5,7 @@
 import type { BudgetWaiter } from "../internal/byte_budget.ts";
 import { watchCall } from "../call/call_guard.ts";
 import { OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 import type { FrameContent } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
@@ -19,6 +20,8 @@ export interface BatchContent extends FrameContent {
 export class ProducerBatch implements BudgetWaiter {
   readonly content: BatchContent;
   readonly promise: Promise<PublishResult>;
+  /** When the call times out, on the monotonic clock. */
+  readonly deadlineMs: number;
   /** The batch's sequence number on its shard; `null` until it is first sent. */
   sequence: bigint | null = null;
   /** The batch's request id on the current stream. */
@@ -48,6 +51,7 @@ export class ProducerBatch implements BudgetWaiter {
     },
   ) {
     this.content = content;
+    this.deadlineMs = monotonicMs() + timeoutMs;
     this.#onAdmitted = on.admitted;
     this.#onGivenUp = on.givenUp;
     this.promise = new Promise((resolve, reject) => {

@@ -50,6 +50,7 @@ export class ProducerShard implements RetryState {
   readonly retrySafe = true;
   readonly resource: string;
   startedMs = 0;
+  deadlineMs = Infinity;
   attempts = 0;
   notFoundSinceMs = 0;
   readonly #host: ShardHost;
@@ -241,6 +242,8 @@ export class ProducerShard implements RetryState {
     if (this.#ended) return;
     const { core } = this.#host;
     if (this.attempts++ === 0) this.startedMs = monotonicMs();
+    const pending = [...this.#numbered, ...this.#waiting].filter(({ settled }) => !settled);
+    this.deadlineMs = pending.reduce((ms, batch) => Math.max(ms, batch.deadlineMs), 0) || Infinity;
     this.#host.routes.failed(this.#scope.route, error);
     const decision = classify(core, this, error, this.#viaOwner);
     if (this.#viaOwner) this.#scope.route.forget(this.#shard, error.broker);

@@ -13,7 +13,7 @@ import { cursorError } from "../errors/cursor_error.ts";
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { Broker } from "../connection/broker.ts";
-import { oneShot } from "../connection/one_shot.ts";
+import { exchange } from "../connection/one_shot.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { CallOptions } from "../types.ts";
 import { askLeader, Redirect } from "./ask_leader.ts";
@@ -62,6 +62,12 @@ interface About {
   readonly attempts: number;
 }
 
+interface ShardCall {
+  readonly guard: CallGuard;
+  /** Whether the request has been sent and its response has not arrived. */
+  isInFlight: boolean;
+}
+
 /** Sends a request to a shard's leader. For a cache, the field `stream` holds the cache's name. */
 export async function askShard<T extends Message["type"]>(
   context: LeaderContext,
@@ -81,13 +87,18 @@ export async function askShard<T extends Message["type"]>(
     shard,
     request_id: BigInt(core.nextRequestId()),
   });
+  const call = { guard, isInFlight: false };
   try {
     return await withRetries(core, { operation, resource, guard, idempotent }, (attempt) => {
       const about = { operation, resource, attempts: attempt.attempts };
       const ask = (broker: Broker): Promise<Answered<T> | Redirect> =>
-        askBroker(broker, message, request, about);
+        askBroker(broker, message, request, about, call);
       return askLeader(context, { operation, resource, route, shard, ask }, attempt);
     });
+  } catch (cause) {
+    if (idempotent || !call.isInFlight) throw cause;
+    const message = "cancelled before the response arrived";
+    throw new OutcomeUnknownError({ message, operation, resource, cause });
   } finally {
     guard.dispose();
   }
@@ -98,6 +109,7 @@ async function askBroker<T extends Message["type"]>(
   message: Message,
   request: ShardRequest<T>,
   about: About,
+  call: ShardCall,
 ): Promise<Answered<T> | Redirect> {
   const link = await broker.pool("event").acquire();
   const context = { ...about, broker: link.broker };
@@ -110,12 +122,18 @@ async function askBroker<T extends Message["type"]>(
       feature,
     });
   }
-  const asked = oneShot(link, message, about, false, request.offers, request.stopWaiting);
-  const { message: answer } = await asked.catch((error: unknown) => {
+  const channel = await link.openChannel(request.offers);
+  if (call.guard.signal.aborted) void channel.finish();
+  call.guard.check();
+  call.isInFlight = true;
+  const asked = exchange(channel, message, about, request.stopWaiting);
+  if (request.stopWaiting?.aborted) void channel.finish();
+  const answer = await asked.finally(() => call.isInFlight = false).catch((error: unknown) => {
     const lost = error instanceof ConnectionError && error.brokerCode === undefined;
     if (request.idempotent || !lost) throw error;
     throw new OutcomeUnknownError({ message: error.message, ...context, cause: error });
   });
+  void channel.finish();
   if (answer.type === "not_leader") return new Redirect(answer);
   if (answer.type === "subscribe_cursor_error") throw cursorError(answer, context);
   const wanted = (message as { request_id?: bigint }).request_id;

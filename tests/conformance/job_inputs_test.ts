@@ -84,6 +84,15 @@ testsOnOneBroker("job inputs", { durable: true }, {
     const _id = (options: JobOptions): string | undefined => options.id;
   },
 
+  "claim applies the schema, and skips the jobs that fail it": withClient(async (client) => {
+    const queue = client.queue("events", { schema: z.object({ at: z.coerce.date() }) });
+    const invalid = await client.queue("events").add({ at: "no date" });
+    await client.stream("events").publish("not JSON");
+    await queue.add({ at: new Date(0) });
+    assertEquals((await queue.claim()).map(({ data }) => data), [{ at: new Date(0) }]);
+    assertEquals([(await invalid.info())!.attempts, (await queue.counts()).dead], [1, 2]);
+  }),
+
   "a validator that throws in the worker is a failed attempt": withClient(async (client) => {
     let calls = 0;
     const validate = (value: unknown) => {
