@@ -9,6 +9,7 @@
  */
 
 import type { CounterHandle } from "../cache/counter_handle.ts";
+import { storeCalls } from "../cache/fail_fast.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 
 /** A client's current window. */
@@ -35,16 +36,22 @@ export interface RateLimitStore {
   resetKey(key: string): Promise<void>;
 }
 
-/** Creates a store for one limiter. Limiters that share a cache each need their own `prefix`. */
+/**
+ * Creates a store for one limiter. Limiters that share a cache each need their own `prefix`.
+ * `timeoutMs` limits each request to a broker; default 5000.
+ */
 export function rateLimitStore(
   counters: CounterHandle,
-  options: { readonly prefix?: string } = {},
+  options: { readonly prefix?: string; readonly timeoutMs?: number } = {},
 ): RateLimitStore {
   const { prefix = "rate-limit:" } = options;
+  const call = storeCalls(counters, "rateLimitStore", options.timeoutMs);
   let ttlMs = 60_000;
 
   async function add(key: string, delta: number): Promise<RateLimitWindow> {
-    const { value, remainingMs } = await counters.addWithExpiry(prefix + key, delta, { ttlMs });
+    const { value, remainingMs } = await call((limit) =>
+      counters.addWithExpiry(prefix + key, delta, { ttlMs, ...limit })
+    );
     // Throw if the token lacks `cache.read`: the broker then returns the delta instead of the
     // counter's sum, so the rate limit would never be reached.
     if (remainingMs === null) {
@@ -57,13 +64,16 @@ export function rateLimitStore(
   return {
     prefix,
     init: ({ windowMs }) => void (ttlMs = windowMs),
-    get: async (key) => await counters.get(prefix + key) === null ? undefined : await add(key, 0),
+    get: async (key) =>
+      await call((limit) => counters.get(prefix + key, limit)) === null
+        ? undefined
+        : await add(key, 0),
     increment: (key) => add(key, 1),
     async decrement(key) {
       // Undo a decrement that made the count negative, which happens if the request's window had
       // already ended.
       if ((await add(key, -1)).totalHits < 0) await add(key, 1);
     },
-    resetKey: async (key) => void await counters.delete(prefix + key),
+    resetKey: async (key) => void await call((limit) => counters.delete(prefix + key, limit)),
   };
 }

@@ -9,12 +9,13 @@
  */
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
+import { storeCalls } from "../cache/fail_fast.ts";
 
-/** The store interface that Keyv 5 requires. */
+/** The store interface that Keyv 5 and 6 require. */
 export interface KeyvStore {
-  /** Required by Keyv's store interface; always empty. */
+  /** Required by Keyv's store interface. */
   readonly opts: object;
-  /** Set by Keyv. Entries are stored as `NAMESPACE::KEY`. */
+  /** Set by Keyv 5. Entries are stored as `NAMESPACE::KEY`. */
   namespace?: string | undefined;
   /** The serialized value; `undefined` if there is none. */
   get<Value>(key: string): Promise<Value | undefined>;
@@ -24,29 +25,58 @@ export interface KeyvStore {
   delete(key: string): Promise<boolean>;
   /** Removes the keys of the namespace, page by page. */
   clear(): Promise<void>;
+  /** Yields `[key, value]` for each entry. Keyv 6 needs it to clear a namespace. */
+  iterator?<Value>(
+    namespace?: string,
+  ): AsyncGenerator<(string | Awaited<Value> | undefined)[], void>;
   /** Does nothing: every error rejects the call that caused it. */
   on(): KeyvStore;
 }
 
-/** Creates a store for one Keyv instance. Closing the client is up to the caller. */
-export function keyvStore(cache: CacheHandle): KeyvStore {
+/**
+ * Creates a store for one Keyv instance. Closing the client is up to the caller. `timeoutMs` limits
+ * each request to a broker; default 5000.
+ */
+export function keyvStore(
+  cache: CacheHandle,
+  options: { readonly timeoutMs?: number } = {},
+): KeyvStore {
+  const call = storeCalls(cache, "keyvStore", options.timeoutMs);
   const keyOf = (key: string): string => `${store.namespace ?? ""}::${key}`;
+
+  async function* pages(prefix: string): AsyncGenerator<readonly string[]> {
+    let after: string | undefined;
+    do {
+      const { keys, next } = await call((limit) => cache.keys({ prefix, after, ...limit }));
+      yield keys;
+      after = next;
+    } while (after !== undefined);
+  }
+
   const store: KeyvStore = {
-    opts: {},
-    get: async <Value>(key: string) => (await cache.getText(keyOf(key)) ?? undefined) as Value,
+    // Keyv 5 reads `url` from any store that has an iterator.
+    opts: { url: "" },
+    get: async <Value>(key: string) =>
+      (await call((limit) => cache.getText(keyOf(key), limit)) ?? undefined) as Value,
     async set(key, value, ttlMs) {
-      if (ttlMs && ttlMs < 0) await cache.delete(keyOf(key));
-      else await cache.put(keyOf(key), value, ttlMs && ttlMs < Infinity ? { ttlMs } : {});
+      if (ttlMs && ttlMs < 0) return void await store.delete(key);
+      const expiry = ttlMs && ttlMs < Infinity ? { ttlMs } : {};
+      await call((limit) => cache.put(keyOf(key), value, { ...expiry, ...limit }));
     },
-    delete: async (key) => await cache.delete(keyOf(key)) !== null,
+    delete: async (key) => await call((limit) => cache.delete(keyOf(key), limit)) !== null,
     async clear() {
-      const prefix = keyOf("");
-      let after: string | undefined;
-      do {
-        const { keys, next } = await cache.keys({ prefix, after });
-        await Promise.all(keys.map((key) => cache.delete(key, { idempotentRetry: true })));
-        after = next;
-      } while (after !== undefined);
+      const remove = (key: string) =>
+        call((limit) => cache.delete(key, { idempotentRetry: true, ...limit }));
+      for await (const keys of pages(keyOf(""))) await Promise.all(keys.map(remove));
+    },
+    async *iterator<Value>(namespace = "") {
+      // Keyv 6 puts its namespace into the keys, and leaves the store's unset.
+      for await (const page of pages(keyOf(store.namespace === undefined ? namespace : ""))) {
+        for (const key of page.map((key) => key.slice(keyOf("").length))) {
+          const value = await store.get<Value>(key);
+          if (value !== undefined) yield [key, value];
+        }
+      }
     },
     on: () => store,
   };

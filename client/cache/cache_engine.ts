@@ -18,6 +18,7 @@ import type { CacheAnswer, CacheCall, CacheRequest, CacheScope } from "./cache_c
 import { CachePieces } from "./cache_frames.ts";
 import { CacheStream } from "./cache_stream.ts";
 import type { CacheStreamHost } from "./cache_stream.ts";
+import { FailFast } from "./fail_fast.ts";
 import { SharedLoads } from "./shared_loads.ts";
 
 /** Number of outstanding requests at which a stream counts as busy. */
@@ -35,6 +36,7 @@ export class CacheEngine implements CacheStreamHost {
   readonly stallMs: number;
   /** The `getOrSet` calls in flight. */
   readonly loads: SharedLoads = new SharedLoads();
+  readonly failFast: FailFast;
   readonly #core: ClientCore;
   readonly #brokers: BrokerSet;
   readonly #routes: Routes;
@@ -52,6 +54,7 @@ export class CacheEngine implements CacheStreamHost {
     this.#core = core;
     this.#brokers = brokers;
     this.#routes = routes;
+    this.failFast = new FailFast(core, brokers);
     this.stallMs = Math.max(STALL_MS, core.settings.requestTimeoutMs);
   }
 

@@ -19,6 +19,7 @@ import { fitsFrame } from "./cache_frames.ts";
 import { type KeyPage, type KeysOptions, listKeys } from "./cache_keys.ts";
 import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
+import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
 import { deleteIf, getEntry, putIf } from "./versioned.ts";
 import type { CacheEntry } from "./versioned.ts";
 import { resolveWatch } from "./watch_options.ts";
@@ -111,6 +112,7 @@ export interface CacheHandle {
    * Gets a key's value, or loads and stores it. Of all callers in all processes, one runs `load`
    * and the others wait. If `load` throws, nothing is stored and the callers in this client get its
    * error. The signal passed to `load` aborts when the last caller stops waiting.
+   * @throws {ConnectionError} the client is disconnected; the call does not wait for a broker
    * @throws {UnsupportedError} the broker does not support entry versions
    */
   getOrSet(
@@ -187,6 +189,10 @@ export class FelixCache implements CacheHandle {
     this.#clock = parts.clock ?? systemClock;
   }
 
+  get [FAIL_FAST](): FailFast {
+    return this.#engine.failFast;
+  }
+
   async put(key: string, value: BytesLike, options: CachePutOptions = {}): Promise<void> {
     this.#core.hooks.optionNames.check("cache.put", options, known.PUT);
     const wholeMs = wholeTtl(options.ttlMs, "cache.put");
@@ -259,7 +265,8 @@ export class FelixCache implements CacheHandle {
     this.#check(operation, key, null, options);
     const ttlMs = wholeTtl(options.ttlMs, operation);
     const lockMs = wholeTtl(options.lockMs, operation, "lockMs") ?? DEFAULT_LOCK_MS;
-    return await this.#engine.loads.join({ cache: this, key, load, ttlMs, lockMs }, options);
+    const { loads, failFast } = this.#engine;
+    return await loads.join({ cache: this, failFast, key, load, ttlMs, lockMs }, options);
   }
 
   async getMany(

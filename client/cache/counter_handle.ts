@@ -13,6 +13,7 @@ import { CacheRequest, operationOf } from "./cache_call.ts";
 import type { CacheScope, OtherRequest } from "./cache_call.ts";
 import type { CacheEngine } from "./cache_engine.ts";
 import { wholeTtl } from "./cache_handle.ts";
+import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
 
 const MIN_COUNTER = -(2n ** 63n);
 const MAX_COUNTER = 2n ** 63n - 1n;
@@ -97,6 +98,10 @@ export class FelixCounters implements CounterHandle {
     this.#engine = engine;
     this.#scope = scope;
     this.#optionNames = optionNames;
+  }
+
+  get [FAIL_FAST](): FailFast {
+    return this.#engine.failFast;
   }
 
   async add(key: string, delta: bigint | number, options: CounterAddOptions = {}): Promise<bigint> {

@@ -7,6 +7,7 @@ import { TimeoutError } from "../errors/classes.ts";
 import { fromUtf8, toBytes } from "../internal/bytes.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
+import type { FailFast } from "./fail_fast.ts";
 import type { CacheEntry } from "./versioned.ts";
 
 const OPERATION = "cache.getOrSet";
@@ -33,6 +34,7 @@ interface LoadCache {
 /** The validated arguments of a `getOrSet` call. */
 export interface LoadRequest {
   readonly cache: LoadCache;
+  readonly failFast: FailFast;
   readonly key: string;
   readonly load: (signal: AbortSignal) => BytesLike | Promise<BytesLike>;
   readonly ttlMs: number | null;
@@ -54,7 +56,8 @@ export class SharedLoads {
   async join(request: LoadRequest, options: CallOptions): Promise<Uint8Array> {
     options.signal?.throwIfAborted();
     const id = idOf(request.cache, request.key);
-    const load = this.#loads.get(id) ?? this.#start(id, request);
+    const running = this.#loads.get(id);
+    const load = running ?? this.#start(id, request);
     load.callers++;
     let unwatch: (() => void) | null | undefined;
     try {
@@ -63,7 +66,9 @@ export class SharedLoads {
         const message = `the value was not loaded within ${timeoutMs} ms`;
         const expire = () => reject(new TimeoutError(timeoutMs, { message, operation: OPERATION }));
         unwatch = watchCall(options, reject, expire);
-        load.result.then(resolve, reject);
+        // The running load may be waiting for a request that it sent before an outage was noticed.
+        if (running) request.failFast.run(OPERATION, () => load.result).then(resolve, reject);
+        else load.result.then(resolve, reject);
       });
       return new Uint8Array(value);
     } finally {
@@ -96,12 +101,24 @@ function idOf({ namespace, name }: LoadCache, key: string): string {
   return JSON.stringify([namespace, name, key]);
 }
 
+function failingFast({ cache, failFast }: LoadRequest): LoadCache {
+  return {
+    namespace: cache.namespace,
+    name: cache.name,
+    get: (key) => failFast.run(OPERATION, () => cache.get(key)),
+    entry: (key) => failFast.run(OPERATION, () => cache.entry(key)),
+    putIf: (...args) => failFast.run(OPERATION, () => cache.putIf(...args)),
+    deleteIf: (...args) => failFast.run(OPERATION, () => cache.deleteIf(...args)),
+  };
+}
+
 async function getOrLoad(
   request: LoadRequest,
   signal: AbortSignal,
   isWanted: () => boolean,
 ): Promise<Uint8Array> {
-  const { cache, key, load, ttlMs, lockMs } = request;
+  const { key, load, ttlMs, lockMs } = request;
+  const cache = failingFast(request);
   const lock = new Lock(cache, key + LOCK_SUFFIX, lockMs);
   for (let delayMs = FIRST_POLL_MS;; delayMs = Math.min(2 * delayMs, MAX_POLL_MS)) {
     const cached = await cache.get(key);
