@@ -45,6 +45,7 @@ import type { ClientCore } from "./connection/client_core.ts";
 import { controlPlaneLink } from "./connection/control_plane_link.ts";
 import { BrokerSet } from "./connection/broker_set.ts";
 import { withRetries } from "./connection/retrier.ts";
+import type { Sharing } from "./connection/sharing.ts";
 import { Counters } from "./metrics.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { ConnectOptions, CredentialConnectOptions } from "./config/options.ts";
@@ -86,6 +87,7 @@ class Core implements ClientCore {
     readonly counters: Counters,
     readonly hooks: HookRunner,
     readonly tokens: TokenProvider,
+    readonly sharing: Sharing | undefined,
   ) {
     this.tokenRequests = new TokenRequests(tokens);
   }
@@ -134,14 +136,14 @@ export class Client implements FelixClient {
   #closing: Promise<void> | null = null;
 
   /** A client that is not connected; use `connect`. */
-  constructor(settings: Settings, options: ConnectOptions) {
+  constructor(settings: Settings, options: ConnectOptions, sharing?: Sharing) {
     const counters = new Counters();
     const hooks = new HookRunner(options.hooks, options.logger, options.clientName);
     hooks.optionNames.check("connect", options, known.CONNECT);
     const tokens = tokenProvider(options.token, counters, hooks);
     this.tenant = settings.tenant;
     this.#access = options.controlPlane;
-    this.#core = new Core(settings, counters, hooks, tokens);
+    this.#core = new Core(settings, counters, hooks, tokens, sharing);
     this.#brokers = new BrokerSet(this.#core, (entry) => void this.#discover(entry));
     this.#queries = new Queries(this.#core, this.#brokers);
     this.#routes = new Routes(this.#core, this.#brokers, this.#queries);
@@ -171,7 +173,7 @@ export class Client implements FelixClient {
 
   /** Connects to the first reachable broker, retrying according to the policy. */
   async open(options: CallOptions): Promise<void> {
-    const { settings } = this.#core;
+    const { settings, sharing } = this.#core;
     const guard = new CallGuard("connect", options, Infinity);
     try {
       await withRetries(
@@ -201,10 +203,11 @@ export class Client implements FelixClient {
         for (const link of links) link.afterStall(blockedMs);
       }
     });
-    this.#stops.push(backgroundInterval(() => this.#sweep(), SWEEP_MS));
+    const every = sharing?.every.bind(sharing) ?? backgroundInterval;
+    this.#stops.push(every(() => this.#sweep(), SWEEP_MS));
     if (settings.discovery) {
       const again = (): void => void this.#discover(this.#brokers.entry);
-      this.#stops.push(backgroundInterval(again, DISCOVERY_MS));
+      this.#stops.push(every(again, DISCOVERY_MS));
     }
   }
 
@@ -490,13 +493,14 @@ export class Client implements FelixClient {
   }
 
   async #discover(entry: Broker): Promise<void> {
-    const { settings, hooks } = this.#core;
+    const { settings, hooks, sharing } = this.#core;
     const asks = settings.discovery && !this.closed && entry.connected &&
       entry.negotiated !== null && serves(entry.negotiated, "topology");
     if (!asks || this.#discovering) return;
     this.#discovering = true;
     try {
-      this.#brokers.discover(await this.#queries.topology(entry));
+      const ask = () => this.#queries.topology(entry);
+      this.#brokers.discover(await (sharing?.topology(ask) ?? ask()));
     } catch (error) {
       hooks.log("debug", "discovery failed", {
         broker: entry.address.text,
@@ -530,11 +534,12 @@ export class Client implements FelixClient {
 /** Connects with explicit options; the public `connect` is in `connect.ts`. */
 export async function connect(
   options: ConnectOptions | CredentialConnectOptions,
+  sharing?: Sharing,
 ): Promise<FelixClient> {
   if ("credentials" in options) options = await withCredentials(options);
   const settings = await resolveSettings(options);
   options.signal?.throwIfAborted();
-  const client = new Client(settings, options);
+  const client = new Client(settings, options, sharing);
   await client.open(options);
   return client;
 }

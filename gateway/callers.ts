@@ -2,13 +2,8 @@
 // permissions of its own, so brokers apply a caller's permissions, quotas and limits as they do for
 // any other client.
 
-import {
-  connect,
-  type FelixClient,
-  type NamespaceView,
-  type QueueHandle,
-  type QueueOptions,
-} from "@felix/client";
+import type { FelixClient, NamespaceView, QueueHandle, QueueOptions } from "@felix/client";
+import { connect, Sharing } from "@felix/client/internal";
 import { clusterTransport } from "./cluster_transport.ts";
 import { identify } from "./credentials.ts";
 import type { Budget } from "./exchange.ts";
@@ -30,6 +25,9 @@ const MAX_VIEWS = 1000;
 const MAX_IDLE = 256;
 /** Maximum callers from one IP address that may be authenticating at the same time. */
 const MAX_CONNECTING = 256;
+/** The number of streams that a broker allows on a connection. */
+const MAX_STREAMS = 1024;
+const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 20_000;
 /** How long the gateway retries a broker request before it fails; long enough for a failover. */
 const RETRY_MS = 5000;
@@ -48,12 +46,18 @@ export interface Caller extends Budget {
 
 export class Callers {
   readonly #options: GatewayOptions;
+  readonly #sharing: Sharing;
   readonly #known = new Map<string, Caller>();
   readonly #connecting = new Map<string, number>();
   readonly #closing = new Set<Promise<void>>();
 
   constructor(options: GatewayOptions) {
     this.#options = options;
+    this.#sharing = new Sharing({
+      // Use half of a broker's limits, because it frees ended streams late.
+      streamsPerConnection: Math.min(MAX_STREAMS, options.maxSubscriptions ?? Infinity) / 2,
+      maxFrameBytes: MAX_FRAME_BYTES,
+    });
   }
 
   /**
@@ -114,6 +118,7 @@ export class Callers {
     for (const caller of this.#known.values()) this.#close(caller);
     this.#known.clear();
     await Promise.all(this.#closing);
+    await this.#sharing.close();
   }
 
   #add(authorization: string, address: string): Caller {
@@ -147,14 +152,15 @@ export class Callers {
     return await connect({
       ...await identify(authorization, this.#options.controlPlane),
       addresses: this.#options.address,
-      transport: clusterTransport(this.#options, address),
-      pools: { topology: "shared" },
+      transport: clusterTransport(this.#options, this.#sharing, address),
+      pools: { topology: "shared", shared: { maxConnections: 1 } },
+      maxFrameBytes: MAX_FRAME_BYTES,
       publish: { ackOnCommit: true },
       times: true,
       tracing: false,
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       reconnect: { deadlineMs: RETRY_MS },
-    });
+    }, this.#sharing);
   }
 
   #forget(caller: Caller): void {

@@ -31,6 +31,8 @@ export interface GatewayOptions {
   readonly maxBodyBytes: number;
   /** Maximum connections from one address that is not a trusted proxy; 0: unlimited. */
   readonly maxConnectionsPerIp: number;
+  /** Maximum subscriptions that a broker allows on one connection; default: no limit. */
+  readonly maxSubscriptions?: number;
   readonly counters: GatewayCounters;
   /** Called with an error that is a bug of the gateway. */
   onFault(error: unknown): void;

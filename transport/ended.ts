@@ -19,7 +19,13 @@ export function endedError(info: CloseInfo): TransportError {
   );
 }
 
+/**
+ * Created once: every cancelled stream stores it, and a stack trace would take time to capture and
+ * would keep the caller's objects alive.
+ */
+const FINISHED = new TransportError("stream_closed", "stream already ended by this side");
+
 /** The error for a call on a stream half that this side has ended. */
 export function finishedError(): TransportError {
-  return new TransportError("stream_closed", "stream already ended by this side");
+  return FINISHED;
 }

@@ -191,8 +191,9 @@ export class ClientConnection {
       known !== undefined && known.grants.expiresAtSeconds * 1000 > this.#context.wallMs() &&
       !isRevoked(this.#context, known.grants)
     ) {
-      this.#context.metrics.auth.ok++;
-      return known;
+      const overQuota = this.#takeSeat(known.grants);
+      if (overQuota === null) this.#context.metrics.auth.ok++;
+      return overQuota ?? known;
     }
     if (this.preauth.isShut) return REFUSAL.authFailed;
     let grants: Grants;
@@ -229,6 +230,15 @@ export class ClientConnection {
   #takeSeat(grants: Grants): Refusal | null {
     const quota = this.#context.quotas?.of(grants);
     return quota && !this.#isGone ? (this.#seats ??= new ConnectionSeats()).take(quota) : null;
+  }
+
+  /** Stops counting a shared connection for the principals that have no stream on it any more. */
+  releaseSeats(): void {
+    if (!this.#seats?.isShared) return;
+    const users = [...this.#sessions, ...this.subscriptions.values()];
+    this.#seats.keepOnly(
+      users.flatMap(({ client }) => (client && this.#context.quotas!.of(client.grants)) ?? []),
+    );
   }
 
   /**

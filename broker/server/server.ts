@@ -119,6 +119,8 @@ class BrokerServer implements RunningBroker {
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #kafka: RunningKafka | undefined;
   #kafkaConnections = 0;
+  /** Connections of the HTTP API's callers, which already count with their sockets. */
+  #localConnections = 0;
   #draining = false;
   #isClosed = false;
   /** Whether responses or events were still in flight when the connections were closed. */
@@ -170,6 +172,7 @@ class BrokerServer implements RunningBroker {
       for (const client of this.#connections) {
         client.reportDrops();
         client.endExpired();
+        client.releaseSeats();
         client.probeIdleReaders();
       }
     }, SWEEP_MS);
@@ -237,12 +240,16 @@ class BrokerServer implements RunningBroker {
       connectLocally: (clientAddress) => {
         const [client, server] = localPair(clientAddress);
         if (this.#isClosed) server.close(CLOSE_SHUTDOWN, "broker shutting down");
-        else void this.#serve(server, this.#context);
+        else {
+          this.#localConnections++;
+          void this.#serve(server, this.#context).then(() => this.#localConnections--);
+        }
         return client;
       },
       needsClientCertificate: clientCa !== null,
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
+      maxSubscriptions: settings.maxSubscriptionsPerConn,
       onFault: (error) => {
         if (faults.open(performance.now())) {
           log.error("http request failed", { code: "internal", error });
@@ -289,7 +296,8 @@ class BrokerServer implements RunningBroker {
 
   /** Whether another connection may begin; counts and logs a refusal. */
   #hasCapacity(): boolean {
-    const open = this.#connections.size + this.#handshakes + this.#kafkaConnections;
+    const open = this.#connections.size + this.#handshakes + this.#kafkaConnections -
+      this.#localConnections;
     if (!this.#draining && open < this.#options.settings.maxClientConnections) return true;
     this.#options.metrics.connections.refusedLimit++;
     if (!this.#draining) this.#logLimit("FELIX_MAX_CLIENT_CONNECTIONS");

@@ -143,6 +143,7 @@ async function authenticateOnce(
   channel.flushSoon();
   try {
     channel.negotiated = await stage.answer;
+    channel.carrier.onAuthenticated?.();
     const life = tokenLife(token);
     const leftMs = life === null ? Infinity : remainingMs(life, Date.now());
     channel.credential = { token, renewAtMs: monotonicMs() + Math.max(leftMs, RENEW_MS) };

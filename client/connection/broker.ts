@@ -9,7 +9,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { ConnectionRole } from "../types.ts";
 import type { ClientCore } from "./client_core.ts";
 import { dial } from "./connection.ts";
-import type { Link } from "./connection.ts";
+import type { Link, LinkObserver } from "./connection.ts";
 import { LinkPool } from "./connection_pool.ts";
 
 /** What a transport stream carries: subscription events, cache requests or publishes. */
@@ -53,6 +53,10 @@ export class Broker {
   readonly #pools: ReadonlyMap<ConnectionRole, LinkPool>;
   readonly #closing = new AbortController();
   readonly #dials = new Map<Promise<unknown>, Dial>();
+  readonly #observer: LinkObserver = {
+    onClosed: (link, info) => this.#onClosed(link, info),
+    onDistrusted: () => this.#lost(),
+  };
   #nextPort = 0;
   #dialFailedMs = -Infinity;
   /** When the current series of failed dials began; `null` if the last dial succeeded. */
@@ -181,10 +185,7 @@ export class Broker {
       this.#isLost = false;
       const failingMs = Math.max(0, monotonicMs() - (this.#failingSinceMs ?? Infinity));
       const target = { address: this.address, port: this.#port(), role, timeoutMs, failingMs };
-      const link = await dial(this.#core, { ...target, signal }, {
-        onClosed: (link, info) => this.#onClosed(link, info),
-        onDistrusted: () => this.#lost(),
-      });
+      const link = await dial(this.#core, { ...target, signal }, this.#observer);
       this.negotiated = link.negotiated;
       this.suspect = false;
       this.isUnreached = false;

@@ -10,6 +10,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import type { Negotiated } from "../config/features.ts";
 import { microtask } from "../internal/microtask.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
+import type { Carrier } from "./shared_connections.ts";
 
 /** A write buffer larger than this is not reused. */
 const KEEP_BYTES = 1024 * 1024;
@@ -44,6 +45,8 @@ export class Channel {
   isSuperseded = false;
   /** Address of the broker. */
   readonly broker: string;
+  /** The connection that carries the stream. */
+  readonly carrier: Carrier;
   /** Call after a missing or invalid response; the connection then opens no new streams. */
   readonly distrust: () => void;
   /** Resolves once the channel has ended. */
@@ -68,6 +71,7 @@ export class Channel {
     stream: ByteStream,
     options: {
       broker: string;
+      carrier: Carrier;
       maxFrameBytes: number;
       distrust: () => void;
       closed: (channel: Channel) => void;
@@ -75,6 +79,7 @@ export class Channel {
   ) {
     this.#stream = stream;
     this.broker = options.broker;
+    this.carrier = options.carrier;
     this.distrust = options.distrust;
     this.#closed = options.closed;
     this.whenEnded = new Promise((resolve) => this.#resolveEnded = resolve);

@@ -7,6 +7,7 @@ import type { Settings } from "../config/settings.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import type { TokenRequests } from "../token/token_requests.ts";
 import type { TurnClock } from "../call/turn_clock.ts";
+import type { Sharing } from "./sharing.ts";
 
 export interface ClientCore {
   readonly settings: Settings;
@@ -14,6 +15,8 @@ export interface ClientCore {
   readonly hooks: HookRunner;
   readonly tokens: TokenProvider;
   readonly tokenRequests: TokenRequests;
+  /** What this client has in common with others of its process, if anything. */
+  readonly sharing?: Sharing | undefined;
   /** Clock for call deadlines. */
   readonly clock: TurnClock;
   /** Uniform in `[0, 1)`. */

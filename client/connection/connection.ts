@@ -5,7 +5,7 @@ import type { CloseInfo, Connection } from "@felix/transport";
 import { isIpLiteral } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError, ConnectionError, TimeoutError } from "../errors/classes.ts";
+import { ClosedError, ConnectionError, OverloadedError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { servedFeatures } from "../config/features.ts";
 import type { Negotiated } from "../config/features.ts";
@@ -18,12 +18,15 @@ import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
 import { endpointFor } from "./endpoint.ts";
 import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
+import type { CarriedStream } from "./shared_connections.ts";
 
 /**
  * Maximum concurrent streams that a broker may open to the client. Each subscription needs one, so
  * Deno's default of 100 is too low (spec/client.md §23, trap 1).
  */
 const MAX_EVENT_STREAMS = 4096;
+/** Maximum streams of one client on shared connections, which have no limit per client. */
+const MAX_LEASED_STREAMS = 8192;
 /**
  * If the event loop is blocked for longer, TCP connections are retired. It is half of a broker's
  * default idle timeout for TCP clients.
@@ -51,6 +54,8 @@ export class Link {
   readonly router: EventRouter;
   /** Number of subscriptions on this connection. */
   subscriptions = 0;
+  /** Whether `dial` has returned the connection; only then is its end reported. */
+  isEstablished = false;
   readonly #core: ClientCore;
   readonly #connection: Connection;
   readonly #openedAt = new Date();
@@ -120,6 +125,10 @@ export class Link {
       this.#spare = null;
       if (spare?.usable) return spare;
       void spare?.finish();
+    }
+    if (this.#core.sharing !== undefined && this.load >= MAX_LEASED_STREAMS) {
+      const message = `more than ${MAX_LEASED_STREAMS} requests and subscriptions at one broker`;
+      throw new OverloadedError({ message, operation: "connect", broker: this.broker });
     }
     this.#opening++;
     try {
@@ -196,9 +205,10 @@ export class Link {
   async #openStream(): Promise<Channel> {
     const { maxFrameBytes } = this.#core.settings;
     try {
-      const stream = await this.#connection.openBidirectional();
+      const stream: CarriedStream = await this.#connection.openBidirectional();
       const channel = new Channel(stream, {
         broker: this.broker,
+        carrier: stream.carrier ?? this,
         maxFrameBytes,
         distrust: () => this.distrust(),
         closed: (ended) => {
@@ -242,7 +252,7 @@ export class Link {
       broker: this.broker,
     });
     for (const channel of [...this.#channels]) channel.abandon(cause);
-    this.#observer.onClosed(this, info);
+    if (this.isEstablished) this.#observer.onClosed(this, info);
   }
 }
 
@@ -338,20 +348,10 @@ export async function dial(
     dialling.then((late) => guard.signal.aborted && late.close(0, "too late"), () => undefined);
     connection = await guard.wait(dialling);
     if (core.closed) throw new ClosedError({ message: "client closed", operation: "connect" });
-    let opened = false;
-    const link = new Link({
-      core,
-      broker: address.text,
-      role,
-      connection,
-      observer: {
-        onClosed: (link, info) => opened && observer.onClosed(link, info),
-        onDistrusted: () => observer.onDistrusted(),
-      },
-    });
+    const link = new Link({ core, broker: address.text, role, connection, observer });
     const negotiated = await guard.wait(link.begin());
     if (!link.open) throw endedAtOnce("connect", address.text);
-    opened = true;
+    link.isEstablished = true;
     core.counters.connections.open++;
     const ms = guard.elapsedMs;
     const features = servedFeatures(negotiated);

@@ -52,7 +52,9 @@ export class LeaderSearch {
     const { kind, namespace, name } = this.route;
     this.#pending.add(broker);
     try {
-      const owners = await queries.shardOwners(kind, namespace, name, broker);
+      const ask = () => queries.shardOwners(kind, namespace, name, broker);
+      const query = [broker.address.text, core.settings.tenant, kind, namespace, name];
+      const owners = await (core.sharing?.owners(JSON.stringify(query), ask) ?? ask());
       if (kind === "cache" && owners.length > 0) this.route.shardCount = owners.length;
       for (const owner of owners) this.onOwner(owner);
       return owners;

@@ -20,7 +20,7 @@ const SLAB_BYTES = 256 * 1024;
 class PayloadSlab {
   #slab = new Uint8Array(0);
   #used = 0;
-  #slabBytes = 2048;
+  #slabBytes = 256;
 
   /** A copy of `bytes` that is never overwritten. */
   copy(bytes: Uint8Array): Uint8Array {

@@ -9,7 +9,7 @@ import { ProtocolError } from "../errors/classes.ts";
 import { cursorError } from "../errors/cursor_error.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
-import type { EventStream } from "../connection/event_router.ts";
+import type { EventRouter, EventStream } from "../connection/event_router.ts";
 import type { Link } from "../connection/connection.ts";
 import { oneShot } from "../connection/one_shot.ts";
 import { withRetries } from "../connection/retrier.ts";
@@ -91,7 +91,7 @@ async function askBroker<T extends StartedType>(
   const { message, channel } = await oneShot(link, request.message, context, true);
   channel.abandon(null);
   if (message.type === request.accepted) {
-    return await join(request, link, message as StartedMessages[T]);
+    return await join(request, link, channel.carrier.router, message as StartedMessages[T]);
   }
   if (message.type === "not_leader") return new Redirect(message);
   throw refusedWith(message, { ...context, broker: link.broker });
@@ -100,19 +100,20 @@ async function askBroker<T extends StartedType>(
 async function join<T extends StartedType>(
   { guard }: EventStreamRequest<T>,
   link: Link,
+  router: EventRouter,
   started: StartedMessages[T],
 ): Promise<OpenEventStream<T>> {
   const id = started.subscription_id;
   link.subscriptions++;
   try {
-    const source = await guard.wait(link.router.wait(id));
+    const source = await guard.wait(router.wait(id));
     if (guard.signal.aborted) {
       source.stream.cancel();
       guard.check();
     }
     return { id, source, link, started };
   } catch (error) {
-    link.router.forget(id);
+    router.forget(id);
     link.subscriptionEnded();
     throw error;
   }

@@ -83,6 +83,7 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   );
   const { exports } = JSON.parse(await Deno.readTextFile(join(root, "client", "deno.json")));
   const entries = Object.entries<string>(exports)
+    .filter(([name]) => name !== "./internal")
     .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
   await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
   const declarations = await declarationsFrom(folder, entries.map(([, path]) => `${path}.d.ts`));

@@ -11,6 +11,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["backup", "backup.ts"],
   ["chat", "chat/main.ts"],
   ["console", "console.ts"],
+  ["event-sources", "http/event_sources.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
   ["steady-memory", "steady_memory.ts"],

@@ -1,5 +1,5 @@
 // Counts one connection against the connection quotas (spec/semantics.md §10.2): once for each
-// tenant and each principal that has authenticated on it, until it closes.
+// tenant and each principal that uses it, and for its last one until it closes.
 
 import type { Refusal } from "../refusal.ts";
 import type { ClientQuota } from "./client_quota.ts";
@@ -30,6 +30,23 @@ export class ConnectionSeats {
       oldest.release("maxConnections", ["principal"]);
     }
     return null;
+  }
+
+  /** Whether several principals share the connection. */
+  get isShared(): boolean {
+    return this.#seats.principal.size > 1;
+  }
+
+  /** Releases the principals and tenants that are not among `users`, but never the last one. */
+  keepOnly(users: readonly ClientQuota[]): void {
+    for (const scope of ["principal", "tenant"] as const) {
+      const [seats, used] = [this.#seats[scope], new Set(users.map(({ keys }) => keys[scope]))];
+      for (const [key, quota] of seats) {
+        if (used.has(key) || seats.size === 1) continue;
+        seats.delete(key);
+        quota.release("maxConnections", [scope]);
+      }
+    }
   }
 
   /** Releases the connection's quotas. Call it when the connection has closed. */

@@ -23,3 +23,16 @@ Deno.test("a connection counts once per tenant, and once for each of its most re
   gateway!.release();
   assertEquals(takes(third!, 1), true);
 });
+
+Deno.test("a shared connection stops counting for users who have left, except for the last", () => {
+  const env = { FELIX_PRINCIPAL_MAX_CONNECTIONS: "1" };
+  const quotas = Quotas.create(makeParts(load({ env }).settings, null, null, silentLog), () => 0)!;
+  const users = ["a", "b", "c"].map((subject) => quotas.of({ tenant: "t1", subject } as Grants)!);
+  const seated = () => users.map((user) => user.isFull("maxConnections"));
+  const gateway = new ConnectionSeats();
+  for (const user of users) gateway.take(user);
+  gateway.keepOnly(users.slice(0, 2));
+  assertEquals(seated(), [true, true, false]);
+  gateway.keepOnly([]);
+  assertEquals(seated(), [false, true, false]);
+});
