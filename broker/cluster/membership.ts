@@ -7,6 +7,7 @@ import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 import { heartbeatDelayMs, heartbeatTimeoutMs } from "./heartbeat_schedule.ts";
 import { elapsedMs, Lease } from "./lease.ts";
 import type { Instant } from "./lease.ts";
+import type { Rotation } from "@felix/service/internal";
 
 export interface Registration {
   readonly node_id: string;
@@ -38,6 +39,8 @@ export interface MembershipOptions {
   readonly onFeatures?: (features: ReadonlySet<string>, sent: Instant) => void;
   /** Receives the cluster's id, with every registration. */
   readonly onClusterId?: (id: string) => void;
+  /** Receives the recently rotated credentials, with every response. */
+  readonly onRotations?: (rotations: readonly Rotation[]) => void;
   /** Returns the machine's health report, to include in a heartbeat. */
   readonly health?: (sent: Instant) => object;
   /** Receives the `clock_offset_ms` of each heartbeat's response. */
@@ -56,6 +59,7 @@ interface Terms {
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
   readonly fleet_features?: readonly string[];
+  readonly rotations?: readonly Rotation[];
 }
 
 interface HeartbeatResponse extends Terms {
@@ -236,6 +240,7 @@ export class Membership {
     this.#features = this.#features.union(new Set(terms.fleet_features));
     this.#options.onFeatures?.(this.#features, sent);
     if (terms.cluster_id !== undefined) this.#options.onClusterId?.(terms.cluster_id);
+    this.#options.onRotations?.(terms.rotations ?? []);
     this.#accepted = sent;
     const expiryTimeoutMs = terms.expiry_timeout_ms;
     return this.lease.answer(sent, this.#options.now(), { lifecycle, expiryTimeoutMs });

@@ -1,15 +1,15 @@
 // The principal of a Kafka connection (spec/kafka.md §3). Rules: a connection never changes its
-// principal, and it ends when its token expires or its credential is deleted. A transient failure,
+// principal, and it ends when its token expires or is revoked. A transient failure,
 // such as an unreachable control plane, closes the connection without a response, since clients
 // treat every authentication error as final.
 
 import { claimsOf, type CredentialTokens } from "@felix/gateway/credentials";
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
-import { AuthRefused, type Grants, hasExpired } from "../auth/grants.ts";
+import { AuthRefused, type Grants } from "../auth/grants.ts";
 import type { BrokerContext } from "../server/context.ts";
 import { ConnectionSeats } from "../server/quotas/connection_seats.ts";
-import { CREDENTIAL_DELETED, isRevoked, verifyUnrevoked } from "../server/revocation.ts";
+import { verifyUnrevoked, whyEnded } from "../server/revocation.ts";
 import type { Credentials } from "./credentials.ts";
 import { MECHANISMS, parseSasl, type SaslClaim } from "./sasl.ts";
 import type { AdminToken } from "./topic_admin.ts";
@@ -126,9 +126,7 @@ export class Authentication {
       return isLate && this.isRequired ? "it did not authenticate in time" : null;
     }
     if (nowMs >= this.#renewMs) void this.#renew(this.caller, this.#tokens!);
-    const { grants } = this.caller;
-    if (isRevoked(broker, grants)) return CREDENTIAL_DELETED;
-    return hasExpired(grants, broker.wallMs() / 1000) ? "its token has expired" : null;
+    return whyEnded(broker, this.caller.grants);
   }
 
   /** Releases the connection's share of the connection quotas. Call it once it has closed. */
@@ -183,7 +181,7 @@ export class Authentication {
     if (error instanceof AuthRefused) {
       this.#broker.onAuthRefused(error.reason, this.#remoteHost);
       const message = error.reason === "revoked"
-        ? CREDENTIAL_DELETED
+        ? error.message
         : "the token is not valid for this tenant, or has expired";
       const mayPass = error.reason === "keys_unavailable" ||
         (error.reason === "unknown_tenant" && this.#broker.cluster?.isStale === true);

@@ -5,7 +5,7 @@
 import type { GatewayOptions } from "@felix/gateway";
 import { type CredentialTokens, credentialTokens } from "@felix/gateway/credentials";
 
-/** An exchange is repeated after this time, so that a changed secret stops working. */
+/** How long an exchange, and with it the secret, is held. */
 const REMEMBER_MS = 600_000;
 const MAX_REMEMBERED = 1024;
 

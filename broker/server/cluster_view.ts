@@ -54,6 +54,8 @@ export interface ClusterView {
   inspect?(shard: NamedShard): Partial<ShardView>;
   /** Whether the credential with this id was deleted; absent: there is no control plane. */
   isRevoked?(credentialId: string): boolean;
+  /** Whether this entry of a token's `cids` names a secret that a rotation has replaced. */
+  isReplaced?(claim: string): boolean;
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */
   brokers(): BrokerAddress[];

@@ -10,7 +10,7 @@ import type {
   SendStream,
 } from "@felix/transport";
 import type { ConnectionBudget } from "../core/mod.ts";
-import { AuthRefused, hasExpired } from "../auth/grants.ts";
+import { AuthRefused } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
 import { ConnectionActivity } from "./admin/connection_activity.ts";
 import { AnswerBudget } from "./output/answer_budget.ts";
@@ -23,21 +23,13 @@ import type { ClientQuota } from "./quotas/client_quota.ts";
 import { ConnectionSeats } from "./quotas/connection_seats.ts";
 import { errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
-import { CREDENTIAL_DELETED, isRevoked, verifyUnrevoked } from "./revocation.ts";
+import { TOKEN_EXPIRED, verifyUnrevoked, whyEnded } from "./revocation.ts";
 import { within } from "./within.ts";
 
 /** Application close codes (spec/wire.md §1.6). */
 export const CLOSE_SHUTDOWN = 0;
 /** Close code: authentication timed out, or a limit for unauthenticated clients was exceeded. */
 const CLOSE_UNAUTHENTICATED = 1;
-
-const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
-const REVOKED: Refusal = { code: "revoked", message: CREDENTIAL_DELETED };
-/**
- * The refusal of an `auth` message with a revoked token. On this error code a client fetches a new
- * token once, then gives up.
- */
-const REVOKED_AT_AUTH: Refusal = { code: "unauthenticated", message: CREDENTIAL_DELETED };
 
 /** Delay before closing after too many refused tokens, so that the client gets the last error. */
 const REFUSED_MS = 200;
@@ -189,7 +181,7 @@ export class ClientConnection {
     const known = this.#clients.get(key);
     if (
       known !== undefined && known.grants.expiresAtSeconds * 1000 > this.#context.wallMs() &&
-      !isRevoked(this.#context, known.grants)
+      whyEnded(this.#context, known.grants) === null
     ) {
       const overQuota = this.#takeSeat(known.grants);
       if (overQuota === null) this.#context.metrics.auth.ok++;
@@ -203,7 +195,8 @@ export class ClientConnection {
       if (!(error instanceof AuthRefused)) throw error;
       this.#context.onAuthRefused(error.reason, this.remoteAddress);
       this.preauth.refused();
-      if (error.reason === "revoked") return REVOKED_AT_AUTH;
+      // On this error code a client fetches a new token once, then gives up.
+      if (error.reason === "revoked") return { code: "unauthenticated", message: error.message };
       if (error.reason === "expired") return REFUSAL.tokenExpired;
       const { cluster } = this.#context;
       const isUndecided = error.reason === "keys_unavailable"
@@ -323,9 +316,10 @@ export class ClientConnection {
    * Ends the streams and subscriptions whose token has expired or was revoked (spec/wire.md §3.3).
    */
   endExpired(): void {
-    const nowSeconds = this.#context.wallMs() / 1000;
-    const endOf = ({ grants }: ClientInfo): Refusal | null =>
-      isRevoked(this.#context, grants) ? REVOKED : hasExpired(grants, nowSeconds) ? EXPIRED : null;
+    const endOf = ({ grants }: ClientInfo): Refusal | null => {
+      const message = whyEnded(this.#context, grants);
+      return message === null ? null : { code: "revoked", message };
+    };
     for (const session of this.#sessions) {
       const end = session.client && endOf(session.client);
       if (end !== null) session.endWith(end);
@@ -336,8 +330,9 @@ export class ClientConnection {
     }
     if (this.#authTimer !== undefined || this.#hasEvictedClients || this.#isGone) return;
     const ends = Array.from(this.#clients.values(), endOf);
-    if (!ends.includes(REVOKED) || ends.includes(null)) return;
-    const close = () => this.close(CLOSE_UNAUTHENTICATED, CREDENTIAL_DELETED);
+    const revocation = ends.find((end) => end?.message !== TOKEN_EXPIRED);
+    if (!revocation || ends.includes(null)) return;
+    const close = () => this.close(CLOSE_UNAUTHENTICATED, revocation.message);
     this.#authTimer = setTimeout(close, REVOKED_MS);
   }
 

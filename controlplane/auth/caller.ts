@@ -29,8 +29,8 @@ export interface Caller {
 export interface CallerOptions {
   /** Returns a tenant's keys, or `null` if this instance has none for it. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
-  /** Whether the credential with this id was deleted. */
-  readonly isRevoked: (credentialId: string) => boolean;
+  /** Why a token with this entry in its `cids` is refused; `null` if it is not. */
+  readonly whyRevoked: (claim: string) => string | null;
   /** Whether this instance has loaded the state. Until then, a missing key proves nothing. */
   readonly isReady: () => boolean;
   readonly nowSeconds: () => number;
@@ -74,7 +74,7 @@ export class Callers {
   }
 
   async #verify(tenant: string, token: string): Promise<Caller> {
-    const { keysOf, isRevoked, isReady, nowSeconds } = this.#options;
+    const { keysOf, whyRevoked, isReady, nowSeconds } = this.#options;
     const keys = keysOf(tenant);
     if (keys === null && !isReady()) {
       throw new Refused("cannot_verify", "this instance cannot verify tokens yet");
@@ -88,9 +88,8 @@ export class Callers {
       leewaySeconds: LEEWAY_SECONDS,
     });
     const { subject, actor, credentialIds } = claims;
-    if (credentialIds?.some(isRevoked)) {
-      throw new Refused("invalid_token", "the token's credential was deleted");
-    }
+    const revocation = credentialIds?.map(whyRevoked).find(Boolean);
+    if (revocation) throw new Refused("invalid_token", revocation);
     const permissions = claims.permissions.flatMap((text) => parsePermission(tenant, text) ?? []);
     return { tenant, subject, permissions, actor, ...credentialIds && { credentialIds } };
   }

@@ -20,7 +20,7 @@ function callers(changes: Partial<CallerOptions> = {}): Callers {
   ]);
   return new Callers({
     keysOf: (tenant) => keys.get(tenant) ?? null,
-    isRevoked: () => false,
+    whyRevoked: () => null,
     isReady: () => true,
     nowSeconds: () => NOW,
     acceptBrokerAudience: false,

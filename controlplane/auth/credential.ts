@@ -1,6 +1,7 @@
 // A credential's permissions and valid secrets (spec/auth.md §15). It has only the permissions
 // stored with it; policies and roles add none.
 
+import { type Rotation, secretClaim } from "@felix/service/internal";
 import type { Credential } from "../model/records.ts";
 import { effectivePermissions } from "./effective_permissions.ts";
 import { parsePermission } from "./permissions.ts";
@@ -20,6 +21,25 @@ export function credentialSubject(name: string): string {
 /** Identifies a credential in its tokens. It survives a rotation, but not a deletion. */
 export function credentialId({ tenant_id, name, created_at_millis }: Credential): string {
   return hashSecret(JSON.stringify([tenant_id, name, created_at_millis])).slice(0, 32);
+}
+
+/** The `cids` of the tokens that are issued for the secret with this hash. */
+export function credentialClaims(credential: Credential, secretHash: string): string[] {
+  const { tenant_id, name, rotated_at_millis = 0 } = credential;
+  const secret = secretClaim(`${tenant_id}/${name}`, rotated_at_millis, secretId(secretHash));
+  return [credentialId(credential), secret];
+}
+
+/** The secrets that are valid at `nowMs`; `undefined` if the credential was never rotated. */
+export function rotationOf(credential: Credential, nowMs: number): Rotation | undefined {
+  const { tenant_id, name, rotated_at_millis } = credential;
+  if (rotated_at_millis === undefined) return undefined;
+  const secrets = validHashes(credential, nowMs).map(secretId);
+  return { credential: `${tenant_id}/${name}`, rotated_at_millis, secrets };
+}
+
+function secretId(secretHash: string): string {
+  return hashSecret(secretHash).slice(0, 16);
 }
 
 /** Whether every permission of a credential is valid and lies within `scopes`. */

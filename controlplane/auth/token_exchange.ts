@@ -55,6 +55,11 @@ export class TokenExchange {
     this.#options = options;
   }
 
+  /** The lifetime of an access token. */
+  get accessTtlSeconds(): number {
+    return this.#options.accessTtlSeconds;
+  }
+
   /**
    * Exchanges the identity provider's token in `authorization` for tokens narrowed by `request`.
    *
@@ -144,7 +149,7 @@ export class TokenExchange {
    */
   async grant(
     tenant: string,
-    { subject, credentialId }: { readonly subject: string; readonly credentialId: string },
+    { subject, credentialIds }: { readonly subject: string; readonly credentialIds: string[] },
     granted: readonly Permission[],
     request: Omit<Narrowing, "may_act">,
   ): Promise<Pick<IssuedTokens, "felix_token" | "expires_in" | "token_type">> {
@@ -152,9 +157,7 @@ export class TokenExchange {
     const narrowed = withGroupLimits(granted, narrow(tenant, granted, request));
     const permissions = audience === "felix-broker" ? forBrokers(narrowed) : narrowed;
     if (permissions.length === 0) throw nothingLeft();
-    const felix_token = await this.#mint(tenant, subject, { audience }, permissions, [
-      credentialId,
-    ]);
+    const felix_token = await this.#mint(tenant, subject, { audience }, permissions, credentialIds);
     return { felix_token, expires_in: this.#options.accessTtlSeconds, token_type: "Bearer" };
   }
 

@@ -29,6 +29,7 @@ import { StoreTokenState } from "../store/store_token_state.ts";
 import { countChanges } from "./change_counts.ts";
 import { InstanceMetrics } from "./instance_metrics.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
+import { whyRevoked } from "../state/revocations.ts";
 import manifest from "../deno.json" with { type: "json" };
 
 export interface InstanceOptions {
@@ -237,7 +238,7 @@ function authOf(
   });
   const callers = new Callers({
     keysOf,
-    isRevoked: (id) => store.state.revocations.has(id),
+    whyRevoked: (claim) => whyRevoked(store.state, claim, 1000 * nowSeconds()),
     isReady: () => store.notReady === null,
     nowSeconds,
     acceptBrokerAudience: settings.acceptBrokerAudience,

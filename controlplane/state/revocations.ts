@@ -2,13 +2,24 @@
 // bounded by count rather than age, so no clock can make a token valid again; no stored credential
 // has a revoked id.
 
-import { credentialId } from "../auth/credential.ts";
+import { CREDENTIAL_DELETED, isReplaced, SECRET_REPLACED } from "@felix/service/internal";
+import { credentialId, rotationOf } from "../auth/credential.ts";
 import type { Credential } from "../model/records.ts";
 import type { Metadata } from "./metadata.ts";
 import { keyOf } from "./table.ts";
 
 /** Maximum length of the list. Not configurable: every member must drop the same entries. */
 export const MAX_REVOCATIONS = 10_000;
+
+/** Why a token with this entry in its `cids` is refused at `nowMs`; `null` if it is not. */
+export function whyRevoked(state: Metadata, claim: string, nowMs: number): string | null {
+  if (state.revocations.has(claim)) return CREDENTIAL_DELETED;
+  const isOld = isReplaced(claim, (name) => {
+    const credential = state.credentials.get(keyOf(...name.split("/")));
+    return credential && rotationOf(credential, nowMs);
+  });
+  return isOld ? SECRET_REPLACED : null;
+}
 
 /**
  * Revokes the tokens of deleted credentials, from compatibility level 6 on: older members cannot

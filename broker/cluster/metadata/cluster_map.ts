@@ -1,6 +1,7 @@
 // A broker's view of its cluster: streams, caches, assignments and broker addresses. It does no
 // I/O; `MetadataSync` updates it.
 
+import { isReplaced, type Rotation } from "@felix/service/internal";
 import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import {
@@ -109,6 +110,7 @@ export class ClusterMap implements ClusterView {
   readonly streams = new CatalogTable<ControlPlaneStream>("stream");
   readonly caches = new CatalogTable<ControlPlaneCache>("cache");
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
+  #rotations: ReadonlyMap<string, Rotation> = new Map();
   readonly assignments = new AssignmentTable();
   /** The local replicas; `null` if this broker does not replicate. */
   replicas: LocalReplicas | null = null;
@@ -161,6 +163,14 @@ export class ClusterMap implements ClusterView {
 
   isRevoked(id: string): boolean {
     return this.revocations.get({ id }) !== undefined;
+  }
+
+  setRotations(rotations: readonly Rotation[]): void {
+    this.#rotations = new Map(rotations.map((each) => [each.credential, each]));
+  }
+
+  isReplaced(claim: string): boolean {
+    return this.#rotations.size > 0 && isReplaced(claim, (name) => this.#rotations.get(name));
   }
 
   serves(shard: CatalogShard): boolean {

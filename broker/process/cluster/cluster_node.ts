@@ -295,6 +295,7 @@ export class ClusterNode {
       },
       counters: this.metrics,
       log: this.#log,
+      onRotations: (rotations) => this.map.setRotations(rotations),
       onFeatures: (features, sent) => {
         if (sent.monotonicMs >= this.#firstShardMs) this.map.awaitsFeatures = false;
         this.#takeFeatures(features);

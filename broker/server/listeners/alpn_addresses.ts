@@ -24,6 +24,7 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
       nodeId: cluster.nodeId ?? "",
       inspect: (shard) => cluster.inspect?.(shard) ?? {},
       isRevoked: (id) => cluster.isRevoked?.(id) ?? false,
+      isReplaced: (claim) => cluster.isReplaced?.(claim) ?? false,
       serves: (shard) => cluster.serves(shard),
       brokers: () => cluster.brokers().map(shifted),
       ownerOf: (shard) => shifted(cluster.ownerOf(shard)),

@@ -12,10 +12,9 @@ import { decodeRequest } from "@felix/wire/internal";
 import type { Frame } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ReceiveStream } from "@felix/transport";
-import { hasExpired } from "../../auth/grants.ts";
 import type { ClientConnection } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
-import { isRevoked } from "../revocation.ts";
+import { whyEnded } from "../revocation.ts";
 import { Publisher } from "./publisher.ts";
 
 /** Flags of a publish that needs no answer. */
@@ -60,8 +59,7 @@ export class PublishOnlySession {
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;
     const grants = this.#publisher?.client.grants;
-    if (grants && hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
-    if (grants && isRevoked(this.#context, grants)) this.#ended = true;
+    if (grants && whyEnded(this.#context, grants) !== null) this.#ended = true;
     while (!this.#ended && pause === null) {
       const frame = this.#reader.next();
       if (frame === null) break;

@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import type { Caller } from "../../auth/caller.ts";
 import {
   coversCredential,
-  credentialId,
+  credentialClaims,
   credentialPermissions,
   credentialSubject,
   validHashes,
@@ -173,9 +173,11 @@ function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void 
     const isCurrent = await catchUp(store);
     const credential = store.state.credentials.get(keyOf(tenant, name));
     const hashes = credential === undefined ? [] : validHashes(credential, nowMs());
-    if (isOneOfSecrets(hashSecret(secret), hashes)) {
+    const hash = hashSecret(secret);
+    if (isOneOfSecrets(hash, hashes)) {
       const permissions = credentialPermissions(credential!);
-      const holder = { subject: credentialSubject(name), credentialId: credentialId(credential!) };
+      const credentialIds = credentialClaims(credential!, hash);
+      const holder = { subject: credentialSubject(name), credentialIds };
       return await tokens.grant(tenant, holder, permissions, narrowing);
     }
     if (!isCurrent) throw new Refused("cannot_verify", "this instance is not ready yet");

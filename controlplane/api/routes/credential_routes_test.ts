@@ -195,7 +195,7 @@ Deno.test("deleting a credential revokes its tokens, even if its name is reused"
   const forUser = (token: string) =>
     api.ask("POST /v1/tenants/t1/token/user", token, { subject: "ada", permissions: [PUBLISH] });
   const old = await login();
-  await api.ask(`POST ${ALL}/shop/rotate`, admin);
+  await api.ask(`POST ${ALL}/shop/rotate`, admin, { grace_seconds: 60 });
   const [id] = readUnverified((await forUser(old)).body.felix_token).payload["cids"] as string[];
   await api.ask(`DELETE ${ALL}/shop`, admin);
   assertEquals(await revoked(), [{ id }]);
@@ -206,4 +206,24 @@ Deno.test("deleting a credential revokes its tokens, even if its name is reused"
   assertEquals([status, body.message], [401, "the token's credential was deleted"]);
   await api.store.write({ op: "delete_tenant", tenant_id: "t1" });
   assertEquals((await revoked()).length, 2);
+});
+
+Deno.test("the tokens of a secret are valid exactly as long as the secret is", async () => {
+  const { api, admin, create, exchange } = await open();
+  const login = async ({ body }: { body: { secret: string } }): Promise<string> =>
+    (await exchange("shop", body.secret, "felix-controlplane")).body.felix_token;
+  const rotate = (grace_seconds: number) =>
+    api.ask(`POST ${ALL}/shop/rotate`, admin, { grace_seconds });
+  const user = { subject: "ada", permissions: [PUBLISH] };
+  const use = (token: string) => api.ask("POST /v1/tenants/t1/token/user", token, user);
+  const tokens = [await login(await create("shop", [PUBLISH]))];
+  const statuses = () => Promise.all(tokens.map(async (token) => (await use(token)).status));
+
+  tokens.push(await login(await rotate(60)));
+  assertEquals(await statuses(), [200, 200]);
+  tokens.push(await login(await rotate(60)));
+  assertEquals(await statuses(), [401, 200, 200]);
+  tokens.push(await login(await rotate(0)));
+  assertEquals(await statuses(), [401, 401, 401, 200]);
+  assertEquals((await use(tokens[0]!)).body.message, "the token's credential has a new secret");
 });

@@ -9,7 +9,7 @@ import { bareShardKey } from "../../state/metadata.ts";
 import type { ReportOutcome } from "../../state/commands/shard_commands.ts";
 import { keyOf } from "../../state/table.ts";
 import type { Caller } from "../../auth/caller.ts";
-import { credentialSubject } from "../../auth/credential.ts";
+import { credentialSubject, rotationOf } from "../../auth/credential.ts";
 import { Refused } from "../../auth/refusal.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError } from "../errors.ts";
@@ -23,6 +23,7 @@ import {
 } from "../../model/node_schemas.ts";
 import { json, routesOf } from "../route.ts";
 import type { Read } from "../route.ts";
+import { MAX_USER_TOKEN_SECONDS } from "./token_routes.ts";
 
 const Millis = z.number().int();
 const Count = z.number().int().min(0);
@@ -33,6 +34,9 @@ const Terms = {
   heartbeat_interval_ms: Millis,
   expiry_timeout_ms: Millis,
   fleet_features: z.array(z.string()),
+  rotations: z.array(
+    z.object({ credential: z.string(), rotated_at_millis: Millis, secrets: z.array(z.string()) }),
+  ).optional().openapi({ description: "The valid secrets of recently rotated credentials" }),
 };
 
 const MemberStatusBody = z.object({
@@ -93,7 +97,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     const life = store_id === undefined ? {} : { store_id };
     const node = await store.write({ op: "register_node", node_id, spec, features, ...life });
     const cluster = store.clusterId === undefined ? {} : { cluster_id: store.clusterId };
-    return { node: node as Node, ...heartbeats.terms, ...cluster };
+    return { node: node as Node, ...heartbeats.terms, ...cluster, ...rotations(context) };
   });
   route("POST /v1/nodes/{node}/heartbeat", {
     summary: "Send a broker's heartbeat",
@@ -104,7 +108,10 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
       health: HealthReportBody.optional(),
     }),
     answers: { 200: json(MemberStatusBody, "The broker's state and lease") },
-  }, async ({ path: { node: node_id }, body }) => await heartbeats.take({ node_id, ...body }));
+  }, async ({ path: { node: node_id }, body }) => ({
+    ...await heartbeats.take({ node_id, ...body }),
+    ...rotations(context),
+  }));
   route("POST /v1/nodes/{node}/replica-status", {
     summary: "Report the replica progress of a broker's shards",
     guard: overNode("node.manage"),
@@ -126,6 +133,16 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
       })),
     };
   });
+}
+
+/** The rotations after which a token of a replaced secret may still be unexpired. */
+function rotations({ store, tokens, nowMs }: ApiContext) {
+  // A token may create one for a user; double the time, to allow for clock skew.
+  const sinceMs = nowMs() - 2000 * (tokens.accessTtlSeconds + MAX_USER_TOKEN_SECONDS);
+  const recent = [...store.state.credentials.values()]
+    .filter((each) => (each.previous?.expires_at_millis ?? each.rotated_at_millis ?? 0) > sinceMs)
+    .flatMap((credential) => rotationOf(credential, nowMs()) ?? []);
+  return recent.length === 0 ? {} : { rotations: recent };
 }
 
 /** Refuses a broker whose credential was deleted; first waits for this member to catch up. */

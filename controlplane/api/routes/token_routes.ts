@@ -21,7 +21,7 @@ import { json, routesOf } from "../route.ts";
 
 const TENANT = "/v1/tenants/{tenant}";
 /** Bounds how long a user token can outlive the permissions it was derived from. */
-const MAX_USER_TOKEN_SECONDS = 3600;
+export const MAX_USER_TOKEN_SECONDS = 3600;
 
 export function addTokenRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addIssuing(app, context);

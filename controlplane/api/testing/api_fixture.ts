@@ -21,6 +21,7 @@ import { StoreTokenState } from "../../store/store_token_state.ts";
 import { createApp } from "../app.ts";
 import type { AppOptions } from "../app.ts";
 import type { AuditEvent } from "../audit_event.ts";
+import { whyRevoked } from "../../state/revocations.ts";
 
 /** The parts of a response that tests check. */
 export interface Answer {
@@ -82,7 +83,7 @@ export class TestApi {
       store,
       callers: new Callers({
         keysOf,
-        isRevoked: (id) => store.state.revocations.has(id),
+        whyRevoked: (claim) => whyRevoked(store.state, claim, 1000 * nowSeconds()),
         isReady: () => store.notReady === null,
         nowSeconds,
         acceptBrokerAudience: false,
