@@ -31,6 +31,8 @@ export interface Link {
   readonly localHost: string;
   readonly budget: ConnectionBudget;
   readonly waits: Waits;
+  /** The waits for batches that are already stored. A shutdown does not end them. */
+  readonly commitWaits: Waits;
   readonly readAhead: ReadAhead;
   /** By partition: the producer whose last batch on this connection was not appended. */
   readonly failedProducers: WeakMap<Partition, number>;

@@ -40,6 +40,7 @@ export class KafkaConnection implements SocketReceiver, Link {
   readonly localHost: string;
   readonly budget: ConnectionBudget;
   readonly waits: Waits = new Waits();
+  readonly commitWaits: Waits = new Waits();
   readonly readAhead: ReadAhead;
   readonly failedProducers: WeakMap<Partition, number> = new WeakMap();
   readonly #kafka: KafkaContext;
@@ -127,6 +128,7 @@ export class KafkaConnection implements SocketReceiver, Link {
     this.#state = "closed";
     this.#socket.close();
     this.waits.end();
+    this.commitWaits.end();
     this.readAhead.discard();
     this.#authentication.release();
     this.#kafka.broker.pipeline.closeBudget(this.budget);

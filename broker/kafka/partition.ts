@@ -9,6 +9,8 @@ type ShardLog = NonNullable<StreamShard["log"]>;
 
 /** The readable range of a shard, and the requests that wait for it to grow. */
 export class Partition implements Watchable {
+  /** Whether a batch has timed out during the current stall of the replicas. */
+  lacksReplicas = false;
   readonly #waiting = new Set<() => void>();
   #isReplicating = false;
 

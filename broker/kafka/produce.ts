@@ -1,6 +1,7 @@
 // Produce and InitProducerId (spec/kafka.md §6). Rules: a batch is one append of the publish
 // pipeline, stored whole or not at all; `acks=all` is answered only once a majority has it; while
-// the pipeline or a quota has no capacity, the connection's next request waits.
+// a batch cannot be admitted, the connection's next request waits; only the request's own timeout
+// ends a wait, because clients send a batch again after `REQUEST_TIMED_OUT`.
 
 import { decodeBatches, ErrorCode, KafkaError } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
@@ -41,14 +42,15 @@ interface Append {
 const ALL_REPLICAS = -1;
 /** The first version with record batches of magic 2. */
 const MIN_VERSION = 3;
-/** Delay before resubmitting a batch that the publish pipeline had no capacity for. */
-const RETRY_MS = 5;
+/** How often a batch checks whether stalled replicas respond again. */
+const STALL_CHECK_MS = 10;
 
 const NO_TRANSACTIONS = failure(
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   "transactions are not supported",
 );
 const TIMED_OUT = failure(ErrorCode.REQUEST_TIMED_OUT, "the batch was not committed in time");
+const TOO_FEW_REPLICAS = failure(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas respond");
 
 /** Handles InitProducerId with a random 53-bit id, which needs no state and works on any broker. */
 export function initProducerId(request: Request<"InitProducerId">): Response<"InitProducerId"> {
@@ -164,42 +166,14 @@ function batchRefusal({ shard }: Partition, batch: RecordBatch): Failure | null 
 /** Resolves when the batch is admitted or refused. */
 async function submit(limits: Produce, append: Append): Promise<{ result: Promise<Result> }> {
   const { call: { kafka: { broker }, caller, link }, deadlineMs } = limits;
-  const { partition, batch, producerId } = append;
-  const refuse = (refusal: Failure) => {
+  const { partition, batch, producerId, stamp } = append;
+  const refusal = await awaitTurn(limits, partition) ?? charge(limits, append);
+  if (refusal !== null) {
     link.failedProducers.set(partition, producerId);
     return { result: Promise.resolve(refusal) };
-  };
-  if (partition.log.isOverfull) {
-    return refuse(failure(ErrorCode.KAFKA_STORAGE_ERROR, REFUSAL.overfull.message));
   }
-  const quota = broker.quotas?.of(caller.grants);
-  if (quota) {
-    // Kafka clients expect a rate quota to slow them down, not to refuse them.
-    if (quota.waitMs > 0) quota.countDelay();
-    while (quota.waitMs > 0) {
-      if (link.waits.isEnding) return refuse(TIMED_OUT);
-      await link.waits.wait(quota.waitMs);
-    }
-    const refusal = quota.write(batch.count, batch.payloadBytes + batch.blocks!.length, true);
-    if (refusal !== null) return refuse(failure(ErrorCode.POLICY_VIOLATION, refusal.message));
-  }
-  for (;;) {
-    const startedMs = broker.nowMs();
-    const { admitted, outcome } = offer(limits, append);
-    if (await admitted) {
-      return { result: outcome.then((it) => resultOf(limits, append, it, startedMs)) };
-    }
-    if (link.waits.isEnding || broker.nowMs() >= deadlineMs) return refuse(TIMED_OUT);
-    await link.waits.wait(RETRY_MS);
-  }
-}
-
-/** Submits a batch once. `admitted` is false if the pipeline had no capacity for it. */
-function offer(
-  { call: { kafka: { broker }, caller, link } }: Produce,
-  { partition, batch, producerId, stamp }: Append,
-): { admitted: Promise<boolean>; outcome: Promise<PublishOutcome> } {
-  const admitted = Promise.withResolvers<boolean>();
+  const startedMs = broker.nowMs();
+  const admitted = Promise.withResolvers<void>();
   const outcome = Promise.withResolvers<PublishOutcome>();
   const submitted = broker.pipeline.submit({
     tenant: caller.tenant,
@@ -208,28 +182,62 @@ function offer(
     budget: link.budget,
     condition: stamp,
     acked: true,
-    onAdmitted: () => admitted.resolve(true),
+    deadlineMs,
+    onAdmitted: admitted.resolve,
     settle(settled): void {
-      const isFull = settled.kind === "refused" && settled.code === "overloaded";
       if (settled.kind === "written") link.failedProducers.delete(partition);
-      else if (!isFull && stamp?.kafka?.mayResume) link.failedProducers.set(partition, producerId);
-      admitted.resolve(!isFull);
+      else if (stamp?.kafka?.mayResume) link.failedProducers.set(partition, producerId);
+      admitted.resolve();
       outcome.resolve(settled);
     },
-  }, broker.nowMs());
-  if (submitted === "queued") admitted.resolve(true);
+  }, startedMs);
   broker.pump();
   broker.pipeline.ownPending();
-  return { admitted: admitted.promise, outcome: outcome.promise };
+  if (submitted === "waiting") await admitted.promise;
+  return { result: outcome.promise.then((it) => resultOf(limits, append, it, startedMs)) };
+}
+
+/**
+ * Waits while a rate quota is exceeded or the replicas are stalled. Kafka clients expect both to
+ * slow them down, and a refused batch would be overtaken by the next one.
+ */
+async function awaitTurn(
+  { call: { kafka: { broker }, caller, link: { waits } }, deadlineMs }: Produce,
+  partition: Partition,
+): Promise<Failure | null> {
+  const { shard, log } = partition;
+  const quota = broker.quotas?.of(caller.grants);
+  if (quota && quota.waitMs > 0) quota.countDelay();
+  for (;;) {
+    const isStalled = shard.active && log.isStalled && !log.areReplicasFull;
+    const leftMs = deadlineMs - broker.nowMs();
+    // After one timeout, refuse at once, so that the connection's other partitions are served.
+    partition.lacksReplicas = isStalled && (partition.lacksReplicas || leftMs <= 0);
+    if (partition.lacksReplicas) return TOO_FEW_REPLICAS;
+    const waitMs = isStalled ? STALL_CHECK_MS : quota?.waitMs ?? 0;
+    if (waitMs === 0) return null;
+    if (leftMs <= 0 || waits.isEnding) return TIMED_OUT;
+    await waits.wait(Math.min(waitMs, leftMs));
+  }
+}
+
+function charge({ call }: Produce, { partition, batch }: Append): Failure | null {
+  if (partition.log.isOverfull) {
+    return failure(ErrorCode.KAFKA_STORAGE_ERROR, REFUSAL.overfull.message);
+  }
+  const quota = call.kafka.broker.quotas?.of(call.caller.grants);
+  const refusal = quota?.write(batch.count, batch.payloadBytes + batch.blocks!.length, true);
+  return refusal ? failure(ErrorCode.POLICY_VIOLATION, refusal.message) : null;
 }
 
 async function resultOf(
-  { call: { kafka: { broker }, caller, link: { waits } }, needsMajority, deadlineMs }: Produce,
+  { call: { kafka: { broker }, caller, link }, needsMajority, deadlineMs }: Produce,
   { partition, batch }: Append,
   outcome: PublishOutcome,
   startedMs: number,
 ): Promise<Result> {
   if (outcome.kind !== "written") return failureOf(outcome);
+  const waits = link.commitWaits;
   while (needsMajority && partition.log.replicated < outcome.offset + batch.count) {
     if (!partition.shard.active) return NOT_LEADER;
     const leftMs = deadlineMs - broker.nowMs();
@@ -257,8 +265,8 @@ function failureOf(outcome: Exclude<PublishOutcome, { kind: "written" }>): Failu
       if (outcome.code === "not_found") {
         return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topic was deleted");
       }
-      if (outcome.code !== "stalled") return NOT_LEADER;
-      return failure(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas respond");
+      if (outcome.code === "overloaded") return TIMED_OUT;
+      return outcome.code === "stalled" ? TOO_FEW_REPLICAS : NOT_LEADER;
     default:
       return TIMED_OUT;
   }

@@ -18,6 +18,7 @@ export class Deadlines {
 
   /** Tracks the deadline of a publish until it has an outcome. */
   add(publish: QueuedPublish): void {
+    if (publish.deadlineMs === Infinity) return;
     this.#timed.push(publish);
     this.#earliestMs = Math.min(this.#earliestMs, publish.deadlineMs);
     if (this.#timed.length >= this.#sweepAt) this.#sweep();
@@ -51,5 +52,5 @@ export class Deadlines {
 }
 
 function isOver(publish: QueuedPublish): boolean {
-  return publish.settled || publish.state === DONE;
+  return publish.settled || publish.state === DONE || publish.deadlineMs === Infinity;
 }

@@ -85,7 +85,7 @@ function append(
   if (shard.log !== null) {
     const offset = shard.log.tail - part.held;
     return shard.stage([rest], (failure) => {
-      done(failure ?? { kind: "written", offset, durable: true });
+      done({ kind: "written", offset, durable: true }, failure);
     }, part);
   }
   const offset = shard.tail;
@@ -99,7 +99,7 @@ function append(
       records.forEach((record, at) => shard.producers.observe(offset + at, record));
     }
   }
-  done({ kind: "written", offset, durable: false });
+  done({ kind: "written", offset, durable: false }, null);
   return null;
 }
 

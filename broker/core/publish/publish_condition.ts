@@ -44,7 +44,7 @@ export function publishUnder(
     return null;
   }
   const written: AppendDone = (failure) => {
-    done(failure ?? { kind: "written", offset: tail, durable: true });
+    done({ kind: "written", offset: tail, durable: true }, failure);
   };
   if (condition.kind === "batch") return shard.stage([batch], written);
   const payload = batch.body.subarray(RECORD_PREFIX_BYTES);

@@ -66,6 +66,12 @@ export interface PublishJob {
   readonly acked: boolean;
   /** Whether the publish was acknowledged on enqueue, so that it can no longer be refused. */
   readonly settled?: boolean;
+  /**
+   * The caller's own deadline, on the clock of `submit`; `Infinity` if it has none. It replaces the
+   * broker's timeouts: a publish that is not appended by then is refused and never will be, and one
+   * that is appended has an unknown outcome only after it, or when the leadership is lost.
+   */
+  readonly deadlineMs?: number;
   /** Receives the outcome. Called exactly once, possibly within `submit` or `pump`. */
   settle(outcome: PublishOutcome): void;
   /** Called when a job that waited for capacity is queued. */

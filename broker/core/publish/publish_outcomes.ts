@@ -18,7 +18,7 @@ const NOT_FOUND: PublishOutcome = Object.freeze({ kind: "refused", code: "not_fo
 /** Another broker serves the shard. */
 const NOT_SERVED: PublishOutcome = Object.freeze({ kind: "refused", code: "not_served" });
 /** Too few replicas of the shard respond; nothing was written. */
-const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
+export const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
 /** The shard is still moving to another broker: nothing was written. */
 export const MOVING: PublishOutcome = Object.freeze({ kind: "refused", code: "moving" });
 /** A fire-and-forget publish was dropped for lack of capacity. */

@@ -10,12 +10,12 @@ import { Deadlines } from "./deadlines.ts";
 import { FairQueue } from "./fair_queue.ts";
 import type { Lane } from "./fair_queue.ts";
 import { ConnectionBudget } from "./publish_job.ts";
-import type { CommitFailure } from "../committer.ts";
+import { type CommitFailure, CommitUnknownError } from "../committer.ts";
 import { SubscriberBackpressure } from "./subscriber_backpressure.ts";
 import { publishUnder } from "./publish_condition.ts";
 import type { PipelineSettings, PublishJob, PublishOutcome } from "./publish_job.ts";
 import { APPEND_FAILED, MOVING, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
-import { refused, SHED, UNKNOWN } from "./publish_outcomes.ts";
+import { refused, SHED, STALLED, UNKNOWN } from "./publish_outcomes.ts";
 import { MAX_APPEND_JOBS } from "./publish_counters.ts";
 import type { PublishCounters } from "./publish_counters.ts";
 import { DONE, QUEUED, QueuedPublish, WAITING } from "./queued_publish.ts";
@@ -192,13 +192,13 @@ export class PublishPipeline {
     if (missing === "queue") this.#counters.queueFull++;
     else if (missing === "process_bytes") this.#counters.bytesFull++;
     else this.#counters.connBytesFull++;
-    if (job.acked ? queueWaitMs > 0 : ingressWait) {
+    if (job.acked ? queueWaitMs > 0 || job.deadlineMs !== undefined : ingressWait) {
       this.#counters.ingressWaited++;
       publish.waited = true;
       this.admission.wait(publish, missing);
       this.#recent.push(publish);
       if (job.acked) {
-        publish.deadlineMs = nowMs + queueWaitMs;
+        publish.timeOutAt(nowMs + queueWaitMs);
         this.#deadlines.add(publish);
       }
       return "waiting";
@@ -211,7 +211,7 @@ export class PublishPipeline {
 
   readonly #admit = (publish: QueuedPublish): void => {
     this.#enqueue(publish);
-    publish.deadlineMs += this.#settings.ackWaitMs;
+    publish.timeOutAt(publish.deadlineMs + this.#settings.ackWaitMs);
     try {
       publish.job.onAdmitted?.();
     } catch (error) {
@@ -220,12 +220,16 @@ export class PublishPipeline {
   };
 
   readonly #expired = (publish: QueuedPublish): void => {
-    if (publish.state === WAITING) {
+    const { deadlineMs, shard } = publish.job;
+    if (deadlineMs !== undefined && deadlineMs > publish.deadlineMs) {
+      publish.isOverdue = true;
+      publish.deadlineMs = deadlineMs;
+    } else if (publish.state === WAITING) {
       this.#counters.full(publish.job.tenant, true);
       this.#giveUp(publish, OVERLOADED);
-    } else if (publish.isHeldByMove) {
-      publish.isWithdrawn = true;
-      this.#settle(publish, MOVING);
+    } else if (publish.isHeldByMove || (deadlineMs !== undefined && !publish.isStaged)) {
+      publish.withdraw();
+      this.#settle(publish, publish.isHeldByMove ? MOVING : refusalBy(shard) ?? OVERLOADED);
       if (this.#queue.unpark(publish.lane)) this.#askForPump();
     } else this.#settle(publish, UNKNOWN);
   };
@@ -237,14 +241,19 @@ export class PublishPipeline {
   }
 
   #runLane(lane: Lane<QueuedPublish>): void {
-    const { job: { shard }, isWithdrawn } = lane.jobs.front!;
+    const { job: { shard, deadlineMs = Infinity }, isWithdrawn } = lane.jobs.front!;
     const refusal = isWithdrawn ? MOVING : refusalBy(shard);
-    if (refusal === null && (!shard.mayAppend() || this.#backpressure.holds(lane))) {
+    // A publish waits for stalled replicas only if its caller's deadline ends the wait.
+    const isHeld = refusal === null
+      ? !shard.mayAppend() || this.#backpressure.holds(lane)
+      : refusal === STALLED && deadlineMs !== Infinity;
+    if (isHeld) {
       this.#queue.park(lane);
       return;
     }
     const taken = this.#taken;
-    this.#gather(lane);
+    if (refusal === null) this.#gather(lane);
+    else taken.push(this.#queue.take(lane));
     if (refusal === null && taken[0]!.condition !== null) {
       this.#runUnder(lane, shard, taken.pop()!);
       return;
@@ -256,7 +265,11 @@ export class PublishPipeline {
     const first = shard.tail;
     const failure = refusal ?? this.#append(shard, first);
     this.#queue.complete(lane);
-    this.#finish(taken, first, false, failure);
+    let offset = first;
+    for (const publish of taken) {
+      this.#finish(publish, failure ?? { kind: "written", offset, durable: false });
+      offset += publish.count;
+    }
     taken.length = 0;
   }
 
@@ -270,7 +283,12 @@ export class PublishPipeline {
     this.#staged += taken.length;
     const held = shard.stage(taken, (failure) => {
       this.#staged -= taken.length;
-      this.#finish(taken, first, true, failure === null ? null : this.#lost(shard, failure));
+      this.#report(shard, failure);
+      let offset = first;
+      for (const publish of taken) {
+        this.#finish(publish, { kind: "written", offset, durable: true }, failure);
+        offset += publish.count;
+      }
       if (this.admission.freed) this.#askForPump();
     });
     // The log and the subscribers have their own copies, so release the client's buffers.
@@ -284,17 +302,16 @@ export class PublishPipeline {
     let held: Promise<void> | null = null;
     this.#counters.claimJobs[1]!++;
     this.#staged++;
-    const done = (outcome: PublishOutcome): void => {
+    const done = (outcome: PublishOutcome, failure: CommitFailure | null): void => {
       this.#staged--;
-      this.#finish([publish], 0, false, outcome);
+      this.#report(shard, failure);
+      this.#finish(publish, outcome, failure);
       if (this.admission.freed) this.#askForPump();
     };
     try {
-      held = publishUnder(shard, publish, publish.condition!, (verdict) => {
-        done(verdict instanceof Error ? this.#lost(shard, verdict) : verdict);
-      });
+      held = publishUnder(shard, publish, publish.condition!, done);
     } catch (error) {
-      done(this.#threw(shard, tail, error));
+      done(this.#threw(shard, tail, error), null);
     }
     if (publish.state !== DONE) publish.releaseBody();
     this.#release(lane, held);
@@ -309,30 +326,30 @@ export class PublishPipeline {
     });
   }
 
-  /** The outcome of publishes that the log refused, or whose commit is unknown. */
-  #lost(shard: StreamShard, failure: CommitFailure): PublishOutcome {
+  #report(shard: StreamShard, failure: CommitFailure | null): void {
     if (failure instanceof StorageError) this.onStorageFailure?.(shard, failure);
-    return refused(failure);
   }
 
-  /**
-   * Reports the outcome to each publish of one append: `failure`, or if that is `null`, its offset,
-   * counted from `first`.
-   */
+  /** Releases a publish's bytes, and reports `outcome`, or else the `failure` of its commit. */
   #finish(
-    taken: readonly QueuedPublish[],
-    first: number,
-    durable: boolean,
-    failure: PublishOutcome | null,
+    publish: QueuedPublish,
+    outcome: PublishOutcome,
+    failure: CommitFailure | null = null,
   ): void {
-    let offset = first;
-    for (let at = 0; at < taken.length; at++) {
-      const publish = taken[at]!;
-      this.admission.leave(publish);
-      publish.finish();
-      if (!publish.settled) this.#settle(publish, failure ?? { kind: "written", offset, durable });
-      offset += publish.count;
-    }
+    this.admission.leave(publish);
+    const verdict = failure instanceof CommitUnknownError ? failure.verdict : null;
+    // The quorum timeout does not end the wait of a caller that has its own deadline.
+    if (verdict !== null && publish.job.deadlineMs !== undefined && outcome.kind === "written") {
+      verdict.then(
+        () => this.#end(publish, outcome, null),
+        (error) => this.#end(publish, outcome, error),
+      );
+    } else this.#end(publish, outcome, failure);
+  }
+
+  #end(publish: QueuedPublish, outcome: PublishOutcome, failure: CommitFailure | null): void {
+    publish.finish();
+    if (!publish.settled) this.#settle(publish, failure === null ? outcome : refused(failure));
   }
 
   /** Takes the first publish of a shard's queue, and the next ones that fit the same append. */
@@ -341,7 +358,7 @@ export class PublishPipeline {
     const queue = this.#queue;
     const first = queue.take(lane);
     taken.push(first);
-    if (first.isWithdrawn || first.count === 0 || first.condition !== null) return;
+    if (first.count === 0 || first.condition !== null) return;
     let extraBytes = 0;
     while (taken.length < MAX_APPEND_JOBS) {
       const next = queue.peek(lane);

@@ -37,13 +37,14 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   state: 0 | 1 | 2 | 3 = ADMITTING;
   /** Whether the outcome has been reported. */
   settled = false;
-  /** Whether the publish was refused while queued, and so must not be appended. */
-  isWithdrawn = false;
+  /** Whether the broker's timeout has passed, so that only the caller's own deadline is left. */
+  isOverdue = false;
   waited = false;
   /** Whether `body` is the pipeline's own copy, rather than a view of the read buffer. */
   owned = false;
   /** When the publish times out, if it expects an ack; `Infinity` = never. */
   deadlineMs: number;
+  #isWithdrawn = false;
 
   /** Wraps a submitted publish (`job`) that will wait in `lane`, its shard's queue. */
   constructor(
@@ -61,7 +62,26 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     const besides = (this.blocks?.length ?? 0) + publisherBytes(job.shard, batch);
     this.bytes = batch.body.length + besides;
     this.cost = Math.max(1, batch.payloadBytes + besides, batch.count);
-    this.deadlineMs = deadlineMs;
+    this.deadlineMs = Math.min(deadlineMs, job.deadlineMs ?? Infinity);
+  }
+
+  /** Whether the publish was refused while queued, and so must not be appended. */
+  get isWithdrawn(): boolean {
+    return this.#isWithdrawn;
+  }
+
+  withdraw(): void {
+    this.#isWithdrawn = true;
+  }
+
+  /** Sets the deadline, but not beyond the caller's own. */
+  timeOutAt(deadlineMs: number): void {
+    this.deadlineMs = Math.min(deadlineMs, this.job.deadlineMs ?? Infinity);
+  }
+
+  /** Whether the records have been passed to the log. */
+  get isStaged(): boolean {
+    return this.body === NO_BYTES;
   }
 
   /** Whether this publish can share an append with `first`, an unconditional publish. */
@@ -74,7 +94,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   /** Whether the publish waits, unwritten and unanswered, for its shard to finish moving. */
   get isHeldByMove(): boolean {
     const { shard: { log }, settled } = this.job;
-    return log !== null && log.moveHoldMs !== null && !settled && this.body !== NO_BYTES;
+    return log !== null && log.moveHoldMs !== null && !settled && !this.isStaged;
   }
 
   /** Copies the body out of the read buffer. */
@@ -84,14 +104,15 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   }
 
   /**
-   * Frees the records once the log has a copy. Also clears this publish's deadline if the shard is
-   * replicated, since the quorum timeout then applies.
+   * Frees the records once the log has a copy. From then on the caller's deadline applies, or
+   * without one, on a replicated shard, the quorum timeout.
    */
   releaseBody(): void {
     this.owned = true;
     this.body = NO_BYTES;
     this.blocks = null;
-    if (this.job.shard.log?.isTimed) this.deadlineMs = Infinity;
+    const { deadlineMs, shard } = this.job;
+    if (deadlineMs !== undefined || shard.log?.isTimed) this.deadlineMs = deadlineMs ?? Infinity;
   }
 
   /** Marks the publish as done and releases its body. */

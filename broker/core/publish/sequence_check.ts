@@ -45,8 +45,8 @@ export type BatchVerdict =
   | OffsetRefusal
   | TrimRefusal;
 
-/** Called once with the batch's verdict, or with the failure of its append or commit. */
-export type BatchDone = (verdict: BatchVerdict | CommitFailure) => void;
+/** Called once. `verdict` holds if `failure` is `null`, or if the commit succeeds after it. */
+export type BatchDone = (verdict: BatchVerdict, failure: CommitFailure | null) => void;
 
 /**
  * Reports `verdict` once everything below `next` is committed; for an in-memory stream at once. A
@@ -59,9 +59,9 @@ export function answerWhenCommitted(
   verdict: BatchVerdict,
   done: BatchDone,
 ): void {
-  if (log === null) return done(verdict);
+  if (log === null) return done(verdict, null);
   log.whenCommitted(next, (failure) => {
-    if (failure !== null || verdict.kind === "written" || !log.isQuorum) done(failure ?? verdict);
-    else log.confirm()!.then(() => done(verdict), done);
+    if (failure !== null || verdict.kind === "written" || !log.isQuorum) done(verdict, failure);
+    else log.confirm()!.then(() => done(verdict, null), (error) => done(verdict, error));
   });
 }

@@ -45,7 +45,8 @@ export class SubscriberBackpressure {
     return released;
   }
 
-  #canWait({ job, deadlineMs }: QueuedPublish): boolean {
+  #canWait({ job, deadlineMs, isOverdue }: QueuedPublish): boolean {
+    if (isOverdue) return false;
     return job.acked ? deadlineMs - this.nowMs > this.#minLeftMs : this.#ingressWait;
   }
 }

@@ -62,6 +62,25 @@ export const SCENARIOS: Scenarios = {
       assertEquals((await waiting).values, ["alone"]);
     },
   },
+  "Kafka batches outlast a stall of the followers, and are stored once and in order": {
+    profile,
+    async run(cluster) {
+      const [leader, ...followers] = await create(cluster, "stream", TOPIC);
+      const client = await dial(cluster, leader);
+      const { baseOffset } = await client.produce(TOPIC, batchOf(["before"]));
+      for (const { process } of followers) process.pause();
+      const values = Array.from({ length: 60 }, (_, at) => `${at}`);
+      const responses = [];
+      for (const value of values) {
+        responses.push(client.produce(TOPIC, batchOf([value])));
+        await sleep(Number(value) < 40 ? 1 : 300);
+      }
+      for (const { process } of followers) process.resume();
+      const errorCodes = (await Promise.all(responses)).map(({ errorCode }) => errorCode);
+      assertEquals(errorCodes, values.map(() => ErrorCode.NONE));
+      assertEquals((await client.fetch(TOPIC, baseOffset + 1)).values, values);
+    },
+  },
   "a Kafka retry is stored once, and the end is reachable after a failover": {
     profile,
     async run(cluster) {
