@@ -32,8 +32,13 @@ export type { SequenceRefusal } from "./publish/sequence_check.ts";
 export { CommitUnknownError, NotReadyError } from "./committer.ts";
 export type { Committer, QuorumCommitter } from "./committer.ts";
 export { MAX_APPEND_JOBS, PublishCounters } from "./publish/publish_counters.ts";
-export type { ConnectionBudget, PublishJob, PublishOutcome } from "./publish/publish_job.ts";
-export { PublishPipeline } from "./publish/publish_pipeline.ts";
+export type {
+  ConnectionBudget,
+  PublishJob,
+  PublishOutcome,
+  WriteSource,
+} from "./publish/publish_job.ts";
+export { PublishPipeline, type Submitted } from "./publish/publish_pipeline.ts";
 export type { LogCondition } from "./publish/publish_condition.ts";
 export { publisherBytes } from "./publish/queued_publish.ts";
 export { MAX_PAGE_BYTES, offsetForTime, readPage } from "./stream/read_page.ts";

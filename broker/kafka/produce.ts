@@ -12,9 +12,10 @@ import type { ProducerStamp, PublishOutcome, RecordBatch } from "../core/mod.ts"
 import { MAX_RECORD_BYTES, notEnabled, principalOf } from "../server/record_forms.ts";
 import { publisherOn, writes } from "../server/record_forms.ts";
 import { REFUSAL } from "../server/refusal.ts";
+import { chargeWrite, countWrite, quotaBytes, submitWrite } from "../server/streams/write_steps.ts";
 import { type Call, Deferred, type Failure, failure, type Item } from "./call.ts";
 import type { Partition } from "./partition.ts";
-import { toRecordBatch } from "./stored_form.ts";
+import { addedBytes, toRecordBatch } from "./stored_form.ts";
 import { findPartition, findTopic, NOT_LEADER } from "./topics.ts";
 
 type TopicResponse = Item<Response<"Produce">["responses"]>;
@@ -35,6 +36,8 @@ interface Produce {
 interface Append {
   readonly partition: Partition;
   readonly batch: RecordBatch;
+  /** What the batch costs in quotas. */
+  readonly bytes: number;
   readonly producerId: number;
   readonly stamp: ProducerStamp | null;
 }
@@ -123,11 +126,11 @@ function requestRefusal(
 function prepare(
   { call, budget }: Produce,
   partition: Partition,
-  bytes: Uint8Array | null,
+  encoded: Uint8Array | null,
 ): Append | Failure {
   const { kafka: { broker }, caller, link } = call;
   try {
-    const [decoded, ...more] = decodeBatches(bytes ?? new Uint8Array(0), budget);
+    const [decoded, ...more] = decodeBatches(encoded ?? new Uint8Array(0), budget);
     if (decoded === undefined || more.length > 0 || decoded.records.length === 0) {
       return failure(ErrorCode.INVALID_RECORD, "a partition takes one batch with records");
     }
@@ -149,7 +152,8 @@ function prepare(
         },
       },
     };
-    return batchRefusal(partition, batch) ?? { partition, batch, producerId, stamp };
+    const bytes = quotaBytes(batch) - addedBytes(decoded.records);
+    return batchRefusal(partition, batch) ?? { partition, batch, bytes, producerId, stamp };
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
     return failure(error.code, error.message);
@@ -175,7 +179,7 @@ async function submit(limits: Produce, append: Append): Promise<{ result: Promis
   const startedMs = broker.nowMs();
   const admitted = Promise.withResolvers<void>();
   const outcome = Promise.withResolvers<PublishOutcome>();
-  const submitted = broker.pipeline.submit({
+  const submitted = submitWrite(broker, {
     tenant: caller.tenant,
     shard: partition.shard,
     batch,
@@ -190,9 +194,7 @@ async function submit(limits: Produce, append: Append): Promise<{ result: Promis
       admitted.resolve();
       outcome.resolve(settled);
     },
-  }, startedMs);
-  broker.pump();
-  broker.pipeline.ownPending();
+  });
   if (submitted === "waiting") await admitted.promise;
   return { result: outcome.promise.then((it) => resultOf(limits, append, it, startedMs)) };
 }
@@ -221,12 +223,14 @@ async function awaitTurn(
   }
 }
 
-function charge({ call }: Produce, { partition, batch }: Append): Failure | null {
+function charge(
+  { call: { kafka, caller } }: Produce,
+  { partition, batch, bytes }: Append,
+): Failure | null {
   if (partition.log.isOverfull) {
     return failure(ErrorCode.KAFKA_STORAGE_ERROR, REFUSAL.overfull.message);
   }
-  const quota = call.kafka.broker.quotas?.of(call.caller.grants);
-  const refusal = quota?.write(batch.count, batch.payloadBytes + batch.blocks!.length, true);
+  const refusal = chargeWrite(kafka.broker, caller.grants, partition.shard, batch.count, bytes);
   return refusal ? failure(ErrorCode.POLICY_VIOLATION, refusal.message) : null;
 }
 
@@ -244,12 +248,7 @@ async function resultOf(
     if (leftMs <= 0 || waits.isEnding) return TIMED_OUT;
     await waits.wait(leftMs, [partition]);
   }
-  const { publish, tenants } = broker.metrics;
-  publish.result("ok", batch.payloadBytes);
-  publish.latency(broker.nowMs() - startedMs);
-  const row = tenants.row(caller.tenant);
-  row.publishedMessages += batch.count;
-  row.publishedBytes += batch.payloadBytes;
+  countWrite(broker, caller.tenant, batch.count, batch.payloadBytes, startedMs);
   return outcome.offset;
 }
 

@@ -13,8 +13,10 @@ const RESERVED_BYTES = 6;
 const NULL_VALUE = 1;
 /** Size of the flags and the timestamp in the `felix.kafka` header's value. */
 const VALUE_BYTES = 9;
+/** Size of the `felix.kafka` header. */
+const HEADER_BYTES = 2 + NAME.length + 4 + VALUE_BYTES;
 /** Size of a stored record's key and headers if it has only the `felix.kafka` header. */
-const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + 2 + NAME.length + 4 + VALUE_BYTES;
+const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + HEADER_BYTES;
 const TWO_TO_32 = 2 ** 32;
 
 /** The batch that stores `records`. @throws {KafkaError} `INVALID_RECORD` for a header's name */
@@ -38,6 +40,16 @@ export function toRecordBatch(records: readonly KafkaRecord[]): RecordBatch {
   }
   const body = bytes.subarray(0, bodyBytes);
   return { body, count, payloadBytes, blocks: bytes.subarray(bodyBytes) };
+}
+
+/** The bytes of the stored keys and headers that a Felix client's records would not have. */
+export function addedBytes(records: readonly KafkaRecord[]): number {
+  let bytes = 0;
+  for (const { key, headers } of records) {
+    const isBare = key === null && headers.length === 0;
+    bytes += isBare ? BLOCK_BYTES - RECORD_PREFIX_BYTES : HEADER_BYTES;
+  }
+  return bytes;
 }
 
 function headerBytes(headers: readonly KafkaHeader[]): number {

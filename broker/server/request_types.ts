@@ -1,7 +1,7 @@
 // Types of the request table's rows, and of the arguments that their handlers receive.
 
 import type { Message } from "@felix/wire";
-import type { ConnectionBudget, ShardGroups, StreamShard } from "../core/mod.ts";
+import type { ConnectionBudget, ShardGroups, StreamShard, WriteSource } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { ClientInfo } from "./negotiation.ts";
 import type { RecordForm } from "./record_forms.ts";
@@ -26,6 +26,7 @@ export interface LogCall extends Call {
 export interface JournalCall extends Call {
   readonly shard: StreamShard;
   readonly groups: ShardGroups;
+  readonly source: WriteSource;
   /** Number of the client's connection; newer ones have higher numbers. */
   readonly connection: number;
   /** Aborted when long polls must complete at once, because the client has stopped sending. */

@@ -1,7 +1,10 @@
 // Authentication, permissions, limits and quotas of the Kafka listener, over TLS.
 
-import { encodeRequest, ErrorCode } from "@felix/kafka";
+import type { FelixClient } from "@felix/client";
+import { OverloadedError } from "@felix/client/errors";
+import { encodeBatch, encodeRequest, ErrorCode } from "@felix/kafka";
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { batchOf, bytes, KafkaClient, KafkaClosed } from "./client.ts";
@@ -191,4 +194,35 @@ Deno.test("Kafka clients share the limits and quotas of the broker", async () =>
   const { errorCode, errorMessage } = await client.produce("events", batchOf(["x"]));
   assertEquals(errorCode, ErrorCode.POLICY_VIOLATION);
   assertStringIncludes(errorMessage!, "FELIX_TENANT_MAX_STORED_BYTES");
+});
+
+Deno.test("a record costs the same quota when it is published, added or produced", async () => {
+  const setting = "FELIX_PRINCIPAL_PUBLISH_BYTES_PER_SEC";
+  await using broker = await start({ [setting]: "1" });
+  const values: string[] = Array(1000).fill("x".repeat(100));
+  const records = values.map((each) => (
+    { timestampMs: 1, key: bytes("k"), value: bytes(each), headers: [] }
+  ));
+  const writes: Record<string, (felix: FelixClient, token: string) => Promise<unknown>> = {
+    publish: (felix) => felix.stream("events").publishBatch(values, { recordKey: "k" }),
+    // As JSON, each value has two quotes.
+    add: (felix) =>
+      felix.queue("events").addMany(values.map((each) => ({ data: each.slice(2), key: "k" }))),
+    async produce(_, token): Promise<void> {
+      await using kafka = await login(broker, token);
+      assertEquals((await kafka.produce("events", encodeBatch({ records }))).errorCode, 0);
+    },
+  };
+  for (const [name, write] of Object.entries(writes)) {
+    const token = await broker.mintFullToken(`user:${name}`);
+    await using felix = await connectTo(broker, { token, reconnect: { attempts: 1 } });
+    const timed = () => broker.metric("felix_publish_latency_ms_count", "commit");
+    const before = await timed();
+    await write(felix, token);
+    assert(await timed() > before, `${name} is timed`);
+    // At one byte a second, the wait in seconds is the charge: 100 bytes and a block of 10, each.
+    const next = () => felix.stream("events").publish("x");
+    const { retryAfterMs } = await assertRejects(next, OverloadedError, setting);
+    assert(Math.abs(retryAfterMs / 1000 - 110_000) < 100, `${name}: ${retryAfterMs}`);
+  }
 });

@@ -2,6 +2,7 @@
 // (B10), and the byte budget that the jobs of one connection share.
 
 import type { OffsetRefusal, SequenceRefusal, TrimRefusal } from "./sequence_check.ts";
+import type { CommitFailure } from "../committer.ts";
 import type { PublishCondition } from "./publish_condition.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
@@ -72,10 +73,24 @@ export interface PublishJob {
    * that is appended has an unknown outcome only after it, or when the leadership is lost.
    */
   readonly deadlineMs?: number;
-  /** Receives the outcome. Called exactly once, possibly within `submit` or `pump`. */
-  settle(outcome: PublishOutcome): void;
+  /** Set by the submitter if the batch must no longer be appended. */
+  readonly isCancelled?: boolean;
+  /**
+   * Receives the outcome, and the log's error if that caused it. Called exactly once, possibly
+   * within `submit` or `pump`.
+   */
+  settle(outcome: PublishOutcome, failure?: CommitFailure | null): void;
+  /** Called before an unconditional batch joins an append to a log that ends at `tail`. */
+  onAppend?(tail: number): void;
   /** Called when a job that waited for capacity is queued. */
   onAdmitted?(): void;
+}
+
+/** A connection's access to the pipeline, for writes that do not arrive as publish frames. */
+export interface WriteSource {
+  readonly budget: ConnectionBudget;
+  /** Submits a job and runs the pipeline. */
+  submit(job: PublishJob): void;
 }
 
 /** Bytes of publishes of one connection that are queued or being processed. */

@@ -281,6 +281,7 @@ export class PublishPipeline {
     this.#counters.claimJobs[taken.length]!++;
     const first = shard.log!.tail;
     this.#staged += taken.length;
+    for (const { job } of taken) job.onAppend?.(first);
     const held = shard.stage(taken, (failure) => {
       this.#staged -= taken.length;
       this.#report(shard, failure);
@@ -349,7 +350,8 @@ export class PublishPipeline {
 
   #end(publish: QueuedPublish, outcome: PublishOutcome, failure: CommitFailure | null): void {
     publish.finish();
-    if (!publish.settled) this.#settle(publish, failure === null ? outcome : refused(failure));
+    if (publish.settled) return;
+    this.#settle(publish, failure === null ? outcome : refused(failure), failure);
   }
 
   /** Takes the first publish of a shard's queue, and the next ones that fit the same append. */
@@ -389,9 +391,13 @@ export class PublishPipeline {
     return shard.tail !== tail ? UNKNOWN : APPEND_FAILED;
   }
 
-  #settle(publish: QueuedPublish, outcome: PublishOutcome): void {
+  #settle(
+    publish: QueuedPublish,
+    outcome: PublishOutcome,
+    failure: CommitFailure | null = null,
+  ): void {
     try {
-      publish.settle(outcome);
+      publish.settle(outcome, failure);
     } catch (error) {
       this.#failed(error);
     }

@@ -1,6 +1,7 @@
 // One publish inside the pipeline: its job, its body, its charge and its state. The body is a view
 // of a read buffer until it has to outlive the read.
 
+import type { CommitFailure } from "../committer.ts";
 import { invariant } from "../core_error.ts";
 import type { Lane, QueuedJob } from "./fair_queue.ts";
 import type { PublishCondition } from "./publish_condition.ts";
@@ -65,9 +66,9 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     this.deadlineMs = Math.min(deadlineMs, job.deadlineMs ?? Infinity);
   }
 
-  /** Whether the publish was refused while queued, and so must not be appended. */
+  /** Whether the publish was refused or cancelled while queued, and so must not be appended. */
   get isWithdrawn(): boolean {
-    return this.#isWithdrawn;
+    return this.#isWithdrawn || this.job.isCancelled === true;
   }
 
   withdraw(): void {
@@ -123,9 +124,9 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   }
 
   /** Gives the job its outcome, once. */
-  settle(outcome: PublishOutcome): void {
+  settle(outcome: PublishOutcome, failure: CommitFailure | null = null): void {
     invariant(!this.settled, "B10: a job gets one outcome");
     this.settled = true;
-    this.job.settle(outcome);
+    this.job.settle(outcome, failure);
   }
 }

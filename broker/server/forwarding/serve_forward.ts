@@ -20,6 +20,7 @@ import type {
   ServeForward,
 } from "./types.ts";
 import { submitAlone } from "../streams/publish_request.ts";
+import { quotaBytes } from "../streams/write_steps.ts";
 import {
   batchRefusal,
   MAX_RECORD_BYTES,
@@ -75,9 +76,8 @@ async function servePublish(
   const batch = { body, count, payloadBytes, blocks: blocks?.[0]?.slice() ?? null, publisher };
   const refusal = batchRefusal(shard, batch);
   if (refusal !== null) return refused("malformed", `${refusal.code}: ${refusal.message}`);
-  const bytes = payloadBytes + (batch.blocks?.length ?? 0);
   const isStored = shard.served && shard.log !== null;
-  const overQuota = isStored ? chargeStored(context, grants, bytes, acked) : null;
+  const overQuota = isStored ? chargeStored(context, grants, quotaBytes(batch), acked) : null;
   if (overQuota !== null) return overQuota;
   // Give each request its own byte budget: the peer connection already bounds the bytes in flight
   // from each broker.

@@ -21,6 +21,7 @@ import { errorMessage, forbidden, REFUSAL, streamNotFound, unlessStale } from ".
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
+import { submitWrite } from "../streams/write_steps.ts";
 import { listGroups } from "./list_groups.ts";
 
 /** A request to the groups or jobs of one shard. */
@@ -239,6 +240,7 @@ export class GroupRequests {
       client: this.#client,
       shard,
       groups: await this.#context.catalog.groups!.of(shard),
+      source: { budget: this.#connection.budget, submit: (job) => submitWrite(this.#context, job) },
       connection: this.#connection.number,
       stopWaiting: this.#stopWaiting.signal,
       gone: this.#gone.signal,
@@ -256,6 +258,7 @@ export class GroupRequests {
 
   #refuse(request: GroupRequest, refusal: Refusal): void {
     if (request.type === "group_poll") this.#context.metrics.groups.polls.error++;
+    else if (request.type === "deno.job_add") this.#context.metrics.publish.result("error", 0);
     this.#error(refusal);
   }
 

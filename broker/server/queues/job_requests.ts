@@ -19,6 +19,7 @@ import { featureRefusal, publisherOn } from "../record_forms.ts";
 import { forbidden, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
+import { chargeWrite, countWrite } from "../streams/write_steps.ts";
 
 const DEFAULT_DEDUPE_MS = 300_000;
 
@@ -40,19 +41,21 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
   check(length === 0 || length > JOB_LIMITS.batch ? `add 1 to ${JOB_LIMITS.batch} jobs` : null);
   check(nameProblem("a producer", producer));
   const jobs = jobsOf(request.jobs, JOB_LIMITS.jobBytes, call);
-  if (call.shard.log!.isOverfull) return REFUSAL.overfull;
-  const overQuota = chargeJobs(jobs, call);
-  if (overQuota !== null) return overQuota;
-  const added = await call.groups.jobs.add({ producer, sequence, jobs }, retainedGroup(request));
-  const tenant = call.context.metrics.tenants.row(call.client.tenant);
+  const { context, client, shard, groups, source } = call;
+  const startedMs = context.nowMs();
+  const refusal = shard.log!.isOverfull ? REFUSAL.overfull : chargeJobs(jobs, call);
+  if (refusal !== null) return refusal;
+  const added = await groups.jobs.add({ producer, sequence, jobs, source }, retainedGroup(request));
+  let [records, payloadBytes] = [0, 0];
   const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
     const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset) };
     if (isDuplicate) return { ...receipt, duplicate: true };
-    tenant.publishedMessages++;
-    tenant.publishedBytes += jobs[at]!.payload.length;
+    records++;
+    payloadBytes += jobs[at]!.payload.length;
     return receipt;
   });
-  const log = request.shards !== undefined && { log_id: LogIdentity.of(call.shard).id };
+  countWrite(context, client.tenant, records, payloadBytes, startedMs);
+  const log = request.shards !== undefined && { log_id: LogIdentity.of(shard).id };
   return { type: "deno.job_added", request_id, jobs: receipts, ...log };
 }
 
@@ -221,11 +224,12 @@ export function retainedGroup({ group }: { readonly group?: string }): string | 
   return group ?? null;
 }
 
-function chargeJobs(jobs: readonly NewJob[], { context, client }: JournalCall): Refusal | null {
-  const quota = context.quotas?.of(client.grants);
-  if (!quota) return null;
+function chargeJobs(
+  jobs: readonly NewJob[],
+  { context, client, shard }: JournalCall,
+): Refusal | null {
   const bytes = jobs.reduce((sum, { payload, block }) => sum + payload.length + block.length, 0);
-  return quota.write(jobs.length, bytes, true);
+  return chargeWrite(context, client.grants, shard, jobs.length, bytes);
 }
 
 function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: JournalCall): NewJob[] {

@@ -4,6 +4,7 @@ import { JOB_LIMITS } from "@felix/wire";
 import type * as wire from "@felix/wire";
 import { GroupRefused } from "../../core/mod.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
+import { chargeWrite } from "../streams/write_steps.ts";
 
 /** Bytes charged for a pending `deno.job_save` and its response. */
 export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessage): number {
@@ -16,8 +17,8 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
   const { steps, attempts, token, load_bytes, request_id } = request;
   if (steps.length > 0) {
     const bytes = steps.reduce((sum, step) => sum + step.length, 0);
-    const overQuota = context.quotas?.of(client.grants)?.write(steps.length, bytes, true);
-    if (overQuota) return overQuota;
+    const overQuota = chargeWrite(context, client.grants, call.shard, steps.length, bytes);
+    if (overQuota !== null) return overQuota;
   }
   if (!jobs.isEnabled) await jobs.enable();
   const claim = { offset: Number(request.offset), attempts, token };

@@ -16,6 +16,7 @@ import { namesOf, notServed } from "../redirect.ts";
 import type { Answer } from "./publish_answer.ts";
 import { REFUSAL, streamNotFound } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
+import { submitWrite } from "./write_steps.ts";
 
 /** Receives a request's progress. */
 export interface RequestOwner {
@@ -84,9 +85,7 @@ export function submitAlone(
 ): Promise<PublishOutcome> {
   const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
   const { tenant } = job.shard.stream.definition;
-  context.pipeline.submit({ ...job, tenant, settle: resolve }, context.nowMs());
-  context.pump();
-  context.pipeline.ownPending();
+  submitWrite(context, { ...job, tenant, settle: resolve });
   return promise;
 }
 

@@ -37,6 +37,7 @@ import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
+import { chargeWrite, quotaBytes } from "./write_steps.ts";
 
 /**
  * The latest shard count declared on one transport stream, for a single Felix stream (spec/wire.md
@@ -270,8 +271,8 @@ export class Publisher {
       if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
         return void this.#throttle(request, quota);
       }
-      const bytes = batch.payloadBytes + (batch.blocks?.length ?? 0);
-      const refusal = quota.write(batch.count, bytes, shard.served && shard.log !== null, acked);
+      const [{ grants }, bytes] = [this.client, quotaBytes(batch)];
+      const refusal = chargeWrite(this.#context, grants, shard, batch.count, bytes, acked);
       if (refusal !== null) return this.#reject(request, refusal);
     }
     this.#send(request, this.#context.nowMs());

@@ -14,6 +14,7 @@ import { batchRefusal, featureRefusal, jsonBatchOf, publisherOn } from "../recor
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { LogCall, Reply } from "../request_types.ts";
+import { chargeWrite, countWrite, quotaBytes } from "./write_steps.ts";
 
 /** Maximum size of a trim's headers. Every shard keeps the headers of its latest trim in memory. */
 const MAX_TRIM_HEADER_BYTES = 64 * 1024;
@@ -60,24 +61,18 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
       batchRefusal(shard, batch);
   if (refusal !== null) return refusal;
   // A trim frees space, so no quota refuses it.
-  const quota = condition.kind === "trim" ? null : context.quotas?.of(client.grants);
-  const overQuota = quota?.write(
-    batch.count,
-    batch.payloadBytes + (batch.blocks?.length ?? 0),
-    true,
-  );
-  if (overQuota) return overQuota;
+  const overQuota = condition.kind === "trim"
+    ? null
+    : chargeWrite(context, client.grants, shard, batch.count, quotaBytes(batch));
+  if (overQuota !== null) return overQuota;
+  const startedMs = context.nowMs();
   const outcome = await submitAlone(context, { shard, batch, budget, condition, acked: true });
   if (request.type === "trim_before") return await trimmed(context, shard, request, outcome);
-  const { publish, tenants } = context.metrics;
   if (outcome.kind !== "written") {
-    publish.result("error", 0);
+    context.metrics.publish.result("error", 0);
     return await notWritten(context, shard, request, outcome);
   }
-  publish.result("ok", batch.payloadBytes);
-  const row = tenants.row(client.tenant);
-  row.publishedMessages += batch.count;
-  row.publishedBytes += batch.payloadBytes;
+  countWrite(context, client.tenant, batch.count, batch.payloadBytes, startedMs);
   const type = request.type === "commit" ? "commit_ok" : "publish_ok";
   return { type, request_id: request.request_id, offset: BigInt(outcome.offset) };
 }

@@ -130,7 +130,12 @@ Deno.test("an urgent job overtakes 110,000 jobs, but not one that has the same k
     const jobs = keys.map((key) => (
       { ...fields, payload: Uint8Array.of(1), block: blockOf(key), priority, replace: false }
     ));
-    const added = await world.groups.jobs.add({ producer: "p", sequence: ++sequence, jobs }, null);
+    const added = await world.groups.jobs.add({
+      producer: "p",
+      sequence: ++sequence,
+      jobs,
+      source: world.source,
+    }, null);
     return added[0]!.offset!;
   };
   const next = async () => (await world.group().poll(PLAIN_POLL))[0]!.offset;

@@ -2,6 +2,8 @@
 // retried request writes only what is missing, and gets the same response.
 
 import { crc32 } from "@felix/storage";
+import { CommitUnknownError, NotReadyError } from "../../committer.ts";
+import type { WriteSource } from "../../publish/publish_job.ts";
 import { invalid } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import type { ArchivedId } from "../journal/id_block.ts";
@@ -34,6 +36,7 @@ export interface AddRequest {
   readonly producer: string;
   readonly sequence: number;
   readonly jobs: readonly NewJob[];
+  readonly source: WriteSource;
 }
 
 export interface AddedJob {
@@ -57,7 +60,7 @@ const encoder = new TextEncoder();
 
 /**
  * Adds the jobs of one request, and resolves when they are committed.
- * @throws {GroupRefused | StorageError | CommitUnknownError}
+ * @throws {GroupRefused | StorageError | CommitUnknownError | NotReadyError}
  */
 export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Promise<AddedJob[]> {
   const { producer, sequence, jobs } = add;
@@ -142,8 +145,14 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     if (archiving !== null) await archiving;
     const writes: Promise<void>[] = [];
     timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
-    if (appends.length > 0) writes.push(ledger.appender.append(appends));
-    await allEnded(writes);
+    if (appends.length > 0) writes.push(ledger.appender.append(appends, add.source));
+    try {
+      await allEnded(writes);
+    } catch (error) {
+      // A refusal would claim that nothing was written, but the delayed jobs may have been.
+      const isPartial = error instanceof NotReadyError && timers.size > 0;
+      throw isPartial ? new CommitUnknownError("quorum_timeout") : error;
+    }
     for (const id of replaced) ledger.archive.add(id);
     if (on.log.isSynced && timers.size + delayed.length > 0) await journal.syncLikeStream();
     counters.added += appends.length + timers.size;

@@ -1,9 +1,11 @@
-// Appends job records, with their metadata headers (stamps), to a shard. Unlike a publish, an
-// append here has no timeout: its caller keeps the job ids locked until the outcome is known. If
-// the outcome stays unknown, all further appends fail.
+// Appends job records, with their metadata headers (stamps), to a shard. A client's jobs pass
+// through the publish pipeline; jobs that come due were admitted earlier, and go ahead of it. An
+// append has no timeout: its caller keeps the job ids locked until the outcome is known. If the
+// outcome stays unknown, all further appends fail.
 
 import { StorageError } from "@felix/storage";
-import { type CommitFailure, CommitUnknownError } from "../../committer.ts";
+import { type CommitFailure, CommitUnknownError, NotReadyError } from "../../committer.ts";
+import type { PublishJob, PublishOutcome, WriteSource } from "../../publish/publish_job.ts";
 import { type RecordBatch, recordBatchOf } from "../../stream/record_batch.ts";
 import { Ring } from "../../ring.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
@@ -21,19 +23,22 @@ export interface StampedJob {
 
 interface Append extends Omit<PromiseWithResolvers<void>, "promise"> {
   readonly jobs: readonly StampedJob[];
+  /** The log's tail before the append; `Infinity` while the jobs are queued. */
   first: number;
+  isCancelled: boolean;
 }
 
 /** Appends jobs to one shard, in call order. */
 export class JobAppender {
   readonly #shard: StreamShard;
   readonly #committed: (job: StampedJob, offset: number) => void;
+  /** Appends of due jobs that wait for the shard. */
   readonly #queued = new Ring<Append>();
   /**
-   * Appends that await their commit, oldest first. This is an array because a `Set` would keep
+   * Appends that have no outcome yet. This is an array because a `Set` would keep
    * removed ones alive until a full garbage collection.
    */
-  readonly #staged: Append[] = [];
+  readonly #pending: Append[] = [];
   #failure: CommitFailure | null = null;
 
   /** `committed` is called for each job before its append resolves. */
@@ -50,26 +55,52 @@ export class JobAppender {
 
   /** Every job below this offset has been passed to the constructor's `committed` callback. */
   get reportedBelow(): number {
-    return Math.min(this.#staged[0]?.first ?? Infinity, this.#shard.tail);
+    return this.#pending.reduce((below, { first }) => Math.min(below, first), this.#shard.tail);
   }
 
   /**
-   * Appends jobs as one batch. All must have the same publisher.
-   * @throws {StorageError | CommitUnknownError}
+   * Appends jobs as one batch. All must have the same publisher. `source` is the connection that
+   * adds them; `null` for jobs that have come due.
+   * @throws {StorageError | CommitUnknownError | NotReadyError}
    */
-  append(jobs: readonly StampedJob[]): Promise<void> {
+  append(jobs: readonly StampedJob[], source: WriteSource | null = null): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    this.#queued.push({ resolve, reject, jobs, first: 0 });
-    this.#stageQueued();
+    if (source === null) {
+      const append = { resolve, reject, jobs, first: Infinity, isCancelled: false };
+      this.#pending.push(append);
+      this.#queued.push(append);
+      this.#stageQueued();
+      return promise;
+    }
+    const append: Append & PublishJob = {
+      resolve,
+      reject,
+      jobs,
+      first: Infinity,
+      isCancelled: false,
+      tenant: this.#shard.stream.definition.tenant,
+      shard: this.#shard,
+      batch: batchOf(jobs),
+      budget: source.budget,
+      acked: true,
+      deadlineMs: Infinity,
+      onAppend: (tail) => append.first = tail,
+      settle: (outcome, failure) => this.#settled(append, outcome, failure ?? null),
+    };
+    this.#pending.push(append);
+    source.submit(append);
     return promise;
   }
 
   /** Rejects all pending and future appends with `failure`. */
   close(failure: CommitFailure): void {
     this.#failure ??= failure;
-    for (const { reject } of this.#staged) reject(failure);
-    while (this.#queued.length > 0) this.#queued.shift()!.reject(failure);
+    while (this.#queued.length > 0) this.#queued.shift();
+    for (const append of this.#pending) {
+      append.isCancelled = true;
+      append.reject(failure);
+    }
   }
 
   #stageQueued(): void {
@@ -77,23 +108,35 @@ export class JobAppender {
     while (this.#queued.length > 0 && shard.active && shard.mayAppend()) {
       const append = this.#queued.shift()!;
       append.first = shard.log!.tail;
-      this.#staged.push(append);
       void shard.stage([batchOf(append.jobs)], (failure) => this.#ended(append, failure));
     }
   }
 
-  #ended(append: Append, failure: CommitFailure | null): void {
+  #settled(append: Append, outcome: PublishOutcome, failure: CommitFailure | null): void {
+    if (outcome.kind === "written") return this.#ended(append, null, outcome.offset);
+    if (failure !== null) return this.#ended(append, failure);
+    // The pipeline refused the jobs: the replicas are stalled or full, or the shard or client is gone.
+    const isFull = outcome.kind === "failed";
+    this.#remove(append);
+    append.reject(isFull ? new StorageError("full", outcome.message) : new NotReadyError());
+  }
+
+  #ended(append: Append, failure: CommitFailure | null, offset = append.first): void {
     if (this.#failure !== null) return;
     if (failure === null) {
-      append.jobs.forEach((job, at) => this.#committed(job, append.first + at));
-      this.#staged.splice(this.#staged.indexOf(append), 1);
+      append.jobs.forEach((job, at) => this.#committed(job, offset + at));
+      this.#remove(append);
       append.resolve();
     } else if (failure instanceof CommitUnknownError && failure.verdict !== null) {
       failure.verdict.then(() => this.#ended(append, null), (error) => this.close(error));
     } else if (failure instanceof StorageError && this.#shard.log!.tail === append.first) {
-      this.#staged.splice(this.#staged.indexOf(append), 1);
+      this.#remove(append);
       append.reject(failure);
     } else this.close(failure);
+  }
+
+  #remove(append: Append): void {
+    this.#pending.splice(this.#pending.indexOf(append), 1);
   }
 }
 

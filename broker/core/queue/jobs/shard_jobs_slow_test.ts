@@ -40,7 +40,10 @@ Deno.test("every job enters the stream exactly once, whenever power is lost", as
   // request.
   const script = async (world: GroupWorld, untilMs: number) => {
     await schedule(world, { every_ms: 1000, missed: "all" });
-    await world.groups.jobs.add({ producer: "p", sequence: 1, jobs }, "workers");
+    await world.groups.jobs.add(
+      { producer: "p", sequence: 1, jobs, source: world.source },
+      "workers",
+    );
     await world.time.pass(untilMs - world.time.nowMs);
   };
   const crashes: [SimulatedDisk, number][] = [];

@@ -12,7 +12,9 @@ import {
 import type { CacheEnvironment, LogSettings, NewRecord, SegmentLog } from "@felix/storage";
 import { StreamRegistry } from "../../stream/stream_registry.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
-import { batchOf } from "../../testing/core_fixture.ts";
+import type { WriteSource } from "../../publish/publish_job.ts";
+import type { PublishPipeline } from "../../publish/publish_pipeline.ts";
+import { batchOf, newPipeline } from "../../testing/core_fixture.ts";
 import type { Group } from "../group/group.ts";
 import type { GroupRecord, PollRequest } from "../shared/group_types.ts";
 import { groupCounters } from "../shared/group_environment.ts";
@@ -90,6 +92,9 @@ export class GroupWorld {
   jobEnvironment: JobEnvironment = jobEnvironment(({ every_ms }, afterMs) =>
     (Math.floor(afterMs / every_ms!) + 1) * every_ms!
   );
+  pipeline!: PublishPipeline;
+  /** The connection through which jobs are added. */
+  source!: WriteSource;
   shard!: StreamShard;
   log!: SegmentLog;
   groups!: ShardGroups;
@@ -215,6 +220,17 @@ export class GroupWorld {
       this.log,
     ]);
     this.shard = stream.shards[0]!;
+    const { pipeline, budget } = newPipeline();
+    pipeline.onRunnable = () => pipeline.pump();
+    this.pipeline = pipeline;
+    this.source = {
+      budget,
+      submit: (job) => {
+        pipeline.submit(job, this.time.nowMs);
+        pipeline.pump();
+        pipeline.ownPending();
+      },
+    };
     this.journalLog = await this.#store.openLog("groups", KEY);
     this.openedLogs = [];
     this.journal = await GroupJournal.open({

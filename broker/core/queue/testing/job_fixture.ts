@@ -21,7 +21,10 @@ export function keyed(text: string, key: string): NewJob {
 
 /** Adds jobs for the group `workers`. */
 export function add(world: GroupWorld, ...jobs: NewJob[]): Promise<AddedJob[]> {
-  return world.groups.jobs.add({ producer: "p", sequence: ++sequence, jobs }, "workers");
+  return world.groups.jobs.add(
+    { producer: "p", sequence: ++sequence, jobs, source: world.source },
+    "workers",
+  );
 }
 
 /** Adds jobs whose payloads are their offsets. */
