@@ -1,7 +1,7 @@
 // Tests the operator's view of queues: the queue list, gauges and CLI commands (spec/jobs.md §6,
 // spec/operations.md §9.3).
 
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, fails, felixAt } from "../support/felix_command.ts";
 import { testWithPermissions } from "../support/permissions.ts";
@@ -39,6 +39,43 @@ Deno.test("a queue is listed once it has a job, and only to its permitted consum
   ]);
   await using limited = await connectTo(broker, { token });
   assertEquals(await limited.queues(), [wide]);
+});
+
+Deno.test("a worker protects published jobs from removal, unless it may only read", async (test) => {
+  const cases = [
+    ["stream.subscribe", false],
+    ["group.consume", false],
+    ["stream.append", true],
+    ["group.manage", true],
+  ] as const;
+  for (const [action, isKept] of cases) {
+    await test.step(action, async () => {
+      await using broker = await DevBroker.start({ durable: true });
+      const object = `stream:${broker.tenant}/${broker.namespace}/events`;
+      const token = await broker.mintToken([`group.consume:${object}`, `${action}:${object}`]);
+      await using client = await connectTo(broker);
+      await using limited = await connectTo(broker, { token });
+      const queue = limited.queue("events", { group: "mail" });
+      await using _worker = queue.work(() => Promise.reject(new Error("a bug")), {
+        onError: () => "deadLetter",
+      });
+      await client.stream("events").publish("1");
+      await poll(async () => (await queue.counts()).dead === 1);
+      assertEquals((await queue.settings()).keep, isKept);
+      const trim = () => client.stream("events").trim(1n, { expectedOffset: 1n });
+      await (isKept ? assertRejects(trim, Error, "unfinished or dead job") : trim());
+    });
+  }
+});
+
+Deno.test("an idle worker of another group does not take the protection from an add", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const [queue, audit] = [client.queue("events"), client.queue("events", { group: "audit" })];
+  assertEquals(await audit.claim({ waitMs: 0 }), []);
+  await queue.add(1);
+  assertEquals((await audit.claim({ waitMs: 5000 })).length, 1);
+  assertEquals([(await queue.settings()).keep, (await audit.settings()).keep], [true, false]);
 });
 
 Deno.test("a group that has read only one shard reports lag on the others too", async () => {

@@ -5,6 +5,7 @@ import {
   FEATURE_GROUP_SKIPPED,
   FEATURE_RECORD_TIMESTAMPS,
   JOB_LIMITS,
+  nameProblem,
 } from "@felix/wire";
 import type {
   GroupAckMessage,
@@ -16,6 +17,7 @@ import type {
   JobAck,
   JobAckMessage,
 } from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
 import { GroupRefused } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { offers } from "../negotiation.ts";
@@ -24,6 +26,8 @@ import type { JournalCall, Reply } from "../request_types.ts";
 import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
 
 const MAX_CONSUMER_BYTES = 128;
+/** The group that a job add names unless the application chooses one. */
+const DEFAULT_GROUP = "workers";
 
 export async function poll(request: GroupPollMessage, call: JournalCall): Reply {
   const { context, client, shard, groups, connection, stopWaiting, gone } = call;
@@ -34,6 +38,11 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   }
   const { worker: id, free = Infinity, queue: isDurable = false } = request;
   if (isDurable && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
+  const retains = isDurable && groups.jobs.lacksKeep && mayRetain(request, call);
+  // On an empty shard the first add may still name another group, which must not lose its `keep`.
+  if (retains && (shard.eventsEnd > shard.base || request.group === DEFAULT_GROUP)) {
+    await groups.jobs.enable(request.group);
+  }
   const group = groups.group(request.group);
   const worker = id === undefined ? undefined : { id, token: group.nextToken(), free, isDurable };
   const member = consumer === undefined ? null : JSON.stringify([client.grants.subject, consumer]);
@@ -49,6 +58,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     stopWaiting,
     gone,
   });
+  if (retains && records.length > 0) await groups.jobs.enable(request.group);
   context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;
   const waitedMs = Math.floor(context.nowMs() - startedMs);
   const claim = !request.tell_claim ? null : {
@@ -71,6 +81,21 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     limited: request.tell_jobs ? group.policy.isLimited : undefined,
     token: worker?.token,
   } as GroupRecordsMessage;
+}
+
+/**
+ * Whether a worker's poll may make retention spare its group's jobs, as an add does. A token that
+ * can only consume must not be able to fill the disk.
+ */
+function mayRetain(
+  { tenant_id, namespace, stream, group }: GroupPollMessage,
+  { context, groups, client: { grants } }: JournalCall,
+): boolean {
+  const scope = objectPath(tenant_id, namespace, stream);
+  const isAllowed = grants.allows("stream.append", `stream:${scope}`) ||
+    grants.allowsGroup("group.manage", scope, group);
+  return isAllowed && featureRefusal(context, "deno_jobs") === null &&
+    nameProblem("a group", group) === null && groups.jobs.mayConfigure(group);
 }
 
 /** Answers `group_ack` and `deno.job_ack`. */

@@ -116,9 +116,21 @@ export class ShardJobs {
       await journal.secure();
       this.start();
     }
-    if (group === null) return;
-    for (const { keep } of journal.jobs.settings.values()) if (keep !== undefined) return;
-    await this.configure(group, { keep: true });
+    if (group !== null && this.lacksKeep) await this.configure(group, { keep: true });
+  }
+
+  /** Whether no group has the `keep` setting, on or off. */
+  get lacksKeep(): boolean {
+    for (const { keep } of this.#on.journal.jobs.settings.values()) {
+      if (keep !== undefined) return false;
+    }
+    return true;
+  }
+
+  /** Whether the limit on groups with settings allows `group` to have some. */
+  mayConfigure(group: string): boolean {
+    const { settings } = this.#on.journal.jobs;
+    return settings.size < MAX_CONFIGURED_GROUPS || settings.has(group);
   }
 
   /** Adds jobs. @throws {GroupRefused | StorageError | CommitUnknownError | NotReadyError} */
