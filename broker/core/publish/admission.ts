@@ -73,7 +73,7 @@ export class Admission {
   release(budget: ConnectionBudget, bytes: number): void {
     budget.used -= Math.min(bytes, budget.limitBytes);
     this.usedBytes -= Math.min(bytes, this.#limitBytes);
-    this.freed = true;
+    if (this.#waiters.length > 0) this.freed = true;
     invariant(budget.used >= 0 && this.usedBytes >= 0, "B9: a budget is given back once");
   }
 

@@ -69,8 +69,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
   const producerKey = PREFIX.producer + producer;
   // `join` makes a flat string; a concatenation would keep both its parts in memory.
   const keys = jobs.map(({ id }) => id === null ? producerKey : [PREFIX.id, id].join(""));
-  const identity = encoder.encode(`${producer} ${sequence}`);
-  const request = crc32(identity, 0, identity.length);
+  const request = jobs.some(({ id }) => id !== null) ? hashOf(add) : 0;
 
   /**
    * If this request is a retry, the offsets at which its jobs without an id were already appended.
@@ -166,4 +165,10 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       return { offset: null, isDuplicate, request: requests.get(keys[at]!) ?? request };
     });
   });
+}
+
+/** The hash that identifies a request in the entries of its job ids. */
+function hashOf({ producer, sequence }: AddRequest): number {
+  const identity = encoder.encode(`${producer} ${sequence}`);
+  return crc32(identity, 0, identity.length);
 }

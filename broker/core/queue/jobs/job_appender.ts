@@ -145,6 +145,6 @@ function batchOf(jobs: readonly StampedJob[]): RecordBatch {
   for (const { body, stamp } of jobs) maxBytes += stampedBytes(body.block, stamp);
   const blocks = new FieldWriter(maxBytes);
   for (const { body, stamp } of jobs) writeStamped(blocks, body.block, stamp);
-  const batch = recordBatchOf(jobs.map(({ body }) => body.payload));
-  return { ...batch, blocks: blocks.written, publisher: jobs[0]!.body.publisher };
+  const { body, count, payloadBytes } = recordBatchOf(jobs.map(({ body }) => body.payload));
+  return { body, count, payloadBytes, blocks: blocks.written, publisher: jobs[0]!.body.publisher };
 }

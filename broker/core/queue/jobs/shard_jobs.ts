@@ -137,7 +137,7 @@ export class ShardJobs {
   add(request: AddRequest, group: string | null): Promise<AddedJob[]> {
     const bytes = request.jobs.reduce((sum, job) => sum + JOB_BYTES + bodyBytes(job), 0);
     return this.#bounded(bytes, async () => {
-      await this.enable(group);
+      if (!this.isEnabled || this.lacksKeep) await this.enable(group);
       try {
         return await addJobs(this.#on, this.ledger, request);
       } finally {
