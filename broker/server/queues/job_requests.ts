@@ -46,7 +46,8 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
   const refusal = shard.log!.isOverfull ? REFUSAL.overfull : chargeJobs(jobs, call);
   if (refusal !== null) return refusal;
   const added = await groups.jobs.add({ producer, sequence, jobs, source }, retainedGroup(request));
-  let [records, payloadBytes] = [0, 0];
+  let records = 0;
+  let payloadBytes = 0;
   const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
     const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset) };
     if (isDuplicate) return { ...receipt, duplicate: true };

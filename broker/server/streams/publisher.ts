@@ -271,7 +271,8 @@ export class Publisher {
       if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
         return void this.#throttle(request, quota);
       }
-      const [{ grants }, bytes] = [this.client, quotaBytes(batch)];
+      const { grants } = this.client;
+      const bytes = quotaBytes(batch);
       const refusal = chargeWrite(this.#context, grants, shard, batch.count, bytes, acked);
       if (refusal !== null) return this.#reject(request, refusal);
     }

@@ -140,13 +140,13 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     }
     ledger.admit(newBytes);
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
-    const archiving = ledger.archiveIds(timers.keys());
+    const archiving = timers.size > 0 ? ledger.archiveIds(timers.keys()) : null;
     if (archiving !== null) await archiving;
     const writes: Promise<void>[] = [];
     timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
     if (appends.length > 0) writes.push(ledger.appender.append(appends, add.source));
     try {
-      await allEnded(writes);
+      await (writes.length === 1 ? writes[0] : allEnded(writes));
     } catch (error) {
       // A refusal would claim that nothing was written, but the delayed jobs may have been.
       const isPartial = error instanceof NotReadyError && timers.size > 0;
