@@ -41,7 +41,7 @@ Deno.test("a queue is listed once it has a job, and only to its permitted consum
   assertEquals(await limited.queues(), [wide]);
 });
 
-Deno.test("a worker protects published jobs from removal, unless it may only read", async (test) => {
+Deno.test("a worker protects published jobs from removal, unless it only reads", async (test) => {
   const cases = [
     ["stream.subscribe", false],
     ["group.consume", false],
