@@ -33,7 +33,7 @@ function timeOutCommits({ log }: StreamShard, verdict: Promise<void>): void {
   log!.setCommitter({ durable: 0, commit });
 }
 
-Deno.test("a publish waits for admission and for its shard until its caller's deadline", async () => {
+Deno.test("a publish waits for admission and its shard until its own deadline", async () => {
   const { shard, pipeline, publish } = await start({ inflightBytes: 10 });
   shard.log!.pause();
   const jobs = [publish(), publish()];

@@ -115,7 +115,7 @@ export class JobAppender {
   #settled(append: Append, outcome: PublishOutcome, failure: CommitFailure | null): void {
     if (outcome.kind === "written") return this.#ended(append, null, outcome.offset);
     if (failure !== null) return this.#ended(append, failure);
-    // The pipeline refused the jobs: the replicas are stalled or full, or the shard or client is gone.
+    // Refused: the replicas are stalled or full, or the shard or the client is gone.
     const isFull = outcome.kind === "failed";
     this.#remove(append);
     append.reject(isFull ? new StorageError("full", outcome.message) : new NotReadyError());

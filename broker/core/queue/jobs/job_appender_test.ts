@@ -15,7 +15,7 @@ async function pausedWorld(): Promise<GroupWorld> {
   return world;
 }
 
-Deno.test("an add is charged to the byte budgets, and keeps its place among publishes", async () => {
+Deno.test("an add counts in the byte budgets, and keeps its place among publishes", async () => {
   const world = await pausedWorld();
   const { pipeline, source, shard } = world;
   const publish = new TestPublish(shard, batchOf("x"), pipeline.createBudget());
