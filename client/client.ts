@@ -72,6 +72,8 @@ import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./type
 
 /** Interval between timeout checks. */
 const SWEEP_MS = 250;
+/** That interval for clients that share connections, of which a process has thousands. */
+const SHARED_SWEEP_MS = 1000;
 /** Interval between topology refreshes. */
 const DISCOVERY_MS = 60_000;
 
@@ -196,15 +198,15 @@ export class Client implements FelixClient {
       guard.dispose();
     }
     // Watch for a blocked event loop: it sends no keep-alives, so brokers may have dropped the
-    // connections.
+    // connections. Dialling again would not replace a shared one.
     const stallMs = Math.max(settings.idleTimeoutMs - settings.keepAliveMs, 4 * SWEEP_MS);
-    this.#core.clock.watchStalls(stallMs, (blockedMs) => {
+    this.#core.clock.watchStalls(sharing === undefined ? stallMs : Infinity, (blockedMs) => {
       for (const { links } of this.#brokers.brokers) {
         for (const link of links) link.afterStall(blockedMs);
       }
     });
     const every = sharing?.every.bind(sharing) ?? backgroundInterval;
-    this.#stops.push(every(() => this.#sweep(), SWEEP_MS));
+    this.#stops.push(every(() => this.#sweep(), sharing ? SHARED_SWEEP_MS : SWEEP_MS));
     if (settings.discovery) {
       const again = (): void => void this.#discover(this.#brokers.entry);
       this.#stops.push(every(again, DISCOVERY_MS));
@@ -517,9 +519,7 @@ export class Client implements FelixClient {
     this.#publisher.sweep(now);
     this.#cache.sweep(now);
     this.#groups.sweep(now);
-    for (const broker of this.#brokers.brokers) {
-      for (const link of broker.links) link.sweep(now);
-    }
+    for (const broker of this.#brokers.brokers) broker.sweep(now);
   }
 
   #unsupported(feature: FeatureName): UnsupportedError {

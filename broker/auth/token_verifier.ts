@@ -35,7 +35,7 @@ export interface TokenVerifierOptions {
   readonly timeout?: (ms: number) => AbortSignal;
 }
 
-const MAX_VERDICTS = 4096;
+const MAX_VERDICTS = 16_384;
 const MAX_VERDICT_CHARACTERS = 16 * 1024 * 1024;
 
 /** A verifier with keys from `options.source`. Holds no timer and nothing to close. */

@@ -89,6 +89,11 @@ export class Broker {
     return [...this.#pools.values()].flatMap((pool) => [...pool.links]);
   }
 
+  /** Enforces the timeouts of its connections. */
+  sweep(nowMs: number): void {
+    for (const { links } of this.#pools.values()) for (const link of links) link.sweep(nowMs);
+  }
+
   /** Whether a connection to this broker is open. */
   get connected(): boolean {
     for (const pool of this.#pools.values()) if (pool.anyOpen !== undefined) return true;
@@ -115,7 +120,7 @@ export class Broker {
 
   /** Whether a connection attempt is taking unusually long. */
   get hasSlowDial(): boolean {
-    return this.#slowDials().length > 0;
+    return this.#dials.size > 0 && this.#slowDials().length > 0;
   }
 
   /**

@@ -92,6 +92,7 @@ export class EventRouter {
 
   /** Drops event streams that stayed unpaired for too long. */
   sweep(nowMs: number): void {
+    if (this.pending === 0) return;
     for (const [id, entry] of this.#unmatched) {
       if (nowMs - entry.sinceMs < UNMATCHED_MS) continue;
       this.#unmatched.delete(id);

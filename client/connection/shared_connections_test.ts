@@ -5,7 +5,7 @@ import type { Connection } from "@felix/transport";
 import { localPair } from "@felix/transport/memory";
 import { type CarriedStream, SharedConnections } from "./shared_connections.ts";
 
-const turn = () => new Promise((resolve) => setTimeout(resolve));
+const turn = () => new Promise<void>((resolve) => setTimeout(resolve));
 
 function sharedWith(streamsPerConnection: number) {
   const servers: Connection[] = [];

@@ -1,11 +1,12 @@
 // What the clients of a process with one client per user have in common: connections, the list of
-// brokers, searches for new leaders, and timers (spec/client.md §13.4). Rule: nothing here grants a
+// brokers, searches for new leaders, a throttle for subscribing, and timers (spec/client.md §13.4). Rule: nothing here grants a
 // permission; every request goes on a stream with its own client's token.
 
 import type { Connection } from "@felix/transport";
 import { backgroundInterval, monotonicMs } from "../runtime/runtime.ts";
 import type { BrokerInfo, ShardOwner } from "../types.ts";
 import { SharedConnections, type SharedOptions } from "./shared_connections.ts";
+import { Turnstile } from "./turnstile.ts";
 
 const SWEEP_MS = 1000;
 /** How long the list of brokers serves other clients. */
@@ -22,6 +23,7 @@ export class Sharing {
   readonly #options: SharedOptions;
   readonly #brokers = new Map<string, SharedConnections>();
   readonly #answers = new Map<string, Answer>();
+  readonly #turnstiles = new Map<string, Turnstile>();
   readonly #timers = new Map<number, { readonly tasks: Set<() => void>; stop(): void }>();
 
   /** Starts a timer that runs until `close`. */
@@ -67,9 +69,17 @@ export class Sharing {
     return this.#recent(key, OWNERS_MS, ask);
   }
 
+  /** The throttle for opening subscriptions of the shard with this key. */
+  turnstile(key: string): Turnstile {
+    let turnstile = this.#turnstiles.get(key);
+    if (turnstile === undefined) this.#turnstiles.set(key, turnstile = new Turnstile());
+    return turnstile;
+  }
+
   /** Closes the connections; resolves once they have ended. */
   async close(): Promise<void> {
     for (const { stop } of this.#timers.values()) stop();
+    for (const turnstile of this.#turnstiles.values()) turnstile.close();
     await Promise.all([...this.#brokers.values()].map((shared) => shared.close()));
   }
 
@@ -101,6 +111,7 @@ export class Sharing {
     for (const [key, { expiresMs }] of this.#answers) {
       if (expiresMs < nowMs) this.#answers.delete(key);
     }
+    for (const [key, { isUnused }] of this.#turnstiles) if (isUnused) this.#turnstiles.delete(key);
     for (const [broker, shared] of this.#brokers) {
       if (shared.isUnused) this.#brokers.delete(broker);
       else shared.sweep(nowMs);

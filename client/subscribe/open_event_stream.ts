@@ -74,7 +74,11 @@ export async function openEventStream<T extends StartedType>(
       const { route, shard } = request;
       const ask = (broker: Broker): Promise<OpenEventStream<T> | Redirect> =>
         askBroker(request, resource, broker, attempt);
-      return askLeader(context, { operation, resource, route, shard, hint: first, ask }, attempt);
+      const open = () =>
+        askLeader(context, { operation, resource, route, shard, hint: first, ask }, attempt);
+      const { sharing, settings } = context.core;
+      const turnstile = sharing?.turnstile(`${route.kind} ${settings.tenant}/${resource}`);
+      return turnstile?.run(open, attempt.attempts > 1, guard.signal) ?? open();
     },
   );
 }

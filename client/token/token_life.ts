@@ -12,7 +12,8 @@ export interface TokenLife {
 export function claimsOf(token: string): Readonly<Record<string, unknown>> | null {
   try {
     const payload = token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/");
-    const bytes = Uint8Array.from(atob(payload), (letter) => letter.charCodeAt(0));
+    const letters = atob(payload);
+    const bytes = new Uint8Array(letters.length).map((_, at) => letters.charCodeAt(at));
     const claims: unknown = JSON.parse(new TextDecoder().decode(bytes));
     return typeof claims === "object" ? claims as Record<string, unknown> : null;
   } catch {
