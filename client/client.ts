@@ -347,14 +347,19 @@ export class Client implements FelixClient {
     if (this.#access === undefined) {
       const message = "creating a token needs a control plane: " +
         "connect with credentials, without arguments, or with controlPlane";
-      throw new InvalidArgumentError({ message, operation });
+      throw new InvalidArgumentError({
+        message,
+        operation,
+        detail: { reason: "no_control_plane" },
+      });
     }
     const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
     const { rest } = this.#controlPlane ??= controlPlaneLink(core, this.#access, pause);
     const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
     try {
       const asked = { ...options, signal: guard.signal };
-      return await guard.wait(createUserToken(rest, core.settings, asked));
+      const scope = { tenant: this.tenant, namespace: this.#namespace(options) };
+      return await guard.wait(createUserToken(rest, scope, asked));
     } finally {
       guard.dispose();
     }

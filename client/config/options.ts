@@ -169,6 +169,8 @@ export interface ControlPlaneAccess {
   readonly token: string | TokenProvider;
   /** Root certificates of a private control plane, in PEM; not in browsers. */
   readonly caCerts?: readonly string[];
+  /** HTTP implementation, in place of `caCerts`; default the global `fetch`. */
+  readonly fetch?: typeof fetch;
 }
 
 /** Settings of {@link connect} with a credential in place of addresses, tenant, CA and token. */

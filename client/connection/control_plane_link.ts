@@ -15,7 +15,7 @@ const REQUEST_MS = 10_000;
  */
 export function controlPlaneLink(
   { settings, hooks }: ClientCore,
-  { url, token, caCerts }: ControlPlaneAccess,
+  { url, token, caCerts, fetch: given }: ControlPlaneAccess,
   pause: (ms: number) => Promise<void>,
 ): { readonly rest: Rest; close(): void } {
   const trusting = caCerts === undefined ? null : fetchFollowing(currentRoots(caCerts, token));
@@ -25,7 +25,7 @@ export function controlPlaneLink(
     tenant: settings.tenant,
     timeoutMs: REQUEST_MS,
     retries: 2,
-    fetch: trusting?.fetch ?? ((input, init) => fetch(input, init)),
+    fetch: given ?? trusting?.fetch ?? ((input, init) => fetch(input, init)),
     pause,
     warn: (reason) => hooks.log("warn", "created with a warning", { reason }),
   });

@@ -121,7 +121,8 @@ export class Creator {
     if (this.#access === undefined) {
       const message = `${kind} ${resource} does not exist, and this client knows no control ` +
         "plane to create it: connect with credentials, without arguments, or with controlPlane";
-      throw new InvalidArgumentError({ message, operation, resource });
+      const detail = { reason: "no_control_plane" };
+      throw new InvalidArgumentError({ message, operation, resource, detail });
     }
     const { rest, close } = controlPlaneLink(this.#core, this.#access, (ms) => guard.delay(ms));
     try {

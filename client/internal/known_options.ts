@@ -49,7 +49,13 @@ const FOLLOW = {
   queueCapacity: true,
   follow: true,
 } as const;
-export const CREATE_TOKEN = { ...CALL, subject: true, allow: true, ttlMs: true } as const;
+export const CREATE_TOKEN = {
+  ...CALL,
+  namespace: true,
+  subject: true,
+  allow: true,
+  ttlMs: true,
+} as const;
 export const SUBSCRIBE = { ...FOLLOW, shard: true, end: true } as const;
 export const SHARDED = { ...FOLLOW, shards: true, resume: true } as const;
 export const DELETE = { ...CALL, idempotentRetry: true } as const;
@@ -164,6 +170,6 @@ export const CONNECT = {
   transport: true,
   webSocketUrl: true,
   mapAddress: true,
-  controlPlane: { url: true, token: true, caCerts: true },
+  controlPlane: { url: true, token: true, caCerts: true, fetch: true },
   windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;

@@ -5,7 +5,7 @@
 import { JOB_LIMITS } from "@felix/wire";
 import { InvalidArgumentError, StaleClaimError } from "../errors/classes.ts";
 import type { FelixClaim } from "../groups/claim.ts";
-import type { Delivery } from "../groups/settle_request.ts";
+import { type Delivery, logField } from "../groups/settle_request.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
 import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
 import { fromUtf8 } from "../internal/bytes.ts";
@@ -17,7 +17,10 @@ import { checkedData, decoded, encode, refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { checkBackoff, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
+import { tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
+import { decodeProgress, encodeProgress, lineOf, progressOf } from "./step_format.ts";
+import { USUAL_BYTES } from "./step_store.ts";
 
 const DEFAULT_VISIBILITY_MS = 30_000;
 const DEFAULT_WAIT_MS = 5000;
@@ -114,6 +117,23 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     const leftMs = (this.#held.deadlineMs ?? Infinity) - Date.now();
     if (leftMs < 1) throw new StaleClaimError({ message: "the job has timed out", operation });
     return await this.#claim.extend(Math.min(visibilityMs, leftMs), options);
+  }
+
+  async report({ progress, logs = [] }: types.JobReport, options: CallOptions = {}): Promise<void> {
+    const operation = "claim.report";
+    const { shard, offset, attempts, token, logId } = this.#held;
+    if (token === undefined) throw tooOld("a job with progress", operation);
+    refuse(Array.isArray(logs) ? null : "logs must be an array of lines", operation);
+    const change = progress !== undefined && { progress: progressOf(progress, operation) };
+    const claim = { offset, attempts, token, ...logField(logId), steps: [] };
+    const save = (body: { load_bytes: number } | { progress: Uint8Array }) =>
+      this.#link.ask(shard, "deno.job_save", { ...claim, ...body }, options);
+    // Progress and log are one entry, which a save replaces, and a receipt holds neither.
+    let stored = await save({ load_bytes: USUAL_BYTES });
+    if (!stored.steps) stored = await save({ load_bytes: 2 ** 32 - 1 });
+    const entry = { ...decodeProgress(stored.progress), ...change };
+    for (const line of logs) entry.logs.push([Number(stored.now_ms), attempts, lineOf(line)]);
+    await save({ progress: encodeProgress(entry) });
   }
 
   async complete(result?: Result, options: CallOptions = {}): Promise<void> {

@@ -281,14 +281,15 @@ export class FelixQueue<Data, Result, Input = Data>
     }
     const { resource } = link.scope.route;
     const message = `${this.name} has no schedule ${name}`;
-    throw new NotFoundError({ message, operation, resource, retryable: false });
+    const detail = { reason: "no_schedule" };
+    throw new NotFoundError({ message, operation, resource, detail, retryable: false });
   }
 
   async configure(
     change: Partial<types.QueueSettings>,
     options: CallOptions = {},
   ): Promise<types.QueueSettings> {
-    return await configure(this.#link, change, false, options);
+    return await this.#recreating(() => configure(this.#link, change, false, options));
   }
 
   /** Sets the queue's retention, unless it is already set. */
@@ -363,18 +364,22 @@ export class FelixQueue<Data, Result, Input = Data>
       const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
       if (checked instanceof Promise) await checked;
     }
-    const { route, creation } = link.scope;
     const add = () => link.jobs.add(link.scope, routed, operation, options);
-    const placed = await (creation === undefined ? add() : add().catch(async (error) => {
-      if (!(error instanceof NotFoundError)) throw error;
-      // The queue was deleted after this handle created it. Recreate it, as a new client would.
-      route.isEnsured = creation.isEnsured = false;
-      await creation.ensure!();
-      return await add();
-    }));
+    const placed = await this.#recreating(add);
     return placed.map((place, at) => {
       const { id, replace } = routed[at]!.job;
       return new FelixJob(link, id, place, replace);
+    });
+  }
+
+  /** Runs `call`. If the queue was deleted after this handle created it, creates it again. */
+  #recreating<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+    const { route, creation } = this.#link.scope;
+    return creation === undefined ? call() : call().catch(async (error) => {
+      if (!(error instanceof NotFoundError)) throw error;
+      route.isEnsured = creation.isEnsured = false;
+      await creation.ensure!();
+      return await call();
     });
   }
 

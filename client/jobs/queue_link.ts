@@ -16,6 +16,7 @@ const ANSWERS = {
   "deno.job_promote": "deno.job_changed",
   "deno.queue_drain": "deno.queue_drained",
   "deno.job_hold": "deno.job_changed",
+  "deno.job_save": "deno.job_saved",
   "deno.job_wake": "deno.job_changed",
   "deno.queue_events": "deno.queue_event_page",
   "deno.job_list": "deno.job_page",

@@ -391,6 +391,14 @@ export interface FailOptions extends CallOptions {
   readonly delayMs?: number;
 }
 
+/** What `JobClaim.report` stores for `info` and `follow`. */
+export interface JobReport {
+  /** A JSON value of up to 4,096 characters, which replaces the job's progress. */
+  readonly progress?: unknown;
+  /** Lines to add to the job's log; each is cut at 1,000 characters. */
+  readonly logs?: readonly string[] | undefined;
+}
+
 /**
  * A claim on a job. Its calls throw `StaleClaimError` while another claim holds the job. The first
  * outcome that finishes a job is final; later calls resolve and change nothing.
@@ -400,6 +408,8 @@ export interface JobClaim<Result = unknown> {
   readonly receipt: string;
   /** Extends the claim to `visibilityMs` from now; resolves to the milliseconds granted. */
   extend(visibilityMs: number, options?: CallOptions): Promise<number>;
+  /** Stores progress and log lines. Await it: of concurrent reports, one may undo the other. */
+  report(report: JobReport, options?: CallOptions): Promise<void>;
   /** Completes the job. */
   complete(result?: Result, options?: CallOptions): Promise<void>;
   /** Fails this attempt; if it was the last attempt, the job is dead-lettered. */

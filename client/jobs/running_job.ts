@@ -21,13 +21,11 @@ import { positionId } from "./job_handle.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
-import type { ProgressEntry, StepEntry } from "./step_format.ts";
+import { lineOf, type ProgressEntry, progressOf, type StepEntry } from "./step_format.ts";
 import { stepLimit, StepStore } from "./step_store.ts";
 
 /** Delay until a worker starts watching for cancellation, if the handler uses its signal. */
 const WATCH_AFTER_MS = 250;
-const MAX_PROGRESS_LENGTH = 4096;
-const MAX_LINE_LENGTH = 1000;
 
 interface Wait {
   readonly untilMs: number;
@@ -193,15 +191,12 @@ export class RunningJob<Data> implements types.Job<Data> {
   }
 
   progress(value: unknown): Promise<void> {
-    const text = JSON.stringify(value) ?? "null";
-    if (text.length > MAX_PROGRESS_LENGTH) {
-      refuse(`progress has at most ${MAX_PROGRESS_LENGTH} characters as JSON`, "job.progress");
-    }
-    return this.#report((entry) => entry.progress = JSON.parse(text));
+    const progress = progressOf(value, "job.progress");
+    return this.#report((entry) => entry.progress = progress);
   }
 
   log(line: string): Promise<void> {
-    const text = String(line).slice(0, MAX_LINE_LENGTH).toWellFormed();
+    const text = lineOf(line);
     return this.#report((entry) =>
       entry.logs.push([this.#steps!.store.nowMs, this.attempts, text])
     );

@@ -3,6 +3,7 @@
 
 import { CHILD_ID_PREFIX, JOB_LIMITS } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
+import { refuse } from "./job_content.ts";
 import type { JobLogLine } from "./queue_types.ts";
 
 /** Identifies the child jobs of one `children` call. */
@@ -59,6 +60,8 @@ export interface ProgressEntry {
   logs: [number, number, string][];
 }
 
+const MAX_PROGRESS_LENGTH = 4096;
+const MAX_LINE_LENGTH = 1000;
 const MAX_LOG_LINES = 100;
 const NEWLINE = 10;
 const encoder = new TextEncoder();
@@ -106,6 +109,20 @@ export function splitResults(bytes: Uint8Array): Uint8Array[] {
     results.push(bytes.subarray(at + 4, at + 4 + view.getUint32(at)));
   }
   return results;
+}
+
+/** A copy of `value` as it is stored. @throws {InvalidArgumentError} it is too long */
+export function progressOf(value: unknown, operation: string): unknown {
+  const text = JSON.stringify(value) ?? "null";
+  if (text.length > MAX_PROGRESS_LENGTH) {
+    refuse(`progress has at most ${MAX_PROGRESS_LENGTH} characters as JSON`, operation);
+  }
+  return JSON.parse(text);
+}
+
+/** A log line as it is stored. */
+export function lineOf(line: string): string {
+  return String(line).slice(0, MAX_LINE_LENGTH).toWellFormed();
 }
 
 /** Encodes the progress entry, and drops the oldest lines of `entry` that do not fit. */

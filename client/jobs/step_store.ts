@@ -26,7 +26,7 @@ const RETRY_MS = 250;
  * Initial size limit for loading steps. A broker reserves that much memory per load, so small
  * limits let it serve more loads at once.
  */
-const USUAL_BYTES = 8192;
+export const USUAL_BYTES = 8192;
 
 type SaveBody = Pick<JobSaveMessage, "steps" | "progress" | "load_bytes">;
 

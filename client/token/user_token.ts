@@ -14,6 +14,8 @@ export interface CreateTokenOptions extends CallOptions {
    * A name or key that ends with `*` is a prefix. Separate several actions with commas.
    */
   readonly allow: readonly string[];
+  /** The namespace of the names in `allow`; default the client's. */
+  readonly namespace?: string;
   /** The token's lifetime in milliseconds: 15 minutes by default, and at most an hour. */
   readonly ttlMs?: number;
 }
