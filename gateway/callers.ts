@@ -150,7 +150,7 @@ export class Callers {
 
   async #connect(authorization: string, address: string): Promise<FelixClient> {
     return await connect({
-      ...await identify(authorization, this.#options.controlPlane),
+      ...await identify(authorization, this.#options),
       addresses: this.#options.address,
       transport: clusterTransport(this.#options, this.#sharing, address),
       pools: { topology: "shared", shared: { maxConnections: 1 } },

@@ -15,11 +15,13 @@ export const CONTENT = {
   base64: z.base64().optional().describe("The payload as bytes."),
 };
 
-/** JSON Schema that requires exactly one of the payload fields. */
-export const ONE_CONTENT = { oneOf: Object.keys(CONTENT).map((name) => ({ required: [name] })) };
+/** Describes an object with a payload. Code generators cannot use a `oneOf` that enforces this. */
+export const ONE_CONTENT = { description: "Has exactly one of `data`, `text` and `base64`." };
 
 /** The query parameter that selects how payloads are encoded in a response. */
-export const ENCODING = z.enum(["auto", "text", "base64"]).default("auto")
+export const ENCODING = z.enum(["auto", "text", "base64"]).meta({ title: "Encoding" }).default(
+  "auto",
+)
   .describe("`auto`: `data` if the payload is JSON, else `text` if it is UTF-8, else `base64`.");
 
 /** The headers of a record or job. */

@@ -1,6 +1,7 @@
 // Turns an `Authorization` header into a tenant and its tokens (spec/http.md §2). Rule: a secret is
 // held only in memory and sent only to the broker's own control plane.
 
+import type { ControlPlaneAccess } from "@felix/client";
 import { AuthError } from "@felix/client/errors";
 import { refreshingToken, staticToken, type TokenProvider } from "@felix/client/tokens";
 import { textOf } from "./content.ts";
@@ -22,18 +23,22 @@ type ControlPlane = NonNullable<GatewayOptions["controlPlane"]>;
 export interface Identity {
   readonly tenant: string;
   readonly token: TokenProvider;
+  /** Where the caller creates queues and tokens, and with which token of its own. */
+  readonly controlPlane?: ControlPlaneAccess;
 }
 
 /** Parses an `Authorization` header into an identity. @throws {Problem | AuthError} */
 export async function identify(
   authorization: string,
-  controlPlane: GatewayOptions["controlPlane"],
+  { controlPlane, adminApi = controlPlane }: Pick<GatewayOptions, "controlPlane" | "adminApi">,
 ): Promise<Identity> {
+  const access = (token: ControlPlaneAccess["token"]) =>
+    adminApi && { controlPlane: { url: adminApi.urls, fetch: adminApi.fetch, token } };
   const [, scheme = "", value = ""] = /^(\w+) +(\S+)$/.exec(authorization) ?? [];
   if (scheme.toLowerCase() === "bearer") {
     const { tid } = claimsOf(value);
     if (typeof tid !== "string" || tid === "") throw unauthenticated("this is not a Felix token");
-    return { tenant: tid, token: staticToken(value) };
+    return { tenant: tid, token: staticToken(value), ...access(value) };
   }
   if (scheme.toLowerCase() !== "basic") {
     throw unauthenticated("send a token as Authorization: Bearer, or a credential as Basic");
@@ -48,7 +53,8 @@ export async function identify(
       "the user is a credential's name or TENANT/NAME, the password its secret",
     );
   }
-  return { tenant, token: (await credentialTokens(controlPlane, tenant, name, secret!)).broker };
+  const tokens = await credentialTokens(controlPlane, tenant, name, secret!);
+  return { tenant, token: tokens.broker, ...access({ token: tokens.controlPlane }) };
 }
 
 /** Sources of the tokens that the control plane issues for a credential (name and secret). */

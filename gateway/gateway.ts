@@ -243,10 +243,12 @@ export class Gateway {
       throw invalid(`this request cannot honour an Idempotency-Key: ${route.withoutKey}`);
     }
     const query = match.checked ??= queryOf(route, match.query!);
-    const name = params["queue"] ?? params["stream"] ?? params["cache"]!;
+    const name = params["queue"] ?? params["stream"] ?? params["cache"] ?? "";
     const felix = this.#callers.viewOf(caller, name, query);
     const { header, signal } = exchange;
-    return await route.handle({ felix, params, query, body: bodyOf(route, bytes), header, signal });
+    const client = caller.connected!;
+    const body = bodyOf(route, bytes);
+    return await route.handle({ client, felix, params, query, body, header, signal });
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {

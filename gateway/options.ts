@@ -27,6 +27,8 @@ export interface GatewayOptions {
   readonly needsClientCertificate: boolean;
   /** Where credentials are exchanged for tokens; `null`: only tokens are accepted. */
   readonly controlPlane: { readonly urls: readonly string[]; readonly fetch: typeof fetch } | null;
+  /** Where queues and users' tokens are created; default `controlPlane`. */
+  readonly adminApi?: GatewayOptions["controlPlane"];
   /** Maximum size of a request body. */
   readonly maxBodyBytes: number;
   /** Maximum connections from one address that is not a trusted proxy; 0: unlimited. */

@@ -1,6 +1,6 @@
 // Route definitions, which drive both request validation and the OpenAPI document.
 
-import type { NamespaceView } from "@felix/client";
+import type { FelixClient, NamespaceView } from "@felix/client";
 import { z } from "zod";
 import { parseBody } from "./content.ts";
 import { invalid } from "./problem.ts";
@@ -11,6 +11,8 @@ const MAX_WAIT_MS = 55_000;
 
 /** An authenticated and validated request. */
 export interface Call<Query = unknown, Body = unknown> {
+  /** The caller's client, for calls that go to the control plane. */
+  readonly client: FelixClient;
   /** The caller's client, in the namespace of the request. */
   readonly felix: NamespaceView;
   /** The decoded parameters of the path. */
@@ -97,8 +99,14 @@ export function bodyOf({ body: schema }: Route, bytes: Uint8Array): unknown {
   const body = parseBody(bytes);
   // If the schema allows one item or an array, validate against the matching branch only, because a
   // union's error says only that no branch matched.
+  const { one, many } = formsOf(schema);
+  return checked(Array.isArray(body) ? many : one, body, "body");
+}
+
+/** The branches of a union of one item and an array of them; any other schema is both. */
+export function formsOf(schema: z.ZodType): { readonly one: z.ZodType; readonly many: z.ZodType } {
   const [one, many] = schema instanceof z.ZodUnion ? schema.options as z.ZodType[] : [];
-  return checked((Array.isArray(body) ? many : one) ?? schema, body, "body");
+  return { one: one ?? schema, many: many ?? schema };
 }
 
 /** Validates `value`; `part` names it in errors, as `query` or `body`. @throws {Problem} */

@@ -56,12 +56,16 @@ class Refused extends Error {
 /** Whether a broker token allows `stream.manage` on a stream. */
 export type ManagesStream = (token: string, scope: Scope, stream: string) => Promise<boolean>;
 
-/** The request handler; `isOperator` checks a bearer token. */
+/**
+ * The request handler. `isOperator` checks a bearer token, and `isDeveloper` whether it is a broker
+ * token with every permission of the development token.
+ */
 export function adminApi(
   catalog: DevCatalog,
   isOperator: (token: string) => Promise<boolean>,
   mint: MintToken,
-  managesStream: ManagesStream = () => Promise.resolve(false),
+  managesStream: ManagesStream,
+  isDeveloper: (token: string) => Promise<boolean>,
 ): (request: Request) => Promise<Response> {
   return async (request) => {
     try {
@@ -74,11 +78,17 @@ export function adminApi(
         return JSON.parse(new TextDecoder().decode(bytes));
       }).catch(() => null);
       const topic = changedStream(request, body);
-      if (!await isOperator(token) && !(topic && await managesStream(token, ...topic))) {
+      const posted = request.method === "POST" && new URL(request.url).pathname;
+      const isForUser = posted === `/v1/tenants/${TENANT}/token/user`;
+      // The HTTP API sends these for a caller that has only the development token.
+      const isForApplication = isForUser || posted === `/v1/tenants/${TENANT}/namespaces`;
+      const isAllowed = await isOperator(token) ||
+        (topic && await managesStream(token, ...topic)) ||
+        (isForApplication && await isDeveloper(token));
+      if (!isAllowed) {
         throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");
       }
-      const isForUser = new URL(request.url).pathname === `/v1/tenants/${TENANT}/token/user`;
-      if (isForUser && request.method === "POST") return await userToken(body, mint);
+      if (isForUser) return await userToken(body, mint);
       return await catalog.inTurn(() => answer(catalog, request, body));
     } catch (error) {
       const { status, code, message } = refusalOf(error);

@@ -3,7 +3,7 @@
 
 import { consoleSite, SignInLinks } from "@felix/console";
 import { readFileOrNull } from "@felix/service";
-import { createLocalJWKSet, jwtVerify } from "jose";
+import { createLocalJWKSet, jwtVerify, type JWTVerifyResult } from "jose";
 import { join } from "@std/path";
 import { objectPath } from "../auth/object_path.ts";
 import { grantsFrom } from "../auth/permissions.ts";
@@ -12,7 +12,7 @@ import type { ManagesStream } from "./admin_api.ts";
 import type { DevCatalog } from "./dev_catalog.ts";
 import { mintDevelopmentToken, writeWhole } from "./development_token.ts";
 import { nextLinkLine } from "./greeting.ts";
-import { NAMESPACE, TENANT, TOKEN_TTL_SECONDS } from "./state.ts";
+import { developmentPermissions, NAMESPACE, TENANT, TOKEN_TTL_SECONDS } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 
 const AUDIENCE = "felix-controlplane";
@@ -48,6 +48,7 @@ export async function serveAdmin(
     (token) => jwtVerify(token, keys, { audience: AUDIENCE }).then(() => true, () => false),
     (request) => mintDevelopmentToken(directory, request),
     managesStreamBy(keys),
+    (token) => jwtVerify(token, keys, { audience: "felix-broker" }).then(isDeveloper, () => false),
   );
   const links: SignInLinks = new SignInLinks({
     namespace: NAMESPACE,
@@ -75,6 +76,11 @@ export async function serveAdmin(
   const address = `${url}/console/`;
   const access = { controlplanes: [url], operatorTokenFile, console: address };
   return { access, link: links.link(address) };
+}
+
+function isDeveloper({ payload: { tid, perms } }: JWTVerifyResult): boolean {
+  return tid === TENANT && Array.isArray(perms) &&
+    developmentPermissions(TENANT).every((permission) => perms.includes(permission));
 }
 
 /** Checks broker tokens against the development keys. */

@@ -97,7 +97,8 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
   };
 }
 
-function adminUrls({ nodeId, controlplaneUrl, devInfo }: AdminSettings): string[] {
+/** The URLs of the REST API that changes the catalog; none if only a file defines it. */
+export function adminUrls({ nodeId, controlplaneUrl, devInfo }: AdminSettings): string[] {
   if (nodeId !== null) return controlplaneUrl!.split(",");
   const { controlplanes } = JSON.parse(devInfo ?? "{}");
   return Array.isArray(controlplanes) ? controlplanes.map(String) : [];

@@ -19,6 +19,7 @@ import { brokerFamilies } from "../metrics/families.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import { keyFailover } from "../cluster/control_plane/key_failover.ts";
 import type { KafkaListener } from "../kafka/listener.ts";
+import { adminUrls } from "../kafka/topic_admin.ts";
 import type { KafkaHost } from "../server/listeners/kafka_host.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
 import type { ForwardLinks } from "../server/forwarding/types.ts";
@@ -179,6 +180,7 @@ export async function listen(
   const controlPlane = settings.controlplaneUrl === null
     ? null
     : { urls: settings.controlplaneUrl.split(","), fetch };
+  const urls = adminUrls(settings);
   let kafka: KafkaListener | undefined;
   let isStartingKafka = false;
   const startKafka = async (host: KafkaHost): Promise<KafkaListener> => {
@@ -208,6 +210,7 @@ export async function listen(
         certificate: () => tls,
         caCerts: () => clusterCas(settings),
         controlPlane,
+        adminApi: urls.length === 0 ? null : { urls, fetch },
       },
       startKafka: settings.kafka.listen === null ? undefined : startKafka,
     });

@@ -20,7 +20,7 @@ const CLAIMED = z.object({
   attempts: z.int().describe("This one included."),
   headers: HEADERS,
   visibilityMs: z.int(),
-});
+}).meta({ title: "ClaimedJob" });
 
 const claim = route({
   id: "claimJobs",
@@ -32,7 +32,7 @@ const claim = route({
     max: z.int().min(1).max(100).default(1),
     waitMs: WAIT_MS.default(20_000),
     visibilityMs: VISIBILITY_MS,
-  }),
+  }).meta({ title: "NewClaim" }),
   responses: { 200: ["The jobs; none if the wait has ended", z.array(CLAIMED)] },
   async handle(call) {
     const signal = call.signal();
@@ -56,11 +56,34 @@ const extend = route({
   path: `${CLAIMS}/{receipt}/extend`,
   summary: "Extend a claim",
   query: query(GROUP),
-  body: z.strictObject({ visibilityMs: VISIBILITY_MS }),
-  responses: { 200: ["The time that was granted", z.object({ visibilityMs: z.int() })] },
+  body: z.strictObject({ visibilityMs: VISIBILITY_MS }).meta({ title: "Extension" }),
+  responses: {
+    200: [
+      "The time that was granted",
+      z.object({ visibilityMs: z.int() }).meta({ title: "GrantedTime" }),
+    ],
+  },
   async handle(call) {
     const held = queueOf(call).claimed(call.params["receipt"]!);
     return json(200, { visibilityMs: await held.extend(call.body.visibilityMs) });
+  },
+});
+
+const report = route({
+  id: "reportProgress",
+  method: "POST",
+  path: `${CLAIMS}/{receipt}/progress`,
+  summary: "Store the progress of a claimed job, and add lines to its log",
+  withoutKey: "a repeated request adds its lines again",
+  query: query(GROUP),
+  body: z.strictObject({
+    progress: z.unknown().optional().describe("Up to 4,096 characters of JSON."),
+    logs: z.array(z.string()).max(100).optional().describe("Each is cut at 1,000 characters."),
+  }).meta({ title: "ProgressReport" }),
+  responses: { 204: ["Stored; `getJob` returns them", null] },
+  async handle(call) {
+    await queueOf(call).claimed(call.params["receipt"]!).report(call.body);
+    return NO_CONTENT;
   },
 });
 
@@ -70,7 +93,8 @@ const complete = route({
   path: `${CLAIMS}/{receipt}/complete`,
   summary: "Complete a claimed job",
   query: query(GROUP),
-  body: z.strictObject({ result: z.unknown().optional().describe("Up to 64 KiB of JSON.") }),
+  body: z.strictObject({ result: z.unknown().optional().describe("Up to 64 KiB of JSON.") })
+    .meta({ title: "Completion" }),
   responses: { 204: ["Completed", null] },
   async handle(call) {
     const held = queueOf(call).claimed(call.params["receipt"]!);
@@ -89,7 +113,7 @@ const fail = route({
     error: z.string().default("failed").describe("Stored with the job, up to 4,096 characters."),
     retry: z.boolean().default(true).describe("`false`: the job is dead at once."),
     delayMs: WHOLE.optional().describe("Default: the back-off of the job or the queue."),
-  }),
+  }).meta({ title: "JobFailure" }),
   responses: { 204: ["It is retried, or dead after its last attempt", null] },
   async handle(call) {
     const { error, retry, delayMs } = call.body;
@@ -100,4 +124,4 @@ const fail = route({
 });
 
 /** The routes that workers use to claim and settle jobs. */
-export const CLAIM_ROUTES: readonly Route[] = [claim, extend, complete, fail];
+export const CLAIM_ROUTES: readonly Route[] = [claim, extend, report, complete, fail];

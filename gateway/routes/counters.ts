@@ -6,7 +6,7 @@ import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route } from "../route.ts";
 
 const PATH = "/v1/caches/{cache}/counters/{key}";
-const VALUE = z.object({ value: z.number().meta({ type: "integer", format: "int64" }) });
+const VALUE = z.object({ value: z.int() }).meta({ title: "Counter" });
 
 const get = route({
   id: "getCounter",
@@ -29,7 +29,8 @@ const add = route({
   summary: "Add to a counter",
   withoutKey: "use a cache entry with If-Match instead",
   query: query({}),
-  body: z.strictObject({ delta: z.int().default(1), ttlMs: z.int().min(1).optional() }),
+  body: z.strictObject({ delta: z.int().default(1), ttlMs: z.int().min(1).optional() })
+    .meta({ title: "CounterChange" }),
   responses: { 200: ["Its new value", VALUE] },
   async handle({ felix, params, body: { delta, ttlMs } }) {
     const options = ttlMs === undefined ? {} : { ttlMs };

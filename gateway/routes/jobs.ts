@@ -1,17 +1,22 @@
-// Adding, inspecting and cancelling jobs (spec/http.md §6).
+// Adding, inspecting, cancelling and retrying jobs (spec/http.md §6).
 
 import type { JobCodec, JobInfo, QueueHandle } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
 import { z } from "zod";
 import { CONTENT, contentOf, ENCODING, HEADERS, ONE_CONTENT, payloadOf } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
-import { json, JsonText, NO_CONTENT } from "../reply.ts";
+import { json, JsonText, NO_CONTENT, stringify } from "../reply.ts";
 import { type Call, FLAG, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
 
 const JOBS = "/v1/queues/{queue}/jobs";
 const MAX_JOBS = 1000;
+/** Limit on `skip`, because the jobs before a page are read too. */
+const MAX_SKIPPED = 100_000;
+const PAGE_BYTES = 1024 * 1024;
 const NAME = z.string().min(1).max(128);
-const TIME = z.iso.datetime().optional();
+
+/** Schema of an optional time. */
+export const TIME = z.iso.datetime({ offset: true }).optional();
 
 /** Schema of the `group` query parameter, which every queue route accepts. */
 export const GROUP = { group: z.string().min(1).default("workers") };
@@ -27,52 +32,73 @@ export function queueOf(
   return queue as ReturnType<typeof queueOf>;
 }
 
-const NEW_JOB = z.strictObject({
-  ...CONTENT,
-  id: NAME.optional().describe("While it is taken, adding it again adds nothing."),
+export const BACKOFF = z.strictObject({ baseMs: z.int().min(1), maxMs: z.int().min(1).optional() })
+  .meta({ title: "Backoff" });
+
+/** The options that a job has whether a producer or a schedule adds it. */
+export const JOB_FIELDS = {
   key: z.string().min(1).optional().describe("Chooses the shard, and groups jobs for limits."),
-  name: NAME.optional(),
-  delayMs: WHOLE.optional(),
-  at: z.iso.datetime({ offset: true }).optional().describe("Runs no earlier than this."),
+  name: NAME.optional().describe("The kind of job, for workers and the console."),
   priority: WHOLE.max(7).optional(),
   attempts: z.int().min(1).max(0xffff).optional(),
   attemptTimeoutMs: z.int().min(1).optional(),
-  backoff: z.strictObject({ baseMs: z.int().min(1), maxMs: z.int().min(1).optional() }).optional(),
+  backoff: BACKOFF.optional(),
+  headers: HEADERS.optional(),
+};
+
+const NEW_JOB = z.strictObject({
+  ...CONTENT,
+  id: NAME.optional().describe("While it is taken, adding it again adds nothing."),
+  ...JOB_FIELDS,
+  delayMs: WHOLE.optional(),
+  at: TIME.describe("Runs no earlier than this."),
   dedupeMs: WHOLE.optional().describe("How long the id stays taken; default five minutes."),
   replace: z.boolean().optional().describe("Replaces a delayed job that has this id."),
-  headers: HEADERS.optional(),
-}).meta(ONE_CONTENT);
+}).meta({ ...ONE_CONTENT, title: "NewJob" });
 
-const ADDED = z.object({ id: z.string(), duplicate: z.boolean() });
+export const ADDED = z.object({ id: z.string(), duplicate: z.boolean() })
+  .meta({ title: "AddedJob" });
+
+const STATE = z.enum([
+  "delayed",
+  "waiting",
+  "active",
+  "retrying",
+  "parked",
+  "completed",
+  "dead",
+  "cancelled",
+  "expired",
+]).meta({ title: "JobState" });
+
+const LOG_LINE = z.object({ at: z.iso.datetime(), attempt: z.int(), text: z.string() })
+  .meta({ title: "LogLine" });
+const FAILED = z.object({ attempt: z.int(), at: TIME, message: z.string(), stack: z.string() })
+  .meta({ title: "FailedAttempt" });
+const PARENT = z.object({
+  namespace: z.string(),
+  queue: z.string(),
+  group: z.string(),
+  id: z.string(),
+}).meta({ title: "ParentJob" });
 
 const JOB = z.object({
   id: z.string(),
-  state: z.enum(
-    [
-      "delayed",
-      "waiting",
-      "active",
-      "retrying",
-      "parked",
-      "completed",
-      "dead",
-      "cancelled",
-      "expired",
-    ],
-  ),
+  state: STATE,
   ...CONTENT,
   key: z.string().optional(),
   name: z.string().optional(),
+  parent: PARENT.optional(),
   priority: z.int(),
   attempts: z.int(),
   progress: z.unknown().optional(),
+  logs: z.array(LOG_LINE).optional().describe("The last 100 lines."),
   result: z.unknown().optional(),
   resultError: z.string().optional(),
   error: z.string().optional(),
-  errors: z.array(z.object({ attempt: z.int(), at: TIME, message: z.string(), stack: z.string() }))
-    .optional(),
+  errors: z.array(FAILED).optional(),
   ...{ addedAt: TIME, dueAt: TIME, startedAt: TIME, finishedAt: TIME },
-});
+}).meta({ title: "Job" });
 
 const add = route({
   id: "addJobs",
@@ -186,22 +212,60 @@ const cancel = route({
   },
 });
 
-const COUNTS = ["delayed", "waiting", "active", "retrying", "parked", "dead"];
-
-const counts = route({
-  id: "countJobs",
+const list = route({
+  id: "listJobs",
   method: "GET",
-  path: "/v1/queues/{queue}",
-  summary: "Count unfinished and dead jobs",
-  query: query(GROUP),
+  path: JOBS,
+  summary: "List the jobs in one state",
+  query: query({
+    ...GROUP,
+    state: STATE,
+    newestFirst: FLAG.describe("Otherwise shard by shard, oldest first."),
+    skip: integer(WHOLE.max(MAX_SKIPPED).default(0)).describe("`next` of the previous page."),
+    limit: integer(z.int().min(1).max(MAX_JOBS).default(100)),
+    encoding: ENCODING,
+  }),
   responses: {
-    200: ["Jobs by state", z.object(Object.fromEntries(COUNTS.map((state) => [state, z.int()])))],
+    200: [
+      "A page, without progress and logs; it ends once it has 1 MiB",
+      z.object({
+        jobs: z.array(JOB),
+        next: z.int().optional().describe("`skip` of the next page; absent on the last."),
+      }).meta({ title: "JobPage" }),
+    ],
   },
   async handle(call) {
-    const { parked = 0, ...others } = await queueOf(call).counts();
-    return json(200, { ...others, parked });
+    const { state, newestFirst, skip, limit, encoding } = call.query;
+    const signal = call.signal();
+    const jobs: JsonText[] = [];
+    let [seen, length] = [0, 0];
+    for await (const info of queueOf(call).jobs(state, newestFirst ? { newestFirst } : {})) {
+      if (jobs.length === limit || length >= PAGE_BYTES || signal.aborted) {
+        return json(200, { jobs, next: skip + jobs.length });
+      }
+      if (seen++ < skip) continue;
+      const text = stringify(jobOf(info, encoding));
+      jobs.push(new JsonText(text));
+      length += text.length;
+    }
+    return json(200, { jobs });
   },
 });
 
-/** The routes that producers use to add, inspect and cancel jobs. */
-export const JOB_ROUTES: readonly Route[] = [add, get, cancel, counts];
+const retry = route({
+  id: "retryJob",
+  method: "POST",
+  path: `${JOBS}/{id}/retry`,
+  summary: "Retry a dead job, with its attempts reset",
+  query: query(GROUP),
+  responses: { 204: ["It is waiting again", null] },
+  async handle(call) {
+    const job = queueOf(call).job(call.params["id"]!);
+    if (await job.retry()) return NO_CONTENT;
+    const { state } = await job.info() ?? unknownJob(job.id);
+    throw new Problem(409, "not_dead", `the job is ${state}, and only a dead job can be retried`);
+  },
+});
+
+/** The routes that add, inspect, cancel and retry jobs. */
+export const JOB_ROUTES: readonly Route[] = [add, list, get, cancel, retry];

@@ -30,15 +30,16 @@ export const RECORD = z.object({
   key: z.string().optional(),
   headers: HEADERS.optional(),
   ...CONTENT,
-});
+}).meta({ title: "StreamRecord" });
 
 const NEW_RECORD = z.strictObject({
   ...CONTENT,
   key: z.string().min(1).optional().describe("Chooses the shard, and is stored with the record."),
   headers: HEADERS.optional(),
-}).meta(ONE_CONTENT);
+}).meta({ ...ONE_CONTENT, title: "NewRecord" });
 
-const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() });
+const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() })
+  .meta({ title: "PublishedRecord" });
 
 export function recordOf(
   shard: number,
@@ -122,7 +123,8 @@ const read = route({
   responses: {
     200: [
       "A page of at most 1 MiB or one record; empty at the end",
-      z.object({ records: z.array(RECORD), next: z.int().describe("`from` of the next page.") }),
+      z.object({ records: z.array(RECORD), next: z.int().describe("`from` of the next page.") })
+        .meta({ title: "RecordPage" }),
     ],
   },
   async handle({ felix, params, query: { shard, from, limit, encoding } }) {

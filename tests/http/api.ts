@@ -23,11 +23,17 @@ export function startBroker(options: DevBrokerOptions = {}): Promise<DevBroker> 
 
 /** Returns a function that sends `"METHOD path"` with a token; non-string bodies go as JSON. */
 export function apiOf({ broker, token: own }: DevBroker, token = own) {
+  return callerOf(`http://${broker}`, `Bearer ${token}`);
+}
+
+/** Like `apiOf`, for any server and `Authorization`. */
+export function callerOf(url: string, authorization: string, init: object = {}) {
   return async (line: string, body?: unknown, headers: object = {}): Promise<Answer> => {
     const [method, path] = line.split(" ");
-    const response = await fetch(`http://${broker}/v1/${path}`, {
+    const response = await fetch(`${url}/v1/${path}`, {
+      ...init,
       method: method!,
-      headers: { authorization: `Bearer ${token}`, ...headers },
+      headers: { authorization, ...headers },
       body: body === undefined ? null : typeof body === "string" ? body : JSON.stringify(body),
     });
     const text = await response.text();

@@ -118,6 +118,13 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals(await parent.result({ timeoutMs: 10_000 }), [6]);
   });
 
+  await test.step("without a control plane, no queue or token can be created", async () => {
+    assertEquals(codeOf(await api("PUT queues/mail")), "200");
+    assertEquals(codeOf(await api("PUT queues/missing")), "501 unsupported");
+    const user = { subject: "ada", allow: ["stream.read:mail"] };
+    assertEquals(codeOf(await api("POST tokens", user)), "501 unsupported");
+  });
+
   await test.step("claim requests return jobs from every shard", async () => {
     const keys = Array.from({ length: 64 }, (_, at) => `key-${at}`).sort();
     await api("POST queues/wide/jobs", keys.map((key) => ({ key, data: key })));

@@ -7,7 +7,7 @@ import type { HttpConnection } from "@felix/transport";
 /** The part of the gateway's options that the process supplies. */
 export type HttpApiOptions = Pick<
   GatewayOptions,
-  "version" | "certificate" | "caCerts" | "controlPlane" | "counters"
+  "version" | "certificate" | "caCerts" | "controlPlane" | "adminApi" | "counters"
 >;
 
 export class HttpApi {

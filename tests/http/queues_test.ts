@@ -1,0 +1,144 @@
+// Managing queues over HTTP: creation, pauses, lists, retries, progress, schedules and tokens for
+// users (spec/http.md §2.1, §6).
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { poll } from "../support/poll.ts";
+import { apiOf, codeOf, startBroker } from "./api.ts";
+import { startServer } from "./server.ts";
+
+const idsOf = (jobs: { id: string }[]) => jobs.map(({ id }) => id);
+
+Deno.test("queues are managed over HTTP with the development token", async (test) => {
+  await using broker = await startBroker({ launcher: true });
+  const api = apiOf(broker);
+  const code = async (line: string, body?: unknown) => codeOf(await api(line, body));
+  const claim = async (queue: string, body = {}) =>
+    (await api(`POST queues/${queue}/claims`, body)).json;
+
+  await test.step("a queue is created once, and only the given settings change", async () => {
+    assertEquals(await code("POST queues/new/jobs", { data: 1 }), "404 not_found");
+    assertEquals(await code("PUT queues/new", { attempts: 2, concurrency: 3 }), "200");
+    assertEquals(await code("POST queues/new/jobs", { data: 1 }), "201");
+    const { attempts, concurrency } =
+      (await api("PUT queues/new", { reset: ["concurrency"] })).json;
+    assertEquals([attempts, concurrency, (await api("GET queues/new")).json.waiting], [
+      2,
+      undefined,
+      1,
+    ]);
+    assertEquals(await code("PUT queues/new?namespace=other"), "200");
+    assertEquals((await api("GET queues/new?namespace=other")).json.waiting, 0);
+    assertEquals(await code("PUT queues/no%20name"), "400 invalid_request");
+  });
+
+  await test.step("a paused queue delivers nothing until it is resumed", async () => {
+    assertEquals(await code("POST queues/new/pause"), "204");
+    assertEquals((await api("GET queues/new/settings")).json.paused, true);
+    assertEquals(await claim("new", { waitMs: 0 }), []);
+    assertEquals(await code("POST queues/new/resume"), "204");
+    assertEquals((await claim("new")).length, 1);
+  });
+
+  await test.step("dead jobs are listed in pages, and retried singly or all at once", async () => {
+    await api("POST queues/mail/jobs", ["a", "b", "c"].map((id) => ({ id, data: id })));
+    for (const { receipt } of await claim("mail", { max: 3 })) {
+      await api(`POST queues/mail/claims/${receipt}/fail`, { retry: false });
+    }
+    const page = async (query: string) => {
+      const { jobs, next } = (await api(`GET queues/mail/jobs?state=dead&${query}`)).json;
+      return [idsOf(jobs), next];
+    };
+    assertEquals(await page("limit=2"), [["a", "b"], 2]);
+    assertEquals(await page("limit=1&skip=2"), [["c"], undefined]);
+    assertEquals(await page("limit=1&newestFirst=true"), [["c"], 1]);
+    assertEquals(await code("GET queues/mail/jobs"), "400 invalid_request");
+    const retry = (id: string) => code(`POST queues/mail/jobs/${id}/retry`);
+    assertEquals(
+      [await retry("a"), await retry("a"), await retry("x")],
+      ["204", "409 not_dead", "404 job_unknown"],
+    );
+    assertEquals((await api("POST queues/mail/retry")).json, { count: 2 });
+    assertEquals(idsOf(await claim("mail", { max: 3 })).sort(), ["a", "b", "c"]);
+  });
+
+  await test.step("a page of large jobs ends early", async () => {
+    await api("POST queues/parts/jobs", Array(4).fill({ text: "x".repeat(600_000) }));
+    const { jobs, next } = (await api("GET queues/parts/jobs?state=waiting")).json;
+    assertEquals([jobs.length, jobs[0].text.length, next], [2, 600_000, 2]);
+  });
+
+  await test.step("progress is replaced, and log lines add up over attempts", async () => {
+    const report = ({ receipt }: { receipt: string }, body: object) =>
+      code(`POST queues/sms/claims/${receipt}/progress`, body);
+    await api("POST queues/sms/jobs", { id: "p", data: 1 });
+    const [first] = await claim("sms");
+    assertEquals(await report(first, { progress: { done: 1 }, logs: ["one"] }), "204");
+    assertEquals(await report(first, { progress: { done: 2 } }), "204");
+    await api(`POST queues/sms/claims/${first.receipt}/fail`, { delayMs: 0 });
+    const [second] = await claim("sms");
+    assertEquals(await report(first, { logs: ["late"] }), "409 stale_claim");
+    assertEquals(await report(second, { progress: "x".repeat(5000) }), "400 invalid_argument");
+    assertEquals(await report(second, { logs: Array(20).fill("x".repeat(2000)) }), "204");
+    assertEquals(await report(second, { logs: ["last"] }), "204");
+    await api(`POST queues/sms/claims/${second.receipt}/complete`);
+    assertEquals(await report(second, { logs: ["late"] }), "409 stale_claim");
+    const { progress, logs } = (await api("GET queues/sms/jobs/p")).json;
+    assertEquals([progress, logs.length, logs[1].text.length], [{ done: 2 }, 22, 1000]);
+    assertEquals([logs[0].attempt, logs[0].text, logs[21].attempt], [1, "one", 2]);
+  });
+
+  await test.step("a schedule is set, listed, run at once and deleted", async () => {
+    const path = "queues/sms/schedules";
+    const rule = '{"cron":"0 3 1 1 *","startAt":"2090-01-01T00:00:00+01:00","name":"report",' +
+      '"data":12345678901234567890}';
+    assertEquals(await code(`PUT ${path}/yearly`, rule), "204");
+    assertMatch((await api(`GET ${path}`)).text, /12345678901234567890,"nextAt":"2090-01-01T03:/);
+    const { id } = (await api(`POST ${path}/yearly/run`)).json;
+    const [job] = await claim("sms");
+    assertEquals([job.id, job.name], [id, "report"]);
+    assertEquals(await code(`DELETE ${path}/yearly`), "204");
+    assertEquals(await code(`POST ${path}/yearly/run`), "404 schedule_unknown");
+    for (const wrong of [{ data: 1 }, { cron: "never", data: 1 }, { everyMs: 100 }]) {
+      assertMatch(await code(`PUT ${path}/wrong`, wrong), /^400 /);
+    }
+    await api(`PUT ${path}/once`, { everyMs: 100, count: 1, text: "tick" });
+    assertEquals((await claim("sms"))[0].text, "tick");
+    const ended = { name: "once", everyMs: 100, count: 1, fired: 1, text: "tick" };
+    await poll(async () => assertEquals((await api(`GET ${path}`)).json, [ended]) ?? true);
+  });
+
+  await test.step("a user's token is for its namespace, and creates nothing", async () => {
+    const asked = { subject: "ada", allow: ["stream.read:new*"] };
+    const user = apiOf(broker, (await api("POST tokens?namespace=other", asked)).json.token);
+    assertEquals(codeOf(await user("GET streams/new/records?namespace=other")), "200");
+    assertMatch(codeOf(await user("GET streams/new/records")), /^40[34] /);
+    assertEquals(codeOf(await user("POST tokens?namespace=other", asked)), "403 forbidden");
+    assertEquals(codeOf(await user("PUT queues/newer?namespace=other")), "403 forbidden");
+  });
+});
+
+Deno.test("a cluster creates queues and tokens only as the caller's credential may", async () => {
+  await using server = await startServer();
+  const { api, machines } = server;
+  assertEquals(codeOf(await api("PUT queues/mail")), "200");
+  assertEquals(codeOf(await api("POST queues/mail/jobs", { data: 1 })), "201");
+
+  const reader = await server.asNew("reader", "--allow 'stream.subscribe:*'");
+  const tokenFor = (allow: string) => reader("POST tokens", { subject: "ada", allow: [allow] });
+  assertEquals(codeOf(await reader("PUT queues/other")), "403 forbidden");
+  assertEquals(codeOf(await reader("POST queues/mail/pause")), "403 forbidden");
+  assertEquals(codeOf(await tokenFor("stream.append:mail")), "403 forbidden");
+  assertEquals(codeOf(await tokenFor("stream.eat:mail")), "400 invalid_request");
+  const user = server.as(`Bearer ${(await tokenFor("stream.read:mail")).json.token}`);
+  assertEquals((await user("GET streams/mail/records")).json.records.length, 1);
+  const refusal = await user("POST tokens", { subject: "bob", allow: ["stream.read:mail"] });
+  assertMatch(`${codeOf(refusal)} ${refusal.json.detail}`, /^403 forbidden .*Basic/);
+
+  const manager = await server.asNew("manager", "--allow stream.manage:other");
+  assertEquals(codeOf(await manager("PUT queues/other")), "200");
+
+  await machines.felix("stream delete mail --yes");
+  await poll(async () => (await api("GET queues/mail")).status === 404);
+  assertEquals(codeOf(await api("PUT queues/mail")), "200", "a deleted queue is created again");
+  assert((await api("GET queues/mail")).json.waiting === 0);
+});
