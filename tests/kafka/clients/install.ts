@@ -2,7 +2,7 @@
 // registry by name and at a fixed version, and a client that cannot be installed fails its check.
 
 import { dirname } from "@std/path";
-import { REPOSITORY_ROOT } from "../../support/repository.ts";
+import { installedPeer, run } from "../../support/install.ts";
 
 const CONFLUENT_KAFKA = "2.16.2";
 const KAFKAJS = "2.2.4";
@@ -14,17 +14,9 @@ const CONNECT = "4.3.0";
 
 const FRANZ_GO_MODULE = "github.com/twmb/franz-go";
 const LOGGER = "org.slf4j:slf4j-simple:1.7.36";
-const CACHE = new URL(".peers/kafka-clients", REPOSITORY_ROOT).pathname;
-const INSTALL_TIMEOUT_MS = 900_000;
 
 /** The folder of the programs that drive the client libraries. */
 export const DRIVERS: string = new URL("drivers", import.meta.url).pathname;
-
-/** A client could not be installed; `message` has the tool's output. */
-export class InstallFailed extends Error {
-  override readonly name = "InstallFailed";
-  readonly code = "install_failed";
-}
 
 /** The command of the system's kcat. */
 export async function kcat(): Promise<string> {
@@ -121,29 +113,6 @@ function coordinates(group: string, id: string, version: string): string {
   return `<groupId>${group}</groupId><artifactId>${id}</artifactId><version>${version}</version>`;
 }
 
-/** Returns the cache folder `name`, running `script` in it first unless it is already installed. */
-async function installed(name: string, script: string): Promise<string> {
-  const folder = `${CACHE}/${name}`;
-  await Deno.mkdir(CACHE, { recursive: true });
-  using lock = await Deno.open(`${folder}.lock`, { create: true, write: true });
-  await lock.lock(true);
-  await run(
-    CACHE,
-    `if [ -e ${name}/.installed ]; then exit; fi
-     rm -rf ${name}; mkdir ${name}; cd ${name}
-     (${script})
-     touch .installed`,
-  );
-  return folder;
-}
-
-async function run(cwd: string, script: string): Promise<string> {
-  const { success, stdout, stderr } = await new Deno.Command("bash", {
-    args: ["-euo", "pipefail", "-c", script],
-    cwd,
-    signal: AbortSignal.timeout(INSTALL_TIMEOUT_MS),
-  }).output();
-  const decoder = new TextDecoder();
-  if (!success) throw new InstallFailed(script + decoder.decode(stdout) + decoder.decode(stderr));
-  return decoder.decode(stdout);
+function installed(name: string, script: string): Promise<string> {
+  return installedPeer(`kafka-clients/${name}`, script);
 }
