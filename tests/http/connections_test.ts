@@ -43,10 +43,10 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
       ["POST queues/mail/jobs", [{ data: 1 }, { data: 1, priority: 9 }], /^400 body\.1\.priority/],
       ["POST queues/mail/jobs", { to: "ada" }, /^400 .*goes in "data"/],
       ["GET streams/missing/records", undefined, /^404 .*felix stream create/],
-      ["POST queues/mail/jobs", "{", /^400 the body is not JSON/],
+      ["POST queues/mail/jobs", "{", /^400 the body is not valid JSON/],
       ["GET streams/events/records?form=1", undefined, /^400 query.*"form"/],
       ["GET streams/events/records?from=1&from=2", undefined, /^400 .*more than once/],
-      ["PUT queues/mail/jobs", undefined, /^405 use POST/],
+      ["PUT queues/mail/jobs", undefined, /^405 use GET, POST/],
       ["GET nothing", undefined, /^404 .*openapi/],
     ];
     for (const [line, body, expected] of mistakes) {
