@@ -98,7 +98,6 @@ export interface SessionMaker {
 
 export class ClientConnection {
   readonly preauth: PreauthGate;
-  readonly budget: ConnectionBudget;
   /** Bytes of pending responses on all streams of this connection. */
   readonly answers: AnswerBudget = new AnswerBudget();
   /** Event streams by subscription id. */
@@ -110,6 +109,8 @@ export class ClientConnection {
   readonly #sessions = new Set<StreamSession>();
   /** Subscription ids in use, with the quota that each counts towards. */
   readonly #reserved = new Map<bigint, ClientQuota | null>();
+  /** A publish budget for each principal, so that the users of a connection do not compete. */
+  readonly #budgets = new Map<string, ConnectionBudget>();
   #seats: ConnectionSeats | null = null;
   readonly #clients = new Map<string, ClientInfo>();
   /**
@@ -134,12 +135,11 @@ export class ClientConnection {
     readonly number: number,
     maker: SessionMaker,
   ) {
-    const { settings, pipeline } = context;
+    const { settings } = context;
     this.#maker = maker;
     this.#context = context;
     this.#connection = connection;
     this.preauth = new PreauthGate(settings.preauthMaxStreamsPerConn, this.#onExcess);
-    this.budget = pipeline.createBudget();
     this.activity = new ConnectionActivity(context.nowMs());
     this.closed = connection.closed;
     if (settings.authTimeoutMs > 0) {
@@ -161,7 +161,7 @@ export class ClientConnection {
     this.#isGone = true;
     this.#seats?.release();
     for (const session of this.#sessions) session.abandon();
-    this.#context.pipeline.closeBudget(this.budget);
+    for (const budget of this.#budgets.values()) this.#context.pipeline.closeBudget(budget);
     await Promise.all(accepting);
     this.#context.log.debug("connection closed", {
       remote_addr: this.remoteAddress,
@@ -225,13 +225,25 @@ export class ClientConnection {
     return quota && !this.#isGone ? (this.#seats ??= new ConnectionSeats()).take(quota) : null;
   }
 
-  /** Stops counting a shared connection for the principals that have no stream on it any more. */
-  releaseSeats(): void {
-    if (!this.#seats?.isShared) return;
-    const users = [...this.#sessions, ...this.subscriptions.values()];
-    this.#seats.keepOnly(
-      users.flatMap(({ client }) => (client && this.#context.quotas!.of(client.grants)) ?? []),
-    );
+  /** The budget for the bytes that a client's principal has in flight on this connection. */
+  budgetOf({ grants }: ClientInfo): ConnectionBudget {
+    const { pipeline } = this.#context;
+    const budget = this.#budgets.get(principalOf(grants)) ?? pipeline.createBudget();
+    this.#budgets.set(principalOf(grants), budget);
+    if (this.#isGone) pipeline.closeBudget(budget);
+    return budget;
+  }
+
+  /** Releases the budgets and quotas of principals that no longer use a shared connection. */
+  releaseUsers(): void {
+    if (this.#budgets.size <= 1 && !this.#seats?.isShared) return;
+    const users = [...this.#sessions, ...this.subscriptions.values()]
+      .flatMap(({ client }) => client?.grants ?? []);
+    this.#seats?.keepOnly(users.flatMap((grants) => this.#context.quotas!.of(grants) ?? []));
+    const principals = new Set(users.map(principalOf));
+    for (const [principal, { used, waiting }] of this.#budgets) {
+      if (used + waiting === 0 && !principals.has(principal)) this.#budgets.delete(principal);
+    }
   }
 
   /**
@@ -399,4 +411,8 @@ export class ClientConnection {
       this.#maker.publishOnly(this, stream).run();
     }
   }
+}
+
+function principalOf({ tenant, subject }: Grants): string {
+  return JSON.stringify([tenant, subject]);
 }

@@ -88,9 +88,10 @@ export class Requests {
       this.#caches ??= new CacheRequests(this.#context, client, this.#outbox, this.#ordered());
       return this.#caches.serve(request as CacheRequest, row);
     }
-    const { budget } = this.#connection;
-    const answers = this.#ordered();
-    this.#shards ??= new ShardRequests(this.#context, client, budget, this.#outbox, answers);
+    if (this.#shards === null) {
+      const [budget, answers] = [this.#connection.budgetOf(client), this.#ordered()];
+      this.#shards = new ShardRequests(this.#context, client, budget, this.#outbox, answers);
+    }
     return this.#shards.serve(request as ShardRequest, row);
   }
 

@@ -172,7 +172,7 @@ class BrokerServer implements RunningBroker {
       for (const client of this.#connections) {
         client.reportDrops();
         client.endExpired();
-        client.releaseSeats();
+        client.releaseUsers();
         client.probeIdleReaders();
       }
     }, SWEEP_MS);

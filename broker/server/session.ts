@@ -269,7 +269,7 @@ export class Session implements SessionControl {
 
   publisherOf(client: ClientInfo): Publisher {
     if (this.#publisher === null) {
-      const { budget } = this.#connection;
+      const budget = this.#connection.budgetOf(client);
       this.#publisher = new Publisher(this.context, client, budget, this.#outbox);
       this.#publisher.inTurn = true;
     }

@@ -240,7 +240,10 @@ export class GroupRequests {
       client: this.#client,
       shard,
       groups: await this.#context.catalog.groups!.of(shard),
-      source: { budget: this.#connection.budget, submit: (job) => submitWrite(this.#context, job) },
+      source: {
+        budget: this.#connection.budgetOf(this.#client),
+        submit: (job) => submitWrite(this.#context, job),
+      },
       connection: this.#connection.number,
       stopWaiting: this.#stopWaiting.signal,
       gone: this.#gone.signal,

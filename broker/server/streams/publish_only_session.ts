@@ -95,9 +95,8 @@ export class PublishOnlySession {
       this.#ended = true;
       return;
     }
-    const { budget, preauth } = this.#connection;
-    this.#publisher = new Publisher(this.#context, client, budget, null);
-    preauth.leave();
+    this.#publisher = new Publisher(this.#context, client, this.#connection.budgetOf(client), null);
+    this.#connection.preauth.leave();
     this.#reader.maxPayloadBytes = this.#context.settings.maxFrameBytes;
   }
 }
