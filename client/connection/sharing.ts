@@ -1,6 +1,6 @@
 // What the clients of a process with one client per user have in common: connections, the list of
-// brokers, searches for new leaders, a throttle for subscribing, and timers (spec/client.md §13.4). Rule: nothing here grants a
-// permission; every request goes on a stream with its own client's token.
+// brokers, searches for new leaders, turns to subscribe, and timers (spec/client.md §13.4). Rule:
+// nothing here grants a permission; every request goes on a stream with its own client's token.
 
 import type { Connection } from "@felix/transport";
 import { backgroundInterval, monotonicMs } from "../runtime/runtime.ts";
