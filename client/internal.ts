@@ -3,5 +3,8 @@
  * @module
  */
 
+export type { VersionedCache } from "./cache/cache_handle.ts";
+export type { EntryVersion } from "./cache/versioned.ts";
 export { connect } from "./client.ts";
 export { Sharing } from "./connection/sharing.ts";
+export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";

@@ -34,7 +34,7 @@ export type {
   CachePutOptions,
   CacheWriteOptions,
 } from "./cache/cache_handle.ts";
-export type { CacheEntry } from "./cache/versioned.ts";
+export type { CacheEntry, VersionOptions } from "./cache/versioned.ts";
 export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";
 export type { CacheChange } from "./cache/mirror_state.ts";

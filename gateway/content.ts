@@ -27,6 +27,18 @@ export const ENCODING = z.enum(["auto", "text", "base64"]).meta({ title: "Encodi
 /** The headers of a record or job. */
 export const HEADERS = z.record(z.string(), z.string());
 
+/** Headers with values in base64. */
+export const BINARY_HEADERS = z.record(z.string(), z.base64()).describe("Headers as bytes.");
+
+/** The JSON fields of a response that hold a key and headers. */
+export const FIELDS = {
+  key: z.string().optional().describe("The key, if it is UTF-8."),
+  keyBase64: z.base64().optional().describe("The key, if it is not, or with `encoding=base64`."),
+  headers: HEADERS.optional().describe("The headers that are UTF-8."),
+  headersBase64: BINARY_HEADERS.optional().describe("The others; all with `encoding=base64`."),
+};
+
+type Fields = z.infer<z.ZodObject<typeof FIELDS>>;
 type Content = { data?: unknown; text?: string | undefined; base64?: string | undefined };
 
 const COMMA = 0x2c;
@@ -34,7 +46,6 @@ const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 
 /** The members of a request that hold the caller's own JSON, which is stored unparsed. */
 const UNPARSED = new Set(["data", "result"]);
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-const lenientUtf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** The text of UTF-8 bytes; `null` if they are not valid. */
 export function textOf(bytes: Uint8Array): string | null {
@@ -122,15 +133,46 @@ function isJson(payload: Uint8Array): boolean {
   }
 }
 
+/** The key that a request gives as text or as bytes. @throws {Problem} */
+export function keyIn({ key, keyBase64 }: Fields): string | Uint8Array | undefined {
+  if (keyBase64 === undefined) return key;
+  if (key !== undefined) throw invalid('give "key" or "keyBase64", not both');
+  return Uint8Array.fromBase64(keyBase64);
+}
+
+/** The headers that a request gives as text and as bytes. @throws {Problem} */
+export function headersIn(
+  { headers, headersBase64 }: Fields,
+): Record<string, string | Uint8Array> | undefined {
+  if (headersBase64 === undefined) return headers;
+  const binary = Object.entries(headersBase64).map(([name, base64]) => {
+    if (Object.hasOwn(headers ?? {}, name)) throw invalid(`the header ${name} is given twice`);
+    return [name, Uint8Array.fromBase64(base64)];
+  });
+  return { ...headers, ...Object.fromEntries(binary) };
+}
+
 /**
- * A record's key and headers as text, for a response. For a repeated header the last value wins.
+ * A key and headers for a response: as text if they are UTF-8, and in base64 if they are not or if
+ * `encoding` asks for that. For a repeated header the last value wins.
  */
 export function fieldsOf(
   { recordKey, headers }: Pick<StoredRecord, "recordKey" | "headers">,
-): { key: string | undefined; headers: Record<string, string> | undefined } {
-  const pairs = headers.map(([name, value]) => [name, lenientUtf8.decode(value)]);
-  return {
-    key: recordKey && lenientUtf8.decode(recordKey),
-    headers: pairs.length === 0 ? undefined : Object.fromEntries(pairs),
-  };
+  encoding: z.infer<typeof ENCODING>,
+): Fields {
+  const fields: Fields = {};
+  if (recordKey !== undefined) {
+    const text = textOf(recordKey);
+    if (text !== null) fields.key = text;
+    if (text === null || encoding === "base64") fields.keyBase64 = recordKey.toBase64();
+  }
+  if (headers.length === 0) return fields;
+  for (const [name, value] of new Map(headers)) {
+    const text = textOf(value);
+    // Without a prototype, because a header may be named `__proto__`.
+    if (text !== null) (fields.headers ??= Object.create(null))[name] = text;
+    if (text !== null && encoding !== "base64") continue;
+    (fields.headersBase64 ??= Object.create(null))[name] = value.toBase64();
+  }
+  return fields;
 }

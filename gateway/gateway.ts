@@ -6,11 +6,12 @@ import type { HttpConnection } from "@felix/transport";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Caller, Callers } from "./callers.ts";
+import { refuseUnhonoured } from "./conditions.ts";
 import { type Budget, Exchange, overloaded } from "./exchange.ts";
 import { HttpServer, type Link } from "./http_server.ts";
 import { openApiDocument } from "./openapi.ts";
 import type { GatewayOptions } from "./options.ts";
-import { describe, invalid, Problem, problemReply } from "./problem.ts";
+import { challengeOf, describe, invalid, Problem, problemReply } from "./problem.ts";
 import { json, NO_CONTENT, type Reply } from "./reply.ts";
 import { bodyOf, queryOf, type Route } from "./route.ts";
 import { problemEvent } from "./routes/events.ts";
@@ -27,8 +28,8 @@ const MAX_HELD_BYTES = 256 * 1024 * 1024;
 const METHODS = ["GET", "POST", "PUT", "DELETE"];
 const PREFLIGHT = {
   "access-control-allow-methods": METHODS.join(", "),
-  "access-control-allow-headers":
-    "authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id",
+  // The wildcard covers what libraries and tracing add, but by the standard not `Authorization`.
+  "access-control-allow-headers": "authorization, *",
   "access-control-max-age": "7200",
 };
 
@@ -187,7 +188,7 @@ export class Gateway {
         throw new Problem(403, "forbidden", "the origin is not listed in FELIX_WEB_ORIGINS");
       }
       exchange.headers["access-control-allow-origin"] = origin;
-      exchange.headers["access-control-expose-headers"] = "etag, retry-after";
+      exchange.headers["access-control-expose-headers"] = "content-range, etag, retry-after";
       exchange.headers["vary"] = "origin";
       if (method === "OPTIONS") return { reply: () => ({ ...NO_CONTENT, headers: PREFLIGHT }) };
     }
@@ -242,13 +243,15 @@ export class Gateway {
     if (route.withoutKey !== undefined && exchange.header("idempotency-key") !== undefined) {
       throw invalid(`this request cannot honour an Idempotency-Key: ${route.withoutKey}`);
     }
+    refuseUnhonoured(route, exchange.header);
     const query = match.checked ??= queryOf(route, match.query!);
     const name = params["queue"] ?? params["stream"] ?? params["cache"] ?? "";
     const felix = this.#callers.viewOf(caller, name, query);
     const { header, signal } = exchange;
     const client = caller.connected!;
     const body = bodyOf(route, bytes);
-    return await route.handle({ client, felix, params, query, body, header, signal });
+    const namesLogs = this.#options.namesLogs?.() ?? true;
+    return await route.handle({ client, felix, params, query, body, namesLogs, header, signal });
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {
@@ -257,6 +260,7 @@ export class Gateway {
       this.#options.onFault(error);
       return problemReply(new Problem(500, "internal", "see the broker's log"))!;
     }
+    if (reply.status === 401) exchange.headers["www-authenticate"] = challengeOf(exchange.header);
     // `EventSource` stops reconnecting on any status but 200, so send a retryable error as an
     // event.
     const isEventSource = route?.isEventStream && exchange.header("accept") === "text/event-stream";

@@ -35,6 +35,8 @@ export interface GatewayOptions {
   readonly maxConnectionsPerIp: number;
   /** Maximum subscriptions that a broker allows on one connection; default: no limit. */
   readonly maxSubscriptions?: number;
+  /** Whether every broker accepts event ids and ETags that name their log; default true. */
+  namesLogs?(): boolean;
   readonly counters: GatewayCounters;
   /** Called with an error that is a bug of the gateway. */
   onFault(error: unknown): void;

@@ -1,7 +1,13 @@
 // Errors as `application/problem+json` (RFC 9457, spec/http.md §3). Rule: `outcome` is `refused`
 // only if the request has changed nothing.
 
-import { CursorError, FelixError, OffsetMismatchError } from "@felix/client/errors";
+import {
+  AuthError,
+  CursorError,
+  FelixError,
+  OffsetMismatchError,
+  SubscriptionLostError,
+} from "@felix/client/errors";
 import { STATUS_CODES } from "node:http";
 import { z } from "zod";
 import { json, type Reply } from "./reply.ts";
@@ -73,8 +79,14 @@ export function describe(error: unknown): z.infer<typeof PROBLEM> | null {
     return { title: STATUS_CODES[status]!, status, code, detail, outcome, retryable };
   }
   if (!(error instanceof FelixError)) return null;
+  if (error instanceof SubscriptionLostError && error.cause instanceof AuthError) {
+    return describe(error.cause);
+  }
   const status = statusOf(error);
   const reason = error.detail?.["reason"];
+  if (reason === "recreated") {
+    return { ...describe(new Problem(409, "stale_position", error.message))!, reason };
+  }
   return {
     title: STATUS_CODES[status]!,
     status,
@@ -109,9 +121,19 @@ export function problemReply(error: unknown, more: object = {}): Reply | null {
     type: "application/problem+json",
     headers: {
       ...problem.retryable && { "retry-after": `${Math.max(1, Math.ceil(retryAfterMs / 1000))}` },
-      // Not `Basic`, which would make a browser prompt for a password.
-      ...problem.status === 401 && { "www-authenticate": "Bearer" },
       ...error instanceof Problem && error.headers,
     },
   };
+}
+
+/**
+ * The `WWW-Authenticate` of a 401. Some libraries send a password only after a `Basic` challenge,
+ * but a browser would answer that with a login dialog.
+ */
+export function challengeOf(header: (name: string) => string | undefined): string {
+  // Over plain HTTP a browser may send neither of the first two. Programs that also call themselves
+  // Mozilla, such as PowerShell, send no language.
+  const isBrowser = (header("origin") ?? header("sec-fetch-site")) !== undefined ||
+    header("user-agent")?.startsWith("Mozilla/") && header("accept-language") !== undefined;
+  return isBrowser ? "Bearer" : 'Basic realm="felix", Bearer';
 }

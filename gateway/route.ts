@@ -19,6 +19,8 @@ export interface Call<Query = unknown, Body = unknown> {
   readonly params: Readonly<Record<string, string>>;
   readonly query: Query;
   readonly body: Body;
+  /** Whether event ids and ETags in the response may name their log (spec/http.md §5.2). */
+  readonly namesLogs: boolean;
   /** A header by its lower-case name. */
   header(name: string): string | undefined;
   /** Returns a signal that aborts when the caller disconnects or the broker shuts down. */

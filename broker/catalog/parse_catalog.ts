@@ -17,6 +17,7 @@ const Name = z.string("must be a name, in quotes if it looks like a number").min
 );
 const Shards = z.int(`must be a whole number from 1 to ${MAX_SHARDS}`).min(1).max(MAX_SHARDS);
 const Bound = z.int("must be a whole number, 1 or more").min(1).nullable().default(null);
+const Creation = z.int("must be a whole number, 1 or more").min(1).nullish();
 
 const Stream = mapOf({
   name: Name,
@@ -25,8 +26,9 @@ const Stream = mapOf({
   durable: z.boolean("must be true or false").nullish(),
   retention: mapOf({ max_size_bytes: Bound, max_age_seconds: Bound }).nullish(),
   cleanup_policy: z.enum(["compact"], "must be compact").nullish(),
+  creation: Creation,
 });
-const Cache = mapOf({ name: Name, shards: Shards.nullish() });
+const Cache = mapOf({ name: Name, shards: Shards.nullish(), creation: Creation });
 const Namespace = mapOf({
   name: Name.refine((name) => !isHiddenNamespace(name), "is reserved"),
   streams: listOf(Stream, "name"),
@@ -51,9 +53,8 @@ export function catalogOf(document: unknown): CatalogFile {
   for (const tenant of data.tenants) {
     for (const namespace of tenant.namespaces) {
       const scope = { tenant: tenant.id, namespace: namespace.name };
-      for (
-        const { name, shards, routing, durable, retention, cleanup_policy } of namespace.streams
-      ) {
+      for (const stream of namespace.streams) {
+        const { name, shards, routing, durable, retention, cleanup_policy, creation } = stream;
         streams.push({
           ...scope,
           stream: name,
@@ -62,10 +63,11 @@ export function catalogOf(document: unknown): CatalogFile {
           durable: durable ?? false,
           retention: retention ? retentionPolicy(retention) : {},
           ...cleanup_policy === "compact" && { isCompact: true },
+          ...creation && { creation },
         });
       }
-      for (const { name, shards } of namespace.caches) {
-        caches.push({ ...scope, cache: name, shards: shards ?? 1 });
+      for (const { name, shards, creation } of namespace.caches) {
+        caches.push({ ...scope, cache: name, shards: shards ?? 1, ...creation && { creation } });
       }
     }
   }

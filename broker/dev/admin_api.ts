@@ -224,7 +224,7 @@ class ResourceList {
     }
     const existing = this.entries.find((other) => other.name === name);
     if (existing === undefined) {
-      await this.#replace(name, entry);
+      await this.#replace(name, { ...entry, creation: Date.now() });
       return this.#respond(entry, 201);
     }
     if (JSON.stringify(this.#body(existing)) !== JSON.stringify(this.#body(entry))) {

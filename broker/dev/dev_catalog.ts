@@ -19,6 +19,8 @@ export interface Entry {
   readonly routing?: string | null;
   readonly retention?: Readonly<Record<string, number | null>> | null;
   readonly cleanup_policy?: "compact" | null;
+  /** Tells it from earlier ones of its name; absent if release 0.3.0 or earlier created it. */
+  creation?: number | undefined;
 }
 
 /** The two lists of a namespace. */
@@ -36,6 +38,8 @@ export interface Scope {
 }
 
 const CREATED_FILE = "created.json";
+/** Holds each entry's `creation`, because release 0.3.0 refuses that key in `CREATED_FILE`. */
+const CREATIONS_FILE = "creations.json";
 /** Folders of the data directory that hold the logs of each kind (spec/storage.md). */
 const LOG_FOLDERS = { streams: [".", "groups", "dead-letters"], caches: ["caches", "counters"] };
 
@@ -46,6 +50,19 @@ export function namespaceIn(
 ): NamespaceEntry | undefined {
   return tenants.find(({ id }) => id === tenant)?.namespaces
     ?.find(({ name }) => name === namespace);
+}
+
+/** Every stream and cache of a catalog, with a path that identifies it. */
+function entriesOf({ tenants }: CatalogDocument): (readonly [path: string, Entry])[] {
+  return tenants.flatMap(({ id, namespaces }) =>
+    (namespaces ?? []).flatMap((namespace) =>
+      (["streams", "caches"] as const).flatMap((kind) =>
+        (namespace[kind] ?? []).map((entry) =>
+          [`${id}/${namespace.name}/${kind}/${entry.name}`, entry] as const
+        )
+      )
+    )
+  );
 }
 
 export class DevCatalog {
@@ -65,12 +82,17 @@ export class DevCatalog {
     this.#directory = resolve(directory);
     this.#extra = extra;
     this.isInMemory = isInMemory;
-    const path = join(this.#directory, CREATED_FILE);
+    let path = join(this.#directory, CREATED_FILE);
     const text = isInMemory ? null : readFileOrNull(path);
     if (text === null) return;
     try {
       parseCatalog(text);
       this.created = { tenants: JSON.parse(text).tenants ?? [] };
+      path = join(this.#directory, CREATIONS_FILE);
+      const creations = JSON.parse(readFileOrNull(path) ?? "{}");
+      for (const [name, entry] of entriesOf(this.created)) {
+        if (name in creations) entry.creation = creations[name];
+      }
     } catch (cause) {
       throw new CatalogError(`${path} is damaged: repair or remove it`, { cause });
     }
@@ -108,8 +130,13 @@ export class DevCatalog {
     edit(namespaceIn(created, scope)!);
     await this.write(created);
     if (!this.isInMemory) {
-      const text = `${JSON.stringify(created, null, 2)}\n`;
-      await writeWhole(join(this.#directory, CREATED_FILE), text, 0o644);
+      const save = (file: string, text: string) =>
+        writeWhole(join(this.#directory, file), `${text}\n`, 0o644);
+      const creations = entriesOf(created).map(([name, { creation }]) => [name, creation]);
+      await save(CREATIONS_FILE, JSON.stringify(Object.fromEntries(creations), null, 2));
+      const withoutCreation = (key: string, value: unknown) =>
+        key === "creation" ? undefined : value;
+      await save(CREATED_FILE, JSON.stringify(created, withoutCreation, 2));
     }
     this.created = created;
     await this.reloadBroker();

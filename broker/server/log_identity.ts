@@ -3,7 +3,7 @@
 
 import type { Epoch } from "@felix/storage";
 import type { Message } from "@felix/wire";
-import type { StreamShard } from "../core/mod.ts";
+import type { CacheDefinition, StreamShard } from "../core/mod.ts";
 import { errorMessage } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -12,11 +12,15 @@ interface Generations {
   readonly latest: Epoch | undefined;
 }
 
+/** The fleet feature that lets the HTTP API put log ids into event ids and ETags. */
+export const HTTP_LOG_IDS = "deno_http_log_ids";
+
 const RECREATED: Refusal = {
   code: "not_found",
   retry: "fatal",
+  reason: "recreated",
   message: "the stream or cache was deleted and recreated, or restored from a backup: " +
-    "open a new reader without an old offset",
+    "read it again without an old offset or version",
 };
 
 /** The identity of a shard's log, as last sent to one client. */
@@ -25,14 +29,17 @@ export class LogIdentity {
   #generations: Generations | undefined;
   #sent: Epoch | undefined;
 
-  constructor(incarnation: number | undefined, generations: Generations | undefined) {
-    this.#incarnation = incarnation ?? 0;
+  constructor(
+    { incarnation, creation }: Pick<CacheDefinition, "incarnation" | "creation">,
+    generations?: Generations,
+  ) {
+    this.#incarnation = incarnation ?? creation ?? 0;
     this.#generations = generations;
     this.#sent = generations?.latest;
   }
 
   static of({ stream, log }: StreamShard): LogIdentity {
-    return new LogIdentity(stream.definition.incarnation, log?.generations);
+    return new LogIdentity(stream.definition, log?.generations);
   }
 
   /** What the client sends back as `log_id`. */

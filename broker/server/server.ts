@@ -34,6 +34,7 @@ import { subscriptionsOf } from "./streams/subscription_info.ts";
 import { Quotas } from "./quotas/quotas.ts";
 import { TurnQueue } from "./output/turn.ts";
 import { within } from "./within.ts";
+import { HTTP_LOG_IDS } from "./log_identity.ts";
 
 /** Options of `startBroker`. */
 export interface BrokerOptions extends ListenerOptions {
@@ -247,6 +248,7 @@ class BrokerServer implements RunningBroker {
         return client;
       },
       needsClientCertificate: clientCa !== null,
+      namesLogs: () => this.#context.cluster?.features?.has(HTTP_LOG_IDS) ?? true,
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
       maxSubscriptions: settings.maxSubscriptionsPerConn,

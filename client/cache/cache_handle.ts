@@ -21,7 +21,7 @@ import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
 import { deleteIf, getEntry, putIf } from "./versioned.ts";
-import type { CacheEntry } from "./versioned.ts";
+import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 import { resolveWatch } from "./watch_options.ts";
 import type { CacheWatch, FeedItem, WatchItem, WatchOptions } from "./watch_types.ts";
 import type { Watches } from "./watches.ts";
@@ -104,10 +104,10 @@ export interface CacheHandle {
     key: string,
     value: BytesLike,
     condition: bigint | "absent",
-    options?: CallOptions & { readonly ttlMs?: number },
+    options?: VersionOptions & { readonly ttlMs?: number },
   ): Promise<bigint | null>;
   /** Removes a key if it has this version; returns whether it did. @throws {UnsupportedError} */
-  deleteIf(key: string, version: bigint, options?: CallOptions): Promise<boolean>;
+  deleteIf(key: string, version: bigint, options?: VersionOptions): Promise<boolean>;
   /**
    * Gets a key's value, or loads and stores it. Of all callers in all processes, one runs `load`
    * and the others wait. If `load` throws, nothing is stored and the callers in this client get its
@@ -154,6 +154,12 @@ export interface CacheHandle {
   shards(options?: CallOptions): Promise<number>;
 }
 
+/** What the HTTP API uses of a cache handle, beyond its public methods. */
+export interface VersionedCache extends CacheHandle {
+  /** Like `putIf`, and also returns the `logId` of the new version. */
+  putVersioned(...args: Parameters<CacheHandle["putIf"]>): Promise<EntryVersion | null>;
+}
+
 export interface CacheParts {
   readonly core: ClientCore;
   readonly brokers: BrokerSet;
@@ -165,7 +171,7 @@ export interface CacheParts {
   readonly clock?: MirrorClock;
 }
 
-export class FelixCache implements CacheHandle {
+export class FelixCache implements VersionedCache {
   readonly namespace: string;
   readonly name: string;
   readonly #core: ClientCore;
@@ -238,8 +244,17 @@ export class FelixCache implements CacheHandle {
     key: string,
     value: BytesLike,
     condition: bigint | "absent",
-    options: CallOptions & { readonly ttlMs?: number } = {},
+    options: VersionOptions & { readonly ttlMs?: number } = {},
   ): Promise<bigint | null> {
+    return (await this.putVersioned(key, value, condition, options))?.version ?? null;
+  }
+
+  async putVersioned(
+    key: string,
+    value: BytesLike,
+    condition: bigint | "absent",
+    options: VersionOptions & { readonly ttlMs?: number } = {},
+  ): Promise<EntryVersion | null> {
     this.#core.hooks.optionNames.check("cache.putIf", options, known.PUT_IF);
     const operation = "cache.putIf";
     const bytes = toBytes(value, operation);
@@ -249,8 +264,8 @@ export class FelixCache implements CacheHandle {
     return await putIf(this.#context, this.#scope, write, when, options);
   }
 
-  async deleteIf(key: string, version: bigint, options: CallOptions = {}): Promise<boolean> {
-    this.#core.hooks.optionNames.check("cache.deleteIf", options, known.CALL);
+  async deleteIf(key: string, version: bigint, options: VersionOptions = {}): Promise<boolean> {
+    this.#core.hooks.optionNames.check("cache.deleteIf", options, known.DELETE_IF);
     this.#check("cache.deleteIf", key, null, options);
     return await deleteIf(this.#context, this.#scope, key, version, options);
   }

@@ -16,9 +16,23 @@ export interface CacheEntry {
   readonly value: Uint8Array;
   /** Changes on every write of the key. */
   readonly version: bigint;
+  /**
+   * Tells the cache from an earlier one of its name, which had the same versions; absent from
+   * brokers up to 0.3.0.
+   */
+  readonly logId?: string;
   /** The value as UTF-8 text. */
   text(): string;
 }
+
+/** Options of a write that depends on a version. */
+export interface VersionOptions extends CallOptions {
+  /** The `logId` of the entry that the version is from; the condition fails in another cache. */
+  readonly logId?: string | undefined;
+}
+
+/** A version, and the cache that it belongs to. */
+export type EntryVersion = Pick<CacheEntry, "version" | "logId">;
 
 interface CacheFields {
   readonly tenant_id: string;
@@ -26,6 +40,7 @@ interface CacheFields {
   readonly cache: string;
   readonly key: string;
   readonly request_id: bigint;
+  readonly log_id: string;
 }
 
 /** Sends a request to the leader of `key`'s shard. */
@@ -35,7 +50,7 @@ async function ask<T extends Message["type"]>(
   key: string,
   request: { readonly operation: string; readonly answer: T; readonly idempotent: boolean },
   message: (fields: CacheFields) => Message,
-  options: CallOptions,
+  options: VersionOptions,
 ): Promise<ShardAnswer<T>> {
   const { operation, idempotent } = request;
   const shard = route.shardOfText(key);
@@ -45,7 +60,8 @@ async function ask<T extends Message["type"]>(
     feature: "cacheConditional",
     offers: FEATURE_CACHE_CONDITIONAL,
     answers: [request.answer],
-    message: ({ stream: cache, shard: _, ...names }) => message({ ...names, cache, key }),
+    message: ({ stream: cache, shard: _, ...names }) =>
+      message({ ...names, cache, key, log_id: options.logId ?? "" }),
   }, options);
   return answer;
 }
@@ -59,8 +75,15 @@ export async function getEntry(
 ): Promise<CacheEntry | null> {
   const request = { operation: "cache.entry", answer: "cache_value", idempotent: true } as const;
   const message = (fields: CacheFields): Message => ({ type: "cache_get", ...fields });
-  const { value, version = 0n } = await ask(context, scope, key, request, message, options);
-  return value === null ? null : { value, version, text: () => fromUtf8(value) };
+  const answer = await ask(context, scope, key, request, message, options);
+  const { value } = answer;
+  return value === null ? null : { value, ...versionIn(answer), text: () => fromUtf8(value) };
+}
+
+function versionIn(
+  { version = 0n, log_id: logId }: { readonly version?: bigint; readonly log_id?: string },
+): EntryVersion {
+  return logId === undefined ? { version } : { version, logId };
 }
 
 /** Stores a value if `condition` holds; returns the new version, or `null` if it does not hold. */
@@ -69,22 +92,22 @@ export async function putIf(
   scope: CacheScope,
   write: { readonly key: string; readonly value: Uint8Array; readonly ttlMs: number | null },
   condition: CacheCondition,
-  options: CallOptions,
-): Promise<bigint | null> {
+  options: VersionOptions,
+): Promise<EntryVersion | null> {
   const { key, value, ttlMs } = write;
   const request = {
     operation: "cache.putIf",
     answer: "cache_condition_result",
     idempotent: false,
   } as const;
-  const { applied, version = 0n } = await ask(context, scope, key, request, (fields) => ({
+  const answer = await ask(context, scope, key, request, (fields) => ({
     type: "cache_put_if",
     ...fields,
     value,
     condition,
     ...(ttlMs === null ? {} : { ttl_ms: BigInt(ttlMs) }),
   }), options);
-  return applied ? version : null;
+  return answer.applied ? versionIn(answer) : null;
 }
 
 /** Removes a key if it has this version; returns whether it did. */
@@ -93,7 +116,7 @@ export async function deleteIf(
   scope: CacheScope,
   key: string,
   version: bigint,
-  options: CallOptions,
+  options: VersionOptions,
 ): Promise<boolean> {
   const request = {
     operation: "cache.deleteIf",

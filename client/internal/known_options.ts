@@ -18,12 +18,14 @@ export const PUBLISH = {
   spread: true,
   delayMs: true,
   expectedOffset: true,
+  logId: true,
 } as const;
-export const COMMIT = { ...STATE, changes: true, expectedOffset: true } as const;
-export const TRIM = { ...AT_SHARD, expectedOffset: true, headers: true } as const;
+export const COMMIT = { ...STATE, changes: true, expectedOffset: true, logId: true } as const;
+export const TRIM = { ...AT_SHARD, expectedOffset: true, logId: true, headers: true } as const;
 export const READ = {
   ...AT_SHARD,
   from: true,
+  logId: true,
   end: true,
   maxRecords: true,
   maxBytes: true,
@@ -60,7 +62,8 @@ export const SUBSCRIBE = { ...FOLLOW, shard: true, end: true } as const;
 export const SHARDED = { ...FOLLOW, shards: true, resume: true } as const;
 export const DELETE = { ...CALL, idempotentRetry: true } as const;
 export const PUT = { ...DELETE, ttlMs: true } as const;
-export const PUT_IF = { ...CALL, ttlMs: true } as const;
+export const DELETE_IF = { ...CALL, logId: true } as const;
+export const PUT_IF = { ...DELETE_IF, ttlMs: true } as const;
 export const COUNTER_ADD = { ...CALL, ttlMs: true } as const;
 export const GET_OR_SET = { ...CALL, ttlMs: true, lockMs: true } as const;
 export const MIRROR = { ...CALL, prefix: true } as const;

@@ -21,6 +21,7 @@ import { tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
 import { decodeProgress, encodeProgress, lineOf, progressOf } from "./step_format.ts";
 import { USUAL_BYTES } from "./step_store.ts";
+import { withStoredFields } from "./stored_fields.ts";
 
 const DEFAULT_VISIBILITY_MS = 30_000;
 const DEFAULT_WAIT_MS = 5000;
@@ -86,7 +87,7 @@ async function start<Data, Result>(
     await held.fail(content.error, { retry: !content.isPermanent });
     return null;
   }
-  return Object.assign(held, {
+  return Object.assign(withStoredFields(held, { recordKey, headers }), {
     id: claim.record.job_id ?? positionId(shard, offset),
     data: undefined as Data | undefined,
     ...content,

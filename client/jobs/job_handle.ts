@@ -18,6 +18,7 @@ import type { JobReference } from "./result_waits.ts";
 import { cancelChildrenIn } from "./child_requests.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from "./step_format.ts";
+import { withStoredFields } from "./stored_fields.ts";
 
 /** Pause before a failed request for a job's state is retried. */
 const RETRY_MS = 250;
@@ -59,7 +60,7 @@ export function infoOf<Data, Result>(
   const error = entry.reason ?? (state === "retrying" ? failures.at(-1)?.message : undefined);
   const time = (name: string, ms: bigint | undefined): object =>
     ms === undefined ? {} : { [name]: new Date(Number(ms)) };
-  return {
+  const info: JobInfo<Data, Result> = {
     id: id === undefined || superseded ? ref : id,
     ref,
     ...superseded && { formerId: id! },
@@ -88,6 +89,7 @@ export function infoOf<Data, Result>(
     ...error !== undefined && { error },
     ...failures.length > 0 && { errors: failures },
   };
+  return withStoredFields(info, { recordKey: key, headers: [] });
 }
 
 function metaOf({ block }: JobEntry): JobMeta {

@@ -3,6 +3,7 @@
 
 import { fromUtf8, requireText, routingKey, toBytes } from "../internal/bytes.ts";
 import type { FeatureName } from "../config/features.ts";
+import { logField } from "../groups/settle_request.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -24,6 +25,8 @@ export interface CommitOptions extends StateOptions {
     | ReadonlyMap<string, BytesLike | null>;
   /** Write only if the shard's next offset equals this. Every write to the shard advances it. */
   readonly expectedOffset?: Offset;
+  /** The `logId` of the page that `expectedOffset` is from; the write fails in another log. */
+  readonly logId?: string | undefined;
 }
 
 /** Where a commit was written. */
@@ -99,6 +102,7 @@ export async function commit(
       event,
       changes,
       ...condition,
+      ...logField(options.logId),
     }),
   }, options);
   if (answer.type === "commit_ok") return { offset: answer.offset, shard };

@@ -5,11 +5,12 @@
 import type { PublishRefusedMessage } from "@felix/wire";
 import type { FailureContext } from "../errors/broker_failure.ts";
 import { OffsetMismatchError, ProtocolError } from "../errors/classes.ts";
+import { logField } from "../groups/settle_request.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";
-import type { CallOptions, Offset } from "../types.ts";
-import type { PublishResult } from "./publish_options.ts";
+import type { Offset } from "../types.ts";
+import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import { blocksMember, type RecordBlocks } from "./record_blocks.ts";
 
 /** The records and expected offset of a conditional publish. */
@@ -27,7 +28,7 @@ export async function publishIf(
   context: LeaderContext,
   route: Route,
   { operation, payloads, blocks, shard, expectedOffset }: ConditionalPublish,
-  options: CallOptions,
+  options: PublishOptions,
 ): Promise<PublishResult> {
   const member = blocksMember(blocks);
   const { answer, broker, attempts } = await askShard(context, route, shard, {
@@ -42,6 +43,7 @@ export async function publishIf(
       payloads,
       ...member,
       expected_offset: expectedOffset,
+      ...logField(options.logId),
     }),
   }, options);
   if (answer.type === "publish_ok") {

@@ -8,7 +8,7 @@ import { hasFields, headerPairs } from "./record_blocks.ts";
 import type { KeyedRecord } from "./record_blocks.ts";
 
 /** Settings of `publishMany`. */
-export type PublishManyOptions = Omit<PublishOptions, "key" | "shard" | "expectedOffset">;
+export type PublishManyOptions = Omit<PublishOptions, "key" | "shard" | "expectedOffset" | "logId">;
 
 /** Sends all frames concurrently with `send`; returns one result per record, in order. */
 export async function publishMany(

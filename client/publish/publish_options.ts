@@ -28,6 +28,8 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
    * durable streams only. `delivery` and `retrySafe` are then ignored.
    */
   readonly expectedOffset?: Offset;
+  /** The `logId` of the page that `expectedOffset` is from; the write fails in another log. */
+  readonly logId?: string | undefined;
   /**
    * Stores the records now and appends them, once, after this many milliseconds; durable streams
    * only. The result has no offset, and a batch is not atomic.
@@ -61,7 +63,7 @@ export const ACK_BYTE = { none: 0, perMessage: 1, perBatch: 2 } as const satisfi
 
 /** Checks options. @throws {InvalidArgumentError} */
 export function checkPublishOptions(
-  options: Pick<PublishOptions, "ack" | "delivery" | "expectedOffset" | "timeoutMs">,
+  options: Pick<PublishOptions, "ack" | "delivery" | "expectedOffset" | "logId" | "timeoutMs">,
   ack: AckMode,
   operation: string,
 ): void {
@@ -83,6 +85,9 @@ export function checkPublishOptions(
       message: 'ack "none" has no response, so it cannot be used with expectedOffset',
       operation,
     });
+  }
+  if (options.logId !== undefined && options.expectedOffset === undefined) {
+    throw new InvalidArgumentError({ message: "logId needs expectedOffset", operation });
   }
   checkTimeout(options.timeoutMs, operation);
 }

@@ -2,6 +2,7 @@
 // never retried when its outcome is unknown.
 
 import { toBytes } from "../internal/bytes.ts";
+import { logField } from "../groups/settle_request.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";
@@ -15,6 +16,8 @@ export interface TrimOptions extends CallOptions {
   readonly shard?: number;
   /** The shard's next offset; if it differs, nothing is trimmed. */
   readonly expectedOffset: Offset;
+  /** The `logId` of the page that `expectedOffset` is from; the write fails in another log. */
+  readonly logId?: string | undefined;
   /** Sent to readers of a trimmed offset as `CursorError.trimHeaders`, e.g. a snapshot location. */
   readonly headers?: BytesLike;
 }
@@ -41,6 +44,7 @@ export async function trim(
   const members = {
     before: requireOffset(before, "before", operation),
     expected_offset,
+    ...logField(options.logId),
     ...(options.headers === undefined ? {} : { headers: toBytes(options.headers, operation) }),
   };
   const { answer, ...by } = await askShard(context, route, shard, {

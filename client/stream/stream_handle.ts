@@ -39,7 +39,7 @@ import type { ShardedSubscribeOptions, ShardedSubscription } from "../subscribe/
 import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";
 import type { MoveListener } from "../subscribe/event_feed.ts";
 import type { Subscriptions } from "../subscribe/subscriptions.ts";
-import type { EventSubscription, Subscription } from "../subscribe/subscription.ts";
+import type { Subscription } from "../subscribe/subscription.ts";
 import type {
   AckDurability,
   AckMode,
@@ -259,8 +259,8 @@ export class FelixStream implements StreamHandle {
     this.#parts.core.hooks.optionNames.check("subscribeSharded", options, known.SHARDED);
     const { core, subscriptions } = this.#parts;
     const { route } = this.#scope;
-    const open = (one: SubscribeOptions, onMoved: MoveListener): Promise<EventSubscription> =>
-      subscriptions.open(route, one, onMoved);
+    const open = (one: SubscribeOptions, onMoved: MoveListener, logId: string) =>
+      subscriptions.open(route, one, onMoved, logId);
     const routing = (): Promise<StreamRouting> => askRouting(this.#parts, route, options);
     return await openSharded({ core, stream: route.name, open, routing }, options);
   }

@@ -17,6 +17,11 @@ export interface ReadOptions extends CallOptions {
   readonly shard?: number;
   /** First offset to read; default: the oldest record. */
   readonly from?: Offset;
+  /**
+   * The `logId` of the page that `from` is from. The read then fails with `NotFoundError` if the
+   * stream was recreated, and with `CursorError` if a failover lost records before `from`.
+   */
+  readonly logId?: string | undefined;
   /** End offset, exclusive. */
   readonly end?: Offset;
   /** Maximum number of records; default: as many as the broker puts into a page. */
@@ -61,6 +66,8 @@ export interface StreamPage {
   readonly records: readonly StoredRecord[];
   /** Where the next page begins. */
   readonly next: Offset;
+  /** Names the log that the offsets belong to; absent from brokers up to 0.3.0. */
+  readonly logId?: string;
 }
 
 /**
@@ -107,9 +114,11 @@ async function readFrom(
       max_records: maxRecords,
       max_bytes: BigInt(maxBytes),
       with_blocks: true,
+      log_id: options.logId ?? "",
     }),
   }, options);
-  return { records: answer.records.map(recordOf), next: answer.next_offset };
+  const { records, next_offset: next, log_id: logId } = answer;
+  return { records: records.map(recordOf), next, ...logId !== undefined && { logId } };
 }
 
 function recordOf(

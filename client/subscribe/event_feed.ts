@@ -5,7 +5,7 @@
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError, CursorError, NotFoundError, TimeoutError } from "../errors/classes.ts";
+import { ClosedError, CursorError, TimeoutError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
@@ -16,7 +16,7 @@ import { EventQueue } from "./event_queue.ts";
 import { EventReader } from "./event_reader.ts";
 import type { EventSink, IncomingBatch } from "./event_reader.ts";
 import { GapDetector } from "./gap_detector.ts";
-import { laggedError, lostError } from "./feed_failures.ts";
+import { isOtherLog, laggedError, lostError } from "./feed_failures.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { OpenSubscription } from "./open_subscription.ts";
 import type { StreamEnd } from "./read_event_stream.ts";
@@ -348,8 +348,7 @@ export class EventFeed implements EventSink {
       return open;
     } catch (error) {
       if (this.#ended) return null;
-      const isRecreated = error instanceof NotFoundError && !error.retryable;
-      if (isRecreated || error instanceof CursorError) this.#end(error);
+      if (isOtherLog(error) || error instanceof CursorError) this.#end(error);
       else this.#lost(next, error instanceof TimeoutError ? cause ?? error : error);
       return null;
     } finally {

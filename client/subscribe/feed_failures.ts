@@ -1,8 +1,20 @@
 // The two errors that end a resumable subscription. Both carry the offset from which the
 // application can resubscribe without gaps or duplicates.
 
-import { AuthError, SubscriptionLaggedError, SubscriptionLostError } from "../errors/classes.ts";
+import {
+  AuthError,
+  CursorError,
+  NotFoundError,
+  SubscriptionLaggedError,
+  SubscriptionLostError,
+} from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
+
+/** Whether a position was refused because its log was replaced, so that no retry can succeed. */
+export function isOtherLog(error: unknown): error is NotFoundError | CursorError {
+  if (error instanceof CursorError) return error.detail?.["reason"] === "diverged";
+  return error instanceof NotFoundError && !error.retryable;
+}
 
 /** Records are missing and `onGap` is `throw`; `next` is the first offset not received. */
 export function laggedError(

@@ -121,3 +121,22 @@ Deno.test("a sharded subscription yields shard moves and ends until all shards e
   const ended = items.filter(({ type }) => type === "shardEnded").map(({ shard }) => shard);
   assertEquals(ended.toSorted(), [0, 1]);
 });
+
+Deno.test("a lost shard recovers only in the log that it was reading", async () => {
+  const logIds: (string | undefined)[] = [];
+  await using broker = await ScriptedBroker.start({
+    message(stream, message) {
+      if (message.type !== "subscribe" || logIds.push(message.log_id) === 1) return false;
+      stream.refuse(logIds.length === 2 ? "forbidden" : "not_found", "fatal");
+      stream.finish();
+      return true;
+    },
+  }, { memory: wide(1, 1) });
+  await using client = await connectTo(broker);
+  const resume = { v: 1, stream: "wide", next: { 0: "0" }, logIds: { 0: "7" } } as const;
+  await using all = await client.stream("wide").subscribeSharded({ resume });
+  await take(all, 1);
+  broker.drop();
+  const codes = (await take(all, 3)).map((item) => "error" in item && item.error.code);
+  assertEquals([codes, logIds[0], logIds.length], [["subscription_lost", "not_found"], "7", 3]);
+});

@@ -10,6 +10,7 @@ import { backoffDelayMs } from "../call/retry_policy.ts";
 import type { CallOptions, Offset, StartPosition, StreamRouting } from "../types.ts";
 import type { FelixEvent } from "./event.ts";
 import type { MoveListener } from "./event_feed.ts";
+import { isOtherLog } from "./feed_failures.ts";
 import type {
   ShardedSubscribeOptions,
   ShardedSubscription,
@@ -23,7 +24,7 @@ import type { EventSubscription } from "./subscription.ts";
 export interface ShardedContext {
   readonly core: ClientCore;
   readonly stream: string;
-  open(options: SubscribeOptions, onMoved: MoveListener): Promise<EventSubscription>;
+  open(options: SubscribeOptions, onMoved: MoveListener, logId: string): Promise<EventSubscription>;
   routing(): Promise<StreamRouting>;
 }
 
@@ -37,6 +38,8 @@ interface Shard {
   ended: boolean;
   /** Resume offset; `null` on a stream without a log. */
   next: bigint | null;
+  /** The log that `next` belongs to, while the shard has no subscription; empty if unknown. */
+  logId: string;
   /** Last offset delivered. */
   position: bigint | null;
 }
@@ -103,11 +106,14 @@ class MergedSubscription implements ShardedSubscription {
     this.#context = context;
     this.#options = options;
     this.shards = shards.length;
+    const { resume } = options;
+    const logIds = resume !== undefined && isCheckpoint(resume) ? resume.logIds : undefined;
     this.#shards = shards.map((number) => ({
       number,
       subscription: null,
       ended: false,
       next: null,
+      logId: logIds?.[number] ?? "",
       position: null,
     }));
   }
@@ -159,10 +165,14 @@ class MergedSubscription implements ShardedSubscription {
 
   checkpoint(): StreamCheckpoint {
     const next: Record<string, string> = {};
+    let logIds: Record<string, string> | undefined;
     for (const shard of this.#shards) {
-      if (shard.next !== null) next[String(shard.number)] = String(shard.next);
+      if (shard.next === null) continue;
+      next[shard.number] = String(shard.next);
+      const { logId } = shard.subscription ?? shard;
+      if (logId !== "") (logIds ??= {})[shard.number] = logId;
     }
-    return { v: 1, stream: this.#context.stream, next };
+    return { v: 1, stream: this.#context.stream, next, ...logIds && { logIds } };
   }
 
   async close(): Promise<void> {
@@ -195,11 +205,15 @@ class MergedSubscription implements ShardedSubscription {
       this.#news.push({ type: "shardMoved", shard: shard.number, ...move });
       this.#wakeUp();
     };
-    const subscription = await this.#context.open({
-      ...shared,
-      shard: shard.number,
-      ...(start === undefined ? {} : { start }),
-    }, onMoved);
+    const subscription = await this.#context.open(
+      {
+        ...shared,
+        shard: shard.number,
+        ...(start === undefined ? {} : { start }),
+      },
+      onMoved,
+      shard.logId,
+    );
     if (this.#closed) return await subscription.close();
     shard.subscription = subscription;
     shard.next ??= subscription.startOffset ?? (typeof start === "bigint" ? start : null);
@@ -236,11 +250,14 @@ class MergedSubscription implements ShardedSubscription {
     const outcome = subscription.outcome();
     if (outcome === null) return undefined;
     shard.subscription = null;
+    // Without offsets there is no position that another log could invalidate.
+    if (shard.next !== null) shard.logId = subscription.logId;
     if (outcome.failure === null) {
       shard.ended = true;
       return { type: "shardEnded", shard: shard.number };
     }
-    this.#recover(shard, 0);
+    if (isOtherLog(outcome.failure) && shard.next !== null) shard.ended = true;
+    else this.#recover(shard, 0);
     const error = asFelixError(outcome.failure, "subscribe");
     return { type: "shardLost", shard: shard.number, error };
   }
@@ -255,8 +272,12 @@ class MergedSubscription implements ShardedSubscription {
         if (this.#closed) return;
         this.#news.push({ type: "shardRecovered", shard: shard.number });
         this.#wakeUp();
-      } catch {
-        if (!this.#closed && !core.closed) this.#recover(shard, attempt + 1);
+      } catch (error) {
+        if (this.#closed || core.closed) return;
+        if (!isOtherLog(error)) return this.#recover(shard, attempt + 1);
+        shard.ended = true;
+        this.#news.push({ type: "shardLost", shard: shard.number, error });
+        this.#wakeUp();
       }
     }, backoffDelayMs(policy, attempt, core.random()));
     this.#timers.add(timer);

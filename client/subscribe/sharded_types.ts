@@ -17,6 +17,11 @@ export interface StreamCheckpoint {
   readonly stream: string;
   /** The next offset to read by shard number, as decimal text. */
   readonly next: Readonly<Record<string, string>>;
+  /**
+   * The log that each offset belongs to, by shard number. Resuming fails with `NotFoundError` if
+   * the stream was recreated, and with `CursorError` if a failover lost records that were read.
+   */
+  readonly logIds?: Readonly<Record<string, string>>;
 }
 
 /** Settings of `StreamHandle.subscribeSharded`. */

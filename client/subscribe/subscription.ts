@@ -120,6 +120,11 @@ export class EventSubscription implements Subscription {
     return this.#source.only === null ? null : this.#last?.offset ?? null;
   }
 
+  /** The log that the offsets of its only shard belong to; empty if unknown. */
+  get logId(): string {
+    return this.#source.only?.logId ?? "";
+  }
+
   get closed(): boolean {
     return this.#source.ended;
   }

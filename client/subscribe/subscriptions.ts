@@ -30,11 +30,15 @@ export class Subscriptions {
     return events;
   }
 
-  /** Opens a subscription. @throws {FelixError} one of its shards could not be opened */
+  /**
+   * Opens a subscription; `logId` names the log that its start offset belongs to.
+   * @throws {FelixError} one of its shards could not be opened
+   */
   async open(
     route: Route,
     options: SubscribeOptions,
     onMoved?: MoveListener,
+    logId = "",
   ): Promise<EventSubscription> {
     const { core } = this.#context;
     if (core.closed) throw this.#closed();
@@ -48,6 +52,7 @@ export class Subscriptions {
           this.#feeds.delete(ended);
         });
         if (onMoved !== undefined) feed.onMoved = onMoved;
+        feed.logId = logId;
         return feed;
       });
       await this.#start(feeds, guard);

@@ -45,6 +45,7 @@ const FROM_THE_START = [
   "deno_jobs",
   "deno_job_records",
   "deno_counter_expiry",
+  "deno_http_log_ids",
   KAFKA_FEATURE,
 ];
 /** Maximum assignments per command. */

@@ -1,33 +1,55 @@
 // Cache entries (spec/http.md §7). A value is the raw body, and its version is the `ETag`.
 
-import type { CacheHandle } from "@felix/client";
+import type { EntryVersion, VersionedCache } from "@felix/client/internal";
 import { z } from "zod";
-import { invalid, Problem } from "../problem.ts";
-import { NO_CONTENT } from "../reply.ts";
+import {
+  type Conditions,
+  conditionsOf,
+  etagOf,
+  failedCondition,
+  onlyVersion,
+  rangeOf,
+} from "../conditions.ts";
+import { Problem } from "../problem.ts";
+import { NO_CONTENT, type Reply } from "../reply.ts";
 import { BYTES, type Call, integer, query, type Route, route } from "../route.ts";
 
 const PATH = "/v1/caches/{cache}/entries/{key}";
-const IF_MATCH = { "If-Match": "Only if the entry has this `ETag`, or with `*` any." };
+const CONDITIONS = {
+  "If-Match": "Only if the entry has one of these `ETag`s, or with `*` any.",
+  "If-None-Match": "Only if the entry has none of these `ETag`s; with `*`, only if it is absent.",
+};
+/** How often a write reads the entry again, because another write has come between. */
+const MAX_ROUNDS = 64;
 
-function entryOf({ felix, params }: Call): [cache: CacheHandle, key: string] {
-  return [felix.cache(params["cache"]!), params["key"]!];
+function entryOf({ felix, params }: Call): [cache: VersionedCache, key: string] {
+  return [felix.cache(params["cache"]!) as VersionedCache, params["key"]!];
 }
 
-function changed(): Problem {
-  return new Problem(412, "precondition_failed", "the entry is not as the condition requires");
+function changed(): never {
+  throw new Problem(412, "precondition_failed", "the entry is not as the condition requires");
 }
 
-/** The version that `If-Match` requires; `undefined` without one. @throws {Problem} */
-async function requiredVersion(call: Call): Promise<bigint | undefined> {
-  const condition = call.header("if-match");
-  if (condition === undefined) return undefined;
-  const digits = /^"(\d{1,16})"$/.exec(condition)?.[1];
-  if (digits !== undefined) return BigInt(digits);
-  if (condition !== "*") throw invalid("If-Match must be one ETag, with its quotes, or *");
+/**
+ * Makes a write under the request's conditions. `write` gets the entry that it must find, and
+ * returns `null` if it has found another. @throws {Problem}
+ */
+async function writeIf(
+  call: Call,
+  conditions: Conditions,
+  write: (expected: EntryVersion | null) => Promise<Reply | null>,
+): Promise<Reply> {
+  const only = onlyVersion(conditions);
+  if (only !== null) return await write(only) ?? changed();
   const [cache, key] = entryOf(call);
-  const entry = await cache.entry(key);
-  if (entry === null) throw changed();
-  return entry.version;
+  // Conditions such as `If-Match: *` may still hold after another write has come between.
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    const entry = await cache.entry(key);
+    if (failedCondition(conditions, entry) !== null) changed();
+    const reply = await write(entry);
+    if (reply !== null) return reply;
+  }
+  throw new Problem(429, "overloaded", "the entry changes too often to check the condition");
 }
 
 const get = route({
@@ -36,16 +58,28 @@ const get = route({
   path: PATH,
   summary: "Get a value and its ETag",
   query: query({}),
-  headers: { "If-None-Match": "Responds with 304 if the entry has one of these `ETag`s." },
-  responses: { 200: ["The value", "application/octet-stream"], 304: ["Unchanged", null] },
+  headers: {
+    ...CONDITIONS,
+    "Range": "One range of bytes.",
+    "If-Range": "Sends the whole value unless the entry has this `ETag`.",
+  },
+  responses: {
+    200: ["The value", "application/octet-stream"],
+    206: ["The range of the value", "application/octet-stream"],
+    304: ["Unchanged", null],
+  },
   async handle(call) {
     const [cache, key] = entryOf(call);
     const entry = await cache.entry(key);
     if (entry === null) throw new Problem(404, "key_not_found", "the key has no value");
-    const headers = { etag: `"${entry.version}"` };
-    const known = call.header("if-none-match");
-    if (known === "*" || known?.includes(headers.etag)) return { status: 304, headers };
-    return { status: 200, headers, type: "application/octet-stream", body: entry.value };
+    const headers = { etag: etagOf(entry, call.namesLogs) };
+    const failed = failedCondition(conditionsOf(call), entry);
+    if (failed !== null) return failed === "match" ? changed() : { status: 304, headers };
+    const [type, { value }] = ["application/octet-stream", entry];
+    const range = rangeOf(call, entry, value.length);
+    if (range === null) return { status: 200, headers, type, body: value };
+    const part = { "content-range": `bytes ${range[0]}-${range[1] - 1}/${value.length}` };
+    return { status: 206, headers: { ...headers, ...part }, type, body: value.subarray(...range) };
   },
 });
 
@@ -56,21 +90,24 @@ const put = route({
   summary: "Store a value",
   query: query({ ttlMs: integer(z.int().min(1).optional()).describe("Default: no expiry.") }),
   body: BYTES,
-  headers: { ...IF_MATCH, "If-None-Match": "With `*`: only if the key has no value." },
+  headers: CONDITIONS,
   responses: { 204: ["Stored; with a condition, the response has the new `ETag`", null] },
   async handle(call) {
     const [cache, key] = entryOf(call);
     const { body, query: { ttlMs } } = call;
     const options = ttlMs === undefined ? {} : { ttlMs };
-    const absent = call.header("if-none-match");
-    if (absent !== undefined && (absent !== "*" || call.header("if-match") !== undefined)) {
-      throw invalid("If-None-Match of a write must be *, without If-Match");
+    const conditions = conditionsOf(call);
+    const { match, noneMatch } = conditions;
+    if ((match ?? noneMatch) === undefined) {
+      return cache.put(key, body, options).then(() => NO_CONTENT);
     }
-    const condition = absent === undefined ? await requiredVersion(call) : "absent";
-    if (condition === undefined) return cache.put(key, body, options).then(() => NO_CONTENT);
-    const version = await cache.putIf(key, body, condition, options);
-    if (version === null) throw changed();
-    return { status: 204, headers: { etag: `"${version}"` } };
+    const write = async (expected: EntryVersion | null) => {
+      const when = { ...options, logId: expected?.logId };
+      const stored = await cache.putVersioned(key, body, expected?.version ?? "absent", when);
+      return stored && { status: 204, headers: { etag: etagOf(stored, call.namesLogs) } };
+    };
+    if (match === undefined && noneMatch === "*") return await write(null) ?? changed();
+    return await writeIf(call, conditions, write);
   },
 });
 
@@ -80,14 +117,19 @@ const remove = route({
   path: PATH,
   summary: "Delete a value",
   query: query({}),
-  headers: IF_MATCH,
+  headers: CONDITIONS,
   responses: { 204: ["The key has no value any more", null] },
   async handle(call) {
     const [cache, key] = entryOf(call);
-    const version = await requiredVersion(call);
-    if (version === undefined) await cache.delete(key);
-    else if (!await cache.deleteIf(key, version)) throw changed();
-    return NO_CONTENT;
+    const conditions = conditionsOf(call);
+    if ((conditions.match ?? conditions.noneMatch) === undefined) {
+      return cache.delete(key).then(() => NO_CONTENT);
+    }
+    return await writeIf(call, conditions, async (expected) => {
+      if (expected === null) return NO_CONTENT;
+      const { version, logId } = expected;
+      return await cache.deleteIf(key, version, { logId }) ? NO_CONTENT : null;
+    });
   },
 });
 

@@ -1,8 +1,9 @@
 // Routes with which workers claim jobs and report their outcome (spec/http.md §6.1). The gateway
 // stores no claims: the receipt that a worker gets with a job identifies its claim at any broker.
 
+import { storedFieldsOf } from "@felix/client/internal";
 import { z } from "zod";
-import { CONTENT, contentOf, ENCODING, HEADERS } from "../content.ts";
+import { CONTENT, contentOf, ENCODING, FIELDS, fieldsOf, HEADERS } from "../content.ts";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
 import { GROUP, queueOf } from "./jobs.ts";
@@ -15,7 +16,7 @@ const CLAIMED = z.object({
   receipt: z.string().describe("Names this claim in later requests."),
   id: z.string(),
   ...CONTENT,
-  key: z.string().optional(),
+  ...FIELDS,
   name: z.string().optional(),
   attempts: z.int().describe("This one included."),
   headers: HEADERS,
@@ -42,9 +43,11 @@ const claim = route({
     });
     return json(
       200,
-      jobs.map(({ receipt, id, data, key, name, attempts, headers, visibilityMs }) => {
+      jobs.map((job) => {
+        const { receipt, id, data, name, attempts, visibilityMs } = job;
+        const fields = { headers: {}, ...fieldsOf(storedFieldsOf(job), call.query.encoding) };
         const content = data === undefined ? { data: null } : contentOf(data, call.query.encoding);
-        return { receipt, id, ...content, key, name, attempts, headers, visibilityMs };
+        return { receipt, id, ...content, ...fields, name, attempts, visibilityMs };
       }),
     );
   },

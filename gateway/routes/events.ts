@@ -4,12 +4,13 @@
 import type { ShardedSubscription, StreamHandle } from "@felix/client";
 import { z } from "zod";
 import { ENCODING } from "../content.ts";
-import { describe, invalid, Problem } from "../problem.ts";
+import { checkpointOf, EVENT_ID, eventIdOf } from "../event_id.ts";
+import { describe, invalid } from "../problem.ts";
 import { stringify } from "../reply.ts";
-import { integer, query, type Route, route } from "../route.ts";
+import { FLAG, integer, query, type Route, route } from "../route.ts";
 import { recordOf, SHARD } from "./streams.ts";
 
-const POSITION = /^(?:earliest|latest|\d{1,15}(?:\.\d{1,15})*)$/;
+const POSITION = new RegExp(`^(?:earliest|latest|${EVENT_ID.source})$`);
 /** Limit on events buffered for a slow reader; the rest stay in the log. */
 const BUFFER = { maxBytes: 256 * 1024 };
 
@@ -24,18 +25,20 @@ export const EVENTS_ROUTE: Route = route({
       .describe("`earliest`, `latest`, or the id of the last event that was handled."),
     shard: integer(SHARD.optional()).describe("Default: all shards."),
     encoding: ENCODING,
+    position: FLAG.describe("Begins with an event `position`, whose id a script can see."),
+    lastEventId: z.string().optional().describe("Replaces `from`; polyfills send it."),
     access_token: z.string().optional().describe("The bearer token, for `EventSource`."),
   }),
-  headers: { "Last-Event-ID": "Replaces `from`." },
+  headers: { "Last-Event-ID": "Replaces `from` and `lastEventId`." },
   responses: { 200: ["One event for each record, as in a page", "text/event-stream"] },
-  async handle({ felix, params, query: { from, shard, encoding }, header, signal }) {
-    const position = header("last-event-id") || from;
-    if (!POSITION.test(position)) throw invalid("Last-Event-ID is not the id of an event");
-    const subscription = await subscribe(felix.stream(params["stream"]!), shard, position);
+  async handle({ felix, params, query, namesLogs, header, signal }) {
+    const from = header("last-event-id") || query.lastEventId || query.from;
+    if (!POSITION.test(from)) throw invalid("the last event id is not the id of an event");
+    const subscription = await subscribe(felix.stream(params["stream"]!), query.shard, from);
     return {
       status: 200,
       type: "text/event-stream",
-      body: eventsOf(subscription, encoding, signal()),
+      body: eventsOf(subscription, query, namesLogs, signal()),
     };
   },
 });
@@ -49,33 +52,30 @@ async function subscribe(
   if (position === "earliest" || position === "latest") {
     return await stream.subscribeSharded({ ...options, start: position });
   }
-  const offsets = position.split(".");
-  const count = shard === undefined ? (await stream.routing()).shards : 1;
-  if (offsets.length !== count) {
-    const message = `the position is for ${offsets.length} shards, and the request for ${count}`;
-    throw new Problem(409, "stale_position", message);
-  }
-  const next = Object.fromEntries(offsets.map((offset, at) => [shard ?? at, offset]));
-  return await stream.subscribeSharded({ ...options, resume: { v: 1, stream: stream.name, next } });
+  const shards = shard === undefined ? [...Array((await stream.routing()).shards).keys()] : [shard];
+  const resume = checkpointOf(position, stream.name, shards);
+  return await stream.subscribeSharded({ ...options, resume });
 }
 
 async function* eventsOf(
   subscription: ShardedSubscription,
-  encoding: z.infer<typeof ENCODING>,
+  { encoding, position }: { encoding: z.infer<typeof ENCODING>; position: boolean },
+  namesLogs: boolean,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
   const close = () => void subscription.close();
   const idLine = (): string => {
-    const offsets = Object.values(subscription.checkpoint().next);
-    return offsets.length === subscription.shards ? `id: ${offsets.join(".")}\n` : "";
+    const id = eventIdOf(subscription.checkpoint(), subscription.shards, namesLogs);
+    return id === null ? "" : `id: ${id}\n`;
   };
   signal.addEventListener("abort", close);
   try {
     if (signal.aborted) return;
-    // Send the position first, so that the reader can resume even if it gets no record.
-    yield `retry: 1000\n${idLine()}\n`;
+    // Send the position first, so that the reader can resume even if it gets no record. A
+    // browser shows a script only events with data, but other readers take any data for a record.
+    yield `retry: 1000\n${idLine()}${position ? "event: position\ndata: {}\n" : ""}\n`;
     for await (const item of subscription) {
-      if (item.type === "shardLost") return yield problemEvent(item.error);
+      if (item.type === "shardLost") return yield idLine() + problemEvent(item.error);
       if (item.type !== "event") continue;
       yield `${idLine()}data: ${stringify(recordOf(item.shard, item.event, encoding))}\n\n`;
     }

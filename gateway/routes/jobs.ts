@@ -2,8 +2,20 @@
 
 import type { JobCodec, JobInfo, QueueHandle } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
+import { storedFieldsOf } from "@felix/client/internal";
 import { z } from "zod";
-import { CONTENT, contentOf, ENCODING, HEADERS, ONE_CONTENT, payloadOf } from "../content.ts";
+import {
+  BINARY_HEADERS,
+  CONTENT,
+  contentOf,
+  ENCODING,
+  FIELDS,
+  fieldsOf,
+  HEADERS,
+  headersIn,
+  ONE_CONTENT,
+  payloadOf,
+} from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
 import { json, JsonText, NO_CONTENT, stringify } from "../reply.ts";
 import { type Call, FLAG, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
@@ -53,6 +65,7 @@ const NEW_JOB = z.strictObject({
   delayMs: WHOLE.optional(),
   at: TIME.describe("Runs no earlier than this."),
   dedupeMs: WHOLE.optional().describe("How long the id stays taken; default five minutes."),
+  headersBase64: BINARY_HEADERS.optional(),
   replace: z.boolean().optional().describe("Replaces a delayed job that has this id."),
 }).meta({ ...ONE_CONTENT, title: "NewJob" });
 
@@ -86,7 +99,8 @@ const JOB = z.object({
   id: z.string(),
   state: STATE,
   ...CONTENT,
-  key: z.string().optional(),
+  key: FIELDS.key,
+  keyBase64: FIELDS.keyBase64,
   name: z.string().optional(),
   parent: PARENT.optional(),
   priority: z.int(),
@@ -147,11 +161,12 @@ function newJobOf(job: z.infer<typeof NEW_JOB>, key: string | undefined): object
   if (key !== undefined && (job.id ??= key) !== key) {
     throw invalid("give an id or an Idempotency-Key, not both");
   }
-  if (job.at === undefined && job.data !== undefined) {
+  if ((job.at ?? job.headersBase64) === undefined && job.data !== undefined) {
     return Object.assign(job, { data: payloadOf(job) });
   }
-  const { data: _, text: __, base64: ___, at, ...options } = job;
-  return { ...options, ...at && { at: new Date(at) }, data: payloadOf(job) };
+  const { data: _, text: __, base64: ___, headersBase64: ____, at, ...options } = job;
+  const time = at && { at: new Date(at) };
+  return { ...options, ...time, headers: headersIn(job), data: payloadOf(job) };
 }
 
 const get = route({
@@ -183,10 +198,11 @@ function jobOf(
   info: JobInfo<Uint8Array, string | Uint8Array>,
   encoding: z.infer<typeof ENCODING>,
 ): object {
-  const { ref: _, formerId: __, data, result: bytes, ...rest } = info;
+  const { ref: _, formerId: __, key: ___, data, result: bytes, ...rest } = info;
   const result = bytes && contentOf(bytes as Uint8Array, "auto").data;
   const unusable = bytes && result === undefined && { resultError: "it is not JSON" };
-  return { ...rest, ...data && contentOf(data, encoding), result, ...unusable };
+  const key = fieldsOf(storedFieldsOf(info), encoding);
+  return { ...rest, ...key, ...data && contentOf(data, encoding), result, ...unusable };
 }
 
 function unknownJob(id: string): never {

@@ -4,15 +4,19 @@ import type { FelixEvent, PublishResult, StoredRecord, StreamHandle } from "@fel
 import { Buffer } from "node:buffer";
 import { z } from "zod";
 import {
+  BINARY_HEADERS,
   CONTENT,
   contentOf,
   ENCODING,
+  FIELDS,
   fieldsOf,
   HEADERS,
+  headersIn,
+  keyIn,
   ONE_CONTENT,
   payloadOf,
 } from "../content.ts";
-import { describe, Problem, problemReply } from "../problem.ts";
+import { describe, invalid, Problem, problemReply } from "../problem.ts";
 import { json, type Reply } from "../reply.ts";
 import { FLAG, integer, query, type Route, route, WHOLE } from "../route.ts";
 
@@ -20,6 +24,7 @@ const PATH = "/v1/streams/{stream}/records";
 const MAX_RECORDS = 1000;
 const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 const PAGE_BYTES = 1024 * 1024;
+const LOG_ID = z.string().regex(/^[\d.]{1,64}$/).optional();
 
 export const SHARD: z.ZodInt = WHOLE.max(0xffff);
 
@@ -27,15 +32,16 @@ export const RECORD = z.object({
   shard: z.int(),
   offset: z.int().nullable().describe("`null` on a stream in memory."),
   time: z.iso.datetime().optional(),
-  key: z.string().optional(),
-  headers: HEADERS.optional(),
+  ...FIELDS,
   ...CONTENT,
 }).meta({ title: "StreamRecord" });
 
 const NEW_RECORD = z.strictObject({
   ...CONTENT,
   key: z.string().min(1).optional().describe("Chooses the shard, and is stored with the record."),
+  keyBase64: z.base64().min(1).optional().describe("`key` as bytes."),
   headers: HEADERS.optional(),
+  headersBase64: BINARY_HEADERS.optional(),
 }).meta({ ...ONE_CONTENT, title: "NewRecord" });
 
 const PUBLISHED = z.object({ shard: z.int().nullable(), offset: z.int().nullable() })
@@ -47,7 +53,7 @@ export function recordOf(
   encoding: z.infer<typeof ENCODING>,
 ): object {
   const { offset, time, payload } = record;
-  return { shard, offset, time, ...fieldsOf(record), ...contentOf(payload, encoding) };
+  return { shard, offset, time, ...fieldsOf(record, encoding), ...contentOf(payload, encoding) };
 }
 
 const publish = route({
@@ -60,15 +66,20 @@ const publish = route({
     spread: FLAG.describe("Sends records without a key to a random shard instead of shard 0."),
     expectedOffset: integer(WHOLE.optional())
       .describe("Writes only if this is the next offset of `shard`, by default 0."),
+    logId: LOG_ID.describe("Of the page that `expectedOffset` is from: 409 in another log."),
   }),
   body: z.union([NEW_RECORD, z.array(NEW_RECORD).min(1).max(MAX_RECORDS)]),
   withoutKey: "add a job instead, or set expectedOffset",
   responses: { 201: ["Committed", z.union([PUBLISHED, z.array(PUBLISHED)])] },
-  async handle({ felix, params, query: { shard, spread, expectedOffset }, body }) {
+  async handle({ felix, params, query: { shard, spread, expectedOffset, logId }, body }) {
+    if (logId !== undefined && expectedOffset === undefined) {
+      throw invalid("logId needs expectedOffset");
+    }
     const stream = felix.stream(params["stream"]!);
-    const records = [body].flat().map(({ key, headers, ...content }) => (
-      { payload: payloadOf(content), ...key && { key, recordKey: key }, headers }
-    ));
+    const records = [body].flat().map((record) => {
+      const [key, headers] = [keyIn(record), headersIn(record)];
+      return { payload: payloadOf(record), ...key && { key, recordKey: key }, headers };
+    });
     // Refuse the whole request if any record is too large. Otherwise a broker would reject only the
     // records that share that record's key, and store the rest.
     if (records.some(({ payload }) => Buffer.byteLength(payload) > MAX_RECORD_BYTES)) {
@@ -81,7 +92,7 @@ const publish = route({
     }
     const condition = expectedOffset === undefined
       ? {}
-      : { expectedOffset: BigInt(expectedOffset) };
+      : { expectedOffset: BigInt(expectedOffset), logId };
     const first = await stream.publishBatch(records, { shard: shard ?? 0, spread, ...condition });
     return reply(records.map((_, at) => placeOf(first, at)));
   },
@@ -117,22 +128,29 @@ const read = route({
   query: query({
     shard: integer(SHARD.default(0)),
     from: integer(WHOLE.optional()).describe("First offset; default: the oldest record."),
+    logId: LOG_ID.describe("Of the page that `from` is from: 409 in another log."),
     limit: integer(z.int().min(1).max(MAX_RECORDS).default(100)),
     encoding: ENCODING,
   }),
   responses: {
     200: [
       "A page of at most 1 MiB or one record; empty at the end",
-      z.object({ records: z.array(RECORD), next: z.int().describe("`from` of the next page.") })
-        .meta({ title: "RecordPage" }),
+      z.object({
+        records: z.array(RECORD),
+        next: z.int().describe("`from` of the next page."),
+        logId: z.string().optional().describe("Names the log that the offsets belong to."),
+      }).meta({ title: "RecordPage" }),
     ],
   },
-  async handle({ felix, params, query: { shard, from, limit, encoding } }) {
-    const { records, next } = await felix.stream(params["stream"]!).read({
-      ...{ shard, maxRecords: limit, maxBytes: PAGE_BYTES },
+  async handle({ felix, params, query: { shard, from, logId, limit, encoding } }) {
+    const { records, ...position } = await felix.stream(params["stream"]!).read({
+      ...{ shard, logId, maxRecords: limit, maxBytes: PAGE_BYTES },
       ...from !== undefined && { from: BigInt(from) },
     });
-    return json(200, { records: records.map((each) => recordOf(shard, each, encoding)), next });
+    return json(200, {
+      records: records.map((each) => recordOf(shard, each, encoding)),
+      ...position,
+    });
   },
 });
 

@@ -14,7 +14,7 @@ import { testsOnOneBroker } from "../support/one_broker.ts";
 testsOnOneBroker("a durable stream", { durable: true }, {
   "can be read in pages": withClient(async (client) => {
     const events = client.stream("events");
-    assertEquals(await events.read(), { records: [], next: 0n });
+    assertEquals(await events.read(), { records: [], next: 0n, logId: "0" });
     await events.publishBatch(["a", "b", "c"]);
     const first = await events.read({ maxRecords: 2 });
     assertEquals(first.records.map((record) => record.text()), ["a", "b"]);
@@ -70,6 +70,38 @@ testsOnOneBroker("a durable stream", { durable: true }, {
     assertEquals([error.tail, error.retryable], [1n, false]);
     assertEquals((await events.publishBatch(["b", "c"], { expectedOffset: 1n })).offset, 1n);
     assertEquals((await events.read()).records.length, 3);
+  }),
+});
+
+testsOnOneBroker("a position in another log", { durable: true }, {
+  "is refused by reads, writes and resumed subscriptions": withClient(async (client) => {
+    const events = client.stream("events");
+    const { next, logId } = await events.read();
+    await events.publish("a", { expectedOffset: next, logId });
+    await using first = await events.subscribeSharded();
+    const checkpoint = first.checkpoint();
+    assertEquals(checkpoint.logIds, { 0: logId! });
+    await (await events.subscribeSharded({ resume: checkpoint })).close();
+    const other = { expectedOffset: 1n, logId: "7" };
+    for (
+      const call of [
+        () => events.read({ from: 1n, logId: "7" }),
+        () => events.publish("b", other),
+        () => events.commit("b", other),
+        () => events.trim(1n, other),
+        () => events.subscribeSharded({ resume: { ...checkpoint, logIds: { 0: "7" } } }),
+      ]
+    ) assertEquals((await assertRejects(call, FelixError)).detail?.reason, "recreated");
+    await assertRejects(() => events.publish("b", { logId }), InvalidArgumentError);
+    assertEquals((await events.read({ logId })).records.length, 1);
+  }),
+  "fails the condition of a cache write": withClient(async (client) => {
+    const cache = client.cache("sessions");
+    await cache.put("k", "a");
+    const { version, logId } = (await cache.entry("k"))!;
+    assertEquals(await cache.putIf("k", "b", version, { logId: "7" }), null);
+    assertEquals(await cache.deleteIf("k", version, { logId: "7" }), false);
+    assertEquals(await cache.deleteIf("k", version, { logId }), true);
   }),
 });
 

@@ -52,6 +52,19 @@ testWithPermissions(
       assertEquals((await queue.settings()).retentionMs, 60_000);
     });
 
+    await test.step("a stream or cache that is created again has another log id", async () => {
+      const logIds = async () => {
+        await admin.streams.create({ name: "again", durable: true });
+        await admin.caches.create({ name: "again" });
+        await client.cache("again").put("k", "v");
+        return [await client.stream("again").read(), (await client.cache("again").entry("k"))!]
+          .map(({ logId }) => logId);
+      };
+      const before = await logIds();
+      await Promise.all([admin.streams.delete("again"), admin.caches.delete("again")]);
+      assertEquals(new Set(await logIds()).intersection(new Set(before)), new Set());
+    });
+
     await test.step("starting a worker is enough to create its queue", async () => {
       const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
       assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);

@@ -199,7 +199,7 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
   await test.step("a shutdown ends long polls and event streams cleanly", async () => {
     using events = await RawHttp.open(broker);
     await events.send(headOf(broker, "GET streams/events/events"));
-    await events.until(/id: \d+\n/);
+    await events.until(/id: \d+-0\n/);
     const waiting = api("POST queues/sms/claims", { waitMs: 50_000 });
     using idle = await RawHttp.open(broker);
     await idle.send(headOf(broker, "GET health"));

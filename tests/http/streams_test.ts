@@ -103,6 +103,98 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     await poll(async () => (await api(`GET ${path}`)).status === 404);
   });
 
+  await test.step("every condition and range is honoured or refused", async () => {
+    const path = "caches/sessions/entries/digits";
+    await api(`PUT ${path}`, "0123456789");
+    const etag = (await api(`GET ${path}`)).headers.get("etag")!;
+    const date = new Date(0).toUTCString();
+    const table: [method: string, headers: object, expected: string][] = [
+      ["GET", { "if-match": '"x"' }, "412"],
+      ["GET", { "if-match": `"x,y", ${etag}`, "if-unmodified-since": date }, "200 0123456789"],
+      ["GET", { "if-none-match": `"x", W/${etag}` }, "304"],
+      ["GET", { "if-none-match": etag.replace(/-.*"/, '"') }, "304"],
+      ["GET", { range: "bytes=2-4", "if-range": etag }, "206 234 bytes 2-4/10"],
+      ["GET", { range: "bytes=-3" }, "206 789 bytes 7-9/10"],
+      ["GET", { range: "bytes=8-99" }, "206 89 bytes 8-9/10"],
+      ["GET", { range: "bytes=10-" }, "416 bytes */10"],
+      ["GET", { range: "bytes=2-4", "if-range": date }, "200 0123456789"],
+      ["PUT", { "content-range": "bytes 5-5/10" }, "400"],
+      ...["PUT", "DELETE"].flatMap((method): typeof table => [
+        [method, { "if-none-match": etag }, "412"],
+        [method, { "if-none-match": "*" }, "412"],
+        [method, { "if-match": `W/${etag}` }, "412"],
+        [method, { "if-match": etag.replace(/-.*"/, '-7"') }, "412"],
+        [method, { "if-unmodified-since": date }, "400"],
+        [method, { range: "bytes=0-1" }, "400"],
+      ]),
+      ["PUT", { "if-match": etag.replace(/-.*"/, '"') }, "204"],
+      ["PUT", { "if-none-match": etag }, "204"],
+    ];
+    for (const [method, sent, expected] of table) {
+      const { status, text, headers } = await api(`${method} ${path}`, undefined, sent);
+      const parts = [status, status < 300 && text, headers.get("content-range")];
+      assertEquals(parts.filter(Boolean).join(" "), expected, `${method} ${JSON.stringify(sent)}`);
+    }
+    const puts = [..."abcde"].map((value) => api(`PUT ${path}`, value, { "if-match": "*" }));
+    assertEquals((await Promise.all(puts)).map(codeOf), Array(5).fill("204"));
+    const counter = await api("DELETE caches/sessions/counters/n", undefined, { "if-match": etag });
+    assertEquals(codeOf(counter), "400 invalid_request");
+  });
+
+  await test.step("binary keys and headers of records and jobs arrive unchanged", async () => {
+    const fields = { keyBase64: "AAAAyA==", headers: { a: "b" }, headersBase64: { v: "yA==" } };
+    const fieldsIn = ({ key, keyBase64, headers, headersBase64 }: Record<string, unknown>) =>
+      JSON.parse(JSON.stringify({ key, keyBase64, headers, headersBase64 }));
+    await api("POST streams/sms/records", { ...fields, data: 1 });
+    assertEquals(fieldsIn((await api("GET streams/sms/records")).json.records[0]), fields);
+    const { json: page } = await api("GET streams/sms/records?encoding=base64");
+    assertEquals(page.records[0].headersBase64, { a: "Yg==", v: "yA==" });
+    const [job] = (await api("POST queues/sms/claims")).json;
+    assertEquals(fieldsIn(job), fields);
+    const { json: info } = await api(`GET queues/sms/jobs/${encodeURIComponent(job.id)}`);
+    assertEquals(fieldsIn(info), { keyBase64: fields.keyBase64 });
+    const added = { key: "k", headers: {}, headersBase64: fields.headersBase64 };
+    await api("POST queues/sms/jobs", { ...added, data: 2 });
+    assertEquals(fieldsIn((await api("POST queues/sms/claims")).json[0]), added);
+    const both = await api("POST streams/sms/records", { ...fields, key: "k", data: 1 });
+    assertEquals(codeOf(both), "400 invalid_request");
+  });
+
+  await test.step("positions name their log, and those without one still work", async () => {
+    const start = async (query: string) => {
+      using raw = await RawHttp.open(broker);
+      await raw.send(headOf(broker, `GET streams/events/events?${query}`));
+      return await raw.until(/data: .*\n\n|"detail"/);
+    };
+    const id = /id: (.*)\nevent: position\ndata/.exec(await start("position=true"))![1]!;
+    const { next, logId } = (await api("GET streams/events/records")).json;
+    assertEquals(id, `${next}-${logId}`);
+    await api(`POST streams/events/records?expectedOffset=${next}&logId=${logId}`, { text: "new" });
+    for (const query of [`lastEventId=${id}&from=earliest`, `from=${next}`]) {
+      assertMatch(await start(query), /"text":"new"/);
+    }
+    const refused = [
+      await api(`GET streams/events/events?from=${next}-7`),
+      await api(`GET streams/events/records?from=${next}&logId=7`),
+      await api(`POST streams/events/records?expectedOffset=${next + 1}&logId=7`, { text: "x" }),
+    ];
+    assertEquals(refused.map(codeOf), Array(3).fill("409 stale_position"));
+  });
+
+  await test.step("Basic is offered, but not to browsers, which may send any header", async () => {
+    const challenge = async (headers: object) =>
+      (await apiOf(broker, "none")("GET queues/mail", undefined, headers)).headers
+        .get("www-authenticate");
+    assertEquals(await challenge({}), 'Basic realm="felix", Bearer');
+    const origin = "http://localhost:8000";
+    const plain = { "user-agent": "Mozilla/5.0", "accept-language": "en" };
+    for (const browser of [{ origin }, { "sec-fetch-site": "none" }, plain]) {
+      assertEquals(await challenge(browser), "Bearer");
+    }
+    const { headers } = await api("OPTIONS streams/events/events", undefined, { origin });
+    assertEquals(headers.get("access-control-allow-headers"), "authorization, *");
+  });
+
   await test.step("large counter values keep full precision", async () => {
     const add = (delta?: number) => api("POST caches/sessions/counters/n", { delta });
     const keyed = await api("POST caches/sessions/counters/n", {}, { "idempotency-key": "1" });

@@ -22,6 +22,8 @@ export interface CacheGetMessage extends AboutKey {
   readonly type: "cache_get";
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
+  /** This implementation only: asks for `log_id` in the response. */
+  readonly log_id?: string;
 }
 
 /** Removes a value and returns it. */
@@ -48,6 +50,8 @@ export interface CacheValueMessage extends AboutKey {
   readonly request_id?: bigint;
   /** Version of the value. */
   readonly version?: bigint;
+  /** This implementation only: the log that `version` belongs to, if asked for. */
+  readonly log_id?: string;
 }
 
 /** Stores a value if a condition holds. */
@@ -60,6 +64,8 @@ export interface CachePutIfMessage extends AboutKey, WithRequestId {
   readonly ttl_ms?: bigint;
   /** The condition under which to write. */
   readonly condition: CacheCondition;
+  /** This implementation only: the log that the version belongs to; empty if unknown. */
+  readonly log_id?: string;
 }
 
 /** Removes a value if it has the given version. */
@@ -68,6 +74,8 @@ export interface CacheDeleteIfMessage extends AboutKey, WithRequestId {
   readonly type: "cache_delete_if";
   /** The version that the value must have. */
   readonly version: bigint;
+  /** This implementation only: the log that the version belongs to; empty if unknown. */
+  readonly log_id?: string;
 }
 
 /** Whether a conditional write was applied. */
@@ -78,6 +86,8 @@ export interface CacheConditionResultMessage extends WithRequestId {
   readonly applied: boolean;
   /** The version that the put wrote, or else the key's current one; absent if it has no entry. */
   readonly version?: bigint;
+  /** This implementation only: the log that `version` belongs to, if asked for. */
+  readonly log_id?: string;
 }
 
 /** Watches a key or a prefix. */

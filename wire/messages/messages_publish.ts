@@ -127,4 +127,6 @@ export interface PublishIfMessage extends AboutStream, WithRequestId {
   readonly shard?: number;
   /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;
+  /** This implementation only: the log that `expected_offset` belongs to. */
+  readonly log_id?: string;
 }

@@ -146,6 +146,8 @@ export interface CommitMessage extends AboutStream, WithRequestId {
   readonly expected_offset?: bigint;
   /** The shard to write to, instead of the one that `entity_key` picks. */
   readonly shard?: number;
+  /** This implementation only: the log that `expected_offset` belongs to. */
+  readonly log_id?: string;
 }
 
 /** Confirms a `commit`: its event and state changes were written as one record. */
@@ -194,6 +196,8 @@ export interface StreamReadMessage extends AboutShard, WithRequestId {
   readonly max_bytes: bigint;
   /** This implementation only: asks for keys and headers, which then count towards `max_bytes`. */
   readonly with_blocks?: boolean;
+  /** This implementation only: the log that `from` belongs to; empty if unknown. */
+  readonly log_id?: string;
 }
 
 /** A page of records. */
@@ -204,6 +208,8 @@ export interface StreamRecordsMessage extends WithRequestId {
   readonly records: readonly StreamRecord[];
   /** Where the next page begins. */
   readonly next_offset: bigint;
+  /** This implementation only: the log that the offsets belong to, if asked for. */
+  readonly log_id?: string;
 }
 
 /** Asks for the first offset at or after a time. */
@@ -232,6 +238,8 @@ export interface TrimBeforeMessage extends AboutShard, WithRequestId {
   readonly expected_offset: bigint;
   /** Opaque bytes that are stored with the trim record. */
   readonly headers?: Uint8Array;
+  /** This implementation only: the log that `expected_offset` belongs to. */
+  readonly log_id?: string;
 }
 
 /** Accepts a trim. */

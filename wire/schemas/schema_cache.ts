@@ -37,6 +37,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("cache", TEXT),
     required("key", TEXT),
     optional("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_delete",
@@ -56,6 +57,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     present("value", BYTES),
     optional("request_id", U64),
     optional("version", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_put_if",
@@ -67,6 +69,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     optional("ttl_ms", U64),
     required("condition", CONDITION),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_delete_if",
@@ -76,12 +79,14 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("key", TEXT),
     required("version", U64),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_condition_result",
     required("applied", BOOL),
     optional("version", U64),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_watch",

@@ -78,5 +78,6 @@ export const PUBLISH_MESSAGES: readonly MessageSchema[] = [
     optional("shard", U32),
     required("expected_offset", U64),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
 ];

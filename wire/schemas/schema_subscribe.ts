@@ -87,6 +87,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     optional("expected_offset", U64),
     optional("shard", U32),
+    optional("log_id", TEXT),
   ),
   message("commit_ok", required("request_id", U64), required("offset", U64)),
   message(
@@ -118,12 +119,14 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     omitted("max_bytes", U64, 0n),
     required("request_id", U64),
     optional("with_blocks", BOOL),
+    optional("log_id", TEXT),
   ),
   message(
     "stream_records",
     required("records", list(STREAM_RECORD)),
     required("next_offset", U64),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "offset_for_time",
@@ -145,6 +148,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     required("expected_offset", U64),
     optional("headers", BYTES),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message("trim_ok", required("request_id", U64), optional("offset", U64), required("oldest", U64)),
 ];

@@ -17,6 +17,8 @@ export interface CacheDefinition {
   readonly shards: number;
   /** Distinguishes the cache from earlier ones of its name; absent for catalog file entries. */
   readonly incarnation?: number;
+  /** Stands in for `incarnation` in log ids, and is not part of any file's name. */
+  readonly creation?: number;
 }
 
 /**

@@ -13,6 +13,8 @@ export interface StreamDefinition {
   readonly durable: boolean;
   /** Distinguishes the stream from earlier ones of its name; absent for catalog file entries. */
   readonly incarnation?: number;
+  /** Stands in for `incarnation` in log ids, and is not part of any file's name. */
+  readonly creation?: number;
 }
 
 /** The part of a stream's state that its shards can see. */

@@ -28,6 +28,7 @@ import type {
   RefreshTokenFile,
 } from "../../cluster/control_plane/node_credential.ts";
 import { healthReport, type HealthSources, watchHealth } from "../../cluster/node_health.ts";
+import { HTTP_LOG_IDS } from "../../server/log_identity.ts";
 import { RECORD_FORMS } from "../../server/record_forms.ts";
 import { applyCatalog } from "../catalog_reload.ts";
 import type { PeerIdentity } from "../certificates.ts";
@@ -287,6 +288,7 @@ export class ClusterNode {
           "jump_hash_routing",
           "group_journal",
           KAFKA_FEATURE,
+          HTTP_LOG_IDS,
           ...RECORD_FORMS,
           ...this.map.replicas === null ? [] : REPLICATION_FEATURES,
         ],

@@ -16,7 +16,7 @@ export function catalogDocument(
 ): BackupCatalogMessage {
   const { catalog, settings } = context;
   if (settings.nodeId !== null) return { type: "deno.backup_catalog" };
-  const streams = catalog.streams.list().map(({ definition: { tenant, ...rest } }) => {
+  const streams = catalog.streams.list().map(({ definition: { tenant, creation: _, ...rest } }) => {
     const named = { tenant, name: rest.stream, ...rest };
     const { maxBytes, maxAgeMicros } = backups.retentionOf(named);
     const policy = catalog.shards.policyOf(named).isCompact && { cleanup_policy: "compact" };
@@ -25,7 +25,7 @@ export function catalogDocument(
     const labels = { kind: "Stream", delivery: "AtLeastOnce" };
     return { tenant_id: tenant, ...rest, ...labels, retention, ...policy };
   });
-  const caches = catalog.caches.list().map(({ definition: { tenant, ...rest } }) => {
+  const caches = catalog.caches.list().map(({ definition: { tenant, creation: _, ...rest } }) => {
     return { tenant_id: tenant, ...rest, display_name: rest.cache };
   });
   const namespaces = new Map(

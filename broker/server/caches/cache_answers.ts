@@ -1,14 +1,22 @@
-// Builds responses to cache requests, whether served locally or forwarded (spec/wire.md §4.6).
+// Builds responses to cache requests, whether served locally or forwarded (spec/wire.md §4.6). A
+// response repeats the `log_id` of its request, which `CacheRequests` has set to the cache's own.
 
 import type { CounterState } from "@felix/storage";
-import type { CacheDeleteMessage, CacheGetMessage, Message } from "@felix/wire";
+import type {
+  CacheDeleteIfMessage,
+  CacheDeleteMessage,
+  CacheGetMessage,
+  CachePutIfMessage,
+  Message,
+} from "@felix/wire";
 
 /** A key's current or removed value. `version` is set for clients that support versions. */
 export function cacheValue(
-  { tenant_id, namespace, cache, key, request_id }: CacheGetMessage | CacheDeleteMessage,
+  request: CacheGetMessage | CacheDeleteMessage,
   value: Uint8Array | null,
   version: bigint | null = null,
 ): Message {
+  const { tenant_id, namespace, cache, key, request_id } = request;
   return {
     type: "cache_value",
     tenant_id,
@@ -18,6 +26,7 @@ export function cacheValue(
     value,
     ...(request_id === undefined ? {} : { request_id }),
     ...(version === null ? {} : { version }),
+    ..."log_id" in request && { log_id: request.log_id },
   };
 }
 
@@ -27,7 +36,7 @@ export function cacheOk(requestId: bigint | undefined): Message {
 
 /** The result of a conditional write; `version` is that of the current value, if any. */
 export function conditionResult(
-  requestId: bigint,
+  { request_id, log_id }: CachePutIfMessage | CacheDeleteIfMessage,
   applied: boolean,
   version: bigint | null,
 ): Message {
@@ -35,7 +44,8 @@ export function conditionResult(
     type: "cache_condition_result",
     applied,
     ...(version === null ? {} : { version }),
-    request_id: requestId,
+    request_id,
+    ...log_id !== undefined && { log_id },
   };
 }
 

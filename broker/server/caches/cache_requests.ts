@@ -15,6 +15,7 @@ import { isRedirectedForShutdown, notServed } from "../redirect.ts";
 import { forwardedKeyRefusal, keyRefusal } from "../key_limit.ts";
 import { LogCacheRequests } from "./log_cache_requests.ts";
 import type { LogCacheRequest } from "./log_cache_requests.ts";
+import { LogIdentity } from "../log_identity.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
@@ -109,6 +110,16 @@ export class CacheRequests {
         ),
       );
     } else {
+      if ("log_id" in request && request.log_id !== undefined) {
+        // Without generations, which a broker that forwards the request does not know.
+        const { id } = new LogIdentity(cache.definition);
+        const isOther = request.log_id !== "" && request.log_id !== id;
+        request = { ...request, log_id: id };
+        if (isOther && request.type !== "cache_get") {
+          this.#answers.respond(conditionResult(request, false, null));
+          return true;
+        }
+      }
       const shard = cacheShardOf(request.key, cache.definition.shards);
       const stores = "value" in request || "delta" in request;
       const refusal = featureRefusal(this.#context, feature) ??
@@ -248,7 +259,7 @@ export class CacheRequests {
     store: CacheStore,
     now: number,
   ): void {
-    const { key, request_id } = request;
+    const { key } = request;
     const when = request.type === "cache_put_if" ? request.condition : request;
     const holds = store.meets(
       key,
@@ -261,7 +272,7 @@ export class CacheRequests {
         return this.#fail(REFUSAL.valueTooLarge);
       }
     } else if (holds) this.#delete(store, key, now);
-    this.#answers.respond(conditionResult(request_id, holds, wide(store.versionOf(key, now))));
+    this.#answers.respond(conditionResult(request, holds, wide(store.versionOf(key, now))));
   }
 
   #versionOf(store: CacheStore, key: string, now: number): number | null {

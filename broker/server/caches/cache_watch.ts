@@ -44,7 +44,7 @@ export async function watchCache(
   if ("code" in wanted) return refuse(context, client, outbox, wanted);
   const identity = request.log_id === undefined
     ? undefined
-    : new LogIdentity(wanted.cache.definition.incarnation, wanted.log.generations);
+    : new LogIdentity(wanted.cache.definition, wanted.log.generations);
   const otherLog = identity?.refusal(request.log_id!, request.from_offset, client.readsCodes);
   if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();

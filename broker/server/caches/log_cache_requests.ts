@@ -123,18 +123,18 @@ export class LogCacheRequests {
           this.#value(request, mayRead ? value : null, null);
         });
       case "cache_put_if": {
-        const { key, value, ttl_ms, condition, request_id } = request;
+        const { key, value, ttl_ms, condition } = request;
         this.#context.metrics.cache.puts++;
         const when = condition === "absent" ? condition : { version: Number(condition.version) };
         const ttlMs = ttl_ms === undefined ? null : Number(ttl_ms);
         const write = log.putIf(key, value, ttlMs, when, now);
-        return this.#conditional("cache put", value.length, write, request_id);
+        return this.#conditional("cache put", value.length, write, request);
       }
       case "cache_delete_if": {
-        const { key, version, request_id } = request;
+        const { key, version } = request;
         this.#context.metrics.cache.deletes++;
         const write = log.deleteIf(key, Number(version), now);
-        return this.#conditional("cache delete", 0, write, request_id);
+        return this.#conditional("cache delete", 0, write, request);
       }
       case "counter_add":
       case "deno.counter_add_expiring":
@@ -174,10 +174,10 @@ export class LogCacheRequests {
     operation: string,
     bytes: number,
     write: Promise<WriteResult>,
-    requestId: bigint,
+    request: CachePutIfMessage | CacheDeleteIfMessage,
   ): void {
     this.#add(operation, ANSWER_BYTES + bytes, write, ({ applied, version }) => {
-      this.#send(conditionResult(requestId, applied, version === null ? null : BigInt(version)));
+      this.#send(conditionResult(request, applied, version === null ? null : BigInt(version)));
     });
   }
 

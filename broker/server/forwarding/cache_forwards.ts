@@ -146,7 +146,7 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
       return cacheOk(request.request_id);
     case "cache_put_if":
     case "cache_delete_if":
-      return conditionResult(request.request_id, isApplied, version);
+      return conditionResult(request, isApplied, version);
     case "counter_add":
     case "deno.counter_add_expiring": {
       // The response must contain a number, so a client that may not read the counter gets back the

@@ -306,7 +306,9 @@ function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamS
   if (id === log.id) return shard;
   const offsets = "offsets" in request
     ? request.offsets
-    : ("acks" in request ? request.acks : [request]).map(({ offset }) => offset);
+    : "acks" in request
+    ? request.acks.map(({ offset }) => offset)
+    : ["offset" in request ? request.offset : undefined];
   if (offsets.every((offset) => offset === undefined || log.shares(id, offset))) return shard;
   const message = "the claimed record was lost in a failover, or its stream was recreated";
   return { code: "stale_claim", retry: "fatal", message };

@@ -8,10 +8,12 @@ import type {
   OffsetForTimeMessage,
   StateGetMessage,
   StreamReadMessage,
+  StreamRecordsMessage,
 } from "@felix/wire";
 import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
 import type { PageResult, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
+import { LogIdentity } from "../log_identity.ts";
 import { offersHigh } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { LogCall, Reply } from "../request_types.ts";
@@ -56,7 +58,10 @@ async function read(
       request_id,
     };
   }
-  const { from, end, max_records } = request;
+  const { from, end, max_records, log_id } = request;
+  const identity = log_id === undefined ? undefined : LogIdentity.of(shard);
+  const otherLog = identity?.refusal(log_id!, from, client.readsCodes);
+  if (otherLog) return otherLog;
   const result = await readPage(shard, {
     from: Number(from),
     end: end === undefined ? Infinity : Number(end),
@@ -65,7 +70,7 @@ async function read(
     withBlocks: request.with_blocks ?? false,
   });
   if (result.kind !== "page") return cursorError(result, shard, client);
-  return pageMessage(result, request_id);
+  return { ...pageMessage(result, request_id), ...identity && { log_id: identity.id } };
 }
 
 function maxBytesOf({ max_bytes }: StreamReadMessage): number {
@@ -89,7 +94,10 @@ export function cursorError(
   };
 }
 
-function pageMessage(result: PageResult & { kind: "page" }, request_id: bigint): Message {
+function pageMessage(
+  result: PageResult & { kind: "page" },
+  request_id: bigint,
+): StreamRecordsMessage {
   return {
     type: "stream_records",
     records: result.records.map(({ offset, payload, publisher, timestampMicros, block }) => ({

@@ -9,6 +9,7 @@ import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
 import { isRedirectedForShutdown } from "../redirect.ts";
 import { keyRefusal } from "../key_limit.ts";
+import { LogIdentity } from "../log_identity.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
 import { batchRefusal, featureRefusal, jsonBatchOf, publisherOn } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
@@ -41,6 +42,9 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   const { context, client, budget, shard } = call;
   const write = writeOf(context, request);
   if ("code" in write) return write;
+  const otherLog = request.log_id !== undefined &&
+    LogIdentity.of(shard).refusal(request.log_id, request.expected_offset, client.readsCodes);
+  if (otherLog) return await confirmed(shard, Promise.resolve(otherLog));
   const { payloads, condition } = write;
   if (condition.kind === "trim") {
     const opening = context.catalog.groups?.existing(shard);
