@@ -21,6 +21,11 @@ const OPERATION = "queue.work";
 /** How long a worker caches the queue's backoff setting, and the timeout for fetching it. */
 const BACKOFF = { maxAgeMs: 5000, timeoutMs: 1000 };
 
+/** Key of a worker's option: the back-off of a job if neither it nor its queue has one. */
+export const FALLBACK_BACKOFF = Symbol("fallback back-off");
+
+type Options<Data> = WorkOptions<Data> & { readonly [FALLBACK_BACKOFF]?: JobBackoff };
+
 export function work<Data>(
   link: QueueLink,
   schema: JobSchema<Data> | undefined,
@@ -39,7 +44,7 @@ class JobRunner<Data> {
   readonly #link: QueueLink;
   readonly #schema: JobSchema<Data> | undefined;
   readonly #handler: (job: Job<Data>) => unknown;
-  readonly #options: WorkOptions<Data>;
+  readonly #options: Options<Data>;
   readonly #wakes: ParentWakes;
   readonly #failures = new WeakMap<Claim, { job: RunningJob<Data>; isPermanent: boolean }>();
   /**
@@ -124,7 +129,8 @@ class JobRunner<Data> {
     const { baseMs, maxMs, maxAttempts = Infinity } = this.#options.retry ?? {};
     if (isVerdict(verdict) ? verdict !== "nack" : attempts >= maxAttempts) return verdict!;
     const backoff = job.meta.backoff ??
-      ((baseMs ?? maxMs) === undefined ? await this.#backoffOfQueue(claim.shard) : undefined);
+      ((baseMs ?? maxMs) === undefined ? await this.#backoffOfQueue(claim.shard) : undefined) ??
+      this.#options[FALLBACK_BACKOFF];
     if (backoff === undefined) return "nack";
     const retry = { ...checkBackoff(backoff, OPERATION), maxAttempts };
     return { nack: { delayMs: redeliveryDelayMs(retry, attempts, core.random()) } };

@@ -76,3 +76,47 @@ Deno.test("felix push posts signed jobs, and settles them by the response", asyn
   setTimeout(slow.resolve, 300);
   assertEquals([await stopped, (await running).state], [0, "completed"]);
 });
+
+Deno.test("felix push outlasts an outage, obeys a 429 and keeps its URL secret", async () => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  const postedMs = new Map<string, number[]>();
+  await using receiver = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => {
+      const kind = await request.json();
+      const count = postedMs.getOrInsert(kind, []).push(Date.now());
+      if (kind === "down" && count <= 7) return new Response(null, { status: 502 });
+      if (kind === "echo") return new Response(request.url, { status: 404 });
+      if (kind === "busy" && count === 1) {
+        return new Response(null, { status: 429, headers: { "retry-after": "2" } });
+      }
+      const endless = new ReadableStream({ start: (body) => body.enqueue(Uint8Array.of(0x31)) });
+      return new Response(kind === "late" ? endless : null);
+    },
+  );
+  const secretFile = `${broker.state}/secret`;
+  await Deno.writeTextFile(secretFile, `whsec_${btoa(SECRETS[0]!)}`);
+  const origin = `http://127.0.0.1:${receiver.addr.port}`;
+  await using _push = new ServerProcess({
+    module: "felix.ts",
+    args: ["push", "mail", `${origin}/in?k=v`, "--secret-file", secretFile]
+      .concat("--request-timeout-ms", "3000"),
+    env: { FELIX_DEV_FILE: `${broker.state}/dev.json` },
+  });
+  const run = async (id: string, options: object = {}) => {
+    await api("POST queues/mail/jobs", { id, data: id, backoff: { baseMs: 1 }, ...options });
+    return (await api(`GET queues/mail/jobs/${id}?waitMs=50000`)).json;
+  };
+  const [down, late, echo] = await Promise.all(
+    [run("down"), run("late"), run("echo", { attempts: 2 })],
+  );
+  assertEquals([down.state, down.attempts], ["completed", 8]);
+  assertEquals([late.state, late.attempts, late.result], ["completed", 1, undefined]);
+  assertEquals([echo.attempts, echo.error], [2, `PushFailed: status 404 ${origin}…`]);
+
+  const busy = run("busy");
+  await poll(async () => postedMs.has("busy") && (await api("GET queues/mail")).json.active === 0);
+  await Promise.all([busy, run("next")]);
+  assert(postedMs.get("next")![0]! - postedMs.get("busy")![0]! >= 1990);
+});
