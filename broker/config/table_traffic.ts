@@ -53,7 +53,7 @@ export const PUBLISH_SETTINGS = {
   }),
   ackWaitTimeoutMs: setting("FELIX_ACK_WAIT_TIMEOUT_MS", MILLISECONDS, "2000", {
     key: "ack_wait_timeout_ms",
-    summary: "Maximum wait for a commit before the broker responds, in milliseconds.",
+    summary: "Maximum wait of a publish for a shard that is blocked, in milliseconds.",
   }),
   maxFrameBytes: setting("FELIX_MAX_FRAME_BYTES", bytes(1024, 2 ** 32 - 1, true), "16777216", {
     key: "max_frame_bytes",

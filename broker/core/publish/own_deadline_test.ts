@@ -1,5 +1,5 @@
-// Publishes that carry their caller's deadline (spec/semantics.md §3.1): no timeout of the broker
-// answers them, and a refusal means that nothing is appended later (B10).
+// The caller's deadline (spec/semantics.md §3.1): no timeout of the broker answers a publish that
+// carries one or that waits for the disk, and a refusal means that nothing is appended later (B10).
 
 import { SimulatedDisk } from "@felix/storage";
 import { assertEquals } from "@std/assert";
@@ -17,9 +17,12 @@ async function start(settings: Partial<PipelineSettings> = {}) {
   const { shard, log } = await durableWorld(new SimulatedDisk());
   const { pipeline, budget } = newPipeline(settings);
   pipeline.onRunnable = () => pipeline.pump();
-  const publish = (condition: PublishCondition | null = null): TestPublish => {
+  const publish = (
+    condition: PublishCondition | null = null,
+    limit: object = { deadlineMs: DEADLINE_MS },
+  ): TestPublish => {
     const job = new TestPublish(shard, batchOf("record"), budget);
-    pipeline.submit(Object.assign(job, { deadlineMs: DEADLINE_MS, condition }), 0);
+    pipeline.submit(Object.assign(job, limit, { condition }), 0);
     pipeline.pump();
     pipeline.ownPending();
     return job;
@@ -81,4 +84,13 @@ Deno.test("an appended publish has an unknown outcome at its caller's deadline",
   verdict.resolve();
   await settled();
   assertEquals(job.outcomes, [{ kind: "unknown", code: "unacknowledged" }]);
+});
+
+Deno.test("publishes without a deadline wait for a slow disk, in order", async () => {
+  const { pipeline, publish } = await start();
+  const jobs: TestPublish[] = [];
+  while (pipeline.queuedJobs < 2) jobs.push(publish(null, {}));
+  for (const nowMs of [3000, DEADLINE_MS]) pipeline.expire(nowMs);
+  await settled();
+  assertEquals(results(jobs), jobs.map((_, offset) => `written ${offset}`));
 });

@@ -231,6 +231,9 @@ export class PublishPipeline {
       publish.withdraw();
       this.#settle(publish, publish.isHeldByMove ? MOVING : refusalBy(shard) ?? OVERLOADED);
       if (this.#queue.unpark(publish.lane)) this.#askForPump();
+    } else if (deadlineMs === undefined && shard.log?.isBusy) {
+      // Waiting for earlier appends is no reason to leave its outcome unknown.
+      publish.deadlineMs += this.#settings.ackWaitMs;
     } else this.#settle(publish, UNKNOWN);
   };
 

@@ -105,15 +105,14 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   }
 
   /**
-   * Frees the records once the log has a copy. From then on the caller's deadline applies, or
-   * without one, on a replicated shard, the quorum timeout.
+   * Frees the records once the log has a copy. From then on the caller's deadline applies. Without
+   * one, the publish waits for its commit, which only a replicated shard's quorum timeout ends.
    */
   releaseBody(): void {
     this.owned = true;
     this.body = NO_BYTES;
     this.blocks = null;
-    const { deadlineMs, shard } = this.job;
-    if (deadlineMs !== undefined || shard.log?.isTimed) this.deadlineMs = deadlineMs ?? Infinity;
+    this.deadlineMs = this.job.deadlineMs ?? Infinity;
   }
 
   /** Marks the publish as done and releases its body. */

@@ -130,11 +130,6 @@ export class ShardLog {
     if (isShared(this.#committer)) await this.#committer.replicate?.(next);
   }
 
-  /** Whether the committer applies its own timeout to every append. */
-  get isTimed(): boolean {
-    return isShared(this.#committer);
-  }
-
   /** Whether the shard is replicated, so that `confirm` needs a round trip to the followers. */
   get isShared(): boolean {
     return isShared(this.#committer);
@@ -231,7 +226,12 @@ export class ShardLog {
 
   /** Whether another append may start now. */
   get hasCapacity(): boolean {
-    return this.#pauses === 0 && !this.#isRolling && this.#appends.length < MAX_FLUSHING;
+    return this.#pauses === 0 && !this.isBusy;
+  }
+
+  /** Whether the next append must wait for earlier ones. */
+  get isBusy(): boolean {
+    return this.#isRolling || this.#appends.length >= MAX_FLUSHING;
   }
 
   /** Blocks appends until `proceed`, so that a record without an event can be written. */
