@@ -31,7 +31,7 @@ export interface PlacedJob {
   readonly logId?: string | undefined;
 }
 
-/** One add call. It fails with a retryable error only if none of its jobs was added. */
+/** One add call. It fails with a retryable error or at a limit only if it has added no job. */
 class PendingAdd implements AddCall {
   readonly operation: string;
   readonly deadlineMs: number;
@@ -44,7 +44,7 @@ class PendingAdd implements AddCall {
   readonly #placed: PlacedJob[];
   #unplaced: number;
   #inDoubt = 0;
-  /** A retryable failure, which is held back until the call's other requests are answered. */
+  /** Such a failure, which is held back until the call's other requests are answered. */
   #failure: FelixError | undefined;
   #resolve!: (placed: PlacedJob[]) => void;
   #reject!: (error: unknown) => void;
@@ -75,7 +75,7 @@ class PendingAdd implements AddCall {
   fail(error: unknown): void {
     this.isOver = true;
     const isPassing = error instanceof TimeoutError ||
-      error instanceof FelixError && error.retryable;
+      error instanceof FelixError && (error.retryable || error.code === "limit_exceeded");
     if (!isPassing) this.#reject(error);
     else if (this.#inDoubt === 0 || this.#unplaced < this.#placed.length) this.cancel(error);
     else this.#failure ??= error;

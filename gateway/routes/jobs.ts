@@ -134,19 +134,7 @@ const add = route({
       ? body.map((job, index) => newJobOf(job, key && `${key}:${index}`))
       : [newJobOf(body, key)];
     const queue = queueOf(call);
-    const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]).catch(
-      (error) => {
-        // Report an unknown outcome for a failed batch: jobs that span several shards or requests
-        // are not added atomically, so some may have been added.
-        if (jobs.length === 1 || !(error.retryable || error.code === "limit_exceeded")) throw error;
-        if (error.code === "not_found") throw error;
-        throw new Problem(
-          504,
-          "outcome_unknown",
-          `some jobs may have been added: ${error.message}`,
-        );
-      },
-    );
+    const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]);
     const receipts = added.map(({ id, duplicate }) => ({ id, duplicate }));
     const status = receipts.every(({ duplicate }) => duplicate) ? 200 : 201;
     return json(status, new JsonText(JSON.stringify(Array.isArray(body) ? receipts : receipts[0])));

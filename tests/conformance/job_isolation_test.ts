@@ -29,6 +29,9 @@ Deno.test("a refused add neither fails nor reorders the other adds of its reques
   assertEquals(outcomes, ["ok", "limit_exceeded", "ok", "ok", "limit_exceeded", "ok"]);
   assertEquals(await Array.fromAsync(queue.jobs("waiting"), ({ data }) => data), [1, 2, 3]);
   assertEquals((await queue.counts()).delayed, 1);
+
+  const partly = [...Array(2000).fill({ data: 0 }), ...Array(200).fill({ data: 0, ...LATER })];
+  assertEquals(await queue.addMany(partly).catch(({ code }) => code), "outcome_unknown");
 });
 
 Deno.test("close waits for adds that are still in flight", async () => {
