@@ -53,6 +53,11 @@ const NO_TRANSACTIONS = failure(
   "transactions are not supported",
 );
 const TIMED_OUT = failure(ErrorCode.REQUEST_TIMED_OUT, "the batch was not committed in time");
+/** Has the code of a timeout, because every client retries that. */
+const THROTTLED = failure(
+  ErrorCode.REQUEST_TIMED_OUT,
+  "a rate quota is exceeded; nothing was written",
+);
 const TOO_FEW_REPLICAS = failure(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas respond");
 
 /** Handles InitProducerId with a random 53-bit id, which needs no state and works on any broker. */
@@ -218,7 +223,7 @@ async function awaitTurn(
     if (partition.lacksReplicas) return TOO_FEW_REPLICAS;
     const waitMs = isStalled ? STALL_CHECK_MS : quota?.waitMs ?? 0;
     if (waitMs === 0) return null;
-    if (leftMs <= 0 || waits.isEnding) return TIMED_OUT;
+    if (leftMs <= 0 || waits.isEnding) return isStalled ? TIMED_OUT : THROTTLED;
     await waits.wait(Math.min(waitMs, leftMs));
   }
 }
