@@ -1,0 +1,238 @@
+// The table of every way to write data, which `rules_test.ts` runs the rules through. Rule: every
+// request that a server accepts is either a row or listed in `NOT_WRITES` with the reason.
+
+import type { AddedJob } from "@felix/client";
+import type { Answer } from "../../http/api.ts";
+import { batchOf } from "../../kafka/client.ts";
+import { accepted, type User } from "./user.ts";
+
+export type Protocol = "native" | "http" | "kafka";
+
+/** A user of the stream and the cache that are called `name`. */
+export interface Writer {
+  readonly user: User;
+  readonly name: string;
+}
+
+/**
+ * Takes a position after a write of the value `KEY` that returned `result`, and returns a function
+ * that uses the position. That rejects, or resolves to `null`, if the position is not accepted.
+ */
+type Position = (writer: Writer, result: unknown) => Promise<() => Promise<unknown>>;
+
+export interface WritePath {
+  readonly protocol: Protocol;
+  /** The native message type, the OpenAPI operation or the Kafka API. */
+  readonly request: string;
+  /** Tells the rows of one request apart. `json` is sent without the TypeScript client. */
+  readonly form?: string;
+  readonly stores: "record" | "job" | "entry" | "counter" | "schedule";
+  /** Stores `value` as the JSON of a record or job, or as a key or a schedule's name. */
+  write(writer: Writer, value: string): Promise<unknown>;
+  /** HTTP: the route, for bodies that are out of bounds. */
+  readonly route?: (name: string) => string;
+  /** The position that the request takes or returns, or why that does not name its log. */
+  readonly position?: Position | string;
+}
+
+const quoted = JSON.stringify;
+const base64 = (value: string) => btoa(quoted(value));
+const HOURLY = { everyMs: 3_600_000 };
+
+const stream = async ({ user, name }: Writer) => (await user.felix()).stream(name);
+const queue = async ({ user, name }: Writer) => (await user.felix()).queue(name);
+const cache = async ({ user, name }: Writer) => (await user.felix()).cache(name);
+const counters = async ({ user, name }: Writer) => (await user.felix()).counters(name);
+
+/** The next offset of each stream, so that a conditional write needs no read before it. */
+const ends = new Map<string, number>();
+
+async function atEnd(name: string, write: (offset: number) => Promise<unknown>): Promise<void> {
+  const offset = ends.get(name) ?? 0;
+  const end = await write(offset).then(() => undefined, (error) => {
+    const tail = error.tail ?? /"available":(\d+)/.exec(error.message)?.[1];
+    return tail === undefined ? Promise.reject(error) : Number(tail);
+  });
+  ends.set(name, end ?? offset + 1);
+  if (end !== undefined) await atEnd(name, write);
+}
+
+const offsetFor = (method: "publish" | "commit"): Position => async (w) => {
+  const log = await stream(w);
+  const { next: expectedOffset, logId } = await log.read();
+  return () => log[method]("stale", { expectedOffset, logId });
+};
+
+const POSITIONS = {
+  job: (_, added) => Promise.resolve(() => (added as AddedJob).info()),
+  version: async (w) => {
+    const entries = await cache(w);
+    const { version, logId } = (await entries.entry("KEY"))!;
+    return () => entries.putIf("KEY", "stale", version, { logId });
+  },
+  page: async ({ user, name }) => {
+    const { next, logId } = (await user.http(`GET streams/${name}/records`)).json;
+    const query = `expectedOffset=${next}&logId=${logId}`;
+    return () => user.http(`POST streams/${name}/records?${query}`, { data: "stale" });
+  },
+  etag: ({ user, name }, answer) => {
+    const headers = { "if-match": (answer as Answer).headers.get("etag") };
+    return Promise.resolve(() => user.http(`PUT caches/${name}/entries/KEY`, "stale", headers));
+  },
+  topicId: async ({ user, name }) => {
+    const kafka = await user.kafka();
+    const { topicId } = (await kafka.ask("Metadata", { topics: [{ name }] })).topics[0]!;
+    const topics = [{ topicId, partitions: [{ partition: 0, partitionMaxBytes: 1024 }] }];
+    return async () =>
+      accepted((await kafka.ask("Fetch", { topics })).responses[0]!.partitions[0]!);
+  },
+} satisfies Record<string, Position>;
+
+const BARE_JOB_ID = "the id `SHARD@OFFSET` has no log id (spec/jobs.md §1)";
+
+function native(
+  request: string,
+  stores: WritePath["stores"],
+  write: WritePath["write"],
+  more: Partial<WritePath> = {},
+): WritePath {
+  return { protocol: "native", request, stores, write, ...more };
+}
+
+/** `route` has `NAME` for the stream or cache, and `KEY` for the value. */
+function http(
+  request: string,
+  stores: WritePath["stores"],
+  route: string,
+  body: (value: string) => unknown,
+  { headers, ...more }: Partial<WritePath> & { readonly headers?: object } = {},
+): WritePath {
+  const line = (name: string, key = "key") => route.replace("NAME", name).replace("KEY", key);
+  const write = ({ user, name }: Writer, value: string) =>
+    user.http(line(name, value.slice(0, 200)), body(value), headers);
+  return { protocol: "http", request, stores, route: line, write, ...more };
+}
+
+const [RECORDS, JOBS] = ["POST streams/NAME/records", "POST queues/NAME/jobs"];
+const ENTRY = "PUT caches/NAME/entries/KEY";
+
+export const WRITE_PATHS: readonly WritePath[] = [
+  native("publish_batch", "record", async (w, value) => (await stream(w)).publish(quoted(value)), {
+    form: "binary",
+  }),
+  native("publish_batch", "record", ({ user, name: stream }, value) => {
+    const payloads = [base64(value)];
+    return user.native({ type: "publish_batch", stream, payloads, ack: "per_batch" });
+  }, { form: "json" }),
+  native("publish", "record", ({ user, name: stream }, value) => {
+    return user.native({ type: "publish", stream, payload: base64(value), ack: "per_message" });
+  }, { form: "json" }),
+  native("publish_idempotent", "record", async (w, value) => {
+    await using producer = await (await stream(w)).producer();
+    await producer.publish(quoted(value));
+  }),
+  native("publish_if", "record", async (w, value) => {
+    const log = await stream(w);
+    await atEnd(w.name, (end) => log.publish(quoted(value), { expectedOffset: BigInt(end) }));
+  }, { position: offsetFor("publish") }),
+  native("commit", "record", async (w, value) => (await stream(w)).commit(quoted(value)), {
+    position: offsetFor("commit"),
+  }),
+  native("deno.job_add", "job", async (w, value) => (await queue(w)).add(value), {
+    position: POSITIONS.job,
+  }),
+  native("deno.schedule_put", "schedule", async (w, value) => {
+    await (await queue(w)).schedule(value, HOURLY, value);
+  }),
+  native("deno.schedule_set", "schedule", async (w, value) => {
+    await (await queue(w)).schedule(value, { ...HOURLY, count: 1 }, value);
+  }),
+  native("cache_put", "entry", async (w, value) => (await cache(w)).put(value, value)),
+  native("cache_put_if", "entry", async (w, key) => (await cache(w)).putIf(key, key, "absent"), {
+    position: POSITIONS.version,
+  }),
+  native("counter_add", "counter", async (w, key) => (await counters(w)).add(key, 1)),
+  native("deno.counter_add_expiring", "counter", async (w, key) => {
+    await (await counters(w)).add(key, 1, { ttlMs: HOURLY.everyMs });
+  }),
+
+  http("publish", "record", RECORDS, (data) => ({ data })),
+  http("publish", "record", RECORDS, (data) => ({ data }), {
+    form: "conditional",
+    position: POSITIONS.page,
+    write: ({ user, name }, data) =>
+      atEnd(
+        name,
+        (end) => user.http(`POST streams/${name}/records?expectedOffset=${end}`, { data }),
+      ),
+  }),
+  http("addJobs", "job", JOBS, (data) => ({ data }), { position: BARE_JOB_ID }),
+  http("addJobs", "job", JOBS, (data) => [{ data }, { data: 0, delayMs: HOURLY.everyMs }], {
+    form: "array",
+    position: BARE_JOB_ID,
+  }),
+  http("putSchedule", "schedule", "PUT queues/NAME/schedules/KEY", (data) => ({ ...HOURLY, data })),
+  http("putEntry", "entry", ENTRY, String),
+  http("putEntry", "entry", ENTRY, String, {
+    form: "conditional",
+    headers: { "if-none-match": "*" },
+    position: POSITIONS.etag,
+  }),
+  http(
+    "addToCounter",
+    "counter",
+    "POST caches/NAME/counters/KEY",
+    (key) => "{}".padEnd(key.length * 2),
+  ),
+
+  {
+    protocol: "kafka",
+    request: "Produce",
+    position: POSITIONS.topicId,
+    stores: "record",
+    write: async ({ user, name }, value) =>
+      accepted(
+        await (await user.kafka()).produce(name, batchOf([quoted(value)]), 0, user.timeoutMs),
+      ),
+  },
+];
+
+/** The other requests, by the reason why the rules for writes are not run through them. */
+export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string>>>> = {
+  "only reads": {
+    native: `cache_get counter_get cache_watch deno.cache_keys stream_read offset_for_time state_get
+      subscribe group_dead_letters group_describe deno.job_get deno.job_list deno.job_wait
+      deno.queue_events deno.queue_describe deno.queue_list deno.schedule_list deno.kafka_groups
+      deno.kafka_ends topology stream_shards cache_shards shard_owners shard_inspect
+      subscriptions_list deno.broker_stats deno.backup_list deno.backup_open`,
+    http: `getEntry getCounter readRecords followRecords getJob listJobs countJobs getQueueSettings
+      listSchedules`,
+    kafka: `Fetch ListOffsets Metadata OffsetFetch FindCoordinator DescribeGroups ListGroups
+      DescribeConfigs DescribeCluster`,
+  },
+  "sets up a session or a login, and stores nothing": {
+    native: "auth error publish_width producer_init",
+    http: "createToken",
+    kafka: "ApiVersions SaslHandshake SaslAuthenticate InitProducerId",
+  },
+  "removes data, which must work when a quota is used up": {
+    native: `cache_delete cache_delete_if deno.counter_delete trim_before group_discard group_delete
+      deno.job_cancel deno.queue_drain deno.schedule_delete`,
+    http: "deleteEntry deleteCounter cancelJob deleteSchedule",
+    kafka: "DeleteTopics DeleteGroups",
+  },
+  "records a consumer's progress with records that are stored already": {
+    native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek
+      deno.job_ack deno.job_promote deno.job_save deno.job_park deno.job_wake deno.job_hold`,
+    http: "claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs",
+    kafka: "OffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat",
+  },
+  "is administration": {
+    native: "group_configure deno.queue_configure deno.restore_open",
+    http: "putQueue pauseQueue resumeQueue",
+    kafka: "CreateTopics",
+  },
+  "has no data of its own: it passes a stored schedule's job to `deno.job_add`": {
+    http: "runSchedule",
+  },
+};
