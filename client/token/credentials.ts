@@ -33,6 +33,8 @@ export interface Credentials {
 export type CredentialsSource = string | URL | Credentials;
 
 const MEMBER_TIMEOUT_MS = 3000;
+/** Minimum interval between checks of a file for a new secret. */
+const CHECK_FILE_MS = 1000;
 /**
  * Pauses between rounds of attempts on all control plane members. They apply only until the first
  * token is obtained, because the cluster may still be starting.
@@ -97,8 +99,8 @@ export function credentialsText(credentials: Credentials): string {
 }
 
 /**
- * Tokens for a credential, renewed before they expire. A file is read again for each exchange, so
- * a rotated secret needs no restart. `send` replaces the `fetch` that trusts the file's CA.
+ * Tokens for a credential, renewed before they expire. When the file gets a new secret, so do the
+ * tokens, because those of the old one are about to be revoked. `send` replaces the `fetch` that trusts the file's CA.
  */
 export function credentialTokens(
   source: CredentialsSource,
@@ -108,11 +110,14 @@ export function credentialTokens(
   /** Index of the control plane member that responded last. */
   const member = { at: 0 };
   let pauses = FIRST_PAUSES_MS;
+  let held: { readonly token: string; readonly secret: string; checkedMs: number } | undefined;
   const provider = refreshingToken({
     async fetch({ signal }) {
       for (let round = 0;; round++) {
         try {
-          const token = await exchange(readCredentials(source), { audience, member, signal, send });
+          const credentials = readCredentials(source);
+          const token = await exchange(credentials, { audience, member, signal, send });
+          held = { token, secret: credentials.secret, checkedMs: performance.now() };
           pauses = [];
           return token;
         } catch (error) {
@@ -122,15 +127,25 @@ export function credentialTokens(
       }
     },
   });
-  const currentCa = (): string | undefined => {
+  const current = (): Credentials | undefined => {
     try {
-      return readCredentials(source).ca;
+      return readCredentials(source);
     } catch {
       // The next token exchange reports what is wrong with the file.
       return undefined;
     }
   };
-  return Object.assign(provider, { currentCa });
+  return {
+    token(options) {
+      if (held !== undefined && performance.now() - held.checkedMs >= CHECK_FILE_MS) {
+        held.checkedMs = performance.now();
+        if ((current() ?? held).secret !== held.secret) provider.invalidate!(held.token);
+      }
+      return provider.token(options);
+    },
+    invalidate: (token) => provider.invalidate!(token),
+    currentCa: () => current()?.ca,
+  };
 }
 
 interface Exchange {

@@ -106,7 +106,7 @@ export class Rest {
     }
   }
 
-  /** Sends a write; never retried. */
+  /** Sends a write; it is sent again only if its token was refused. */
   async change<Answer>(method: Change, path: string, ask: Ask = {}): Promise<Answer> {
     await this.#findMember();
     return await this.#send<Answer>(method, path, ask);
@@ -141,10 +141,32 @@ export class Rest {
     ask: Ask,
     isRepeatable = false,
   ): Promise<Answer> {
-    const { urls, token: provider, timeoutMs, fetch, warn } = this.#options;
-    const { query = {}, body, headers = {}, waitMs = 0, signal, isVerbatim } = ask;
-    signal?.throwIfAborted();
+    const { token: provider } = this.#options;
+    ask.signal?.throwIfAborted();
     const token = await provider.token();
+    try {
+      return await this.#sendWith(token, method, path, ask, isRepeatable);
+    } catch (error) {
+      if (!(error instanceof AdminError) || error.status !== 401 || !provider.invalidate) {
+        throw error;
+      }
+      // Nothing was applied, so send even a write again if there is another token.
+      provider.invalidate(token);
+      const other = await Promise.resolve(provider.token()).catch(() => token);
+      if (other === token) throw error;
+      return await this.#sendWith(other, method, path, ask, isRepeatable);
+    }
+  }
+
+  async #sendWith<Answer>(
+    token: string,
+    method: "GET" | Change,
+    path: string,
+    ask: Ask,
+    isRepeatable: boolean,
+  ): Promise<Answer> {
+    const { urls, timeoutMs, fetch, warn } = this.#options;
+    const { query = {}, body, headers = {}, waitMs = 0, signal, isVerbatim } = ask;
     const tenant = path.includes("{tenant}") ? encodeURIComponent(await this.tenant()) : "";
     const url = new URL(urls[this.#at]! + path.replace("{tenant}", () => tenant));
     for (const [name, value] of Object.entries(query)) {
@@ -168,11 +190,7 @@ export class Rest {
       signal,
       warn,
       isRepeatable,
-    })
-      .catch((error: unknown) => {
-        if (error instanceof AdminError && error.status === 401) provider.invalidate?.(token);
-        throw error;
-      });
+    });
     return (isVerbatim ? answer : fromBody(answer)) as Answer;
   }
 }
