@@ -2,6 +2,7 @@
 
 import type { Message } from "@felix/wire";
 import { CallGuard } from "../call/call_guard.ts";
+import { TimeoutError } from "../errors/classes.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_shard.ts";
@@ -51,11 +52,21 @@ export class QueueLink implements WaitLink {
 
   async shards(options: CallOptions): Promise<number[]> {
     this.jobs.groups.checkOpen("routing");
-    const guard = new CallGuard("routing", options, Infinity);
-    const length = await guard.wait(this.jobs.currentShardCount(this.scope.route)).finally(() =>
-      guard.dispose()
-    );
-    return Array.from({ length }, (_, shard) => shard);
+    const { requestTimeoutMs } = this.jobs.groups.context.core.settings;
+    const guard = new CallGuard("routing", options, requestTimeoutMs);
+    try {
+      for (;; guard.check()) {
+        try {
+          const length = await guard.wait(this.jobs.currentShardCount(this.scope.route));
+          return Array.from({ length }, (_, shard) => shard);
+        } catch (error) {
+          // Calls share a lookup, which may have begun long before this one.
+          if (!(error instanceof TimeoutError)) throw error;
+        }
+      }
+    } finally {
+      guard.dispose();
+    }
   }
 
   /** Sends a request to one shard; `stopWaiting` makes a long-polling request return early. */
