@@ -98,7 +98,7 @@ Deno.test("felix push outlasts an outage, obeys a 429 and keeps its URL secret",
   const secretFile = `${broker.state}/secret`;
   await Deno.writeTextFile(secretFile, `whsec_${btoa(SECRETS[0]!)}`);
   const origin = `http://127.0.0.1:${receiver.addr.port}`;
-  await using _push = new ServerProcess({
+  await using push = new ServerProcess({
     module: "felix.ts",
     args: ["push", "mail", `${origin}/in?k=v`, "--secret-file", secretFile]
       .concat("--request-timeout-ms", "3000"),
@@ -119,4 +119,5 @@ Deno.test("felix push outlasts an outage, obeys a 429 and keeps its URL secret",
   await poll(async () => postedMs.has("busy") && (await api("GET queues/mail")).json.active === 0);
   await Promise.all([busy, run("next")]);
   assert(postedMs.get("next")![0]! - postedMs.get("busy")![0]! >= 1990);
+  await poll(() => /status 429: all jobs wait until 2/.test(push.stderr));
 });

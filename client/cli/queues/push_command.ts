@@ -74,7 +74,14 @@ export const PUSH_COMMAND: Command = {
     const target: Target = {
       ...{ endpoint: endpointOf(url!), keys, queue: queue.name, timeoutMs },
       onResponse(status, delayMs) {
-        if (throttle.note(status, delayMs, Date.now())) void worker.stop();
+        const isPause = throttle.note(status, delayMs, Date.now());
+        if (isPause) void worker.stop();
+        if (isPause || (status === 503 && delayMs !== null)) {
+          const until = new Date(isPause ? throttle.untilMs : Date.now() + delayMs!).toISOString();
+          call.host.err(
+            `status ${status}: ${isPause ? "all jobs wait" : "a job waits"} until ${until}\n`,
+          );
+        }
       },
     };
     const options = {
