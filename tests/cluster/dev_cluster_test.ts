@@ -93,7 +93,7 @@ Deno.test("a development cluster serves clients, and stops when its launcher sto
   };
   await poll(isReady, { deadlineMs: 60_000, what: "a broker that serves again" });
 
-  assertEquals(await dev.launcher.stop(), 0);
+  assertEquals(await dev.launcher.stop(), 0, dev.launcher.stdout + dev.launcher.stderr);
   const answers = async () => {
     const response = await fetch(`${dev.controlplanes[0]}/v1/system/live`).catch(() => null);
     await response?.body?.cancel();
