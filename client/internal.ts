@@ -8,3 +8,4 @@ export type { EntryVersion } from "./cache/versioned.ts";
 export { connect } from "./client.ts";
 export { Sharing } from "./connection/sharing.ts";
 export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";
+export { blocksOf } from "./publish/record_blocks.ts";

@@ -53,7 +53,7 @@ export function conditionsOf({ header }: Call): Conditions {
 function tagsOf(name: string, text: string | undefined): Conditions["match"] {
   if (text === undefined || text === "*") return text;
   const found = [...text.matchAll(TAG)];
-  if (found.reduce((length, [whole]) => length + whole.length, 0) !== text.length) {
+  if (text === "" || found.reduce((length, [whole]) => length + whole.length, 0) !== text.length) {
     throw invalid(`${name} must be ETags, with their quotes, or *`);
   }
   return found.map(([, weak, tag]) => ({ isWeak: weak !== undefined, entry: entryIn(tag!) }));

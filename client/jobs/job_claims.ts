@@ -17,7 +17,6 @@ import { checkedData, decoded, encode, refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { checkBackoff, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
-import { tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
 import { decodeProgress, encodeProgress, lineOf, progressOf } from "./step_format.ts";
 import { USUAL_BYTES } from "./step_store.ts";
@@ -123,7 +122,10 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
   async report({ progress, logs = [] }: types.JobReport, options: CallOptions = {}): Promise<void> {
     const operation = "claim.report";
     const { shard, offset, attempts, token, logId } = this.#held;
-    if (token === undefined) throw tooOld("a job with progress", operation);
+    if (token === undefined) {
+      const message = "progress needs a receipt from a broker of 0.3.0 or later";
+      throw new InvalidArgumentError({ message, operation });
+    }
     refuse(Array.isArray(logs) ? null : "logs must be an array of lines", operation);
     const change = progress !== undefined && { progress: progressOf(progress, operation) };
     const claim = { offset, attempts, token, ...logField(logId), steps: [] };

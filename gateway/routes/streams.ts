@@ -1,6 +1,7 @@
 // Publishing and paged reads (spec/http.md §5).
 
 import type { FelixEvent, PublishResult, StoredRecord, StreamHandle } from "@felix/client";
+import { blocksOf } from "@felix/client/internal";
 import { Buffer } from "node:buffer";
 import { z } from "zod";
 import {
@@ -104,6 +105,8 @@ async function publishByKey(
   spread: boolean,
   reply: (places: readonly object[]) => Reply,
 ): Promise<Reply> {
+  // Check every record's headers first, because each key's records are sent separately.
+  if (records.length > 1) blocksOf(records, {}, false, "publish");
   const outcomes = await stream.publishMany(records, { spread });
   const results = outcomes.map((each) =>
     each.status === "fulfilled" ? placeOf(each.value, 0) : { error: describe(each.reason) }
@@ -111,7 +114,8 @@ async function publishByKey(
   const errors = outcomes.flatMap((each) => each.status === "rejected" ? [each.reason] : []);
   if (errors.length === 0) return reply(results);
   const isUniform = errors.every((error) => error.code === errors[0].code);
-  if (errors.length === records.length && isUniform) throw errors[0];
+  const isRefused = errors.every((error) => describe(error)?.outcome === "refused");
+  if (errors.length === records.length && (isUniform || isRefused)) throw errors[0];
   const message = "records with different keys had different outcomes: see results";
   return problemReply(new Problem(504, "outcome_unknown", message), { results })!;
 }

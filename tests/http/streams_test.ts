@@ -24,6 +24,13 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     assertEquals(codeOf(await api("GET streams/events/records?from=9")), "409 cursor_in_future");
   });
 
+  await test.step("one invalid header refuses the whole array", async () => {
+    const before = (await api("GET streams/events/records")).json.next;
+    const records = [{ text: "a", key: "a" }, { text: "b", key: "b", headers: { "": "x" } }];
+    assertEquals(codeOf(await api("POST streams/events/records", records)), "400 invalid_argument");
+    assertEquals((await api("GET streams/events/records")).json.next, before);
+  });
+
   await test.step("a repeated publish with `expectedOffset` is refused", async () => {
     const publish = () =>
       api("POST streams/events/records?expectedOffset=3", { text: "x", key: "k" });
@@ -110,6 +117,7 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     const date = new Date(0).toUTCString();
     const table: [method: string, headers: object, expected: string][] = [
       ["GET", { "if-match": '"x"' }, "412"],
+      ["GET", { "if-match": "" }, "400"],
       ["GET", { "if-match": `"x,y", ${etag}`, "if-unmodified-since": date }, "200 0123456789"],
       ["GET", { "if-none-match": `"x", W/${etag}` }, "304"],
       ["GET", { "if-none-match": etag.replace(/-.*"/, '"') }, "304"],

@@ -39,6 +39,14 @@ def before_call(context, case, kwargs):
             case.body, case.media_type = {}, "application/json"
         if isinstance(case.body, dict):
             case.body.setdefault("waitMs", 0)
+    # The document says only in words that a job or record has exactly one payload.
+    if isinstance(case.body, list) and case.meta.generation.mode.is_positive:
+        for item in case.body:
+            given = [name for name in ("data", "text", "base64") if name in item]
+            for name in given[1:]:
+                del item[name]
+            if not given:
+                item["data"] = 1
     for part in (query, case.body):
         wait = part.get("waitMs") if isinstance(part, dict) else None
         if type(wait) in (int, float) and 0 < wait <= 55000:
@@ -59,7 +67,7 @@ Deno.test("schemathesis finds no server error and no deviation from the OpenAPI 
   await run("python3", "-m", "venv", "venv");
   await run(`${folder.path}/venv/bin/pip`, "install", "--quiet", PACKAGE);
   await Deno.writeTextFile(`${folder.path}/hooks.py`, HOOKS);
-  await using broker = await startBroker();
+  await using broker = await startBroker({ launcher: true });
   await run(
     `${folder.path}/venv/bin/schemathesis`,
     ...["run", `http://${broker.broker}/v1/openapi.json`, "--checks", CHECKS.join()],
