@@ -99,8 +99,9 @@ export function credentialsText(credentials: Credentials): string {
 }
 
 /**
- * Tokens for a credential, renewed before they expire. When the file gets a new secret, so do the
- * tokens, because those of the old one are about to be revoked. `send` replaces the `fetch` that trusts the file's CA.
+ * Tokens for a credential, renewed before they expire, and when its file gets a new secret: the
+ * tokens of the old one are about to be revoked. `send` replaces the `fetch` that trusts the file's
+ * CA.
  */
 export function credentialTokens(
   source: CredentialsSource,
