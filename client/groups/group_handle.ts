@@ -31,6 +31,7 @@ import { readDeadLetters } from "./read_dead_letters.ts";
 import type { Delivery } from "./settle_request.ts";
 import { RemovalWatch } from "./worker/removal_watch.ts";
 import { ClaimWorker, type WorkerHandler } from "./worker/worker.ts";
+import type { WorkerJob } from "./worker/worker_job.ts";
 import { checkNumber, resolveWorker } from "./worker/worker_options.ts";
 import type { WorkerSettings } from "./worker/worker_options.ts";
 import type { PollOrder } from "./worker/worker_plan.ts";
@@ -60,6 +61,14 @@ const DESCRIBE: GroupRequest<"group_info"> = {
     request_id,
   }),
 };
+
+/** Decides when each record that a worker is ready to handle reaches the handler. */
+export interface WorkerGate {
+  /** Resolves to what `run`, which calls the handler, has returned, or to a `Park`. */
+  admit(job: WorkerJob, run: () => unknown): Promise<unknown>;
+  /** Called when the worker starts to stop. */
+  readonly stop: () => void;
+}
 
 export class FelixGroup implements GroupHandle {
   readonly stream: string;
@@ -274,6 +283,7 @@ export class FelixGroup implements GroupHandle {
     handler: WorkerHandler,
     options: GroupWorkerOptions,
     isQueue: boolean,
+    gate?: WorkerGate,
   ): GroupWorker {
     this.#claims.optionNames.check(operation, options, known.CONSUME);
     this.#groups.checkOpen(operation);
@@ -291,6 +301,8 @@ export class FelixGroup implements GroupHandle {
       {
         random: this.#groups.context.core.random,
         shards: async (signal) => {
+          // The signal of the worker's requests fires when the worker starts to stop.
+          if (gate !== undefined) signal.addEventListener("abort", gate.stop);
           const { ensure } = this.#scope.creation ?? this.#scope.route;
           if (ensure !== null) await ensure();
           return shards = await this.#allShards({ signal, policy: ONCE });
@@ -305,7 +317,7 @@ export class FelixGroup implements GroupHandle {
           this.#groups.context.core.hooks.warn(`the worker of ${this.name} waits: ${message}`),
         ended: (worker) => this.#groups.remove(worker),
       },
-      handler,
+      gate === undefined ? handler : (claim, job) => gate.admit(job, () => handler(claim, job)),
       settings,
       options,
     );

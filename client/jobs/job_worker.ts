@@ -4,6 +4,7 @@
 import { JOB_LIMITS } from "@felix/wire";
 import { ClosedError, TimeoutError } from "../errors/classes.ts";
 import type { Claim } from "../groups/claim_types.ts";
+import type { WorkerGate } from "../groups/group_handle.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
 import type { GroupWorker, Verdict } from "../groups/worker/worker_types.ts";
@@ -31,13 +32,14 @@ export function work<Data>(
   schema: JobSchema<Data> | undefined,
   handler: (job: Job<Data>) => unknown,
   options: WorkOptions<Data>,
+  gate?: WorkerGate,
 ): GroupWorker {
   if (typeof handler !== "function") refuse("the handler must be a function", OPERATION);
   const { timeoutMs, ...rest } = options;
   if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, OPERATION);
   const runner = new JobRunner(link, schema, handler, options);
   const onError = runner.onError as unknown as () => Verdict;
-  return link.group.startWorker(OPERATION, runner.run, { ...rest, onError }, true);
+  return link.group.startWorker(OPERATION, runner.run, { ...rest, onError }, true, gate);
 }
 
 class JobRunner<Data> {
