@@ -97,7 +97,7 @@ export class FelixQueue<Data, Result, Input = Data>
     handler: types.BatchHandler<Data, Result>,
     options: types.BatchOptions<Data> = {},
   ): GroupWorker {
-    return work(this.#link, this.#schema, ...batching(handler, options));
+    return work(this.#link, this.#schema, ...batching(this.#link, handler, options));
   }
 
   async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {

@@ -350,6 +350,7 @@ export type BatchJob<Data = unknown> = Omit<
 
 /**
  * Handles a batch. Returns nothing, or one result or `Error` per job. If it throws, all jobs fail.
+ * Any other value without an `Error` completes all jobs without results.
  */
 export type BatchHandler<Data, Result> = (
   jobs: BatchJob<Data>[],

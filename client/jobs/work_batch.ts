@@ -1,55 +1,111 @@
-// Collects the jobs of a worker into batches, and gives each job its own outcome.
+// Collects the jobs of a worker into batches, and gives each job its own outcome (spec/jobs.md §7).
+// Rule: a job's run starts only when its batch does. Until then it has no timeout and has used no
+// attempt; from then on it is run like any other. A batch holds its slot until all its runs end.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { InvalidArgumentError } from "../errors/classes.ts";
+import type { WorkerGate } from "../groups/group_handle.ts";
+import type { WorkerJob } from "../groups/worker/worker_job.ts";
+import { AckWith, Park } from "../groups/worker/worker_verdict.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { refuse, whole } from "./job_content.ts";
+import { positionId } from "./job_handle.ts";
+import type { QueueLink } from "./queue_link.ts";
 import type { BatchHandler, BatchJob, BatchOptions, Job, WorkOptions } from "./queue_types.ts";
 
 const OPERATION = "queue.workBatch";
+/** After this wait for its batch, a job's claim is confirmed: it may have been cancelled. */
+const CONFIRM_AFTER_MS = 250;
 
-interface Queued<Data> {
-  readonly job: Job<Data>;
-  resolve(result: unknown): void;
-  reject(error: unknown): void;
+/** A claimed job that waits for its batch. */
+interface Queued {
+  readonly held: WorkerJob;
+  readonly run: () => unknown;
+  /** Gives the worker the outcome of `run`, or another way to settle the job. */
+  readonly settle: (outcome: unknown) => void;
 }
 
-/** Adapts a batch handler to the arguments of `queue.work`. @throws {InvalidArgumentError} */
+/** Adapts a batch handler to the arguments of `work`. @throws {InvalidArgumentError} */
 export function batching<Data, Result>(
+  link: QueueLink,
   handler: BatchHandler<Data, Result>,
   { size = 100, lingerMs = 20, concurrency = 1, ...options }: BatchOptions<Data>,
-): [handler: (job: Job<Data>) => Promise<unknown>, options: WorkOptions<Data>] {
+): [handler: (job: Job<Data>) => Promise<unknown>, options: WorkOptions<Data>, gate: WorkerGate] {
   refuse(typeof handler === "function" ? null : "the handler must be a function", OPERATION);
   whole(size, "size", 1, JOB_LIMITS.batch, OPERATION);
   whole(lingerMs, "lingerMs", 0, 3_600_000, OPERATION);
   whole(concurrency, "concurrency", 1, JOB_LIMITS.batch, OPERATION);
-  let queued: Queued<Data>[] = [];
+  const queued: Queued[] = [];
+  /** By `ref`, how each job whose run has started joins its batch once its data is checked. */
+  const joins = new Map<string, (job: Job<Data>) => Promise<unknown>>();
   let running = 0;
+  let isStopping = false;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
-  const run = async (batch: readonly Queued<Data>[]): Promise<void> => {
-    try {
-      const outcomes = await handler(batch.map(({ job }) => withoutSteps(job)));
-      if (outcomes !== undefined && outcomes?.length !== batch.length) {
-        const message = `return nothing, or one outcome for each of the ${batch.length} jobs`;
-        throw new InvalidArgumentError({ message, operation: OPERATION });
-      }
-      batch.forEach(({ resolve, reject }, at) => {
-        const outcome = outcomes?.[at];
-        if (outcome instanceof Error) reject(outcome);
-        else resolve(outcome);
+  const mayStart = async (held: WorkerJob, nowMs: number): Promise<boolean> => {
+    held.start(nowMs);
+    const isConfirmed = !held.isFenced || nowMs - held.receivedMs < CONFIRM_AFTER_MS ||
+      await held.extend(nowMs, options.heartbeat ?? true) === "extended";
+    return isConfirmed && !held.isRefused;
+  };
+
+  const runBatch = async (batch: readonly Queued[]): Promise<void> => {
+    const nowMs = monotonicMs();
+    const starts = await Promise.all(batch.map(({ held }) => mayStart(held, nowMs)));
+    const jobs: (Job<Data> | undefined)[] = [];
+    const arrivals: Promise<void>[] = [];
+    let callWhen: (allJoined: Promise<unknown>) => void;
+    const outcomes = new Promise((resolve) => callWhen = resolve).then(() => callHandler());
+    let unusable: string | undefined;
+    const runs = batch.map((each, at) => {
+      const ref = positionId(each.held.claim.shard, each.held.claim.offset);
+      if (!starts[at] || isStopping || joins.has(ref)) return release(each);
+      let arrive: () => void;
+      arrivals.push(new Promise((resolve) => arrive = resolve));
+      joins.set(ref, async (job) => {
+        jobs[at] = job;
+        arrive();
+        const outcome = (await outcomes)[at];
+        if (outcome instanceof Error) throw outcome;
+        return outcome;
       });
-    } catch (error) {
-      for (const { reject } of batch) reject(error);
-    }
+      const run = Promise.resolve(each.run()).finally(() => {
+        // A run may end without joining, for example if the schema rejects its data.
+        if (jobs[at] === undefined) joins.delete(ref);
+        jobs[at] = undefined;
+        arrive();
+      });
+      each.settle(run.then((done) => done ?? (unusable && new AckWith(undefined, unusable))));
+      return run;
+    });
+
+    const callHandler = async (): Promise<unknown[]> => {
+      const joined = jobs.flatMap((job, at) => job === undefined ? [] : [{ job, at }]);
+      if (joined.length === 0) return [];
+      const returned: unknown = await handler(joined.map(({ job }) => withoutSteps(job)));
+      if (returned instanceof Error) throw returned;
+      const isList = Array.isArray(returned) || ArrayBuffer.isView(returned);
+      const list = isList ? Array.from(returned as ArrayLike<unknown>) : [];
+      const byPlace: unknown[] = [];
+      if (list.length === joined.length) joined.forEach(({ at }, n) => byPlace[at] = list[n]);
+      else if (isList) {
+        // The outcomes cannot be matched to the jobs. Without an error, the work has succeeded.
+        const error = list.find((outcome) => outcome instanceof Error);
+        if (error !== undefined) throw error;
+        unusable = `the handler returned ${list.length} outcomes for ${joined.length} jobs`;
+        const fields = { queue: link.group.stream, reason: unusable };
+        link.jobs.groups.context.core.hooks.log("warn", "batch completed without results", fields);
+      }
+      return byPlace;
+    };
+    callWhen!(Promise.all(arrivals));
+    await Promise.allSettled(runs);
   };
 
   const pump = (isDue: boolean): void => {
-    // Drop jobs that timed out or were released while they waited for their batch.
-    for (const { job: { signal }, reject } of queued) if (signal.aborted) reject(signal.reason);
-    queued = queued.filter(({ job }) => !job.signal.aborted);
+    if (isStopping) queued.splice(0).forEach(release);
     while (running < concurrency && queued.length >= (isDue ? 1 : size)) {
       running++;
-      void run(queued.splice(0, size)).then(() => {
+      void runBatch(queued.splice(0, size)).then(() => {
         running--;
         pump(false);
       });
@@ -58,19 +114,42 @@ export function batching<Data, Result>(
     if (queued.length > 0 && running < concurrency) timer ??= setTimeout(pump, lingerMs, true);
   };
 
-  const collect = (job: Job<Data>): Promise<unknown> =>
-    new Promise((resolve, reject) => {
-      const length = queued.push({ job, resolve, reject });
-      if (length === 1 || length % size === 0) pump(false);
-    });
-  return [collect, { ...options, concurrency: size * concurrency }];
+  const gate: WorkerGate = {
+    admit: (held, run) =>
+      new Promise((settle) => {
+        // The worker extends the claim of a waiting job without reporting a start.
+        held.state = "waiting";
+        const length = queued.push({ held, run, settle });
+        if (length === 1 || length % size === 0) pump(false);
+      }),
+    stop: () => {
+      isStopping = true;
+      pump(false);
+    },
+  };
+  const join = (job: Job<Data>): Promise<unknown> => {
+    const joinBatch = joins.get(job.ref)!;
+    joins.delete(job.ref);
+    return joinBatch(job);
+  };
+  return [join, { ...options, concurrency: size * concurrency }, gate];
+}
+
+/** Returns a job to the broker without using an attempt. */
+function release({ held, settle }: Queued): void {
+  if (held.state === "waiting") held.start(monotonicMs());
+  settle(new Park((claim) => held.isRefused ? Promise.resolve() : claim.release()));
 }
 
 /** Removes a job's step and wait methods, because one job's wait would block the whole batch. */
 function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
-  const { id, ref, data, key, name, attempts, schedule, signal } = job;
+  const { id, ref, data, key, name, attempts, schedule } = job;
   return {
-    ...{ id, ref, data, key, name, attempts, schedule, signal },
+    ...{ id, ref, data, key, name, attempts, schedule },
+    // A job whose signal was read is repeated if the signal fires, so read it only on demand.
+    get signal() {
+      return job.signal;
+    },
     header: (name) => job.header(name),
     progress: (value) => job.progress(value),
     log: (line) => job.log(line),

@@ -4,7 +4,7 @@
 import type { Job } from "@felix/client";
 import { InvalidArgumentError, JobError, NotFoundError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { onQueue } from "../support/dev_client.ts";
+import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll } from "../support/poll.ts";
 
@@ -156,6 +156,58 @@ testsOnOneBroker("job control", { durable: true }, {
     const results = await Promise.all(jobs.map((job) => job.result(SOON)));
     assertEquals(results, jobs.map((_, at) => [at, at === 3 ? 2 : 1]));
     assertEquals([Math.max(...sizes), sizes.reduce((sum, size) => sum + size)], [10, 26]);
+  }),
+
+  "a batch's timeout starts with its handler, and frees its slot": onQueue(async (queue) => {
+    const calls: unknown[] = [];
+    await using _ = queue.workBatch((batch) => {
+      calls.push(batch.map(({ attempts }) => attempts));
+      return calls.length === 1 ? new Promise(() => {}) : ["done"];
+    }, { lingerMs: 300, timeoutMs: 100, retry: { baseMs: 1 } });
+    assertEquals([await (await queue.add(0)).result(SOON), calls], ["done", [[1], [2]]]);
+  }),
+
+  "a batch is not repeated for a return value without an error": onQueue(async (queue) => {
+    const returned = [{ rowCount: 1 }, "x", null, [1, 2], [1, new Error("no")], new Error("no")];
+    await using _ = queue.workBatch(([job]) => returned[job!.data as number] as never, { size: 1 });
+    const jobs = await queue.addMany(returned.map((_, data) => ({ data, attempts: 1 })));
+    assertEquals(
+      await Promise.all(jobs.map((job) => job.result(SOON).catch(({ code }) => code))),
+      [undefined, undefined, undefined, "job_result_unusable", "job_dead", "job_dead"],
+    );
+  }),
+
+  "a job that waits for its batch uses no attempt if its worker stops or dies": async (
+    broker,
+    namespace,
+  ) => {
+    await using client = await connectTo(broker, { namespace });
+    const queue = client.queue("events");
+    const job = await queue.add(0, { attempts: 1 });
+    const options = { lingerMs: HOUR_MS, drainMs: HOUR_MS, visibilityMs: 900 };
+    const stopped = queue.workBatch(() => {}, options);
+    await poll(() => stopped.stats().running === 1);
+    await stopped.stop();
+    // Without a heartbeat the claim lapses, as if the worker had died.
+    const silent = queue.workBatch(() => {}, { ...options, heartbeat: false, size: 2, waitMs: 0 });
+    await poll(() => silent.stats().running === 1);
+    await using _ = queue.work(({ attempts }) => attempts);
+    assertEquals(await job.result(SOON).finally(() => silent.stop()), 1);
+  },
+
+  "a batch leaves out a job that was cancelled or is invalid": onQueue(async (queue, client) => {
+    const validate = (value: unknown) =>
+      Promise.resolve(value === "invalid" ? { issues: [{ message: "no" }] } : { value });
+    const schema = { "~standard": { version: 1 as const, vendor: "test", validate } };
+    const seen: unknown[] = [];
+    const jobs = await queue.addMany(["cancelled", "invalid", "valid"].map((data) => ({ data })));
+    await using worker = client.queue("events", { schema }).workBatch(
+      (batch) => batch.map(({ data }) => (seen.push(data), data)),
+      { lingerMs: 2000 },
+    );
+    await poll(() => worker.stats().running === 3);
+    assert(await jobs[0]!.cancel({ force: true }));
+    assertEquals([await jobs[2]!.result(SOON), seen], ["valid", ["valid"]]);
   }),
 
   "schedules obey startAt, endAt and count, and can run on demand": onQueue(async (queue) => {
