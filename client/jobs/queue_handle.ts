@@ -275,7 +275,7 @@ export class FelixQueue<Data, Result, Input = Data>
     for await (const [shard, schedule] of this.#schedules(options)) {
       if (schedule.name !== name) continue;
       const { payload, block, priority = 0, attempts = 0 } = schedule;
-      const job = { payload, priority, attempts, ...block && { block } };
+      const job = { payload, priority, attempts, schedule: name, ...block && { block } };
       const [placed] = await link.jobs.add(link.scope, [{ job, to: shard }], operation, options);
       return new FelixJob(link, undefined, placed);
     }

@@ -559,7 +559,8 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     options?: JobFields<JobName> & CallOptions,
   ): Promise<void>;
   /**
-   * Adds a schedule's job now, without changing its ticks.
+   * Adds a schedule's job now, without changing its ticks or using its `count`. With
+   * `overlap: "skip"`, ticks add nothing while that job is unfinished.
    * @throws {NotFoundError} there is no such schedule
    */
   runSchedule(name: string, options?: CallOptions): Promise<AddedJob<Data, Result>>;

@@ -224,6 +224,9 @@ testsOnOneBroker("job control", { durable: true }, {
     assertEquals((await (await queue.runSchedule("later")).info())!.name, "n");
     assertEquals(await Array.fromAsync(queue.jobs("waiting"), ({ data }) => data), [3, 3, 1]);
     await assertRejects(() => queue.runSchedule("none"), NotFoundError);
+    await using _ = queue.work(({ schedule }) => [schedule?.name, Date.now() - +schedule!.at]);
+    const [name, ageMs] = await (await queue.runSchedule("twice")).result(SOON) as [string, number];
+    assertEquals([name, ageMs < 60_000], ["twice", true]);
   }),
 
   "a list can fetch previews instead of whole payloads": onQueue(async (queue) => {

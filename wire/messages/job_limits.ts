@@ -68,6 +68,10 @@ export function jobProblem(job: JobContent, maxBytes: number): string | null {
   if (priority > JOB_LIMITS.priority) return `priority must be 0 to ${JOB_LIMITS.priority}`;
   if (delay_ms !== undefined && at_ms !== undefined) return "give a delay or a time, not both";
   if (job.replace && due === undefined) return "replace needs a delay or a time";
+  if (job.schedule !== undefined) {
+    if ((id ?? due) !== undefined) return "a schedule's job cannot have an id or a due time";
+    return nameProblem("a schedule's name", job.schedule);
+  }
   if (id === undefined) return due === undefined ? null : "a delayed job needs an id";
   if ((due ?? 0n) > JOB_LIMITS.timeMs || dedupe_ms > JOB_LIMITS.timeMs) {
     return "a time is too large";

@@ -44,6 +44,11 @@ export interface JobContent {
   readonly at_ms?: bigint;
   /** Replaces a delayed job with the same id. */
   readonly replace?: boolean;
+  /**
+   * In an add without `id`: the job is an extra run of this schedule. Brokers of 0.3.0 and earlier
+   * add an ordinary job.
+   */
+  readonly schedule?: string;
 }
 
 /** The result of adding one job. */

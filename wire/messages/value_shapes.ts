@@ -196,6 +196,7 @@ export const JOB_CONTENT: JsonShape = object(
   optional("delay_ms", U64),
   optional("at_ms", U64),
   optional("replace", BOOL),
+  optional("schedule", TEXT),
 );
 export const JOB_ACK: JsonShape = object(
   required("offset", U64),

@@ -2,7 +2,7 @@
 
 import { FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } from "@felix/wire";
 import type { GroupRecordsMessage } from "@felix/wire";
-import { kindIn, stampIn, StampKind, withoutStamp } from "../../core/mod.ts";
+import { isNamedIn, stampIn, StampKind, withoutStamp } from "../../core/mod.ts";
 import type { GroupRecord, RecordOrigin } from "../../core/mod.ts";
 import { offers } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
@@ -43,10 +43,8 @@ export function jobMessage(record: GroupRecord, sendsSkipped: boolean): GroupRec
   const block = withoutStamp(record.block);
   if (block.length > 0) Object.assign(message, { block });
   if (record.wasLost) Object.assign(message, { was_lost: true });
-  if (kindIn(record.block) === StampKind.producer) return message;
-  const { kind, name, timeMs } = stampIn(record.block)!;
-  const origin = kind === StampKind.id
-    ? { job_id: name }
-    : { schedule: name, tick_ms: BigInt(timeMs) };
+  if (!isNamedIn(record.block)) return message;
+  const { kind, name, schedule = name, timeMs } = stampIn(record.block)!;
+  const origin = kind === StampKind.id ? { job_id: name } : { schedule, tick_ms: BigInt(timeMs) };
   return Object.assign(message, origin);
 }

@@ -245,7 +245,19 @@ function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: Journa
     const dedupeMs = Number(job.dedupe_ms ?? DEFAULT_DEDUPE_MS);
     const atMs = job.at_ms === undefined ? null : Number(job.at_ms);
     const dueMs = job.delay_ms === undefined ? atMs : nowMs + Number(job.delay_ms);
-    return { payload, block, publisher, priority, attempts, id, dedupeMs, dueMs, replace };
+    const { schedule } = job;
+    return {
+      payload,
+      block,
+      publisher,
+      priority,
+      attempts,
+      id,
+      dedupeMs,
+      dueMs,
+      replace,
+      schedule,
+    };
   });
 }
 

@@ -30,6 +30,8 @@ export interface NewJob extends JobBody {
    * Requires `dueMs`.
    */
   readonly replace: boolean;
+  /** The schedule that this job is an extra run of. Such a job has no id. */
+  readonly schedule?: string | undefined;
 }
 
 export interface AddRequest {
@@ -83,7 +85,10 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     return offsets;
   };
 
-  return ledger.locks.run([producerKey, ...keys], async () => {
+  const locked = [producerKey, ...keys];
+  for (const { schedule } of jobs) if (schedule) locked.push(PREFIX.schedule + schedule);
+
+  return ledger.locks.run(locked, async () => {
     if (ledger.appender.failure !== null) throw ledger.appender.failure;
     const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
     const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
@@ -102,14 +107,15 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     let newBytes = 0;
 
     const duplicates = jobs.map((body, at): boolean => {
-      const { id, dueMs, dedupeMs, priority, attempts } = body;
+      const { id, dueMs, dedupeMs, priority, attempts, schedule } = body;
       const key = keys[at]!;
       const append = (kind: number, name: string, request: number, timeMs: number): void => {
-        const stamp = { kind, name, priority, attempts, request, timeMs, link: 0 };
+        const stamp = { kind, name, priority, attempts, request, timeMs, link: 0, schedule };
         appends.push({ key, body, stamp });
       };
       if (id === null) {
-        if (present-- <= 0) append(StampKind.producer, producer, sequence, 0);
+        const timeMs = schedule === undefined ? 0 : Math.floor(nowMs);
+        if (present-- <= 0) append(StampKind.producer, producer, sequence, timeMs);
         return false;
       }
       if (seen.has(key) && !(body.replace && timers.has(key))) return true;

@@ -157,13 +157,10 @@ export class JobClock {
     this.reschedule();
   }
 
-  #isSkipped({ rule, nextMs, fired }: Schedule, nowMs: number): boolean {
+  #isSkipped(schedule: Schedule, nowMs: number): boolean {
+    const { rule, nextMs } = schedule;
     if (rule.missed === "none" && nowMs - nextMs > GRACE_MS) return true;
-    const { journal, shard } = this.#on;
-    // With `skip_overlap`, skip the tick while the previous job is unfinished. After a restore from
-    // backup, that job's offset may lie past the end of the log; then it no longer exists.
-    return rule.skip_overlap === true && fired !== undefined && fired.offset < shard.tail &&
-      journal.isOpen(fired.offset);
+    return rule.skip_overlap === true && this.#ledger.unfinishedOf(schedule).length > 0;
   }
 
   /** Computes a schedule's next tick after the one now due. `fired` is its total of jobs added. */

@@ -22,6 +22,7 @@ import {
   type IdEntry,
   PREFIX,
   retentionMsOf,
+  type Schedule,
   type Timer,
 } from "../journal/job_format.ts";
 import { type Stamp, stampIn, StampKind } from "../journal/job_stamp.ts";
@@ -33,6 +34,8 @@ import type { TimerSlot } from "../journal/timer_heap.ts";
 const ENTRY_BYTES = 350;
 /** Journal entries that a checkpoint writes per event-loop turn. */
 const WRITES_PER_TURN = 1024;
+/** Maximum unfinished jobs, besides its latest, that a schedule remembers for `skip_overlap`. */
+const MAX_EARLIER = 16;
 /** Journal key prefixes, indexed by `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
@@ -112,6 +115,14 @@ export class JobLedger {
   entryOf({ hash, version }: TimerSlot): CacheEntry | undefined {
     const entry = this.#on.journal.cache.versions!.withVersion(hash, version);
     return entry === undefined || this.#stored.entries.has(entry.key) ? undefined : entry;
+  }
+
+  /** The offsets of the jobs that a schedule with `skip_overlap` waits for. */
+  unfinishedOf({ fired }: Schedule): number[] {
+    const { journal, log } = this.#on;
+    const offsets = fired === undefined ? [] : [...fired.earlier ?? [], fired.offset];
+    // After a restore from backup, an offset may lie past the end of the log; that job is gone.
+    return offsets.filter((offset) => offset < log.tail && journal.isOpen(offset));
   }
 
   /**
@@ -260,9 +271,20 @@ export class JobLedger {
 
   #apply(key: string, stamp: Stamp, offset: number, hadTimer: boolean): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
+    if (stamp.schedule !== undefined) this.#applyRun(PREFIX.schedule + stamp.schedule, offset);
     const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
     if (entry === null) return;
     this.#set(key, entry, hadTimer);
+    this.#dirty.set(key, entry);
+  }
+
+  /** Makes a schedule with `skip_overlap` wait for its job at `offset`, which was run on demand. */
+  #applyRun(key: string, offset: number): void {
+    const before = this.#stored.schedules.get(key);
+    if (before?.rule.skip_overlap !== true) return;
+    const earlier = this.unfinishedOf(before).filter((at) => at !== offset).slice(-MAX_EARLIER);
+    const entry = { ...before, fired: { count: before.fired?.count ?? 0, offset, earlier } };
+    this.#set(key, entry, false);
     this.#dirty.set(key, entry);
   }
 

@@ -7,7 +7,14 @@ import { RateWindow } from "../journal/rate_window.ts";
 import { Smallest } from "../../smallest.ts";
 import { FieldWriter } from "../journal/fields.ts";
 import { decodeTimer, encodeTimer, NEVER_MS } from "../journal/job_format.ts";
-import { keyIn, stampedBytes, stampIn, withoutStamp, writeStamped } from "../journal/job_stamp.ts";
+import {
+  keyIn,
+  stampedBytes,
+  stampIn,
+  StampKind,
+  withoutStamp,
+  writeStamped,
+} from "../journal/job_stamp.ts";
 import { compareTimers, TimerHeap } from "../journal/timer_heap.ts";
 
 const time = fc.integer({ min: 0, max: NEVER_MS });
@@ -22,7 +29,10 @@ Deno.test("a job's metadata header round-trips; the key and other headers are un
     "00000000010001610000000131",
     "01000000026b31000000020001610000000131000262630000000378797a",
   ].map((hex) => Uint8Array.fromHex(hex));
-  const stamps = fc.oneof(fc.record(stamp), fc.record({ ...stamp, addedMs: time }));
+  const run = { ...stamp, kind: fc.constant(StampKind.producer), schedule: name };
+  // A producer's stamp has no link: its place holds the length of the name, if a schedule follows.
+  const stamps = fc.oneof(fc.record(stamp), fc.record({ ...stamp, addedMs: time }), fc.record(run))
+    .map((stamp) => stamp.kind === StampKind.producer ? { ...stamp, link: 0 } : stamp);
   fc.assert(fc.property(stamps, fc.constantFrom(...blocks), (stamp, block) => {
     const out = new FieldWriter(stampedBytes(block, stamp));
     writeStamped(out, block, stamp);

@@ -90,10 +90,15 @@ export interface Schedule {
   readonly nextMs: number;
   readonly body: JobBody;
   /**
-   * The number of jobs that the schedule has added, and the offset of the latest. Tracked only if
-   * the rule has `count` or `skip_overlap`.
+   * The number of jobs that ticks have added, and the offset of the schedule's latest job. Tracked
+   * only if the rule has `count` or `skip_overlap`. If that job was run on demand, `earlier` has
+   * the offsets of the jobs that were unfinished then.
    */
-  readonly fired?: { readonly count: number; readonly offset: number };
+  readonly fired?: {
+    readonly count: number;
+    readonly offset: number;
+    readonly earlier?: readonly number[];
+  };
 }
 
 /** The immutable journal entry of a job id, producer or schedule; a job append replaces it. */

@@ -25,7 +25,8 @@ export interface Stamp {
   readonly request: number;
   /**
    * A Unix time. For a job with an id, it is the end of the id's deduplication window. For a
-   * scheduled job, it is the time at which the job was due. Otherwise it is 0.
+   * scheduled job, it is the time at which the job was due, or was added on demand. Otherwise it
+   * is 0.
    */
   readonly timeMs: number;
   /**
@@ -36,6 +37,11 @@ export interface Stamp {
   readonly link: number;
   /** Unix time at which a delayed job was added. Needs version 4 of the journal. */
   readonly addedMs?: number | undefined;
+  /**
+   * The schedule that a producer ran on demand. It is stored after `name`, whose length takes the
+   * place of `link`, so a broker that does not know it reads the stamp of an ordinary job.
+   */
+  readonly schedule?: string | undefined;
 }
 
 /** The stamp header's name, prefixed with its length. */
@@ -51,8 +57,9 @@ export function keyIn(block: Uint8Array): Uint8Array | null {
 }
 
 /** An upper bound on the number of bytes that `writeStamped` writes. */
-export function stampedBytes(block: Uint8Array, { name }: Stamp): number {
-  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + 3 * name.length;
+export function stampedBytes(block: Uint8Array, { name, schedule = "" }: Stamp): number {
+  const nameBytes = 3 * (name.length + schedule.length);
+  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + nameBytes;
 }
 
 /** Writes a record's key and headers (`block`), length-prefixed, with `stamp` as first header. */
@@ -62,11 +69,12 @@ export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp):
   if (block.length === 0) out.uint(1, 0).uint(4, 1);
   else out.bytes(block.subarray(0, at)).uint(4, new FieldReader(block, at).uint(4) + 1);
   const value = out.bytes(NAME).open();
-  const { kind, addedMs } = stamp;
+  const { kind, addedMs, name, schedule } = stamp;
+  const link = schedule === undefined ? stamp.link : name.length;
   out.uint(1, addedMs === undefined ? kind : kind | DATED).uint(1, stamp.priority);
-  out.uint(2, stamp.attempts).uint(4, stamp.request).uint(6, stamp.timeMs).uint(6, stamp.link);
+  out.uint(2, stamp.attempts).uint(4, stamp.request).uint(6, stamp.timeMs).uint(6, link);
   if (addedMs !== undefined) out.uint(6, addedMs);
-  out.text(stamp.name).close(value);
+  out.text(schedule === undefined ? name : name + schedule).close(value);
   if (block.length > at + 4) out.bytes(block.subarray(at + 4));
   out.close(whole);
 }
@@ -76,7 +84,7 @@ export function stampIn(block: Uint8Array): Stamp | null {
   if (fields === null) return null;
   const nameBytes = fields.uint(4) - FIXED_BYTES;
   const kind = fields.uint(1);
-  return {
+  const stamp = {
     kind: kind & ~DATED,
     priority: fields.uint(1),
     attempts: fields.uint(2),
@@ -86,6 +94,14 @@ export function stampIn(block: Uint8Array): Stamp | null {
     ...kind & DATED ? { addedMs: fields.uint(6) } : {},
     name: fields.text(kind & DATED ? nameBytes - 6 : nameBytes),
   };
+  const { name, link } = stamp;
+  if (stamp.kind !== StampKind.producer || link === 0) return stamp;
+  return { ...stamp, name: name.slice(0, link), schedule: name.slice(link), link: 0 };
+}
+
+/** Whether a record's job has an id or belongs to a schedule; reads only the header's time. */
+export function isNamedIn(block: Uint8Array): boolean {
+  return (fieldsOf(block)?.skip(12).uint(6) ?? 0) > 0;
 }
 
 /** Reads only `kind` from a record's job metadata header; `producer` if there is no such header. */
