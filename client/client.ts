@@ -33,6 +33,7 @@ import { findKafkaGroups } from "./groups/kafka_groups.ts";
 import { HookRunner } from "./hooks.ts";
 import type { ClientStatus } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
+import { cancelChildrenOfDiscarded } from "./jobs/child_requests.ts";
 import { Jobs } from "./jobs/jobs.ts";
 import { countQueues, findQueues } from "./jobs/list_queues.ts";
 import { FelixQueue } from "./jobs/queue_handle.ts";
@@ -290,7 +291,12 @@ export class Client implements FelixClient {
     const name = requireName(stream, "stream", "group");
     const route = this.#routes.route("stream", this.#namespace(options), name);
     const scope = { tenant: this.tenant, group: requireName(group, "group", "group"), route };
-    return new FelixGroup(this.#groups, scope, options);
+    return new FelixGroup(
+      this.#groups,
+      scope,
+      options,
+      (record, call = {}) => cancelChildrenOfDiscarded(this.#jobs, scope, record, call),
+    );
   }
 
   queue<Data, Result>(name: string, options: QueueOptions<Data> = {}): QueueHandle<Data, Result> {

@@ -77,6 +77,7 @@ const REQUESTS: RequestTable = {
   "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },
   "deno.job_ack": { ...CONSUME, bytes: claims.ackBytes, handle: claims.ack },
   "deno.job_cancel": { ...CHANGE_JOB, handle: jobs.cancel },
+  "deno.job_cancel_many": { ...CHANGE_JOB, bytes: LIST.bytes, handle: jobs.cancelMany },
   "deno.job_promote": { ...CHANGE_JOB, handle: jobs.promote },
   "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },

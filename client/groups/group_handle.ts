@@ -79,10 +79,17 @@ export class FelixGroup implements GroupHandle {
   readonly #shards: "all" | number;
   readonly #consumer: string | undefined;
   readonly #visibilityMs: number;
+  readonly #afterDiscard: GroupHandle["discard"] | undefined;
   #turn = 0;
 
-  /** A handle for one group. @throws {InvalidArgumentError} */
-  constructor(groups: Groups, scope: GroupScope, options: GroupOptions) {
+  /** A handle for one group. `afterDiscard` completes a discard. @throws {InvalidArgumentError} */
+  constructor(
+    groups: Groups,
+    scope: GroupScope,
+    options: GroupOptions,
+    afterDiscard?: GroupHandle["discard"],
+  ) {
+    this.#afterDiscard = afterDiscard;
     const { shards = "all", consumer } = options;
     this.stream = scope.route.name;
     this.name = scope.group;
@@ -198,6 +205,7 @@ export class FelixGroup implements GroupHandle {
   async discard(record: RecordReference, options: CallOptions = {}): Promise<void> {
     this.#claims.optionNames.check("group.discard", options, known.CALL);
     await this.#settleDeadLetter("group_discard", "group.discard", record, options);
+    await this.#afterDiscard?.(record, options);
   }
 
   async redrive(record: RecordReference, options: CallOptions = {}): Promise<void> {

@@ -116,7 +116,7 @@ export interface GroupHandle {
    * @throws {UnsupportedError} the broker returns only offsets
    */
   readDeadLetters(options?: CallOptions): AsyncIterable<DeadLetter>;
-  /** Removes a record from the dead letters. */
+  /** Removes a record from the dead letters. If it is a job with children, cancels those. */
   discard(record: RecordReference, options?: CallOptions): Promise<void>;
   /** Redelivers a dead letter. */
   redrive(record: RecordReference, options?: CallOptions): Promise<void>;

@@ -2,7 +2,10 @@
 // talk to each other about jobs, so clients send these.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { NotFoundError } from "../errors/classes.ts";
+import { AuthError, NotFoundError, UnsupportedError } from "../errors/classes.ts";
+import type { RecordReference } from "../groups/claim_types.ts";
+import type { GroupScope } from "../groups/group_scope.ts";
+import { askShard } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import { JSON_CODEC } from "./job_content.ts";
 import type { ParentPlace } from "./job_meta.ts";
@@ -17,6 +20,9 @@ const IN_FLIGHT = 16;
  * retry of the request that added them.
  */
 const RELEASED_MS = 300_000;
+
+/** Select the step entries that `cancelChildrenIn` reads, in a request that cancels many jobs. */
+export const CHILD_MARKERS: readonly string[] = ['"children":{', '"kind":"released"'];
 
 /** A count of finished children (wake-ups) large enough to end any parent job's wait. */
 export const ALL_WAKES = 2 ** 30;
@@ -37,10 +43,18 @@ export async function childBatches(
     }
     open.get(shard)!.push(index);
   }
+  await inParallel(batches, (batch) => ask(...batch));
+}
+
+/** Calls `run` for each item, `IN_FLIGHT` at a time. After a failure, it starts no further call. */
+async function inParallel<Item>(
+  items: readonly Item[],
+  run: (item: Item) => Promise<unknown>,
+): Promise<void> {
   let next = 0;
   await Promise.all(Array.from({ length: IN_FLIGHT }, async () => {
     try {
-      while (next < batches.length) await ask(...batches[next++]!);
+      while (next < items.length) await run(items[next++]!);
     } finally {
       next = Infinity;
     }
@@ -76,15 +90,77 @@ export async function cancelChildren(
 ): Promise<void> {
   const link = linkTo(jobs, set);
   try {
-    await childBatches(set, 1, async (shard, [index]) => {
-      const body = { id: childId(set, index!), force: true };
-      const { steps } = await link.ask(shard, "deno.job_cancel", body, options);
-      await cancelChildrenIn(jobs, steps, options);
+    await childBatches(set, JOB_LIMITS.batch, (shard, indexes) => {
+      return cancelBatch(link, shard, indexes.map((index) => childId(set, index)), options);
     });
     await holdChildren(link, set, null);
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
   }
+}
+
+async function cancelBatch(
+  link: QueueLink,
+  shard: number,
+  ids: readonly string[],
+  options: CallOptions,
+): Promise<void> {
+  while (ids.length > 0) {
+    const body = { ids, markers: CHILD_MARKERS };
+    const answer = await link.ask(shard, "deno.job_cancel_many", body, options).catch((error) => {
+      if (!(error instanceof UnsupportedError)) throw error;
+    });
+    if (answer === undefined) break;
+    await inParallel(answer.steps, (steps) => cancelChildrenIn(link.jobs, steps, options));
+    ids = ids.slice(answer.handled);
+  }
+  // A broker of 0.3.0 cancels one job per request.
+  await inParallel(ids, async (id) => {
+    const { steps } = await link.ask(shard, "deno.job_cancel", { id, force: true }, options);
+    await cancelChildrenIn(link.jobs, steps, options);
+  });
+}
+
+/**
+ * Cancels the children of drained or discarded jobs, given the steps of each. Those calls need no
+ * permission on the children's queue, so lacking it is only a warning.
+ */
+export async function cancelOrphans(
+  jobs: Jobs,
+  parents: readonly (readonly Uint8Array[])[],
+  options: CallOptions,
+): Promise<void> {
+  let refusal: AuthError | undefined;
+  await inParallel(parents, (steps) =>
+    cancelChildrenIn(jobs, steps, options).catch((error) => {
+      if (!(error instanceof AuthError)) throw error;
+      refusal = error;
+    }));
+  if (refusal === undefined) return;
+  const { hooks } = jobs.groups.context.core;
+  hooks.warn(`the children of a removed job were not cancelled: ${refusal.message}`);
+}
+
+/** Cancels the children of a discarded dead letter, if it was a job that has any. */
+export async function cancelChildrenOfDiscarded(
+  jobs: Jobs,
+  { route, group }: GroupScope,
+  { shard, offset }: RecordReference,
+  options: CallOptions,
+): Promise<void> {
+  const body = { group, offset, wait_ms: 0, with_steps: true };
+  const page = await askShard(jobs.groups.context, route, shard, {
+    operation: "group.discard",
+    // The broker may have no jobs. Ask only one that can answer a request that it does not know.
+    feature: "unsupported",
+    answers: ["deno.job_page"],
+    idempotent: true,
+    message: (fields) => ({ type: "deno.job_get", ...fields, ...body }),
+  }, options).catch((error) => {
+    if (!(error instanceof UnsupportedError || error instanceof AuthError)) throw error;
+  });
+  const job = page?.answer.jobs[0];
+  if (job?.state === "cancelled") await cancelOrphans(jobs, [job.steps ?? []], options);
 }
 
 /**

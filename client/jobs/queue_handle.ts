@@ -29,6 +29,7 @@ import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
 import { configure, limitsOf, settingsOf, tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
+import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
 import type { ChildQueue } from "./children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
@@ -167,12 +168,14 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async drain(options: CallOptions & { readonly delayed?: boolean } = {}): Promise<number> {
     this.#core.hooks.optionNames.check("queue.drain", options, known.DRAIN_JOBS);
-    const delayed = Boolean(options.delayed);
+    const link = this.#link;
+    const fields = { delayed: Boolean(options.delayed), markers: CHILD_MARKERS };
     let total = 0;
-    await Promise.all((await this.#link.shards(options)).map(async (shard) => {
+    await Promise.all((await link.shards(options)).map(async (shard) => {
       for (let from: { before?: bigint } | null = {}; from !== null;) {
-        const body: { delayed: boolean } = { delayed, ...from };
-        const { count, next } = await this.#link.ask(shard, "deno.queue_drain", body, options);
+        const body: typeof fields = { ...fields, ...from };
+        const { count, next, steps } = await link.ask(shard, "deno.queue_drain", body, options);
+        if (steps !== undefined) await cancelOrphans(link.jobs, steps, options);
         total += count;
         from = next === undefined ? null : { before: next };
       }

@@ -13,6 +13,7 @@ import type { WaitLink } from "./result_waits.ts";
 
 const ANSWERS = {
   "deno.job_cancel": "deno.job_changed",
+  "deno.job_cancel_many": "deno.jobs_cancelled",
   "deno.job_get": "deno.job_page",
   "deno.job_promote": "deno.job_changed",
   "deno.queue_drain": "deno.queue_drained",

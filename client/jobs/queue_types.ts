@@ -544,7 +544,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   jobs(state: JobState, options?: JobListOptions): AsyncGenerator<JobInfo<Data, Result>>;
   /**
    * Cancels all waiting and retrying jobs, and with `delayed` the delayed ones too; resolves to the
-   * number cancelled.
+   * number cancelled. Their children are cancelled too, and not counted.
    */
   drain(options?: CallOptions & { readonly delayed?: boolean }): Promise<number>;
   /** Counts unfinished and dead jobs. */

@@ -14,6 +14,7 @@ const SOON = { timeoutMs: 60_000 };
  * wake-ups, so it is met only if the child wakes the parent directly.
  */
 const WOKEN = { timeoutMs: 14_000 };
+const NONE = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
 const AT_ONCE = { retry: { baseMs: 1 } };
 
 type Test = (parents: QueueHandle, children: QueueHandle, client: FelixClient) => Promise<void>;
@@ -168,6 +169,33 @@ const TESTS: Record<string, Test> = {
     assertEquals(new Set(reasons), new Set(["job_cancelled"]));
     assertEquals((await Array.fromAsync(parents.jobs("cancelled"))).length, 3);
     assertEquals((await Array.fromAsync(children.jobs("cancelled"))).length, 4);
+  },
+
+  "a cancel reaches grandchildren behind many children and large steps": async (queue, leaves) => {
+    await using _ = queue.work(async (job) => {
+      if (job.data === "root") return await job.children("c", queue, [1, 2, 3]);
+      await job.step("large", () => "x".repeat(1_500_000));
+      await job.children("c", leaves, Array(job.data === 3 ? 3300 : 1).fill(0));
+    });
+    const root = await queue.add("root");
+    await poll(async () => (await queue.counts()).parked === 4);
+    assertEquals((await leaves.counts()).waiting, 3302);
+    await root.cancel();
+    assertEquals([await queue.counts(), await leaves.counts()], [NONE, NONE]);
+  },
+
+  "draining or discarding a parent cancels its children": async (parents, children, client) => {
+    const fail = () => Promise.reject(new Error("no"));
+    await using _ = parents.work(
+      (job) => Promise.all([job.children("c", children, [1, 2]), job.step("fails", fail)]),
+      { onError: () => ({ nack: { delayMs: HOUR_MS } }) },
+    );
+    await until(await parents.add(0, { attempts: 1 }), "dead");
+    await until(await parents.add(0), "retrying");
+    const waiting = async () => (await children.counts()).waiting;
+    assertEquals([await waiting(), await parents.drain(), await waiting()], [4, 1, 2]);
+    await client.group(parents.name, "workers").discard({ shard: 0, offset: 0n });
+    assertEquals(await children.counts(), NONE);
   },
 
   "a wait within a step suspends the job": async (parents, children) => {

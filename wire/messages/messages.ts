@@ -121,10 +121,12 @@ import type {
   SchedulePutMessage,
 } from "./messages_job.ts";
 import type {
+  JobCancelManyMessage,
   JobHoldMessage,
   JobParkMessage,
   JobSavedMessage,
   JobSaveMessage,
+  JobsCancelledMessage,
   JobWakeMessage,
   QueueEventPageMessage,
   QueueEventsMessage,
@@ -261,6 +263,8 @@ export type Message =
   | JobParkMessage
   | JobWakeMessage
   | JobHoldMessage
+  | JobCancelManyMessage
+  | JobsCancelledMessage
   | QueueEventsMessage
   | QueueEventPageMessage
   | ScheduleSetMessage

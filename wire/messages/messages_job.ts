@@ -289,6 +289,8 @@ export interface QueueDrainMessage extends AboutGroup, WithRequestId {
   readonly delayed: boolean;
   /** To continue cancelling a queue's jobs: the `next` of the previous response. */
   readonly before?: bigint;
+  /** Asks for the step entries of the cancelled jobs whose first line contains one of these. */
+  readonly markers?: readonly string[];
 }
 
 /** Confirms that one batch of a queue's jobs was cancelled, in response to `deno.queue_drain`. */
@@ -302,6 +304,8 @@ export interface QueueDrainedMessage extends WithRequestId {
    * Absent: nothing is left to cancel.
    */
   readonly next?: bigint;
+  /** For each cancelled job that has any, the step entries that `markers` selects. */
+  readonly steps?: readonly (readonly Uint8Array[])[];
 }
 
 /** The response to a job cancel or promote, or to a change of a schedule. */

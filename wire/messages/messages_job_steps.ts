@@ -90,6 +90,26 @@ export interface JobHoldMessage extends AboutGroup, WithRequestId {
   readonly hold_ms: bigint;
 }
 
+/** Cancels jobs, running ones included; answered by `deno.jobs_cancelled`. */
+export interface JobCancelManyMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_cancel_many";
+  /** The ids of the jobs; at most 1,024. */
+  readonly ids: readonly string[];
+  /** Asks for the step entries of the cancelled jobs whose first line contains one of these. */
+  readonly markers: readonly string[];
+}
+
+/** Confirms a `deno.job_cancel_many`, or its first part. */
+export interface JobsCancelledMessage extends WithRequestId {
+  /** Message type. */
+  readonly type: "deno.jobs_cancelled";
+  /** How many of the ids, from the first, were handled. Send the others again. */
+  readonly handled: number;
+  /** For each of those jobs that is cancelled and has any, the entries that `markers` selects. */
+  readonly steps: readonly (readonly Uint8Array[])[];
+}
+
 /** Waits for state changes of a queue's jobs; answered by `deno.queue_event_page`. */
 export interface QueueEventsMessage extends AboutGroup, WithRequestId {
   /** Message type. */

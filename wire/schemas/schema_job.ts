@@ -95,12 +95,14 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("group", TEXT),
     required("delayed", BOOL),
     optional("before", U64),
+    optional("markers", list(TEXT)),
   ),
   message(
     "deno.queue_drained",
     required("request_id", U64),
     required("count", U32),
     optional("next", U64),
+    optional("steps", list(list(BYTES))),
   ),
   message(
     "deno.job_changed",

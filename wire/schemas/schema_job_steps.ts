@@ -55,6 +55,18 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     required("hold_ms", U64),
   ),
   message(
+    "deno.job_cancel_many",
+    ...GROUP,
+    required("ids", list(TEXT)),
+    required("markers", list(TEXT)),
+  ),
+  message(
+    "deno.jobs_cancelled",
+    required("request_id", U64),
+    required("handled", U32),
+    required("steps", list(list(BYTES))),
+  ),
+  message(
     "deno.queue_events",
     ...GROUP,
     optional("after", TEXT),

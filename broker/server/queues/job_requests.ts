@@ -22,6 +22,7 @@ import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite, countWrite } from "../streams/write_steps.ts";
 
 const DEFAULT_DEDUPE_MS = 300_000;
+const MAX_MARKERS = 8;
 
 /** Bytes of memory that `jobs` hold while their request is pending. */
 export function bytesOf(jobs: readonly wire.JobContent[]): number {
@@ -69,6 +70,15 @@ export async function cancel(request: wire.JobCancelMessage, { groups }: Journal
   return { ...changed(request, found), ...steps.length > 0 && { steps } };
 }
 
+export async function cancelMany(request: wire.JobCancelManyMessage, call: JournalCall): Reply {
+  const { group, ids, request_id } = request;
+  check(ids.length > JOB_LIMITS.batch ? `cancel at most ${JOB_LIMITS.batch} jobs` : null);
+  const { groups } = call;
+  const markers = markersOf(request);
+  const { handled, steps } = await groups.actions.cancelMany(groups.group(group), ids, markers);
+  return { type: "deno.jobs_cancelled", request_id, handled, steps };
+}
+
 export async function promote(request: wire.JobPromoteMessage, { groups }: JournalCall): Reply {
   const group = groups.group(request.group);
   return changed(request, await groups.actions.promote(group, referenceOf(request)));
@@ -77,12 +87,13 @@ export async function promote(request: wire.JobPromoteMessage, { groups }: Journ
 export async function drain(request: wire.QueueDrainMessage, call: JournalCall): Reply {
   const { groups, shard } = call;
   const { group, delayed, before = BigInt(shard.tail), request_id } = request;
-  const { count, hasMore } = await groups.actions.drain(
+  const { hasMore, ...drained } = await groups.actions.drain(
     groups.group(group),
     Number(before),
     delayed,
+    markersOf(request),
   );
-  return { type: "deno.queue_drained", request_id, count, ...hasMore && { next: before } };
+  return { type: "deno.queue_drained", request_id, ...drained, ...hasMore && { next: before } };
 }
 
 export async function get(request: wire.JobGetMessage, call: JournalCall): Reply {
@@ -271,6 +282,12 @@ function blockProblem(block: Uint8Array): string | null {
     if (error instanceof WireError) return "malformed key or headers";
     throw error;
   }
+}
+
+function markersOf({ markers = [] }: { readonly markers?: readonly string[] }): readonly string[] {
+  check(markers.length > MAX_MARKERS ? `give at most ${MAX_MARKERS} markers` : null);
+  for (const marker of markers) check(nameProblem("a marker", marker));
+  return markers;
 }
 
 function referenceOf(

@@ -217,7 +217,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
   },
   "removes data, which must work when a quota is used up": {
     native: `cache_delete cache_delete_if deno.counter_delete trim_before group_discard group_delete
-      deno.job_cancel deno.queue_drain deno.schedule_delete`,
+      deno.job_cancel deno.job_cancel_many deno.queue_drain deno.schedule_delete`,
     http: "deleteEntry deleteCounter cancelJob deleteSchedule",
     kafka: "DeleteTopics DeleteGroups",
   },

@@ -7,6 +7,8 @@ import type { GroupShard } from "../shared/group_types.ts";
 import { blockAt } from "../shared/record_pages.ts";
 import type { JobQueries, JobReference } from "./job_queries.ts";
 import { kindIn, stampIn, StampKind } from "../journal/job_stamp.ts";
+import { allEnded } from "./key_locks.ts";
+import { cancelWithSteps, type MarkedSteps } from "./marked_steps.ts";
 import type { ShardJobs } from "./shard_jobs.ts";
 
 /** Maximum waiting jobs, and maximum retrying jobs, that one `drain` call cancels. */
@@ -17,6 +19,8 @@ export interface Drained {
   readonly count: number;
   /** Whether another `drain` call may find more jobs to cancel. */
   readonly hasMore: boolean;
+  /** The marked entries of the cancelled jobs; see `MarkedSteps`. */
+  readonly steps?: MarkedSteps["steps"];
 }
 
 /** Changes the jobs of one shard. All methods may throw a `StorageError`. */
@@ -43,6 +47,27 @@ export class JobActions {
     return isCancelled;
   }
 
+  /** Cancels the first of the jobs with these ids by force; see `cancelWithSteps`. */
+  async cancelMany(
+    group: Group,
+    ids: readonly string[],
+    markers: readonly string[],
+  ): Promise<MarkedSteps> {
+    const places = await Promise.all(ids.map((id) => this.#queries.locate({ id })));
+    const offsets = places.map((place) => typeof place === "number" ? place : null);
+    const { steps } = this.#jobs;
+    return await cancelWithSteps(steps, group.stepOwner, offsets, markers, async (count) => {
+      const cancelled = new Set<number>();
+      await allEnded(
+        offsets.slice(0, count).map(async (offset, at) => {
+          const isCancelled = await this.cancel(group, offset ?? { id: ids[at]! }, true);
+          if (isCancelled && offset !== null) cancelled.add(offset);
+        }),
+      );
+      return [...cancelled];
+    });
+  }
+
   /** Deletes a dead letter and frees its job's id. @throws {GroupRefused} */
   async discard(group: Group, offset: number): Promise<void> {
     const ids = await this.#idsOf([offset]);
@@ -54,16 +79,31 @@ export class JobActions {
    * Cancels one batch of the waiting and retrying jobs below offset `before`. If none are left and
    * `withDelayed` is set, cancels one batch of delayed jobs instead.
    */
-  async drain(group: Group, before: number, withDelayed: boolean): Promise<Drained> {
+  async drain(
+    group: Group,
+    before: number,
+    withDelayed: boolean,
+    markers: readonly string[] = [],
+  ): Promise<Drained> {
     await this.#jobs.enable();
     const { jobs } = group;
     const offsets = (["retrying", "waiting"] as const).flatMap((state) =>
       jobs.candidates(state, 0).take(DRAIN_JOBS).filter((at) => at < before).toArray()
     ).sort((one, other) => one - other);
-    const ids = await this.#idsOf(offsets);
-    const cancelled = new Set(await group.cancelAll(offsets));
-    await this.#jobs.releaseIds(new Map([...ids].filter(([, offset]) => cancelled.has(offset))));
-    if (cancelled.size > 0) return { count: cancelled.size, hasMore: true };
+    const cancelled = new Set<number>();
+    const cancel = async (count: number): Promise<number[]> => {
+      const batch = offsets.splice(0, count);
+      const ids = await this.#idsOf(batch);
+      for (const offset of await group.cancelAll(batch)) cancelled.add(offset);
+      await this.#jobs.releaseIds(new Map([...ids].filter(([, offset]) => cancelled.has(offset))));
+      return [...cancelled];
+    };
+    while (offsets.length > 0) {
+      const stored = this.#jobs.steps;
+      const { steps } = await cancelWithSteps(stored, group.stepOwner, offsets, markers, cancel);
+      if (cancelled.size === 0) continue;
+      return { count: cancelled.size, hasMore: true, ...steps.length > 0 && { steps } };
+    }
     const count = withDelayed ? await this.#jobs.cancelTimers() : 0;
     return { count, hasMore: count > 0 };
   }
