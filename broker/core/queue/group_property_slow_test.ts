@@ -120,6 +120,7 @@ class Pair {
     const group = this.world.group();
     assertEquals(group.deadLetters(), this.#model.deadLetters());
     assertEquals(group.describe().committed ?? 0, this.#model.committed);
+    group.verify();
   }
 
   async #poll(max: number): Promise<void> {

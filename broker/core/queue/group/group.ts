@@ -458,6 +458,11 @@ export class Group {
     return existed || used;
   }
 
+  /** Checks the invariants for every record; see `GroupTracker.verify`. */
+  verify(): void {
+    this.#state?.tracker.verify();
+  }
+
   /** Wakes a waiting poll after records were appended. */
   appended(): void {
     this.#waiting.changed();

@@ -1,9 +1,10 @@
 // The in-memory state of one consumer group on one shard (spec/semantics.md §8.1). A record is
 // "held" while it cannot be delivered, for example because it is claimed or delayed. It is "owed"
-// while it awaits redelivery. A record has one holder until its claim expires. The cursor never
-// passes an unfinished record. A record that is never acked or nacked is redelivered. Does no I/O;
-// the caller passes in the time.
+// while it awaits redelivery. A record has one holder until its claim expires. A record that is
+// never acked or nacked is redelivered. The invariants B14 to B17 are listed in core/README.md.
+// Does no I/O; the caller passes in the time.
 
+import { invariant } from "../../core_error.ts";
 import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
 import { LostJobs } from "./lost_jobs.ts";
@@ -713,6 +714,33 @@ export class GroupTracker {
     if (offset < this.#trimmedTo) this.#trimmedTo = 0;
   }
 
+  /** Checks B14, B16 and B17 for every record. It takes linear time, so only tests call it. */
+  verify(): void {
+    const counts = { claimed: 0, delayed: 0, parked: 0, lost: 0, buried: 0, reserved: 0 };
+    for (const [offset, held] of this.#held) {
+      const isElsewhere = this.#owed.has(offset) || this.#finished.has(offset);
+      invariant(!isElsewhere, "B14: a held record is neither ready nor finished");
+      counts[held.state]++;
+      if (held.reservedFor >= 0) counts.reserved++;
+    }
+    for (const offset of this.#owed.members(0)) {
+      invariant(!this.#finished.has(offset), "B14: a ready record is not finished");
+    }
+    for (const offset of this.#attempts.keys()) {
+      invariant(this.#owed.has(offset), "B14: a record's attempts are counted in one place");
+    }
+    for (const offset of this.#blocking) {
+      invariant(this.#held.get(offset)?.state === "delayed", "B14: only a delay blocks a key");
+    }
+    const isAtGap = (this.#finished.first ?? Infinity) > this.committed;
+    invariant(isAtGap, "B16: the cursor is at the first unfinished record");
+    invariant(
+      counts.delayed === this.#delayed && counts.parked === this.#parked &&
+        counts.lost === this.#lost.size && counts.reserved === this.#reserved,
+      "B17: the counts match the records",
+    );
+  }
+
   /**
    * Whether delivery number `attempts` could be an unjournaled one made by a previous leader. That
    * is possible only if this leader has not delivered the record since.
@@ -737,6 +765,7 @@ export class GroupTracker {
   }
 
   #hold(offset: number, held: Held): void {
+    invariant(!this.#held.has(offset), "B14: a record is in one state");
     this.#held.set(offset, held);
     if (held.state === "delayed") this.#delayed++;
     else if (held.state === "parked") this.#parked++;
@@ -763,6 +792,8 @@ export class GroupTracker {
         this.#parkedBelow = Math.min(this.#parkedBelow, offset);
       }
       if (held.wasLost) this.#lost.delete(offset);
+      const counted = this.#delayed + this.#parked + this.#lost.size + this.#reserved;
+      invariant(counted >= 0 && counted <= this.#held.size, "B17: the counts match the records");
       return;
     }
     if (!this.#owed.empty) this.#owed.delete(offset);
@@ -772,6 +803,7 @@ export class GroupTracker {
   #advance(): void {
     const end = this.#finished.gapFrom(this.committed);
     if (end === this.committed) return;
+    invariant(!this.#held.has(this.committed), "B16: the cursor passes only finished records");
     this.#finished.delete(this.committed, end);
     this.committed = end;
     this.#highWater = Math.max(this.#highWater, end);
