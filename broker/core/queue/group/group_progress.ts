@@ -222,9 +222,12 @@ export class GroupProgress implements TrackerObserver {
   claimedByWorker(claims: readonly Claim[], token: number, claimMs: number): void {
     const { tracker } = this;
     const limit = tracker.ownLimit(claims[0]!.offset);
+    const letters = this.#on.journal.deadLetters(this.#name);
     const runs: [number, number][] = [];
     for (const { offset, attempts } of claims) {
-      const isFirst = attempts === 1 && !this.#retried.has(offset) && offset >= tracker.committed;
+      // A job's retry entry or dead letter would override its claim in a batch.
+      const isFirst = attempts === 1 && !this.#retried.has(offset) && !letters.has(offset) &&
+        offset >= tracker.committed;
       if (!isFirst || tracker.ownLimit(offset) !== limit) this.claimed(offset, claimMs);
       else if (runs.at(-1)?.[1] === offset) runs.at(-1)![1]++;
       else runs.push([offset, offset + 1]);

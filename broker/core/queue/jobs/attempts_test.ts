@@ -193,3 +193,14 @@ Deno.test("deleting a group fails its existing workers' pending and later polls"
   assertEquals([await waiting, next], ["invalid_request fatal", "invalid_request fatal"]);
   assertEquals((await claim(world, 1, { id: 3 })).got, "0#1");
 });
+
+Deno.test("the claim of a retried dead job above the cursor survives a restart", async () => {
+  const world = await GroupWorld.open();
+  await addNumbered(world, 2);
+  await claim(world, 2);
+  await world.group().deadLetter(1);
+  await world.group().redrive(1);
+  assertEquals((await claim(world, 1)).got, "1#1");
+  await world.restart();
+  assertEquals((await claim(world, 1)).got, "");
+});
