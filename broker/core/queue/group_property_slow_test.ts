@@ -1,11 +1,12 @@
 // Runs long random histories, with restarts and power losses, on a consumer group and on a naive
 // model, and compares them (spec/semantics.md §12 QU69). Also checks that a record has one holder
-// at a time, that no record is lost, and that none stays in flight.
+// at a time, that no record is lost, and that none stays in flight. The requests are those of plain
+// consumers, or those of job workers (spec/jobs.md §1).
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { GroupWorld, resultOf, settled } from "./testing/group_fixture.ts";
-import { GroupModel } from "./testing/group_model.ts";
+import { GroupWorld, PLAIN_POLL, resultOf, settled, textOf } from "./testing/group_fixture.ts";
+import { GroupModel, type ModelClaim } from "./testing/group_model.ts";
 
 type Step =
   | { readonly kind: "append"; readonly count: number }
@@ -18,7 +19,19 @@ type Step =
     readonly ms: number;
   }
   | { readonly kind: "pass"; readonly ms: number }
-  | { readonly kind: "restart" | "crash" };
+  | { readonly kind: "restart" | "crash" }
+  | { readonly kind: "work"; readonly max: number; readonly free: number }
+  | { readonly kind: "wake"; readonly offset: number; readonly count: number }
+  | { readonly kind: "cancel"; readonly offset: number; readonly force: boolean }
+  | ClaimStep;
+
+/** A worker's request about the delivery that was `age` deliveries before the latest. */
+interface ClaimStep {
+  readonly kind: "complete" | "fail" | "start" | "refund" | "park";
+  readonly age: number;
+  readonly ms: number;
+  readonly wakes: number | undefined;
+}
 
 const SETTINGS = { visibilityMs: 1000, maxAttempts: 3, maxInFlight: 12 };
 
@@ -47,13 +60,60 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom("restart", "crash") }) },
 ) as fc.Arbitrary<Step>;
 
+/** Few jobs, so that each goes through many transitions. */
+const job = fc.nat(7);
+const workerStep = fc.oneof(
+  { weight: 1, arbitrary: fc.record({ kind: fc.constant("append"), count: fc.nat(2) }) },
+  {
+    weight: 8,
+    arbitrary: fc.record({
+      kind: fc.constant("work"),
+      max: fc.integer({ min: 1, max: 4 }),
+      free: fc.nat(3),
+    }),
+  },
+  {
+    weight: 16,
+    arbitrary: fc.record({
+      kind: fc.constantFrom("start", "start", "park", "park", "fail", "refund", "complete"),
+      age: fc.nat(4),
+      ms: fc.constantFrom(0, 400, 5000),
+      wakes: fc.constantFrom(undefined, 0, 1, 2),
+    }),
+  },
+  {
+    weight: 6,
+    arbitrary: fc.record({ kind: fc.constant("wake"), offset: job, count: fc.constantFrom(1, 2) }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      kind: fc.constantFrom("cancel", "redrive"),
+      offset: job,
+      force: fc.boolean(),
+    }),
+  },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      kind: fc.constant("pass"),
+      ms: fc.constantFrom(300, 1000, 1000, 1000, 61_000),
+    }),
+  },
+  { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom("restart", "crash") }) },
+) as fc.Arbitrary<Step>;
+
 /** A group and its model, which get the same requests. */
 class Pair {
-  readonly #model = new GroupModel(SETTINGS);
+  readonly #model: GroupModel;
   /** When the latest claim on each record lapses. */
   readonly #heldUntil = new Map<number, number>();
+  readonly #claims: ModelClaim[] = [];
+  #lastToken = 0;
 
-  constructor(readonly world: GroupWorld) {}
+  constructor(readonly world: GroupWorld, settings = SETTINGS) {
+    this.#model = new GroupModel(settings);
+  }
 
   async run(step: Step): Promise<void> {
     const { world } = this;
@@ -71,7 +131,7 @@ class Pair {
         return model.lapse(time.nowMs);
       case "restart":
       case "crash":
-        if (world.mayConvert) model.restart();
+        if (world.mayConvert) model.restart(time.nowMs);
         else model.restartLegacy();
         // An expired claim is journaled in the background, so wait for that write.
         await settled();
@@ -92,6 +152,24 @@ class Pair {
         if (expected === "ok") this.#heldUntil.set(offset, time.nowMs + ms);
         return;
       }
+      case "work":
+        return await this.#work(step.max, step.free);
+      case "wake": {
+        const { offset, count } = step;
+        return assertEquals(await group.wake(offset, count), model.wake(offset, count));
+      }
+      case "cancel": {
+        const { offset, force } = step;
+        if (offset >= model.tail) return;
+        const cancelled = await group.cancelAll([offset], force);
+        return assertEquals(cancelled, model.cancel(offset, force) ? [offset] : []);
+      }
+      case "complete":
+      case "fail":
+      case "start":
+      case "refund":
+      case "park":
+        return await this.#settle(step);
       default: {
         const expected = model[step.kind](step.offset);
         this.#same(expected, await resultOf(() => group[step.kind](step.offset)), step);
@@ -121,6 +199,61 @@ class Pair {
     assertEquals(group.deadLetters(), this.#model.deadLetters());
     assertEquals(group.describe().committed ?? 0, this.#model.committed);
     group.verify();
+  }
+
+  /** Compares the state of every job. */
+  checkStates(): void {
+    const { jobs } = this.world.group();
+    const expected = this.#model.states();
+    assertEquals(expected.map((_, offset) => jobs.stateOf(offset)), expected);
+  }
+
+  async #work(maxRecords: number, free: number): Promise<void> {
+    const token = ++this.#lastToken;
+    const worker = { id: 1, token, free, isDurable: true };
+    const records = await this.world.group().poll({ ...PLAIN_POLL, maxRecords, worker });
+    const lost = records.find(({ wasLost }) => wasLost)?.offset;
+    const expected = this.#model.poll(maxRecords, this.world.time.nowMs, { token, free, lost });
+    assertEquals(textOf(records), expected);
+    this.#claims.push(...records.map(({ offset, attempts }) => ({ offset, attempts, token })));
+  }
+
+  async #settle(step: ClaimStep): Promise<void> {
+    const claim = this.#claims.at(-1 - step.age);
+    if (claim === undefined) return;
+    const { offset, attempts, token } = claim;
+    const { ms, wakes } = step;
+    const { groups, time: { nowMs } } = this.world;
+    const [model, group] = [this.#model, this.world.group()];
+    const same = async (expected: string, request: () => unknown): Promise<void> =>
+      this.#same(expected, await resultOf(request), step);
+    switch (step.kind) {
+      case "complete":
+        return await same(
+          model.complete(claim),
+          () => group.ack(offset, attempts, undefined, token),
+        );
+      case "fail":
+        return await same(
+          model.fail(claim, ms, nowMs),
+          () => group.nack(offset, attempts, ms, { token }),
+        );
+      case "refund":
+        return await same(model.refund(claim), () => group.refund(offset, attempts, token));
+      case "start":
+        return await same(model.start(claim, nowMs), () => {
+          group.extend(offset, attempts, SETTINGS.visibilityMs, token);
+          return group.claimCommitted(offset);
+        });
+      case "park":
+        if (model.holds(claim)) {
+          await groups.jobs.saveSteps(group, claim, { steps: [Uint8Array.of(1)] });
+        }
+        return await same(
+          model.park(claim, ms, wakes, nowMs),
+          () => group.park(claim, { delayMs: ms, wakes }),
+        );
+    }
   }
 
   async #poll(max: number): Promise<void> {
@@ -156,3 +289,22 @@ for (const format of ["unified", "legacy"]) {
     );
   });
 }
+
+Deno.test("a group of job workers matches its model and drains", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(workerStep, { maxLength: 150, size: "max" }), async (steps) => {
+      const settings = { ...SETTINGS, maxAttempts: 2, maxInFlight: 5 };
+      const world = await GroupWorld.open(0, settings);
+      await world.groups.jobs.enable();
+      const pair = new Pair(world, settings);
+      for (const each of [{ kind: "append", count: 3 } as const, ...steps]) {
+        await pair.run(each);
+        pair.check();
+        pair.checkStates();
+      }
+      await pair.drain();
+      await world.close();
+    }),
+    { numRuns: 300 },
+  );
+});

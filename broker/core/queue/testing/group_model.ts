@@ -1,14 +1,47 @@
 // A naive model of a consumer group, for tests to compare the real one with: one entry per record,
-// and a full scan for every query.
+// and a full scan for every query. It follows the transitions of spec/jobs.md §1, for plain
+// consumers and for job workers with durable claims.
 
 interface Entry {
-  state: "unseen" | "claimed" | "delayed" | "owed" | "finished";
+  state: "unseen" | "claimed" | "delayed" | "parked" | "lost" | "owed" | "finished";
   attempts: number;
   untilMs: number;
   /** Whether the record was nacked or timed out, so that a restart must redeliver it first. */
   isRetried?: boolean;
   letter: "dead" | "redriven" | null;
+  /** The worker's claim, while the record is claimed by a worker or lost. */
+  claim?:
+    | { token: number; hasStarted: boolean; isPrefetched: boolean; wasLost: boolean }
+    | undefined;
+  /** Wake-ups since the last delivery. */
+  wakes?: number;
+  /** The value of `wakes` that ends the parking; `Infinity` for a sleep. */
+  awaited?: number;
+  /** The attempt whose lapse made the record a dead letter. */
+  diedOf?: number | undefined;
 }
+
+/** One delivery to a job worker. */
+export interface ModelClaim {
+  readonly offset: number;
+  readonly attempts: number;
+  readonly token: number;
+}
+
+/** The poll of a job worker. */
+export interface ModelWorker {
+  readonly token: number;
+  readonly free: number;
+  /**
+   * The lost job that the real group delivered. The model does not predict the order of lost jobs
+   * or the gaps between them, only that a poll gets one at most and that none waits indefinitely.
+   */
+  readonly lost: number | undefined;
+}
+
+const STALE = "stale_claim fatal";
+/** The longest gap between the deliveries of two lost jobs, from the start of the first. */
+const MAX_GAP_MS = 61_000;
 
 export interface ModelSettings {
   readonly visibilityMs: number;
@@ -27,6 +60,8 @@ export class GroupModel {
    */
   #inherited: number | null = null;
   #handedOut = 0;
+  /** When a lost job was last delivered or started. */
+  #lostMs = -Infinity;
 
   constructor(settings: ModelSettings) {
     this.#settings = settings;
@@ -51,14 +86,17 @@ export class GroupModel {
     }
   }
 
-  poll(max: number, nowMs: number): string {
+  poll(max: number, nowMs: number, worker?: ModelWorker): string {
     this.#inherited ??= this.tail;
     this.lapse(nowMs);
     const given: string[] = [];
-    for (const wanted of ["owed", "unseen"] as const) {
+    const isLostDue = nowMs >= this.#lostMs + MAX_GAP_MS;
+    const lost = worker?.lost ??
+      (isLostDue ? this.#entries.findIndex(({ state }) => state === "lost") : -1);
+    for (const wanted of ["lost", "owed", "unseen"] as const) {
       for (const [offset, entry] of this.#entries.entries()) {
         if (given.length >= max || this.#inFlight >= this.#settings.maxInFlight) break;
-        if (entry.state !== wanted) continue;
+        if (entry.state !== wanted || (wanted === "lost" && offset !== lost)) continue;
         this.#handedOut = Math.max(this.#handedOut, offset + 1);
         if (entry.attempts >= this.#settings.maxAttempts) {
           entry.letter = "dead";
@@ -68,6 +106,14 @@ export class GroupModel {
         entry.state = "claimed";
         entry.attempts++;
         entry.untilMs = nowMs + this.#settings.visibilityMs;
+        entry.wakes = 0;
+        entry.claim = worker && {
+          token: worker.token,
+          hasStarted: false,
+          isPrefetched: given.length >= worker.free,
+          wasLost: wanted === "lost",
+        };
+        if (wanted === "lost") this.#lostMs = nowMs;
         given.push(`${offset}#${entry.attempts}`);
       }
     }
@@ -78,10 +124,7 @@ export class GroupModel {
   ack(offset: number): string {
     const refused = this.#check(offset);
     if (refused !== null) return refused;
-    const entry = this.#entries[offset]!;
-    if (entry.letter === "redriven") entry.letter = null;
-    this.#finish(entry);
-    this.#store();
+    this.#complete(this.#entries[offset]!);
     return "ok";
   }
 
@@ -92,7 +135,7 @@ export class GroupModel {
     if (entry.state === "finished") return "ok";
     const isInherited = offset < this.#inherited! && entry.state !== "claimed";
     if (isInherited && attempts === entry.attempts + 1) entry.attempts++;
-    else if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return "stale_claim fatal";
+    else if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return STALE;
     if (entry.attempts >= this.#settings.maxAttempts) return this.deadLetter(offset);
     entry.state = delayMs === 0 ? "owed" : "delayed";
     entry.isRetried = true;
@@ -104,7 +147,7 @@ export class GroupModel {
     const refused = this.#check(offset);
     if (refused !== null) return refused;
     const entry = this.#entries[offset]!;
-    if (!this.#stands(entry, attempts, nowMs)) return "stale_claim fatal";
+    if (!this.#stands(entry, attempts, nowMs)) return STALE;
     entry.untilMs = nowMs + extendMs;
     return "ok";
   }
@@ -126,6 +169,7 @@ export class GroupModel {
     this.#inherited ??= this.tail;
     if (entry.state !== "finished") return "invalid_request fatal";
     entry.letter = "redriven";
+    entry.diedOf = undefined;
     entry.state = "owed";
     entry.attempts = 0;
     return "ok";
@@ -135,10 +179,103 @@ export class GroupModel {
     return this.#entries.flatMap(({ letter }, offset) => letter === "dead" ? [offset] : []);
   }
 
-  /** Simulates a restart, which loses only the outstanding claims. */
-  restart(): void {
+  /** A worker's ack. */
+  complete(claim: ModelClaim): string {
+    const entry = this.#entries[claim.offset]!;
+    if (entry.state === "claimed" && !this.holds(claim)) return STALE;
+    if (entry.letter === "dead" && entry.diedOf === claim.attempts) entry.letter = null;
+    return this.ack(claim.offset);
+  }
+
+  /** A worker's nack. */
+  fail(claim: ModelClaim, delayMs: number, nowMs: number): string {
+    const { offset, attempts } = claim;
+    const entry = this.#entries[offset]!;
+    if (this.holds(claim)) entry.attempts = attempts;
+    else if (entry.state === "claimed" || entry.state === "parked") return STALE;
+    return this.nack(offset, this.holds(claim) ? 0 : attempts, delayMs, nowMs);
+  }
+
+  /** A worker's report that the handler has started, which renews the claim. */
+  start(claim: ModelClaim, nowMs: number): string {
+    const entry = this.#entries[claim.offset]!;
+    if (entry.state !== "claimed" || !this.holds(claim)) return STALE;
+    if (entry.claim!.wasLost) this.#lostMs = nowMs;
+    entry.claim = { ...entry.claim!, hasStarted: true, isPrefetched: false };
+    entry.untilMs = nowMs + this.#settings.visibilityMs;
+    return "ok";
+  }
+
+  refund(claim: ModelClaim): string {
+    const entry = this.#entries[claim.offset]!;
+    const isClaimed = entry.state === "claimed" && this.holds(claim);
+    if (!isClaimed && (entry.state !== "owed" || entry.attempts !== claim.attempts)) return STALE;
+    entry.state = isClaimed && entry.claim!.wasLost ? "lost" : "owed";
+    entry.claim = undefined;
+    entry.attempts--;
+    return "ok";
+  }
+
+  park(claim: ModelClaim, delayMs: number, wakes: number | undefined, nowMs: number): string {
+    if (!this.holds(claim)) return STALE;
+    const entry = this.#entries[claim.offset]!;
+    entry.awaited = wakes || Infinity;
+    const isWoken = wakes && (entry.state === "lost" || entry.wakes! >= wakes);
+    entry.state = isWoken || delayMs === 0 ? "owed" : wakes === undefined ? "delayed" : "parked";
+    entry.attempts = claim.attempts - 1;
+    entry.untilMs = nowMs + delayMs;
+    if (!wakes) entry.wakes = 0;
+    return "ok";
+  }
+
+  /** Returns whether the job resumes. */
+  wake(offset: number, count: number): boolean {
+    const entry = this.#entries[offset];
+    if (entry?.state !== "claimed" && entry?.state !== "parked") return false;
+    entry.wakes! += count;
+    if (entry.state === "claimed" || entry.wakes! < entry.awaited!) return false;
+    entry.state = "owed";
+    return true;
+  }
+
+  /** Cancels an unfinished job; returns whether it did. */
+  cancel(offset: number, force: boolean): boolean {
+    const { state } = this.#entries[offset]!;
+    if (state === "finished" || (state === "claimed" && !force)) return false;
+    this.#complete(this.#entries[offset]!);
+    return true;
+  }
+
+  /** Whether `claim` is the job's latest delivery, and has not ended other than by a lapse. */
+  holds({ offset, token }: ModelClaim): boolean {
+    const { state, claim } = this.#entries[offset]!;
+    return (state === "claimed" || state === "lost") && claim?.token === token;
+  }
+
+  /** The state that each job is reported in. */
+  states(): string[] {
+    this.#inherited ??= this.tail;
+    return this.#entries.map(({ state, letter, claim }) => {
+      if (state === "finished") return letter ?? state;
+      if (state === "claimed") return claim?.isPrefetched ? "waiting" : "active";
+      return state === "delayed" ? "retrying" : state === "parked" ? state : "waiting";
+    });
+  }
+
+  /**
+   * Simulates a restart. It loses the claims of plain consumers and the counts of wake-ups, and
+   * renews the claims of workers.
+   */
+  restart(nowMs: number): void {
+    this.#lostMs = -Infinity;
     for (const entry of this.#entries) {
+      if (entry.state === "parked") [entry.wakes, entry.awaited] = [0, 1];
       if (entry.state !== "claimed") continue;
+      if (entry.claim !== undefined) {
+        entry.claim.isPrefetched = false;
+        [entry.wakes, entry.untilMs] = [Infinity, nowMs + this.#settings.visibilityMs];
+        continue;
+      }
       entry.attempts--;
       entry.state = entry.isRetried || entry.letter === "redriven" ? "owed" : "unseen";
     }
@@ -164,13 +301,16 @@ export class GroupModel {
   /** Releases lapsed claims. */
   lapse(nowMs: number): void {
     for (const entry of this.#entries) {
-      const isHeld = entry.state === "claimed" || entry.state === "delayed";
-      if (!isHeld || entry.untilMs > nowMs) continue;
+      const { state, claim } = entry;
+      if (!["claimed", "delayed", "parked"].includes(state) || entry.untilMs > nowMs) continue;
+      const isWorkers = state === "claimed" && claim !== undefined;
+      if (isWorkers && !claim.hasStarted) entry.attempts--;
       if (entry.attempts >= this.#settings.maxAttempts) {
         entry.letter = "dead";
+        entry.diedOf = entry.attempts;
         this.#finish(entry);
       } else {
-        entry.state = "owed";
+        entry.state = isWorkers ? "lost" : "owed";
         entry.isRetried = true;
       }
     }
@@ -183,6 +323,12 @@ export class GroupModel {
 
   #stands(entry: Entry, attempts: number, nowMs: number): boolean {
     return entry.state === "claimed" && entry.attempts === attempts && entry.untilMs > nowMs;
+  }
+
+  #complete(entry: Entry): void {
+    if (entry.letter === "redriven") entry.letter = null;
+    this.#finish(entry);
+    this.#store();
   }
 
   #finish(entry: Entry): void {
