@@ -156,8 +156,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a claim counts as an attempt before its handler has started",
     file: "core/queue/group/group_tracker.ts",
-    from: "started: token === 0,",
-    to: "started: true,",
+    from: 'token === 0 ? "started" : phase,',
+    to: '"started",',
     profile: "kills its workers",
   },
   {

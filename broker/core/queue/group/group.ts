@@ -11,6 +11,7 @@ import { GroupProgress, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
 import type { GroupTracker, Parking } from "./group_tracker.ts";
+import { wasLost } from "./job_state.ts";
 import type { Claim, Claimed } from "../shared/claim.ts";
 import type {
   GroupRecord,
@@ -194,9 +195,10 @@ export class Group {
     const state = this.#current();
     if (this.policy.isDurable) {
       const nowMs = this.#on.environment.nowMs();
-      for (const [offset, { untilMs }] of state.tracker.held) {
+      for (const [offset, held] of state.tracker.held) {
         // Skip a claim that has no deadline yet: its poll is still running and will journal it.
-        if (untilMs !== Infinity) state.claimed(offset, untilMs - nowMs);
+        if (held.state !== "claimed" || held.untilMs === Infinity) continue;
+        state.claimed(offset, held.untilMs - nowMs);
       }
     }
     this.#waiting.changed();
@@ -516,7 +518,7 @@ export class Group {
    */
   async #untilReturned(offset: number): Promise<void> {
     const held = this.#current().tracker.held.get(offset);
-    if (!held?.isPrefetched) return;
+    if (held?.state !== "claimed" || held.phase !== "prefetched") return;
     const { nowMs, after } = this.#on.environment;
     const cancel = this.#cancels.get(offset) ?? Promise.withResolvers<void>();
     this.#cancels.set(offset, cancel);
@@ -550,8 +552,9 @@ export class Group {
   }
 
   #isJournaled(state: GroupProgress, offset: number): boolean {
-    return this.policy.isDurable || (state.tracker.held.get(offset)?.token !== 0 &&
-      state.isJournaled(offset));
+    if (this.policy.isDurable) return true;
+    const held = state.tracker.held.get(offset);
+    return held?.state === "claimed" && held.token !== 0 && state.isJournaled(offset);
   }
 
   /** Whether an ack must journal the job's outcome: that it completed, and its result. */
@@ -743,7 +746,7 @@ export class Group {
   }
 
   #takeBack(state: GroupProgress, claims: readonly Claim[]): void {
-    state.tracker.takeBack(claims);
+    state.tracker.takeBack(claims, "refund");
     for (const { offset } of claims) state.unclaimed(offset);
     void state.commit();
   }
@@ -753,7 +756,7 @@ export class Group {
     const { tracker } = state;
     const { pages, environment: { counters } } = this.#on;
     const { records, empty, left } = await readClaims(pages, claims);
-    tracker.takeBack(left);
+    tracker.takeBack(left, "withdraw");
     for (const offset of empty) tracker.skip(offset);
     if (empty.length > 0) await state.commit();
     counters.claims += records.length;
@@ -762,8 +765,8 @@ export class Group {
       const limit = attemptsIn(block);
       if (limit > 0) tracker.setLimit(offset, limit);
       const skippedBefore = tracker.skippedBefore(offset);
-      const wasLost = tracker.held.get(offset)?.wasLost ?? false;
-      return { offset, attempts, payload, block, skippedBefore, wasLost };
+      const held = tracker.held.get(offset);
+      return { offset, attempts, payload, block, skippedBefore, wasLost: wasLost(held) };
     });
   }
 
@@ -788,7 +791,7 @@ export class Group {
     const current = this.#current();
     try {
       await Promise.all(offsets.map((offset) => {
-        const otherwise = tracker.held.get(offset)?.wasLost ? WORKER_LOST : "out of attempts";
+        const otherwise = wasLost(tracker.held.get(offset)) ? WORKER_LOST : "out of attempts";
         const cause = { attempts: tracker.attemptsOf(offset), reason: reason ?? otherwise };
         return current.setLetter(offset, { ...cause, state: "dead", finishes: state === current });
       }));

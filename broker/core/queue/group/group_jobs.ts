@@ -6,7 +6,7 @@ import { decodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.
 import type { JobRecord } from "../journal/job_history.ts";
 import { numberIn } from "../journal/stored_jobs.ts";
 import type { GroupProgress } from "./group_progress.ts";
-import type { HeldView } from "./group_tracker.ts";
+import { type HeldView, isPrefetched } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 
@@ -132,9 +132,9 @@ export class GroupJobs {
     // Suspending (parking) a job takes one off its attempt count, because the same attempt resumes
     // later. Add it back for display.
     const isParked = state === "parked";
-    const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0) + (isParked ? 1 : 0);
-    if (state === "retrying" || isParked) {
-      return { state, attempts, dueMs: Math.ceil(wallMs() + held!.untilMs - nowMs()) };
+    const attempts = tracker.attemptsOf(offset) - (isPrefetched(held) ? 1 : 0) + (isParked ? 1 : 0);
+    if (held?.state === "delayed" || held?.state === "parked") {
+      return { state, attempts, dueMs: Math.ceil(wallMs() + held.untilMs - nowMs()) };
     }
     const isRunning = state === "active" && held?.state === "claimed";
     return { state, attempts, ...isRunning && { startedMs: this.#progress.wallOf(held) } };
@@ -208,10 +208,11 @@ export class GroupJobs {
   }
 }
 
-function stateOfHeld({ state, isPrefetched }: HeldView): Exclude<RecordState, "dead" | "finished"> {
+function stateOfHeld(held: HeldView): Exclude<RecordState, "dead" | "finished"> {
+  const { state } = held;
   if (state === "parked") return state;
   if (state === "delayed") return "retrying";
-  return state === "lost" || isPrefetched ? "waiting" : "active";
+  return state === "lost" || isPrefetched(held) ? "waiting" : "active";
 }
 
 function failuresOf({ failures }: JobRecord): Pick<JobStatus, "errors" | "startedMs"> {

@@ -7,7 +7,8 @@ import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_
 import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
 import type { Claim } from "../shared/claim.ts";
 import { ClaimBatches } from "./claim_batches.ts";
-import { ANY_TOKEN, GroupTracker, type HeldView, type TrackerObserver } from "./group_tracker.ts";
+import { ANY_TOKEN, GroupTracker, type TrackerObserver } from "./group_tracker.ts";
+import { type ClaimedJob, type HeldView, wasLost } from "./job_state.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { pageOf } from "../journal/journal_format.ts";
 import type { Epochs, Letter, Position, Retry } from "../journal/journal_format.ts";
@@ -177,7 +178,7 @@ export class GroupProgress implements TrackerObserver {
    * Converts the time at which a claim was made from the monotonic clock to Unix time. The result
    * is cached, so that all claims of one poll get the same value.
    */
-  wallOf({ sinceMs }: Pick<HeldView, "sinceMs">): number {
+  wallOf({ sinceMs }: Pick<ClaimedJob, "sinceMs">): number {
     if (sinceMs !== this.#converted.sinceMs) {
       const { wallMs, nowMs } = this.#on.environment;
       this.#converted = { sinceMs, wallMs: Math.max(0, Math.round(wallMs() - nowMs() + sinceMs)) };
@@ -185,7 +186,7 @@ export class GroupProgress implements TrackerObserver {
     return this.#converted.wallMs;
   }
 
-  lapsed(offset: number, claim: HeldView): void {
+  lapsed(offset: number, claim: Readonly<ClaimedJob>): void {
     this.failed(offset, claim.attempts, claim, claim.token > 0 ? WORKER_LOST : "the claim expired");
   }
 
@@ -211,9 +212,9 @@ export class GroupProgress implements TrackerObserver {
   claimed(offset: number, claimMs: number): void {
     const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
     if (held?.state !== "claimed") return;
-    const { token, started } = stored?.detail ?? held;
-    const isSame = stored?.attempts === held.attempts && token === held.token &&
-      started === held.started;
+    const detail = stored?.detail;
+    const isSame = stored?.attempts === held.attempts &&
+      (!detail || (detail.token === held.token && detail.started === (held.phase === "started")));
     if (isSame && (stored.claimMs ?? 0) >= claimMs) return;
     this.#setRetry(offset, held.attempts, 0, Math.max(1, Math.ceil(claimMs)));
   }
@@ -257,13 +258,13 @@ export class GroupProgress implements TrackerObserver {
     const { epoch } = this.epochs;
     const held = journal.hasRecords ? this.tracker.held.get(offset) : undefined;
     const detail = held && {
-      token: Math.max(0, held.token),
-      sinceMs: claimMs === 0 ? 0 : this.wallOf(held),
+      token: "token" in held ? Math.max(0, held.token) : 0,
+      sinceMs: held.state === "claimed" && claimMs > 0 ? this.wallOf(held) : 0,
       delayMs,
-      started: held.started,
-      wasLost: held.wasLost,
+      started: held.state !== "claimed" || held.phase === "started",
+      wasLost: wasLost(held),
       isParked: held.state === "parked",
-      blocksKey: this.tracker.blocksKey(offset),
+      blocksKey: held.state === "delayed" && held.blocksKey,
     };
     const retry = detail
       ? { epoch, attempts, dueMs, limit, claimMs, detail }
@@ -345,8 +346,9 @@ export class GroupProgress implements TrackerObserver {
       if (claimMs) {
         const { token = ANY_TOKEN, sinceMs = wall, started = true, wasLost = false } = detail ?? {};
         const times = { sinceMs: now - Math.max(0, wall - sinceMs), untilMs: now + claimMs };
-        this.tracker.restoreClaim(offset, { attempts, token, started, wasLost, ...times });
-      } else if (detail?.wasLost) this.tracker.lose(offset, attempts, detail.token);
+        const phase = started ? "started" : "delivered";
+        this.tracker.restoreClaim(offset, { attempts, token, phase, wasLost, ...times });
+      } else if (detail?.wasLost) this.tracker.restoreLost(offset, attempts, detail.token);
       else {
         // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
@@ -354,7 +356,7 @@ export class GroupProgress implements TrackerObserver {
         // The journal does not store how many child jobs a suspended parent was waiting for, so
         // resume the parent when the first child finishes.
         const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };
-        this.tracker.schedule(offset, attempts, delayMs, now, parking);
+        this.tracker.restoreDelay(offset, attempts, { ...parking, delayMs }, now);
       }
     }
   }
@@ -367,7 +369,8 @@ export class GroupProgress implements TrackerObserver {
       const { token, claimMs, limit, runs } = batch;
       const sinceMs = nowMs() - Math.max(0, wallMs() - batch.sinceMs);
       const untilMs = nowMs() + claimMs;
-      const claim = { attempts: 1, token, started: false, wasLost: false, sinceMs, untilMs };
+      const phase = "delivered";
+      const claim = { attempts: 1, token, phase, wasLost: false, sinceMs, untilMs } as const;
       for (const [from, to] of runs) {
         for (let offset = from; offset < to; offset++) {
           const isOverridden = retries.has(offset) || letters.has(offset);

@@ -1,49 +1,16 @@
-// The in-memory state of one consumer group on one shard (spec/semantics.md §8.1). A record is
-// "held" while it cannot be delivered, for example because it is claimed or delayed. It is "owed"
-// while it awaits redelivery. A record has one holder until its claim expires. A record that is
-// never acked or nacked is redelivered. The invariants B14 to B17 are listed in core/README.md.
+// The in-memory state of one consumer group on one shard (spec/semantics.md §8.1), as one state
+// machine per record (job_state.ts). A record has one holder until its claim expires. A record that
+// is never acked or nacked is redelivered. The invariants B14 to B17 are listed in core/README.md.
 // Does no I/O; the caller passes in the time.
 
 import { invariant } from "../../core_error.ts";
-import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
+import type { Claim, Claimed, ClaimRequest } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
 import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
-
-/** The state of an unfinished record that cannot be delivered now, such as a claimed one. */
-interface Held {
-  /** Number of times that the record has been delivered. */
-  readonly attempts: number;
-  /**
-   * Why the record cannot be delivered. `claimed`: a consumer has it. `delayed`: it is in back-off.
-   * `parked`: the job sleeps or awaits its children. `lost`: its worker stopped responding, and it
-   * is queued in `LostJobs`. `buried`: its dead letter is being written.
-   */
-  readonly state: "claimed" | "delayed" | "parked" | "lost" | "buried";
-  readonly sinceMs: number;
-  /** When the record becomes due for redelivery. */
-  untilMs: number;
-  readonly holder: Holder | null;
-  /** The new connection of a reconnected consumer, which takes over this claim; -1 if none. */
-  reservedFor: number;
-  /** The worker's claim token, retained after expiry; 0 if the consumer is not a job worker. */
-  readonly token: number;
-  /**
-   * Whether the claim counts as an attempt. A worker's claim counts only once its handler starts.
-   */
-  started: boolean;
-  /** Whether the worker had no free handler at delivery and has not yet reported a start. */
-  isPrefetched: boolean;
-  /** Whether the worker of the previous delivery stopped responding. */
-  readonly wasLost: boolean;
-  /**
-   * Number of wake-ups, which child jobs send when they finish. For a claimed job, this is how many
-   * have arrived. For a parked job, it is how many are still needed; 0 means that wake-ups are
-   * ignored.
-   */
-  wakes: number;
-}
+import { isListed, ParkedJob, wasLost } from "./job_state.ts";
+import type { ClaimedJob, Held, HeldView, TrackedJob, Transition } from "./job_state.ts";
 
 /** Options for suspending (parking) a job, which ends its claim without using an attempt. */
 export interface Parking {
@@ -57,13 +24,11 @@ export interface Parking {
   readonly blocksKey?: boolean | undefined;
 }
 
-/** A read-only view of the state of a claimed, delayed or otherwise undeliverable record. */
-export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
-
 /** The token given to a restored claim whose journal entry has none. It matches every token. */
 export const ANY_TOKEN = -1;
 
 const ALL_WAKES = 2 ** 30;
+const FINISHED = { state: "finished" } as const;
 
 /** Maximum size of `#reclaims`, which holds each named group member's newest connection. */
 const MAX_RECLAIMS = 1024;
@@ -80,7 +45,7 @@ export interface TrackerObserver {
   /** Called when a record is returned for redelivery after `delayMs`. */
   returned(offset: number, attempts: number, delayMs: number): void;
   /** Called when a claim expires, if it counted as an attempt. */
-  lapsed(offset: number, claim: HeldView): void;
+  lapsed(offset: number, claim: Readonly<ClaimedJob>): void;
   /**
    * Called after retention has removed the records below `base`. Jobs that were copied into the
    * journal may still be unfinished.
@@ -117,7 +82,7 @@ export class GroupTracker {
   /** Records below this offset may have been delivered before a restart or a change of leader. */
   readonly #inheritedBelow: number;
   readonly #held = new Map<number, Held>();
-  /** Offsets awaiting redelivery, lowest first. */
+  /** The ready offsets that await redelivery, lowest first. */
   readonly #owed = new OffsetSet();
   /** Delivery counts of the records in `#owed`; absent if zero. */
   readonly #attempts = new Map<number, number>();
@@ -177,7 +142,7 @@ export class GroupTracker {
     this.#maxInFlight = options.maxInFlight;
     for (const [from, to] of options.finished?.runs() ?? []) this.#finished.add(from, to);
     this.#finished.deleteBelow(this.committed);
-    for (const offset of options.owed) this.redrive(offset);
+    for (const offset of options.owed) this.#become(offset, "restore", ready(0));
     this.#advance();
   }
 
@@ -207,8 +172,8 @@ export class GroupTracker {
   /** When the oldest current claim was made; `null`: there is none. */
   get oldestClaimMs(): number | null {
     let oldest: number | null = null;
-    for (const { state, sinceMs } of this.#held.values()) {
-      if (state === "claimed" && sinceMs < (oldest ?? Infinity)) oldest = sinceMs;
+    for (const held of this.#held.values()) {
+      if (held.state === "claimed" && held.sinceMs < (oldest ?? Infinity)) oldest = held.sinceMs;
     }
     return oldest;
   }
@@ -286,11 +251,10 @@ export class GroupTracker {
     if (held !== undefined) {
       return held.state === "delayed" || held.state === "parked" ? "retrying" : "active";
     }
-    const isPassed = offset < this.committed || this.#finished.has(offset);
-    return isPassed && !this.#owed.has(offset) ? "finished" : "waiting";
+    return this.#isFinished(offset) ? "finished" : "waiting";
   }
 
-  /** The records that cannot be delivered at present, by offset; see `Held.state`. */
+  /** The records that cannot be delivered at present, by offset. */
   get held(): ReadonlyMap<number, HeldView> {
     return this.#held;
   }
@@ -307,11 +271,6 @@ export class GroupTracker {
     return this.#parkedBelow = offset;
   }
 
-  /** Whether the delayed job at `offset` also holds back the other jobs with the same key. */
-  blocksKey(offset: number): boolean {
-    return this.#blocking.has(offset);
-  }
-
   /** The ranges of finished offsets in [from, to), including redriven ones below the cursor. */
   finishedRuns(from: number, to: number): [from: number, to: number][] {
     const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
@@ -319,22 +278,35 @@ export class GroupTracker {
   }
 
   /** Restores a claim that a previous leader journaled. */
-  restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched" | "wakes">): void {
-    this.#drop(offset);
-    const holder = { connection: -1, member: null };
-    // The journal does not record which child jobs have already sent a wake-up. Assume that all
-    // have, so that the parent does not wait for one in vain.
-    this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder, wakes: ALL_WAKES });
+  restoreClaim(
+    offset: number,
+    claim: Pick<ClaimedJob, "attempts" | "phase" | "sinceMs" | "untilMs" | "token" | "wasLost">,
+  ): void {
+    const { attempts, phase, sinceMs, untilMs, token, wasLost } = claim;
+    this.#become(offset, "restore", {
+      state: "claimed",
+      attempts,
+      phase,
+      sinceMs,
+      untilMs,
+      holder: null,
+      reservedFor: null,
+      token,
+      wasLost,
+      // The journal does not record which child jobs have already sent a wake-up. Assume that all
+      // have, so that the parent does not wait for one in vain.
+      wakesReceived: ALL_WAKES,
+    });
   }
 
-  /**
-   * Queues a job for redelivery because its worker stopped responding. `attempts` is the number of
-   * attempts that it has used.
-   */
-  lose(offset: number, attempts: number, token: number): void {
-    this.#drop(offset);
-    this.#hold(offset, { ...unheld("lost", attempts), token, wasLost: true });
-    this.#lost.add(offset);
+  /** Restores a job whose worker stopped responding. */
+  restoreLost(offset: number, attempts: number, token: number): void {
+    this.#become(offset, "restore", { state: "lost", attempts, token });
+  }
+
+  /** Restores a record that is due after a delay, which may be 0. */
+  restoreDelay(offset: number, attempts: number, parking: Parking, nowMs: number): void {
+    this.#become(offset, "restore", dueAfter(attempts, parking, nowMs));
   }
 
   get #freeSlots(): number {
@@ -362,29 +334,33 @@ export class GroupTracker {
     let next = Infinity;
     let nextSpent = Infinity;
     for (const [offset, held] of this.#held) {
-      const { attempts, untilMs, state, started, token } = held;
-      // Dead-letter only when a claim expires, never when a delay does. A delayed record can be
-      // over the attempt limit, because a poll may raise that limit and a restart resets it.
-      const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
-      if (untilMs > nowMs) {
-        next = Math.min(next, untilMs);
-        if (isLast) nextSpent = Math.min(nextSpent, untilMs);
-        continue;
-      }
-      if (state === "claimed" && started) this.#observer?.lapsed(offset, held);
-      if (isLast && started) {
-        this.bury(offset, token > 0);
-        this.#spent.push(offset);
-        continue;
-      }
-      const used = state === "claimed" && !started ? attempts - 1 : attempts;
-      if (token > 0) this.lose(offset, used, token);
-      else this.#owe(offset, used);
-      if (state === "claimed") this.#observer?.returned(offset, used, 0);
+      if (held.state === "lost" || held.state === "buried") continue;
+      if (held.untilMs > nowMs) {
+        next = Math.min(next, held.untilMs);
+        const isLast = held.state === "claimed" && held.attempts >= this.#limitOf(offset);
+        if (isLast) nextSpent = Math.min(nextSpent, held.untilMs);
+      } else if (held.state === "claimed") this.#lapse(offset, held);
+      // The end of a delay never makes a dead letter. A delayed record can be over the attempt
+      // limit, because a poll may raise that limit and a restart resets it.
+      else this.#become(offset, "due", ready(held.attempts));
     }
     // With many records in flight, scan less often, so that each scan expires several claims.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
     this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
+  }
+
+  #lapse(offset: number, claim: ClaimedJob): void {
+    const { token, phase } = claim;
+    const attempts = phase === "started" ? claim.attempts : claim.attempts - 1;
+    const isWorker = token > 0;
+    if (phase === "started") this.#observer?.lapsed(offset, claim);
+    if (phase === "started" && attempts >= this.#limitOf(offset)) {
+      this.#become(offset, "lapse", { state: "buried", attempts, wasLost: isWorker });
+      this.#spent.push(offset);
+      return;
+    }
+    this.#become(offset, "lapse", isWorker ? { state: "lost", attempts, token } : ready(attempts));
+    this.#observer?.returned(offset, attempts, 0);
   }
 
   /**
@@ -408,34 +384,33 @@ export class GroupTracker {
     if (request.reclaim && holder.member !== null) this.#reserve(holder.member, holder.connection);
     const claims: Claim[] = [];
     const exhausted = this.takeSpent();
-    const give = (offset: number, attempts: number, wasLost = false): void => {
-      this.#drop(offset);
+    const give = (offset: number, event: "deliver" | "takeOver", wasLost = false): void => {
+      const attempts = this.attemptsOf(offset);
       if (attempts >= this.#limitOf(offset)) {
-        this.#hold(offset, unheld("buried", attempts));
+        this.#become(offset, event, { state: "buried", attempts, wasLost: false });
         exhausted.push(offset);
         return;
       }
-      this.#hold(offset, {
-        attempts: attempts + 1,
+      const phase = claims.length < free ? "delivered" : "prefetched";
+      this.#become(offset, event, {
         state: "claimed",
+        attempts: attempts + 1,
+        phase: token === 0 ? "started" : phase,
         sinceMs: nowMs,
         untilMs: nowMs + request.visibilityMs,
         holder,
-        reservedFor: -1,
+        reservedFor: null,
         token,
-        started: token === 0,
-        isPrefetched: claims.length >= free,
         wasLost,
-        wakes: 0,
+        wakesReceived: 0,
       });
       if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.#limitOf(offset));
       claims.push({ offset, attempts: attempts + 1 });
     };
     for (const offset of this.#reservedFor(holder.connection)) {
       if (claims.length >= max) break;
-      const { attempts } = this.#held.get(offset)!;
-      this.#observer?.returned(offset, attempts, 0);
-      give(offset, attempts);
+      this.#observer?.returned(offset, this.attemptsOf(offset), 0);
+      give(offset, "takeOver");
     }
     // Records found to have no attempts left (`exhausted`) are about to be dead-lettered, so they
     // do not count against the in-flight limit.
@@ -445,7 +420,7 @@ export class GroupTracker {
       const lost = this.#lost.next;
       const offset = lost ?? this.#next(tail);
       if (offset === undefined) break;
-      give(offset, this.attemptsOf(offset), lost !== undefined);
+      give(offset, "deliver", lost !== undefined);
     }
     const left = this.#lanes?.hasReady ?? (!this.#owed.empty || this.#highWater < tail);
     claims.sort((one, other) => one.offset - other.offset);
@@ -471,9 +446,9 @@ export class GroupTracker {
   readonly #isWaiting = (offset: number): boolean => this.stateOf(offset) === "waiting";
 
   /** Undoes claims that never reached the consumer, so that they do not count as attempts. */
-  takeBack(claims: readonly Claim[]): void {
+  takeBack(claims: readonly Claim[], event: "withdraw" | "refund"): void {
     for (const { offset, attempts } of claims) {
-      if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, attempts);
+      if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, event, attempts);
     }
   }
 
@@ -487,7 +462,7 @@ export class GroupTracker {
       ? this.attemptsOf(offset) === attempts
       : isClaim(held, attempts, token);
     if (attempts === 0 || !isLatest) return false;
-    this.#undo(offset, attempts);
+    this.#undo(offset, "refund", attempts);
     // If the claim had already expired, it was journaled as an attempt, so journal the lower count.
     if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
     return true;
@@ -502,29 +477,26 @@ export class GroupTracker {
   /** Records that a worker has started the job's handler, so the claim counts as an attempt. */
   start(offset: number, nowMs: number): void {
     const held = this.#held.get(offset);
-    if (held?.state !== "claimed" || held.started) return;
-    [held.started, held.isPrefetched] = [true, false];
+    if (held?.state !== "claimed" || held.phase === "started") return;
+    held.phase = "started";
     this.#lost.started(offset, nowMs);
   }
 
   /** Whether this worker's claim is the job's latest delivery, even if the claim has expired. */
   isHeldBy(offset: number, attempts: number, token: number): boolean {
     const held = this.#held.get(offset);
-    return token !== 0 && (isCurrentClaim(held, attempts, token, 0) || wasLostBy(held, token));
+    return token !== 0 && (wasLostBy(held, token) || isCurrentClaim(held, attempts, token, 0));
   }
 
   /** Suspends a job, ending its claim without using an attempt. Check `isHeldBy` first. */
   park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
-    const { state, wakes: received } = this.#held.get(offset)!;
-    const { wakes } = parking;
-    // Resume the parent job at once if enough of its children have reported finishing. Also resume
-    // it if its claim had expired, because the count of those reports was lost with the claim.
-    const isWoken = !!wakes && (state === "lost" || received >= wakes);
-    const delayMs = isWoken ? 0 : parking.delayMs;
-    this.schedule(offset, attempts - 1, delayMs, nowMs, {
-      ...parking,
-      wakes: wakes && wakes - received,
-    });
+    const held = this.#held.get(offset);
+    // If the job's claim has expired, the count of its wake-ups was lost with it. Assume that all
+    // have arrived, which resumes the job at once.
+    const received = held?.state === "claimed" ? held.wakesReceived : Infinity;
+    const wakes = parking.wakes && parking.wakes - received;
+    const delayMs = parking.wakes && wakes! <= 0 ? 0 : parking.delayMs;
+    this.#become(offset, "park", dueAfter(attempts - 1, { ...parking, delayMs, wakes }, nowMs));
     this.#observer?.returned(offset, attempts - 1, delayMs);
   }
 
@@ -533,9 +505,13 @@ export class GroupTracker {
    */
   wake(offset: number, count: number): boolean {
     const held = this.#held.get(offset);
-    if (held?.state === "claimed") held.wakes = Math.min(held.wakes + count, ALL_WAKES);
-    if (held?.state !== "parked" || held.wakes === 0 || (held.wakes -= count) > 0) return false;
-    this.#owe(offset, held.attempts);
+    if (held?.state === "claimed") {
+      held.wakesReceived = Math.min(held.wakesReceived + count, ALL_WAKES);
+    }
+    if (held?.state !== "parked" || held.wakesNeeded === 0) return false;
+    held.wakesNeeded -= count;
+    if (held.wakesNeeded > 0) return false;
+    this.#become(offset, "wake", ready(held.attempts));
     this.#observer?.returned(offset, held.attempts, 0);
     return true;
   }
@@ -544,7 +520,7 @@ export class GroupTracker {
   promote(offset: number): boolean {
     const held = this.#held.get(offset);
     if (held?.state !== "delayed") return false;
-    this.#owe(offset, held.attempts);
+    this.#become(offset, "promote", ready(held.attempts));
     this.#observer?.returned(offset, held.attempts, 0);
     return true;
   }
@@ -570,14 +546,7 @@ export class GroupTracker {
 
   /** Marks a record as finished, even if a consumer has claimed it. */
   finish(offset: number): void {
-    this.#drop(offset);
-    this.#lanes?.finished(offset);
-    this.#limits.delete(offset);
-    this.#skippedBefore.delete(offset);
-    if (offset >= this.committed) {
-      this.#finished.add(offset);
-      this.#advance();
-    }
+    this.#become(offset, "finish", FINISHED);
     this.#observer?.finished(offset, offset >= this.committed);
   }
 
@@ -602,16 +571,17 @@ export class GroupTracker {
       // Queue for delivery a waiting job that retention removed from the stream but that is still
       // readable. The log scan starts at `base` and would miss it.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
-      if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
+      if (state !== "waiting" || isPlaced) continue;
+      this.#become(offset, "trim", ready(this.attemptsOf(offset)));
     }
     this.#placedBelow = this.#trimmedTo = base;
     const { committed } = this;
     let trimmed = 0;
-    for (const offset of this.#held.keys()) {
+    for (const [offset, held] of this.#held) {
       if (!removed.has(offset)) continue;
       if (offset < committed) trimmed++;
       this.#lanes?.finished(offset);
-      this.#drop(offset);
+      this.#unhold(offset, held);
     }
     for (const known of [this.#attempts, this.#limits]) {
       for (const offset of known.keys()) if (removed.has(offset)) known.delete(offset);
@@ -644,46 +614,26 @@ export class GroupTracker {
     token = 0,
   ): "owed" | "stale" | "spent" {
     const held = this.#held.get(offset);
-    const isCurrent = isCurrentClaim(held, attempts, token, nowMs) || wasLostBy(held, token) ||
-      this.#isInherited(offset, attempts);
+    const isCurrent = wasLostBy(held, token) || this.#isInherited(offset, attempts) ||
+      isCurrentClaim(held, attempts, token, nowMs);
     if (attempts !== 0 && !isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
     const deliveries = attempts || this.attemptsOf(offset);
     if (deliveries >= this.#limitOf(offset)) {
-      this.#drop(offset);
-      this.#hold(offset, unheld("buried", deliveries));
+      this.#become(offset, "nack", { state: "buried", attempts: deliveries, wasLost: false });
       return "spent";
     }
-    this.schedule(offset, deliveries, delayMs, nowMs);
+    this.#become(offset, "nack", dueAfter(deliveries, { delayMs }, nowMs));
     this.#observer?.returned(offset, deliveries, delayMs);
     return "owed";
-  }
-
-  /** Makes an unfinished record due for delivery after `delayMs`, and sets its attempt count. */
-  schedule(
-    offset: number,
-    attempts: number,
-    delayMs: number,
-    nowMs: number,
-    { wakes, blocksKey }: Omit<Parking, "delayMs"> = {},
-  ): void {
-    if (delayMs === 0) return this.#owe(offset, attempts);
-    this.#drop(offset);
-    if (blocksKey) {
-      this.#blocking.add(offset);
-      this.needsKeys = true;
-    }
-    const untilMs = nowMs + delayMs;
-    if (wakes !== undefined) this.#hold(offset, new Parked(attempts, untilMs, wakes));
-    else this.#hold(offset, { ...unheld("delayed", attempts), sinceMs: nowMs, untilMs });
   }
 
   /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
   extend(offset: number, attempts: number, extendMs: number, nowMs: number, token = 0): boolean {
     const held = this.#held.get(offset);
     if (!isCurrentClaim(held, attempts, token, nowMs)) return false;
-    held!.untilMs = nowMs + extendMs;
-    this.#lapsesAt(offset, held!);
+    held.untilMs = nowMs + extendMs;
+    this.#lapsesAt(offset, held);
     return true;
   }
 
@@ -692,25 +642,23 @@ export class GroupTracker {
   }
 
   /** Prevents delivery of an unfinished record while its dead letter is being written. */
-  bury(offset: number, wasLost = false): void {
+  bury(offset: number): void {
     const attempts = this.attemptsOf(offset);
-    this.#drop(offset);
-    this.#hold(offset, { ...unheld("buried", attempts), wasLost });
+    this.#become(offset, "bury", { state: "buried", attempts, wasLost: false });
   }
 
   /** Queues records for redelivery after their dead letters could not be written. */
   unbury(offsets: readonly number[]): void {
     for (const offset of offsets) {
       const held = this.#held.get(offset);
-      if (held?.state === "buried") this.#owe(offset, held.attempts);
+      if (held?.state === "buried") this.#become(offset, "unbury", ready(held.attempts));
     }
   }
 
   /** Requeues a finished record with its attempts reset. The cursor does not move back. */
   redrive(offset: number): void {
-    this.#finished.delete(offset);
+    this.#become(offset, "redrive", ready(0));
     this.#parkedBelow = Math.min(this.#parkedBelow, offset);
-    this.#owe(offset, 0);
     if (offset < this.#trimmedTo) this.#trimmedTo = 0;
   }
 
@@ -721,7 +669,7 @@ export class GroupTracker {
       const isElsewhere = this.#owed.has(offset) || this.#finished.has(offset);
       invariant(!isElsewhere, "B14: a held record is neither ready nor finished");
       counts[held.state]++;
-      if (held.reservedFor >= 0) counts.reserved++;
+      if (held.state === "claimed" && held.reservedFor !== null) counts.reserved++;
     }
     for (const offset of this.#owed.members(0)) {
       invariant(!this.#finished.has(offset), "B14: a ready record is not finished");
@@ -751,53 +699,79 @@ export class GroupTracker {
       attempts === this.attemptsOf(offset) + 1;
   }
 
-  #owe(offset: number, attempts: number): void {
-    this.#drop(offset);
-    this.#owed.add(offset);
-    this.#lanes?.owed(offset);
-    if (attempts > 0) this.#attempts.set(offset, attempts);
+  /** Requeues a record as if delivery number `attempts` had never happened. */
+  #undo(offset: number, event: "withdraw" | "refund", attempts: number): void {
+    const next: TrackedJob = wasLost(this.#held.get(offset))
+      ? { state: "lost", attempts: attempts - 1, token: 0 }
+      : ready(attempts - 1);
+    this.#become(offset, event, next);
   }
 
-  /** Requeues a record as if delivery number `attempts` had never happened. */
-  #undo(offset: number, attempts: number): void {
-    if (this.#held.get(offset)?.wasLost) this.lose(offset, attempts - 1, 0);
-    else this.#owe(offset, attempts - 1);
+  /** Changes the state of one record. Only `trim` finishes records without it, by the range. */
+  #become(offset: number, event: Transition, next: TrackedJob): void {
+    const before = this.#held.get(offset);
+    const from = before?.state ?? (this.#isFinished(offset) ? "finished" : "ready");
+    invariant(isListed(event, from, next.state), "B15: only listed transitions happen");
+    if (before !== undefined) this.#unhold(offset, before);
+    else if (from === "ready" && !this.#owed.empty) {
+      this.#owed.delete(offset);
+      this.#attempts.delete(offset);
+    } else if (from === "finished" && next.state !== "finished") this.#finished.delete(offset);
+
+    if (next.state === "ready") {
+      this.#owed.add(offset);
+      this.#lanes?.owed(offset);
+      if (next.attempts > 0) this.#attempts.set(offset, next.attempts);
+    } else if (next.state === "finished") {
+      this.#lanes?.finished(offset);
+      this.#limits.delete(offset);
+      this.#skippedBefore.delete(offset);
+      if (offset >= this.committed) {
+        this.#finished.add(offset);
+        this.#advance();
+      }
+    } else this.#hold(offset, next);
   }
 
   #hold(offset: number, held: Held): void {
-    invariant(!this.#held.has(offset), "B14: a record is in one state");
-    this.#held.set(offset, held);
-    if (held.state === "delayed") this.#delayed++;
-    else if (held.state === "parked") this.#parked++;
+    const { size } = this.#held;
+    invariant(this.#held.set(offset, held).size > size, "B14: a record is in one state");
+    if (held.state === "parked") this.#parked++;
+    else if (held.state === "lost") this.#lost.add(offset);
+    else if (held.state === "delayed") {
+      this.#delayed++;
+      if (held.blocksKey) this.#blocking.add(offset);
+      this.needsKeys ||= held.blocksKey;
+    }
     this.#lanes?.held(offset);
     this.#lapsesAt(offset, held);
   }
 
-  #lapsesAt(offset: number, { attempts, untilMs }: Pick<Held, "attempts" | "untilMs">): void {
+  #unhold(offset: number, held: Held): void {
+    this.#held.delete(offset);
+    if (held.state === "claimed" && held.reservedFor !== null) this.#reserved--;
+    else if (held.state === "delayed") {
+      this.#delayed--;
+      this.#blocking.delete(offset);
+    } else if (held.state === "parked") {
+      this.#parked--;
+      this.#parkedBelow = Math.min(this.#parkedBelow, offset);
+    }
+    if (wasLost(held)) this.#lost.delete(offset);
+    const counted = this.#delayed + this.#parked + this.#lost.size + this.#reserved;
+    invariant(counted >= 0 && counted <= this.#held.size, "B17: the counts match the records");
+  }
+
+  #lapsesAt(offset: number, held: Held): void {
+    if (held.state === "lost" || held.state === "buried") return;
+    const { attempts, untilMs } = held;
     this.#nextLapseMs = Math.min(this.#nextLapseMs, untilMs);
     if (attempts >= this.#limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
   }
 
-  /** Clears a record's claim and any pending redelivery. */
-  #drop(offset: number): void {
-    const held = this.#held.get(offset);
-    if (held !== undefined) {
-      this.#held.delete(offset);
-      if (held.reservedFor >= 0) this.#reserved--;
-      if (held.state === "delayed") {
-        this.#delayed--;
-        this.#blocking.delete(offset);
-      } else if (held.state === "parked") {
-        this.#parked--;
-        this.#parkedBelow = Math.min(this.#parkedBelow, offset);
-      }
-      if (held.wasLost) this.#lost.delete(offset);
-      const counted = this.#delayed + this.#parked + this.#lost.size + this.#reserved;
-      invariant(counted >= 0 && counted <= this.#held.size, "B17: the counts match the records");
-      return;
-    }
-    if (!this.#owed.empty) this.#owed.delete(offset);
-    this.#attempts.delete(offset);
+  /** Whether a record that is not held is finished. */
+  #isFinished(offset: number): boolean {
+    return (offset < this.committed || this.#finished.has(offset)) && !this.#owed.has(offset);
   }
 
   #advance(): void {
@@ -822,10 +796,9 @@ export class GroupTracker {
       this.#reclaims.delete(this.#reclaims.keys().next().value!);
     }
     for (const held of this.#held.values()) {
-      const { state, holder } = held;
-      if (state !== "claimed" || holder!.member !== member) continue;
-      if (holder!.connection >= connection) continue;
-      if (held.reservedFor < 0) this.#reserved++;
+      if (held.state !== "claimed" || held.holder?.member !== member) continue;
+      if (held.holder.connection >= connection) continue;
+      if (held.reservedFor === null) this.#reserved++;
       held.reservedFor = connection;
     }
   }
@@ -833,38 +806,24 @@ export class GroupTracker {
   #reservedFor(connection: number): number[] {
     if (this.#reserved === 0) return [];
     const offsets: number[] = [];
-    for (const [offset, { reservedFor }] of this.#held) {
-      if (reservedFor === connection) offsets.push(offset);
+    for (const [offset, held] of this.#held) {
+      if (held.state === "claimed" && held.reservedFor === connection) offsets.push(offset);
     }
     return offsets.sort((one, other) => one - other);
   }
 }
 
-/**
- * The state of a job that sleeps or awaits children. To save memory when there are many such jobs,
- * the fields that never vary are on the prototype.
- */
-class Parked {
-  constructor(readonly attempts: number, public untilMs: number, public wakes: number) {}
+function ready(attempts: number): TrackedJob {
+  return { state: "ready", attempts };
 }
-interface Parked extends Held {}
-Object.setPrototypeOf(Parked.prototype, unheld("parked", 0));
 
-/** Creates the state of a record that no consumer has claimed and that has no deadline. */
-function unheld(state: Held["state"], attempts: number): Held {
-  return {
-    attempts,
-    state,
-    sinceMs: 0,
-    untilMs: Infinity,
-    holder: null,
-    reservedFor: -1,
-    token: 0,
-    started: true,
-    isPrefetched: false,
-    wasLost: false,
-    wakes: 0,
-  };
+/** The state of a record that is due for delivery after a delay. */
+function dueAfter(attempts: number, parking: Parking, nowMs: number): TrackedJob {
+  const { delayMs, wakes, blocksKey = false } = parking;
+  if (delayMs === 0) return ready(attempts);
+  const untilMs = nowMs + delayMs;
+  if (wakes !== undefined) return new ParkedJob(attempts, untilMs, wakes);
+  return { state: "delayed", attempts, untilMs, blocksKey };
 }
 
 /** Whether `held` is the claim with these `attempts` and `token`. Token 0 matches any token. */
@@ -882,8 +841,8 @@ function isCurrentClaim(
   attempts: number,
   token: number,
   nowMs: number,
-): boolean {
-  if (held === undefined || !isClaim(held, attempts, token)) return false;
+): held is ClaimedJob {
+  if (held?.state !== "claimed" || !isClaim(held, attempts, token)) return false;
   return token !== 0 || held.untilMs > nowMs;
 }
 
