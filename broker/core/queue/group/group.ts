@@ -160,7 +160,7 @@ export class Group {
       const [state, { jobs }] = [this.#current(), this];
       const { tracker } = state;
       const idle = offsets.filter((offset) =>
-        tracker.held.get(offset)?.state === "claimed"
+        tracker.stateOf(offset) === "claimed"
           ? force
           : ["waiting", "retrying", "parked"].includes(jobs.stateOf(offset))
       );
@@ -798,7 +798,7 @@ export class Group {
     } catch (error) {
       tracker.unbury(offsets);
       for (const offset of offsets) {
-        if (tracker.stateOf(offset) === "waiting") {
+        if (tracker.stateOf(offset) === "ready") {
           state.returned(offset, tracker.attemptsOf(offset), 0);
         }
       }

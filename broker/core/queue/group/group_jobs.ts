@@ -6,7 +6,7 @@ import { decodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.
 import type { JobRecord } from "../journal/job_history.ts";
 import { numberIn } from "../journal/stored_jobs.ts";
 import type { GroupProgress } from "./group_progress.ts";
-import { type HeldView, isPrefetched } from "./job_state.ts";
+import { isPrefetched, type OpenState, reportedStateOf } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 
@@ -14,7 +14,7 @@ import { OffsetSet } from "../journal/offset_set.ts";
  * The job states that are known without a disk read. `finished` stands for completed, cancelled or
  * expired.
  */
-export type RecordState = "waiting" | "active" | "retrying" | "parked" | "dead" | "finished";
+export type RecordState = OpenState | "dead" | "finished";
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -34,8 +34,7 @@ export class GroupJobs {
     const { tracker } = this.#progress;
     const state = tracker.stateOf(offset);
     if (state !== "finished") {
-      if (!this.#on.pages.has(offset)) return "finished";
-      return state === "waiting" ? state : stateOfHeld(tracker.held.get(offset)!);
+      return this.#on.pages.has(offset) ? reportedStateOf(tracker.held.get(offset)) : "finished";
     }
     const letter = this.#on.journal.deadLetters(this.#name).get(offset);
     // A job that an operator requeued from the dead letters counts as finished only once its ack
@@ -77,7 +76,8 @@ export class GroupJobs {
   counts(): Record<Exclude<RecordState, "finished">, number> {
     const counts = { waiting: this.#unfinished().size, active: 0, retrying: 0, parked: 0, dead: 0 };
     for (const held of this.#progress.tracker.held.values()) {
-      if (stateOfHeld(held) !== "waiting") counts[stateOfHeld(held)]++;
+      const state = reportedStateOf(held);
+      if (state !== "waiting") counts[state]++;
     }
     counts.waiting = Math.max(0, counts.waiting - counts.active - counts.retrying - counts.parked);
     for (const { state } of this.#on.journal.deadLetters(this.#name).values()) {
@@ -206,13 +206,6 @@ export class GroupJobs {
     }
     return found;
   }
-}
-
-function stateOfHeld(held: HeldView): Exclude<RecordState, "dead" | "finished"> {
-  const { state } = held;
-  if (state === "parked") return state;
-  if (state === "delayed") return "retrying";
-  return state === "lost" || isPrefetched(held) ? "waiting" : "active";
 }
 
 function failuresOf({ failures }: JobRecord): Pick<JobStatus, "errors" | "startedMs"> {

@@ -8,7 +8,7 @@ import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.
 import type { Claim } from "../shared/claim.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { ANY_TOKEN, GroupTracker, type TrackerObserver } from "./group_tracker.ts";
-import { type ClaimedJob, type HeldView, wasLost } from "./job_state.ts";
+import { type ClaimedJob, type HeldView, reportedStateOf, wasLost } from "./job_state.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { pageOf } from "../journal/journal_format.ts";
 import type { Epochs, Letter, Position, Retry } from "../journal/journal_format.ts";
@@ -203,8 +203,7 @@ export class GroupProgress implements TrackerObserver {
 
   returned(offset: number, attempts: number, delayMs: number): void {
     this.#setRetry(offset, attempts, Math.ceil(delayMs), 0);
-    const isParked = this.tracker.held.get(offset)?.state === "parked";
-    const state = delayMs === 0 ? "waiting" : isParked ? "parked" : "retrying";
+    const state = reportedStateOf(delayMs === 0 ? undefined : this.tracker.held.get(offset));
     this.#on.changes.add(this.#name, state, offset);
   }
 
@@ -246,8 +245,7 @@ export class GroupProgress implements TrackerObserver {
   /** Journals that the claim on `offset` was undone, if that claim is in the journal. */
   unclaimed(offset: number): void {
     const { tracker } = this;
-    const isUndone = tracker.held.get(offset)?.state === "lost" ||
-      tracker.stateOf(offset) === "waiting";
+    const isUndone = ["lost", "ready"].includes(tracker.stateOf(offset));
     if (isUndone && this.isJournaled(offset)) this.returned(offset, tracker.attemptsOf(offset), 0);
   }
 
@@ -374,7 +372,7 @@ export class GroupProgress implements TrackerObserver {
       for (const [from, to] of runs) {
         for (let offset = from; offset < to; offset++) {
           const isOverridden = retries.has(offset) || letters.has(offset);
-          if (isOverridden || tracker.stateOf(offset) !== "waiting") continue;
+          if (isOverridden || tracker.stateOf(offset) !== "ready") continue;
           if (limit > 0) tracker.setLimit(offset, limit);
           tracker.restoreClaim(offset, claim);
         }

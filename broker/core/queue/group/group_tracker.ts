@@ -10,7 +10,14 @@ import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
 import { isListed, ParkedJob, wasLost } from "./job_state.ts";
-import type { ClaimedJob, Held, HeldView, TrackedJob, Transition } from "./job_state.ts";
+import type {
+  ClaimedJob,
+  Held,
+  HeldView,
+  TrackedJob,
+  TrackedState,
+  Transition,
+} from "./job_state.ts";
 
 /** Options for suspending (parking) a job, which ends its claim without using an attempt. */
 export interface Parking {
@@ -242,16 +249,9 @@ export class GroupTracker {
     return this.#limits.get(offset) ?? 0;
   }
 
-  /**
-   * Returns a record's state. `retrying` includes suspended (parked) jobs. `active` includes jobs
-   * whose worker stopped responding, and records that are being dead-lettered.
-   */
-  stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
-    const held = this.#held.get(offset);
-    if (held !== undefined) {
-      return held.state === "delayed" || held.state === "parked" ? "retrying" : "active";
-    }
-    return this.#isFinished(offset) ? "finished" : "waiting";
+  /** Returns a record's state. Clients see it as `reportedStateOf` translates it. */
+  stateOf(offset: number): TrackedState {
+    return this.#held.get(offset)?.state ?? this.#unheldStateOf(offset);
   }
 
   /** The records that cannot be delivered at present, by offset. */
@@ -430,7 +430,7 @@ export class GroupTracker {
   /** The offset of the next record to deliver, if any. */
   #next(tail: number): number | undefined {
     if (this.#lanes !== null) {
-      const offset = this.#takesNew ? this.#lanes.take(this.#isWaiting) : undefined;
+      const offset = this.#takesNew ? this.#lanes.take(this.#isReady) : undefined;
       this.#highWater = Math.max(this.#highWater, (offset ?? -1) + 1);
       return offset;
     }
@@ -443,7 +443,7 @@ export class GroupTracker {
     return undefined;
   }
 
-  readonly #isWaiting = (offset: number): boolean => this.stateOf(offset) === "waiting";
+  readonly #isReady = (offset: number): boolean => this.stateOf(offset) === "ready";
 
   /** Undoes claims that never reached the consumer, so that they do not count as attempts. */
   takeBack(claims: readonly Claim[], event: "withdraw" | "refund"): void {
@@ -571,7 +571,7 @@ export class GroupTracker {
       // Queue for delivery a waiting job that retention removed from the stream but that is still
       // readable. The log scan starts at `base` and would miss it.
       const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
-      if (state !== "waiting" || isPlaced) continue;
+      if (state !== "ready" || isPlaced) continue;
       this.#become(offset, "trim", ready(this.attemptsOf(offset)));
     }
     this.#placedBelow = this.#trimmedTo = base;
@@ -710,7 +710,7 @@ export class GroupTracker {
   /** Changes the state of one record. Only `trim` finishes records without it, by the range. */
   #become(offset: number, event: Transition, next: TrackedJob): void {
     const before = this.#held.get(offset);
-    const from = before?.state ?? (this.#isFinished(offset) ? "finished" : "ready");
+    const from = before?.state ?? this.#unheldStateOf(offset);
     invariant(isListed(event, from, next.state), "B15: only listed transitions happen");
     if (before !== undefined) this.#unhold(offset, before);
     else if (from === "ready" && !this.#owed.empty) {
@@ -769,9 +769,9 @@ export class GroupTracker {
     if (attempts >= this.#limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
   }
 
-  /** Whether a record that is not held is finished. */
-  #isFinished(offset: number): boolean {
-    return (offset < this.committed || this.#finished.has(offset)) && !this.#owed.has(offset);
+  #unheldStateOf(offset: number): "ready" | "finished" {
+    const isPassed = offset < this.committed || this.#finished.has(offset);
+    return isPassed && !this.#owed.has(offset) ? "finished" : "ready";
   }
 
   #advance(): void {

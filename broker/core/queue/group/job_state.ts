@@ -117,6 +117,23 @@ export function isListed(event: Transition, from: TrackedState, to: TrackedState
   return rule.from.includes(from) && rule.to.includes(to);
 }
 
+/** The states in which clients see an unfinished job. */
+export type OpenState = "waiting" | "active" | "retrying" | "parked";
+
+const REPORTED = {
+  ready: "waiting",
+  lost: "waiting",
+  claimed: "active",
+  buried: "active",
+  delayed: "retrying",
+  parked: "parked",
+} as const;
+
+/** The state in which clients see an unfinished job; `held` is undefined if the job is ready. */
+export function reportedStateOf(held: HeldView | undefined): OpenState {
+  return isPrefetched(held) ? "waiting" : REPORTED[held?.state ?? "ready"];
+}
+
 /** Whether the job's worker stopped responding, and no later attempt has reported an outcome. */
 export function wasLost(held: HeldView | undefined): boolean {
   if (held?.state === "claimed" || held?.state === "buried") return held.wasLost;

@@ -15,7 +15,7 @@ interface ModelJob {
   readonly offset: number;
   readonly key: number | null;
   readonly priority: number;
-  state: "waiting" | "active" | "finished";
+  state: "ready" | "claimed" | "finished";
 }
 
 function blockOf(key: number | null): Uint8Array {
@@ -43,25 +43,25 @@ function model(limits: LaneLimits) {
   return {
     jobs,
     add(key: number | null, priority: number): void {
-      shard.tail = jobs.push({ offset: jobs.length, key, priority, state: "waiting" });
+      shard.tail = jobs.push({ offset: jobs.length, key, priority, state: "ready" });
     },
     async take(waitsForCheck = true): Promise<ModelJob | undefined> {
       do {
         do await scanLanes(on as unknown as GroupShard, tracker, lanes); while (
           waitsForCheck && lanes.needsScan(jobs.length)
         );
-        const job = jobs[lanes.take((offset) => stateOf(offset) === "waiting") ?? -1];
-        if (job !== undefined) return Object.assign(job, { state: "active" });
+        const job = jobs[lanes.take((offset) => stateOf(offset) === "ready") ?? -1];
+        if (job !== undefined) return Object.assign(job, { state: "claimed" });
       } while (lanes.needsScan(jobs.length));
     },
-    settle(job: ModelJob, state: "waiting" | "finished"): void {
+    settle(job: ModelJob, state: "ready" | "finished"): void {
       job.state = state;
-      lanes[state === "waiting" ? "owed" : "finished"](job.offset);
+      lanes[state === "ready" ? "owed" : "finished"](job.offset);
     },
     /** The jobs that may start now, because no earlier job with the same key is unfinished. */
     heads: (): ModelJob[] =>
       jobs.filter(({ offset, key, state }) =>
-        state === "waiting" &&
+        state === "ready" &&
         (key === null || jobs.find((job) => job.key === key && job.state !== "finished") ===
             jobs[offset])
       ),
@@ -102,15 +102,15 @@ Deno.test("key order holds and no job is lost when the in-memory job queues are 
       return job;
     };
     for (const [action, job, dice] of steps) {
-      const among = having(action === "cancel" ? "waiting" : "active");
+      const among = having(action === "cancel" ? "ready" : "claimed");
       const chosen = among[dice % among.length];
       if (action === "add") add(...job);
       else if (action === "take") await takeInOrder();
-      else if (chosen) settle(chosen, action === "retry" ? "waiting" : "finished");
+      else if (chosen) settle(chosen, action === "retry" ? "ready" : "finished");
     }
-    for (const job of having("active")) settle(job, "finished");
+    for (const job of having("claimed")) settle(job, "finished");
     for (let job; (job = await takeInOrder());) settle(job, "finished");
-    assertEquals(having("waiting"), []);
+    assertEquals(having("ready"), []);
   }));
 });
 

@@ -34,7 +34,7 @@ export async function scanLanes(
     const state = tracker.stateOf(offset);
     if (state === "finished") return lanes.finished(offset);
     const block = blockAt(page, offset);
-    lanes.place(offset, keyIn(block), priorityIn(block), state !== "waiting");
+    lanes.place(offset, keyIn(block), priorityIn(block), state !== "ready");
   };
   try {
     for (const offset of [...lanes.unplaced].sort((one, other) => one - other)) {
@@ -80,7 +80,7 @@ async function lookAhead(
 }
 
 async function checkOrder(on: GroupShard, tracker: GroupTracker, lanes: Lanes): Promise<void> {
-  const check = lanes.ahead.check((offset) => tracker.stateOf(offset) === "waiting");
+  const check = lanes.ahead.check((offset) => tracker.stateOf(offset) === "ready");
   for (let from = lanes.scanned; from < check.end;) {
     if (!on.shard.active || tracker.lanes !== lanes) return;
     await readWaiting(on, tracker, lanes, from, check.end, (to, jobs) => {
@@ -109,7 +109,7 @@ async function readWaiting(
   const to = Math.min(page.first + page.payloads.length, end);
   const jobs: LaneJob[] = [];
   for (let offset = first; offset < to; offset++) {
-    if (tracker.stateOf(offset) !== "waiting") continue;
+    if (tracker.stateOf(offset) !== "ready") continue;
     const block = blockAt(page, offset);
     const priority = priorityIn(block);
     jobs.push({ offset, lane: lanes.idOf(keyIn(block), priority), priority });
