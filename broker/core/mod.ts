@@ -22,6 +22,7 @@ export type {
 } from "./queue/shared/group_environment.ts";
 export { isGroupName } from "./queue/journal/journal_format.ts";
 export { GroupJournal } from "./queue/journal/group_journal.ts";
+export { deliveryOf } from "./queue/shared/claim.ts";
 export { GroupRefused } from "./queue/shared/group_refused.ts";
 export { ShardGroups } from "./queue/shard_groups.ts";
 export { HEADROOM_BYTES } from "./stream/envelope.ts";

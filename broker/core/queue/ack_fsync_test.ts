@@ -11,7 +11,7 @@ function test(name: string, records: number, body: (world: GroupWorld) => Promis
 async function work(world: GroupWorld, jobs: number): Promise<void> {
   await world.poll(jobs);
   const first = world.group().describe().committed ?? 0;
-  for (let done = 0; done < jobs; done++) await world.group().ack(first + done);
+  for (let done = 0; done < jobs; done++) await world.group().ack({ offset: first + done });
 }
 
 test("with periodic fsync, a consumer's ack is answered before it is fsynced", 4, async (world) => {
@@ -41,11 +41,11 @@ test(
 test("dead-lettering a record also fsyncs the earlier acks", 4, async (world) => {
   await work(world, 2);
   await world.poll(1);
-  await world.group().deadLetter(2);
+  await world.group().deadLetter({ offset: 2 });
   await world.crash();
   assertEquals(world.group().deadLetters(), [2]);
   assertEquals(await world.poll(4), "3#1");
-  await world.group().nack(3, 1, 0);
+  await world.group().nack({ offset: 3, attempts: 1 }, 0);
   await world.crash();
   assertEquals([world.group().deadLetters(), await world.poll(4)], [[2, 3], ""]);
 });
@@ -61,7 +61,7 @@ test("an operator's command is fsynced before it is answered", 4, async (world) 
   await world.crash();
   assertEquals(world.group().describe().committed, null);
   await world.poll(1);
-  await world.group().deadLetter(0);
+  await world.group().deadLetter({ offset: 0 });
   await world.group().redrive(0);
   await world.crash();
   assertEquals(await world.poll(1), "0#1");

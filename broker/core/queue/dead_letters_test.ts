@@ -9,7 +9,7 @@ import { groupTest, type GroupWorld, resultOf } from "./testing/group_fixture.ts
 /** Claims the next records, which must be at `offsets`, and dead-letters them. */
 async function setAside(world: GroupWorld, ...offsets: number[]): Promise<void> {
   await world.poll(offsets.length);
-  for (const offset of offsets) await world.group().deadLetter(offset);
+  for (const offset of offsets) await world.group().deadLetter({ offset });
 }
 
 groupTest("QU26, QU28 redriving a dead letter resets its attempts", 3, async (world) => {
@@ -19,7 +19,7 @@ groupTest("QU26, QU28 redriving a dead letter resets its attempts", 3, async (wo
   await group.redrive(0);
   assertEquals(group.deadLetters(), [1, 2]);
   assertEquals(await world.poll(3), "0#1");
-  await group.ack(0);
+  await group.ack({ offset: 0 });
   assertEquals([group.describe().committed, world.journal.deadLetters("workers").size], [3, 2]);
   await world.restart();
   assertEquals(await world.poll(3), "");
@@ -34,7 +34,7 @@ groupTest(
     await world.crash();
     assertEquals(world.group().deadLetters(), []);
     assertEquals(await world.poll(1), "0#1");
-    await world.group().nack(0, 1, 0);
+    await world.group().nack({ offset: 0, attempts: 1 }, 0);
     assertEquals(await world.poll(1), "");
     assertEquals(world.group().deadLetters(), [0], "out of attempts again");
   },
@@ -45,17 +45,21 @@ groupTest("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4
   const group = world.group();
   await setAside(world, 0);
   await world.poll(2);
-  await group.ack(1);
+  await group.ack({ offset: 1 });
   const refused = "invalid_request fatal";
   assertEquals(await resultOf(() => group.redrive(2)), refused, "in play");
   assertEquals(await resultOf(() => group.redrive(3)), refused, "never handed out");
   assertEquals(await resultOf(() => group.redrive(1)), refused, "acked");
-  assertEquals(await resultOf(() => group.deadLetter(1)), refused, "acked");
+  assertEquals(await resultOf(() => group.deadLetter({ offset: 1 })), refused, "acked");
   await world.append(1);
-  assertEquals(await resultOf(() => group.deadLetter(4)), "stale_claim retry", "not handed out");
+  assertEquals(
+    await resultOf(() => group.deadLetter({ offset: 4 })),
+    "stale_claim retry",
+    "not handed out",
+  );
   assertEquals(await resultOf(() => group.discard(0)), "ok");
   assertEquals(await resultOf(() => group.discard(0)), refused);
-  await group.deadLetter(2);
+  await group.deadLetter({ offset: 2 });
   await group.redrive(2);
   assertEquals(await resultOf(() => group.discard(2)), refused, "redriven");
 });
@@ -63,12 +67,12 @@ groupTest("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4
 groupTest("QU30, QU34 a group's cursor does not pass a redriven record", 2, async (world) => {
   const group = world.group();
   await world.poll(2);
-  await group.deadLetter(1);
+  await group.deadLetter({ offset: 1 });
   await group.redrive(1);
-  await group.ack(0);
+  await group.ack({ offset: 0 });
   assertEquals(group.describe().committed, 1);
   assertEquals(await world.poll(2), "1#1");
-  await group.deadLetter(1);
+  await group.deadLetter({ offset: 1 });
   assertEquals([group.deadLetters(), group.describe().committed], [[1], 2]);
 });
 
@@ -97,13 +101,17 @@ groupTest(
 
 groupTest("a claim is dropped when retention removes its record", 10, async (world) => {
   await world.poll(5);
-  await world.group().ack(3);
+  await world.group().ack({ offset: 3 });
   await world.log.roll();
   await world.append(2);
   await world.log.trimBefore(10);
   assertEquals(await world.poll(1), "10#1+6");
   assertEquals([world.counters.trimmed, world.groups.inFlight], [9, 1]);
-  assertEquals(await resultOf(() => world.group().nack(0, 1, 0)), "ok", "it is finished");
+  assertEquals(
+    await resultOf(() => world.group().nack({ offset: 0, attempts: 1 }, 0)),
+    "ok",
+    "it is finished",
+  );
 }, SMALL);
 
 groupTest("QU54 a group skips a new leader's internal start record", 3, async (world) => {
@@ -111,7 +119,7 @@ groupTest("QU54 a group skips a new leader's internal start record", 3, async (w
   await world.appendRaw([{ payload: new TextEncoder().encode("4") }]);
   await world.restart();
   assertEquals(await world.poll(3), "0#1 1#1 2#1");
-  for (const offset of [0, 1, 2]) await world.group().ack(offset);
+  for (const offset of [0, 1, 2]) await world.group().ack({ offset });
   assertEquals(await world.poll(3), "4#1+1");
   assertEquals(world.group().describe().committed, 4);
 });
@@ -148,10 +156,10 @@ groupTest("QU68 a group receives the event of an atomic commit", 0, async (world
 groupTest("QU55, QU57 a backward seek redelivers records and voids claims", 4, async (world) => {
   const group = world.group();
   await world.poll(4);
-  for (const offset of [0, 1, 2]) await group.ack(offset);
+  for (const offset of [0, 1, 2]) await group.ack({ offset });
   assertEquals(await group.seek({ offset: 1 }, false), { offset: 1, moved: true });
-  assertEquals(await resultOf(() => group.ack(3)), "stale_claim retry", "void");
-  assertEquals(await resultOf(() => group.ack(0)), "ok", "below the new position");
+  assertEquals(await resultOf(() => group.ack({ offset: 3 })), "stale_claim retry", "void");
+  assertEquals(await resultOf(() => group.ack({ offset: 0 })), "ok", "below the new position");
   assertEquals(await world.poll(2), "1#1 2#1");
   assertEquals([group.describe().committed, world.journal.cursor("workers")], [1, 1]);
 });
@@ -169,7 +177,7 @@ groupTest("QU56, QU59 a seek accepts only offsets within the log", 3, async (wor
 
 groupTest("QU58 an ack in flight does not undo a seek", 4, async (world) => {
   await world.poll(4);
-  const acked = world.group().ack(0);
+  const acked = world.group().ack({ offset: 0 });
   const moved = world.group().seek({ offset: 2 }, false);
   await Promise.all([acked, moved]);
   assertEquals(world.journal.cursor("workers"), 2);
@@ -179,7 +187,7 @@ groupTest("QU58 an ack in flight does not undo a seek", 4, async (world) => {
 
 groupTest("a seek whose write fails does not move the group", 4, async (world) => {
   await world.poll(2);
-  await world.group().ack(0);
+  await world.group().ack({ offset: 0 });
   world.disk.fail({ operation: "write", code: "full" });
   assertEquals(await resultOf(() => world.group().seek({ offset: 3 }, false)), "storage full");
   assertEquals(await world.poll(4), "1#1 2#1 3#1");
@@ -211,8 +219,8 @@ groupTest("QU64, QU65 a named member reclaims the records that it held", 4, asyn
 
 groupTest("a group's state past the end of a truncated log is removed", 8, async (world) => {
   await world.poll(8);
-  for (let offset = 0; offset < 7; offset++) await world.group().ack(offset);
-  await world.group().deadLetter(7);
+  for (let offset = 0; offset < 7; offset++) await world.group().ack({ offset });
+  await world.group().deadLetter({ offset: 7 });
   await world.log.truncate(5);
   await world.restart();
   assertEquals(world.warnings.length, 2, world.warnings.join("\n"));
@@ -237,10 +245,10 @@ groupTest("at most 4096 groups with nothing in flight stay in memory", 1, async 
   const groups = Array.from({ length: 20_000 }, (_, at) => `group ${at}`);
   await Promise.all(groups.map(async (group) => {
     await world.poll(1, { group });
-    await world.group(group).ack(0);
+    await world.group(group).ack({ offset: 0 });
   }));
   assertEquals(await world.poll(1), "0#1");
-  await world.group().ack(0);
+  await world.group().ack({ offset: 0 });
   for (let at = 0; at < 20_000; at++) await world.poll(1, { group: groups[at]! });
   assert(world.groups.size <= 4096, `${world.groups.size} groups in memory`);
   assertEquals(world.groups.inFlight, 0);

@@ -140,7 +140,11 @@ class Pair {
       case "nack": {
         const { offset, attempts, ms } = step;
         const expected = model.nack(offset, attempts, ms, time.nowMs);
-        this.#same(expected, await resultOf(() => group.nack(offset, attempts, ms)), step);
+        this.#same(
+          expected,
+          await resultOf(() => group.nack({ offset, attempts: attempts || undefined }, ms)),
+          step,
+        );
         if (expected === "ok") this.#heldUntil.delete(offset);
         return;
       }
@@ -148,7 +152,11 @@ class Pair {
         const { offset, attempts } = step;
         const ms = step.ms + 1;
         const expected = model.extend(offset, attempts, ms, time.nowMs);
-        this.#same(expected, await resultOf(() => group.extend(offset, attempts, ms)), step);
+        this.#same(
+          expected,
+          await resultOf(() => group.extend({ offset, attempts: attempts || undefined }, ms)),
+          step,
+        );
         if (expected === "ok") this.#heldUntil.set(offset, time.nowMs + ms);
         return;
       }
@@ -172,7 +180,13 @@ class Pair {
         return await this.#settle(step);
       default: {
         const expected = model[step.kind](step.offset);
-        this.#same(expected, await resultOf(() => group[step.kind](step.offset)), step);
+        this.#same(
+          expected,
+          await resultOf(() =>
+            step.kind === "redrive" ? group.redrive(step.offset) : group[step.kind](step)
+          ),
+          step,
+        );
         if (expected === "ok") this.#heldUntil.delete(step.offset);
       }
     }
@@ -184,7 +198,7 @@ class Pair {
     for (let round = 0; round < 200; round++) {
       const records = await world.poll(100);
       for (const record of records.split(" ").filter(Boolean)) {
-        await world.group().ack(parseInt(record));
+        await world.group().ack({ offset: parseInt(record) });
       }
       if (records === "" && world.groups.inFlight === 0) break;
       await world.time.pass(1600);
@@ -221,7 +235,6 @@ class Pair {
   async #settle(step: ClaimStep): Promise<void> {
     const claim = this.#claims.at(-1 - step.age);
     if (claim === undefined) return;
-    const { offset, attempts, token } = claim;
     const { ms, wakes } = step;
     const { groups, time: { nowMs } } = this.world;
     const [model, group] = [this.#model, this.world.group()];
@@ -231,19 +244,19 @@ class Pair {
       case "complete":
         return await same(
           model.complete(claim),
-          () => group.ack(offset, attempts, undefined, token),
+          () => group.ack(claim),
         );
       case "fail":
         return await same(
           model.fail(claim, ms, nowMs),
-          () => group.nack(offset, attempts, ms, { token }),
+          () => group.nack(claim, ms),
         );
       case "refund":
-        return await same(model.refund(claim), () => group.refund(offset, attempts, token));
+        return await same(model.refund(claim), () => group.refund(claim));
       case "start":
         return await same(model.start(claim, nowMs), () => {
-          group.extend(offset, attempts, SETTINGS.visibilityMs, token);
-          return group.claimCommitted(offset);
+          group.extend(claim, SETTINGS.visibilityMs);
+          return group.claimCommitted(claim.offset);
         });
       case "park":
         if (model.holds(claim)) {

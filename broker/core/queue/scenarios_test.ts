@@ -22,7 +22,7 @@ groupTest("QU3 the cursor is journaled each time an ack advances it", 4, async (
   await world.poll(4);
   const written = [];
   for (const offset of [1, 3, 0, 2]) {
-    await world.group().ack(offset);
+    await world.group().ack({ offset });
     written.push(world.journal.cursor("workers"));
   }
   assertEquals(written, [null, null, 2, 4]);
@@ -30,21 +30,21 @@ groupTest("QU3 the cursor is journaled each time an ack advances it", 4, async (
 
 groupTest("QU4 a record acked above the cursor is not redelivered", 3, async (world) => {
   await world.poll(3);
-  await world.group().ack(2);
+  await world.group().ack({ offset: 2 });
   await world.time.pass(30_000);
   assertEquals(await world.poll(3), "0#2 1#2");
 });
 
 groupTest("QU5 a restart preserves acks above an unacked record", 4, async (world) => {
   await world.poll(4);
-  for (const offset of [1, 2, 3]) await world.group().ack(offset);
+  for (const offset of [1, 2, 3]) await world.group().ack({ offset });
   await world.restart();
   assertEquals(await world.poll(4), "0#1");
 });
 
 groupTest("QU6 a restart keeps the cursor", 4, async (world) => {
   await world.poll(4);
-  for (const offset of [0, 1]) await world.group().ack(offset);
+  for (const offset of [0, 1]) await world.group().ack({ offset });
   await world.crash();
   assertEquals(await world.poll(4), "2#1 3#1");
 });
@@ -52,20 +52,20 @@ groupTest("QU6 a restart keeps the cursor", 4, async (world) => {
 groupTest("QU7, QU8 nacked records are delivered before new ones", 2, async (world) => {
   await world.poll(2);
   await world.append(8);
-  world.group().nack(1, 0, 0);
+  world.group().nack({ offset: 1 }, 0);
   assertEquals(await world.poll(1), "1#2");
-  world.group().nack(0, 0, 0);
-  world.group().nack(1, 0, 0);
+  world.group().nack({ offset: 0 }, 0);
+  world.group().nack({ offset: 1 }, 0);
   assertEquals(await world.poll(3), "0#2 1#3 2#1");
 });
 
 groupTest("QU9, QU10 only the first ack or nack of a record takes effect", 2, async (world) => {
   await world.poll(2);
   const group = world.group();
-  assertEquals(await resultOf(() => group.ack(0)), "ok");
-  assertEquals(await resultOf(() => group.nack(0, 0, 0)), "ok");
-  group.nack(1, 0, 0);
-  assertEquals(await resultOf(() => group.ack(1)), "ok");
+  assertEquals(await resultOf(() => group.ack({ offset: 0 })), "ok");
+  assertEquals(await resultOf(() => group.nack({ offset: 0 }, 0)), "ok");
+  group.nack({ offset: 1 }, 0);
+  assertEquals(await resultOf(() => group.ack({ offset: 1 })), "ok");
   assertEquals(await world.poll(2), "");
   assertEquals(group.describe().committed, 2);
 });
@@ -78,12 +78,15 @@ groupTest(
     await world.time.pass(31_000);
     assertEquals(await world.poll(2), "0#2 1#2");
     const group = world.group();
-    assertEquals(await resultOf(() => group.ack(0)), "ok", "the late ack");
-    assertEquals(await resultOf(() => group.ack(0)), "ok", "the new holder's");
+    assertEquals(await resultOf(() => group.ack({ offset: 0 })), "ok", "the late ack");
+    assertEquals(await resultOf(() => group.ack({ offset: 0 })), "ok", "the new holder's");
     assertEquals(group.describe().committed, 1);
-    assertEquals(await resultOf(() => group.nack(1, 1, 0)), "stale_claim fatal");
+    assertEquals(
+      await resultOf(() => group.nack({ offset: 1, attempts: 1 }, 0)),
+      "stale_claim fatal",
+    );
     assertEquals(await world.poll(2), "", "the new holder keeps it");
-    assertEquals(await resultOf(() => group.nack(1, 0, 0)), "ok");
+    assertEquals(await resultOf(() => group.nack({ offset: 1 }, 0)), "ok");
     assertEquals(await world.poll(2), "1#3");
   },
 );
@@ -91,9 +94,15 @@ groupTest(
 groupTest("QU14, QU16 a nack with a delay redelivers after that delay", 1, async (world) => {
   await world.poll(1);
   const group = world.group();
-  group.nack(0, 1, 60_000);
-  assertEquals(await resultOf(() => group.nack(0, 1, 0)), "stale_claim fatal");
-  assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal");
+  group.nack({ offset: 0, attempts: 1 }, 60_000);
+  assertEquals(
+    await resultOf(() => group.nack({ offset: 0, attempts: 1 }, 0)),
+    "stale_claim fatal",
+  );
+  assertEquals(
+    await resultOf(() => group.extend({ offset: 0, attempts: 1 }, 1000)),
+    "stale_claim fatal",
+  );
   for (const [ms, found] of [[31_000, ""], [28_000, ""], [1000, "0#2"]] as const) {
     await world.time.pass(ms);
     assertEquals(await world.poll(1), found);
@@ -106,7 +115,7 @@ for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
     1,
     async (world) => {
       await world.poll(1);
-      const nack = () => resultOf(() => world.group().nack(0, 1, 1000));
+      const nack = () => resultOf(() => world.group().nack({ offset: 0, attempts: 1 }, 1000));
       world.disk.capacityBytes = 0;
       assertEquals([await nack(), await nack()], ["storage full", "storage full"]);
       world.disk.capacityBytes = Infinity;
@@ -122,14 +131,14 @@ for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
 groupTest("a repeated last nack also fails if the dead letter write fails", 1, async (world) => {
   await world.poll(1);
   world.disk.capacityBytes = 0;
-  const nack = (attempts: number) => resultOf(() => world.group().nack(0, attempts, 0));
+  const nack = (attempts: number) => resultOf(() => world.group().nack({ offset: 0, attempts }, 0));
   assertEquals(await Promise.all([nack(1), nack(1), nack(0)]), Array(3).fill("storage full"));
 }, { maxAttempts: 1 });
 
 groupTest("QU15 delayed records do not count against the in-flight limit", 3, async (world) => {
   for (const offset of [0, 1]) {
     assertEquals(await world.poll(1), `${offset}#1`);
-    world.group().nack(offset, 1, 60_000);
+    world.group().nack({ offset, attempts: 1 }, 60_000);
   }
   assertEquals(await world.poll(3), "2#1");
   assertEquals([world.counters.capped, world.groups.inFlight], [0, 3]);
@@ -145,19 +154,34 @@ groupTest(
     await world.poll(1);
     const group = world.group();
     await world.time.pass(25_000);
-    assertEquals(group.extend(0, 1, 120_000), 120_000);
-    assertEquals(await resultOf(() => group.extend(0, 1, 0)), "invalid_request fatal");
+    assertEquals(group.extend({ offset: 0, attempts: 1 }, 120_000), 120_000);
+    assertEquals(
+      await resultOf(() => group.extend({ offset: 0, attempts: 1 }, 0)),
+      "invalid_request fatal",
+    );
     await world.time.pass(6000);
     assertEquals(await world.poll(1), "");
     await world.time.pass(114_000);
-    assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "lapsed");
+    assertEquals(
+      await resultOf(() => group.extend({ offset: 0, attempts: 1 }, 1000)),
+      "stale_claim fatal",
+      "lapsed",
+    );
     assertEquals(await world.poll(1), "0#2");
-    assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "not his");
-    assertEquals(group.extend(0, 2, 13 * 3_600_000), 43_200_000);
+    assertEquals(
+      await resultOf(() => group.extend({ offset: 0, attempts: 1 }, 1000)),
+      "stale_claim fatal",
+      "not his",
+    );
+    assertEquals(group.extend({ offset: 0, attempts: 2 }, 13 * 3_600_000), 43_200_000);
     await world.time.pass(43_199_999);
     assertEquals(await world.poll(1), "", "the refused extensions changed nothing");
-    await group.ack(0);
-    assertEquals(await resultOf(() => group.extend(0, 2, 1000)), "stale_claim fatal", "acked");
+    await group.ack({ offset: 0 });
+    assertEquals(
+      await resultOf(() => group.extend({ offset: 0, attempts: 2 }, 1000)),
+      "stale_claim fatal",
+      "acked",
+    );
   },
 );
 
@@ -176,7 +200,7 @@ groupTest(
     for (let attempt = 1; attempt <= 3; attempt++) {
       assertEquals(await world.poll(1), `0#${attempt}`);
       assertEquals(world.group().deadLetters(), []);
-      if (attempt === 2) world.group().nack(0, 0, 0);
+      if (attempt === 2) world.group().nack({ offset: 0 }, 0);
       else await world.time.pass(30_000);
     }
     assertEquals(world.group().deadLetters(), [0], "no poll is needed");
@@ -198,7 +222,7 @@ groupTest(
 
 groupTest("QU24 a poison record does not hold up the others", 3, async (world) => {
   assertEquals(await world.poll(2), "0#1 1#1");
-  await world.group().ack(1);
+  await world.group().ack({ offset: 1 });
   await world.time.pass(30_000);
   assertEquals(await world.poll(2), "2#1");
   assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0], 2]);
@@ -209,7 +233,7 @@ groupTest(
   2,
   async (world) => {
     await world.poll(2);
-    for (const offset of [0, 1]) await world.group().nack(offset, 1, offset * 60_000);
+    for (const offset of [0, 1]) await world.group().nack({ offset, attempts: 1 }, offset * 60_000);
     assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0, 1], 2]);
   },
   { maxAttempts: 1 },
@@ -218,7 +242,7 @@ groupTest(
 groupTest("QU25 a record is not dead-lettered while the journal write fails", 2, async (world) => {
   await world.poll(1);
   world.disk.fail({ operation: "write", code: "io" });
-  assertEquals(await resultOf(() => world.group().nack(0, 0, 0)), "storage io");
+  assertEquals(await resultOf(() => world.group().nack({ offset: 0 }, 0)), "storage io");
   world.disk.fail({ operation: "write", code: "io" });
   assertEquals(await resultOf(() => world.poll(2)), "storage io");
   assertEquals([world.group().deadLetters(), world.groups.inFlight], [[], 0]);
@@ -229,9 +253,9 @@ groupTest("QU25 a record is not dead-lettered while the journal write fails", 2,
 groupTest("QU36 an ack or nack past the end of the log is refused", 2, async (world) => {
   const group = world.group();
   for (const offset of [2, 102]) {
-    assertEquals(await resultOf(() => group.ack(offset)), "invalid_request fatal");
-    assertEquals(await resultOf(() => group.nack(offset, 0, 0)), "invalid_request fatal");
-    assertEquals(await resultOf(() => group.deadLetter(offset)), "invalid_request fatal");
+    assertEquals(await resultOf(() => group.ack({ offset })), "invalid_request fatal");
+    assertEquals(await resultOf(() => group.nack({ offset }, 0)), "invalid_request fatal");
+    assertEquals(await resultOf(() => group.deadLetter({ offset })), "invalid_request fatal");
   }
   assertEquals(group.describe().committed, null);
 });
@@ -243,10 +267,10 @@ groupTest(
     await world.poll(5);
     await world.restart();
     const group = world.group();
-    assertEquals(await resultOf(() => group.ack(2)), "ok");
+    assertEquals(await resultOf(() => group.ack({ offset: 2 })), "ok");
     assertEquals(group.describe().committed, null);
     await world.append(5);
-    assertEquals(await resultOf(() => group.ack(7)), "stale_claim retry");
+    assertEquals(await resultOf(() => group.ack({ offset: 7 })), "stale_claim retry");
     assertEquals(await world.poll(10), "0#1 1#1 3#1 4#1 5#1 6#1 7#1 8#1 9#1");
   },
 );
@@ -262,15 +286,15 @@ groupTest("QU46 a poll hands out 1000 records at most", 2100, async (world) => {
 groupTest("QU50 groups are independent of each other", 2, async (world) => {
   assertEquals(await world.poll(2), "0#1 1#1");
   assertEquals(await world.poll(2, { group: "others" }), "0#1 1#1");
-  await world.group().ack(0);
+  await world.group().ack({ offset: 0 });
   assertEquals(world.group("others").describe().committed, null);
 });
 
 groupTest("QU62 describe reports the group's position and counts", 4, async (world) => {
   await world.poll(4);
   const group = world.group();
-  await group.ack(0);
-  group.nack(1, 0, 0);
+  await group.ack({ offset: 0 });
+  group.nack({ offset: 1 }, 0);
   await world.time.pass(100);
   await world.poll(1);
   await world.time.pass(50);
@@ -307,7 +331,7 @@ groupTest("nacked records scattered among claimed ones are all redelivered", 200
   await world.poll(200);
   const group = world.group();
   const returned = [0, 1, 2, 30, 31, 90, 150, 199];
-  for (const offset of returned) group.nack(offset, 1, 0);
+  for (const offset of returned) group.nack({ offset, attempts: 1 }, 0);
   assertEquals(await world.poll(200), returned.map((offset) => `${offset}#2`).join(" "));
 });
 
@@ -320,15 +344,15 @@ groupTest("acks sent together share one write of the cursor", 100, async (world)
     writes++;
     return moveCursor.apply(world.journal, cursor);
   };
-  await Promise.all(Array.from({ length: 100 }, (_, offset) => group.ack(offset)));
+  await Promise.all(Array.from({ length: 100 }, (_, offset) => group.ack({ offset })));
   assertEquals([world.journal.cursor("workers"), writes], [100, 1]);
 });
 
 groupTest("a cursor that could not be written is written with the next ack", 3, async (world) => {
   await world.poll(3);
   world.disk.fail({ operation: "write", code: "full" });
-  assertEquals(await resultOf(() => world.group().ack(0)), "storage full");
+  assertEquals(await resultOf(() => world.group().ack({ offset: 0 })), "storage full");
   assertEquals(world.journal.cursor("workers"), null);
-  assertEquals(await resultOf(() => world.group().ack(2)), "ok", "above a gap");
+  assertEquals(await resultOf(() => world.group().ack({ offset: 2 })), "ok", "above a gap");
   assertEquals(world.journal.cursor("workers"), 1);
 });

@@ -158,9 +158,9 @@ Deno.test("replicas: group positions and dead letters survive failover [QU67]", 
   const group = await groupOf(a);
   const claimed = await group.poll({ ...POLL, maxRecords: 2 });
   assertEquals(claimed.map(({ offset }) => offset), [0, 1]);
-  await group.ack(0);
+  await group.ack({ offset: 0 });
   for (let attempt = 1; attempt <= 5; attempt++) {
-    await group.nack(1, attempt, 0);
+    await group.nack({ offset: 1, attempts: attempt }, 0);
     if (attempt < 5) await group.poll({ ...POLL, maxRecords: 1 });
   }
   const logs = ({ store }: Broker) =>

@@ -18,7 +18,7 @@ import type {
   JobAckMessage,
 } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
-import { GroupRefused } from "../../core/mod.ts";
+import { deliveryOf, GroupRefused } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { offers } from "../negotiation.ts";
 import { featureRefusal } from "../record_forms.ts";
@@ -119,7 +119,7 @@ export async function ack(request: GroupAckMessage | JobAckMessage, call: Journa
     for (const each of acks) {
       const result = each.result ??
         (groups.jobs.isEnabled ? shortened(each.result_error) : undefined);
-      commits.add(group.ack(Number(each.offset), each.attempts, result, each.token));
+      commits.add(group.ack(deliveryOf(each), result));
     }
   } finally {
     await Promise.all(commits);
@@ -137,33 +137,33 @@ export function ackBytes(request: GroupAckMessage | JobAckMessage): number {
 }
 
 export async function nack(request: GroupNackMessage, { context, groups }: JournalCall): Reply {
-  const { attempts, token, reason, exact: isExact } = request;
-  const [group, offset] = [groups.group(request.group), Number(request.offset)];
+  const { reason, exact: isExact } = request;
+  const [group, delivery] = [groups.group(request.group), deliveryOf(request)];
   const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
   // Upgrade the journal for a delay above the maximum visibility timeout, which survives a restart
   // only in journal version 4.
   const isLong = isExact && delayMs > group.visibilityFor(delayMs);
   if (isLong && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
-  const report = { token, reason: shortened(reason), detail: shortened(request.detail), isExact };
-  if (request.unstarted) await group.refund(offset, attempts, token);
-  else await group.nack(offset, attempts, delayMs, report);
+  const report = { reason: shortened(reason), detail: shortened(request.detail), isExact };
+  if (request.unstarted) await group.refund(delivery);
+  else await group.nack(delivery, delayMs, report);
   context.metrics.groups.settled.nack++;
   return { type: "cache_ok", request_id: request.request_id };
 }
 
 export async function extend(request: GroupExtendMessage, { context, groups }: JournalCall): Reply {
-  const { offset, attempts, extend_ms, token, unstarted, request_id } = request;
+  const { offset, extend_ms, unstarted, request_id } = request;
   const group = groups.group(request.group);
-  const granted = group.extend(Number(offset), attempts, Number(extend_ms), token, !unstarted);
+  const granted = group.extend(deliveryOf(request), Number(extend_ms), !unstarted);
   await group.claimCommitted(Number(offset));
   context.metrics.groups.settled.extend++;
   return { type: "group_extended", visible_ms: BigInt(granted), request_id };
 }
 
 export async function deadLetter(request: GroupDeadLetterMessage, call: JournalCall): Reply {
-  const { group, offset, attempts, token, request_id } = request;
+  const { group, request_id } = request;
   const [reason, detail] = [shortened(request.reason), shortened(request.detail)];
-  await call.groups.group(group).deadLetter(Number(offset), reason, attempts, { token, detail });
+  await call.groups.group(group).deadLetter(deliveryOf(request), reason, detail);
   call.context.metrics.groups.settled.dead_letter++;
   return { type: "cache_ok", request_id };
 }

@@ -6,7 +6,7 @@ import { encodeMessage, GROUP_LIST, readGroupListRequest, WireError } from "@fel
 import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
 import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
-import { isGroupName } from "../../core/mod.ts";
+import { deliveryOf, isGroupName } from "../../core/mod.ts";
 import type { StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import type { ClientConnection } from "../connection.ts";
@@ -172,16 +172,17 @@ export class GroupRequests {
 
   /** The fast path for plain acks, the most frequent request: one promise each. */
   #ack(
-    { group, offset, attempts, token, request_id }: GroupAckMessage,
+    request: GroupAckMessage,
     { shard, groups }: JournalCall,
     refuse: Refuse,
   ): void {
+    const { group, request_id } = request;
     const answer = (): void => {
       this.#context.metrics.groups.settled.ack++;
       this.#send({ type: "cache_ok", request_id });
     };
     try {
-      const acked = groups.group(group).ack(Number(offset), attempts, undefined, token);
+      const acked = groups.group(group).ack(deliveryOf(request));
       const done = confirmed(shard, acked);
       this.#answers.add(ANSWER_BYTES, done, answer, refuse);
     } catch (error) {

@@ -2,7 +2,7 @@
 
 import { JOB_LIMITS } from "@felix/wire";
 import type * as wire from "@felix/wire";
-import { GroupRefused } from "../../core/mod.ts";
+import { deliveryOf, GroupRefused } from "../../core/mod.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite } from "../streams/write_steps.ts";
 
@@ -14,14 +14,14 @@ export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessa
 
 export async function save(request: wire.JobSaveMessage, call: JournalCall): Reply {
   const { context, client, groups, groups: { jobs } } = call;
-  const { steps, attempts, token, load_bytes, request_id } = request;
+  const { steps, load_bytes, request_id } = request;
   if (steps.length > 0) {
     const bytes = steps.reduce((sum, step) => sum + step.length, 0);
     const overQuota = chargeWrite(context, client.grants, call.shard, steps.length, bytes);
     if (overQuota !== null) return overQuota;
   }
   if (!jobs.isEnabled) await jobs.enable();
-  const claim = { offset: Number(request.offset), attempts, token };
+  const claim = deliveryOf(request);
   const owner = await jobs.saveSteps(groups.group(request.group), claim, request);
   const loads = load_bytes !== undefined && jobs.steps.bytesOf(owner, claim.offset) <= load_bytes;
   const stored = loads ? await jobs.steps.read(owner, claim.offset, true) : null;
@@ -35,11 +35,11 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
 }
 
 export async function park(request: wire.JobParkMessage, { groups }: JournalCall): Reply {
-  const { attempts, token, wakes, whole_key: blocksKey, request_id } = request;
+  const { wakes, whole_key: blocksKey, request_id } = request;
   if (!groups.jobs.isEnabled) await groups.jobs.enable();
   const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
   await groups.group(request.group).park(
-    { offset: Number(request.offset), attempts, token },
+    deliveryOf(request),
     wakes === undefined ? { delayMs, blocksKey } : { delayMs, wakes },
   );
   return { type: "cache_ok", request_id };

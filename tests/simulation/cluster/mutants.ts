@@ -156,7 +156,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a claim counts as an attempt before its handler has started",
     file: "core/queue/group/group_tracker.ts",
-    from: 'token === 0 ? "started" : phase,',
+    from: 'token === undefined ? "started" : phase,',
     to: '"started",',
     profile: "kills its workers",
   },

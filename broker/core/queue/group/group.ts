@@ -12,7 +12,7 @@ import type { GroupJournal } from "../journal/group_journal.ts";
 import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
 import type { GroupTracker, Parking } from "./group_tracker.ts";
 import { wasLost } from "./job_state.ts";
-import type { Claim, Claimed } from "../shared/claim.ts";
+import type { Claim, Claimed, Delivery } from "../shared/claim.ts";
 import type {
   GroupRecord,
   GroupShard,
@@ -20,7 +20,7 @@ import type {
   GroupView,
   PollRequest,
 } from "../shared/group_types.ts";
-import type { Report, WorkerClaim, WorkerPoll } from "../shared/group_types.ts";
+import type { Report, WorkerPoll } from "../shared/group_types.ts";
 import type { Position } from "../journal/journal_format.ts";
 import { KnownWorkers } from "./known_workers.ts";
 import { readClaims } from "../shared/read_claims.ts";
@@ -114,22 +114,22 @@ export class Group {
 
   /**
    * Marks a record as finished. Resolves when that is committed, or rejects with a `StorageError`.
-   * Acks in one event-loop turn share a promise. `attempts` and `token` identify the delivery; 0
-   * matches any. `result` is the job's result, or a string that explains why it has none. Storing a
-   * result requires `ShardJobs.enable`.
+   * Acks in one event-loop turn share a promise. `result` is the job's result, or a string that
+   * explains why it has none. Storing a result requires `ShardJobs.enable`.
    * @throws {GroupRefused}
    */
-  ack(offset: number, attempts = 0, result?: Uint8Array | string, token = 0): Promise<void> {
+  ack(delivery: Delivery, result?: Uint8Array | string): Promise<void> {
+    const { offset, attempts, token } = delivery;
     const state = this.#current();
     const { tracker } = state;
     const isOpen = this.#isOpen(tracker, offset);
     const held = tracker.held.get(offset);
-    if (token !== 0 && (!isOpen || held?.state === "buried")) {
-      return this.#operate(() => this.#ackLate(state, offset, attempts, result));
+    if (token !== undefined && (!isOpen || held?.state === "buried")) {
+      return this.#operate(() => this.#ackLate(state, delivery, result));
     }
-    this.#checkHolder(tracker, offset, attempts, token);
+    this.#checkHolder(tracker, delivery);
     if (this.#needsOutcome(state, offset, isOpen, result !== undefined)) {
-      state.completed(offset, attempts || held?.attempts || 1, held, result);
+      state.completed(offset, attempts ?? (held?.attempts || 1), held, result);
     }
     return this.#finish(state, offset, isOpen);
   }
@@ -215,22 +215,22 @@ export class Group {
 
   /**
    * Returns a record for redelivery after `delayMs`, or dead-letters it if that was its last
-   * attempt. A non-zero `attempts` must match the current delivery. Resolves when committed, or
-   * rejects with a `StorageError`.
+   * attempt. Resolves when committed, or rejects with a `StorageError`.
    * @throws {GroupRefused}
    */
-  nack(offset: number, attempts: number, delayMs: number, report: Report = {}): Promise<void> {
+  nack(delivery: Delivery, delayMs: number, report: Report = {}): Promise<void> {
+    const { offset } = delivery;
     const state = this.#current();
     const { tracker } = state;
     if (!this.#isOpen(tracker, offset)) return state.commit();
     const { nowMs, settings } = this.#on.environment;
     const delay = report.isExact ? delayMs : Math.min(delayMs, settings.maxVisibilityMs);
     const claim = tracker.held.get(offset);
-    const released = tracker.release(offset, attempts, delay, nowMs(), report.token);
+    const released = tracker.release(delivery, delay, nowMs());
     // A client that resends a nack takes a `stale` error to mean that its first nack was applied.
     // So commit the first nack before reporting that error.
     if (released === "stale") {
-      return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
+      return state.commitWithLetter(offset).then(() => Promise.reject(stale(delivery)));
     }
     const text = report.detail ?? report.reason;
     if (text && claim?.state !== "buried") {
@@ -243,11 +243,12 @@ export class Group {
   }
 
   /** Gives a delivery back without counting it as an attempt. @throws {GroupRefused} */
-  refund(offset: number, attempts: number, token = 0): Promise<void> | null {
+  refund(delivery: Delivery): Promise<void> {
+    const { offset, token } = delivery;
     const state = this.#current();
     // Expire claims first, so that a worker cannot refund a claim that has already lapsed.
-    if (token !== 0) this.#expire(this.#on.environment.nowMs());
-    if (!state.tracker.refund(offset, attempts, token)) throw stale(offset, attempts);
+    if (token !== undefined) this.#expire(this.#on.environment.nowMs());
+    if (!state.tracker.refund(delivery)) throw stale(delivery);
     const cancel = this.#cancels.get(offset);
     cancel?.resolve();
     if (cancel !== undefined) return this.#cancel(state, offset);
@@ -260,12 +261,12 @@ export class Group {
    * Checks that a worker's claim is the job's latest; returns the key prefix of the job's steps.
    * @throws {GroupRefused}
    */
-  checkClaim({ offset, attempts, token }: WorkerClaim): string {
+  checkClaim(delivery: Delivery): string {
     const { tracker, stepOwner, epochs: { epoch } } = this.#current();
     // Accept a job's steps only once the group's epoch (its version, which each seek raises) is
     // journaled. The background cleanup deletes steps of any other epoch.
     const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
-    if (!isStored || !tracker.isHeldBy(offset, attempts, token)) throw stale(offset, attempts);
+    if (!isStored || !tracker.isHeldBy(delivery)) throw stale(delivery);
     return stepOwner;
   }
 
@@ -274,19 +275,19 @@ export class Group {
    * or retry later.
    * @throws {GroupRefused | StorageError}
    */
-  async park({ offset, attempts, token }: WorkerClaim, parking: Parking): Promise<void> {
+  async park(delivery: Delivery, parking: Parking): Promise<void> {
     const state = this.#current();
-    const isHeld = state.tracker.isHeldBy(offset, attempts, token);
+    const isHeld = state.tracker.isHeldBy(delivery);
     // Only a job with saved steps may sleep or await children, because the memory budget accounts
     // for a suspended job through its steps.
-    const hasSteps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, offset) !== undefined;
-    if (isHeld && parking.wakes !== undefined && !hasSteps) throw invalid("the job has no steps");
-    if (isHeld) state.tracker.park(offset, attempts, parking, this.#on.environment.nowMs());
+    const steps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, delivery.offset);
+    if (isHeld && parking.wakes !== undefined && !steps) throw invalid("the job has no steps");
+    if (isHeld) state.tracker.park(delivery, parking, this.#on.environment.nowMs());
     this.#waiting.changed();
     // A client that resends this request takes a `stale` error to mean that the first one
     // succeeded. So commit before reporting that error.
     await state.commit();
-    if (!isHeld) throw stale(offset, attempts);
+    if (!isHeld) throw stale(delivery);
   }
 
   /**
@@ -319,15 +320,16 @@ export class Group {
    * it responds.
    * @throws {GroupRefused}
    */
-  extend(offset: number, attempts: number, extendMs: number, token = 0, hasStarted = true): number {
+  extend(delivery: Delivery, extendMs: number, hasStarted = true): number {
+    const { offset } = delivery;
     if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
     const state = this.#current();
     const { tracker } = state;
     const { nowMs, settings } = this.#on.environment;
     const granted = Math.min(extendMs, settings.maxVisibilityMs);
     const stands = this.#isOpen(tracker, offset) &&
-      tracker.extend(offset, attempts, granted, nowMs(), token);
-    if (!stands) throw stale(offset, attempts);
+      tracker.extend(delivery, granted, nowMs());
+    if (!stands) throw stale(delivery);
     if (hasStarted) tracker.start(offset, nowMs());
     if (this.#isJournaled(state, offset)) state.claimed(offset, granted);
     this.#waiting.changed();
@@ -343,17 +345,20 @@ export class Group {
     return this.#isJournaled(state, offset) ? state.commit() : null;
   }
 
-  /** Makes a record a dead letter. @throws {GroupRefused} @throws {StorageError} */
+  /**
+   * Makes a record a dead letter. `reason` is stored in it, and `detail` in the job's history.
+   * @throws {GroupRefused | StorageError}
+   */
   async deadLetter(
-    offset: number,
+    delivery: Delivery,
     reason = "set aside by a consumer",
-    attempts = 0,
-    { token = 0, detail = reason }: Report = {},
+    detail = reason,
   ): Promise<void> {
+    const { offset } = delivery;
     const state = this.#current();
     const { tracker } = state;
     if (!this.#isOpen(tracker, offset)) throw invalid(`offset ${offset} is already finished`);
-    this.#checkHolder(tracker, offset, attempts, token);
+    this.#checkHolder(tracker, delivery);
     const claim = tracker.held.get(offset);
     tracker.bury(offset);
     if (claim?.state !== "buried") state.failed(offset, tracker.attemptsOf(offset), claim, detail);
@@ -534,8 +539,7 @@ export class Group {
    */
   async #ackLate(
     state: GroupProgress,
-    offset: number,
-    attempts: number,
+    { offset, attempts }: Delivery,
     result: Uint8Array | string | undefined,
   ): Promise<void> {
     await state.commitWithLetter(offset);
@@ -545,7 +549,7 @@ export class Group {
     }
     if (letter?.reason !== WORKER_LOST || letter.attempts !== attempts) return;
     if (this.#needsOutcome(state, offset, true, result !== undefined)) {
-      state.completed(offset, attempts, undefined, result);
+      state.completed(offset, letter.attempts, undefined, result);
     }
     await state.commit();
     if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
@@ -554,7 +558,7 @@ export class Group {
   #isJournaled(state: GroupProgress, offset: number): boolean {
     if (this.policy.isDurable) return true;
     const held = state.tracker.held.get(offset);
-    return held?.state === "claimed" && held.token !== 0 && state.isJournaled(offset);
+    return held?.state === "claimed" && held.token !== undefined && state.isJournaled(offset);
   }
 
   /** Whether an ack must journal the job's outcome: that it completed, and its result. */
@@ -576,9 +580,10 @@ export class Group {
    * Refuses an ack or dead-letter request if a newer delivery has claimed the record. Accepting it
    * would free that delivery's concurrency slot.
    */
-  #checkHolder(tracker: GroupTracker, offset: number, attempts: number, token: number): void {
-    if (attempts === 0 || (token === 0 && !this.policy.isDurable)) return;
-    if (tracker.isClaimedByOther(offset, attempts, token)) throw stale(offset, attempts);
+  #checkHolder(tracker: GroupTracker, delivery: Delivery): void {
+    const { attempts, token } = delivery;
+    if (attempts === undefined || (token === undefined && !this.policy.isDurable)) return;
+    if (tracker.isClaimedByOther(delivery)) throw stale(delivery);
   }
 
   #hasWork(): boolean {
@@ -708,9 +713,9 @@ export class Group {
         // have been configured to journal its claims during that check.
         await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
         const startMs = nowMs();
-        for (const { offset, attempts } of records) {
-          tracker.extend(offset, attempts, visibilityMs, startMs);
-          this.#on.changes.add(this.#name, "active", offset);
+        for (const record of records) {
+          tracker.extend(record, visibilityMs, startMs);
+          this.#on.changes.add(this.#name, "active", record.offset);
         }
         if (worker !== undefined) this.#deliveredMs = startMs;
         if (!request.gone.aborted && !policy.settings.paused) return records;

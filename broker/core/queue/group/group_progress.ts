@@ -7,7 +7,7 @@ import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_
 import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
 import type { Claim } from "../shared/claim.ts";
 import { ClaimBatches } from "./claim_batches.ts";
-import { ANY_TOKEN, GroupTracker, type TrackerObserver } from "./group_tracker.ts";
+import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
 import { type ClaimedJob, type HeldView, reportedStateOf, wasLost } from "./job_state.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { pageOf } from "../journal/journal_format.ts";
@@ -187,7 +187,8 @@ export class GroupProgress implements TrackerObserver {
   }
 
   lapsed(offset: number, claim: Readonly<ClaimedJob>): void {
-    this.failed(offset, claim.attempts, claim, claim.token > 0 ? WORKER_LOST : "the claim expired");
+    const text = typeof claim.token === "number" ? WORKER_LOST : "the claim expired";
+    this.failed(offset, claim.attempts, claim, text);
   }
 
   finished(offset: number, isAhead: boolean): void {
@@ -212,8 +213,8 @@ export class GroupProgress implements TrackerObserver {
     const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
     if (held?.state !== "claimed") return;
     const detail = stored?.detail;
-    const isSame = stored?.attempts === held.attempts &&
-      (!detail || (detail.token === held.token && detail.started === (held.phase === "started")));
+    const isSame = stored?.attempts === held.attempts && (!detail ||
+      (detail.token === storedTokenOf(held) && detail.started === (held.phase === "started")));
     if (isSame && (stored.claimMs ?? 0) >= claimMs) return;
     this.#setRetry(offset, held.attempts, 0, Math.max(1, Math.ceil(claimMs)));
   }
@@ -256,7 +257,7 @@ export class GroupProgress implements TrackerObserver {
     const { epoch } = this.epochs;
     const held = journal.hasRecords ? this.tracker.held.get(offset) : undefined;
     const detail = held && {
-      token: "token" in held ? Math.max(0, held.token) : 0,
+      token: storedTokenOf(held),
       sinceMs: held.state === "claimed" && claimMs > 0 ? this.wallOf(held) : 0,
       delayMs,
       started: held.state !== "claimed" || held.phase === "started",
@@ -342,12 +343,14 @@ export class GroupProgress implements TrackerObserver {
       if (retry.limit) this.tracker.setLimit(offset, retry.limit);
       const { attempts, claimMs, detail } = retry;
       if (claimMs) {
-        const { token = ANY_TOKEN, sinceMs = wall, started = true, wasLost = false } = detail ?? {};
+        const token = detail === undefined ? "unknown" : detail.token || undefined;
+        const { sinceMs = wall, started = true, wasLost = false } = detail ?? {};
         const times = { sinceMs: now - Math.max(0, wall - sinceMs), untilMs: now + claimMs };
         const phase = started ? "started" : "delivered";
         this.tracker.restoreClaim(offset, { attempts, token, phase, wasLost, ...times });
-      } else if (detail?.wasLost) this.tracker.restoreLost(offset, attempts, detail.token);
-      else {
+      } else if (detail?.wasLost) {
+        this.tracker.restoreLost(offset, attempts, detail.token || undefined);
+      } else {
         // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
         const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
@@ -477,4 +480,9 @@ export class GroupProgress implements TrackerObserver {
       throw error;
     }
   }
+}
+
+/** The token of a job's current or expired claim, as the journal stores it: 0 if there is none. */
+function storedTokenOf(held: HeldView): number {
+  return "token" in held && typeof held.token === "number" ? held.token : 0;
 }

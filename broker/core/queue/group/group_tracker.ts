@@ -4,7 +4,7 @@
 // Does no I/O; the caller passes in the time.
 
 import { invariant } from "../../core_error.ts";
-import type { Claim, Claimed, ClaimRequest } from "../shared/claim.ts";
+import type { Claim, Claimed, ClaimRequest, Delivery } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
 import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
@@ -30,9 +30,6 @@ export interface Parking {
   /** Whether other jobs with the same key must also wait until the delay ends. */
   readonly blocksKey?: boolean | undefined;
 }
-
-/** The token given to a restored claim whose journal entry has none. It matches every token. */
-export const ANY_TOKEN = -1;
 
 const ALL_WAKES = 2 ** 30;
 const FINISHED = { state: "finished" } as const;
@@ -300,7 +297,7 @@ export class GroupTracker {
   }
 
   /** Restores a job whose worker stopped responding. */
-  restoreLost(offset: number, attempts: number, token: number): void {
+  restoreLost(offset: number, attempts: number, token: number | undefined): void {
     this.#become(offset, "restore", { state: "lost", attempts, token });
   }
 
@@ -352,7 +349,7 @@ export class GroupTracker {
   #lapse(offset: number, claim: ClaimedJob): void {
     const { token, phase } = claim;
     const attempts = phase === "started" ? claim.attempts : claim.attempts - 1;
-    const isWorker = token > 0;
+    const isWorker = typeof token === "number";
     if (phase === "started") this.#observer?.lapsed(offset, claim);
     if (phase === "started" && attempts >= this.#limitOf(offset)) {
       this.#become(offset, "lapse", { state: "buried", attempts, wasLost: isWorker });
@@ -379,7 +376,7 @@ export class GroupTracker {
    * Next come jobs whose worker stopped responding, then other redeliveries, then new records.
    */
   claim(request: ClaimRequest): Claimed {
-    const { nowMs, tail, max, holder, token = 0, free = Infinity } = request;
+    const { nowMs, tail, max, holder, token, free = Infinity } = request;
     this.expire(nowMs);
     if (request.reclaim && holder.member !== null) this.#reserve(holder.member, holder.connection);
     const claims: Claim[] = [];
@@ -395,7 +392,7 @@ export class GroupTracker {
       this.#become(offset, event, {
         state: "claimed",
         attempts: attempts + 1,
-        phase: token === 0 ? "started" : phase,
+        phase: token === undefined ? "started" : phase,
         sinceMs: nowMs,
         untilMs: nowMs + request.visibilityMs,
         holder,
@@ -456,22 +453,23 @@ export class GroupTracker {
    * Undoes a delivery, so that it does not count as an attempt. Returns false if it is not the
    * record's latest delivery, or if it was a worker's claim that has expired.
    */
-  refund(offset: number, attempts: number, token = 0): boolean {
+  refund(delivery: Delivery): boolean {
+    const { offset, attempts } = delivery;
     const held = this.#held.get(offset);
     const isLatest = held === undefined
       ? this.attemptsOf(offset) === attempts
-      : isClaim(held, attempts, token);
-    if (attempts === 0 || !isLatest) return false;
+      : isClaim(held, delivery);
+    if (attempts === undefined || !isLatest) return false;
     this.#undo(offset, "refund", attempts);
     // If the claim had already expired, it was journaled as an attempt, so journal the lower count.
     if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
     return true;
   }
 
-  /** Whether the record is now claimed by a delivery other than `attempts` and `token`. */
-  isClaimedByOther(offset: number, attempts: number, token: number): boolean {
-    const held = this.#held.get(offset);
-    return held?.state === "claimed" && !isClaim(held, attempts, token);
+  /** Whether the record is now claimed by another delivery. */
+  isClaimedByOther(delivery: Delivery): boolean {
+    const held = this.#held.get(delivery.offset);
+    return held?.state === "claimed" && !isClaim(held, delivery);
   }
 
   /** Records that a worker has started the job's handler, so the claim counts as an attempt. */
@@ -483,13 +481,13 @@ export class GroupTracker {
   }
 
   /** Whether this worker's claim is the job's latest delivery, even if the claim has expired. */
-  isHeldBy(offset: number, attempts: number, token: number): boolean {
-    const held = this.#held.get(offset);
-    return token !== 0 && (wasLostBy(held, token) || isCurrentClaim(held, attempts, token, 0));
+  isHeldBy(delivery: Delivery): boolean {
+    const held = this.#held.get(delivery.offset);
+    return delivery.token !== undefined && (isClaim(held, delivery) || wasLostBy(held, delivery));
   }
 
   /** Suspends a job, ending its claim without using an attempt. Check `isHeldBy` first. */
-  park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
+  park({ offset, attempts = 1 }: Delivery, parking: Parking, nowMs: number): void {
     const held = this.#held.get(offset);
     // If the job's claim has expired, the count of its wake-ups was lost with it. Assume that all
     // have arrived, which resumes the job at once.
@@ -603,22 +601,17 @@ export class GroupTracker {
 
   /**
    * Handles a nack: makes the record due for redelivery after `delayMs`, and returns `owed`.
-   * Returns `stale` if `attempts` is non-zero and does not match the current delivery. Returns
+   * Returns `stale` if the nack names a delivery that is not the current one. Returns
    * `spent` if no attempts are left; the caller must then dead-letter the record.
    */
-  release(
-    offset: number,
-    attempts: number,
-    delayMs: number,
-    nowMs: number,
-    token = 0,
-  ): "owed" | "stale" | "spent" {
+  release(delivery: Delivery, delayMs: number, nowMs: number): "owed" | "stale" | "spent" {
+    const { offset, attempts } = delivery;
     const held = this.#held.get(offset);
-    const isCurrent = wasLostBy(held, token) || this.#isInherited(offset, attempts) ||
-      isCurrentClaim(held, attempts, token, nowMs);
-    if (attempts !== 0 && !isCurrent) return "stale";
+    const isCurrent = attempts === undefined || isCurrentClaim(held, delivery, nowMs) ||
+      wasLostBy(held, delivery) || this.#isInherited(offset, attempts);
+    if (!isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
-    const deliveries = attempts || this.attemptsOf(offset);
+    const deliveries = attempts ?? this.attemptsOf(offset);
     if (deliveries >= this.#limitOf(offset)) {
       this.#become(offset, "nack", { state: "buried", attempts: deliveries, wasLost: false });
       return "spent";
@@ -629,9 +622,10 @@ export class GroupTracker {
   }
 
   /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
-  extend(offset: number, attempts: number, extendMs: number, nowMs: number, token = 0): boolean {
+  extend(delivery: Delivery, extendMs: number, nowMs: number): boolean {
+    const { offset } = delivery;
     const held = this.#held.get(offset);
-    if (!isCurrentClaim(held, attempts, token, nowMs)) return false;
+    if (held?.state !== "claimed" || !isCurrentClaim(held, delivery, nowMs)) return false;
     held.untilMs = nowMs + extendMs;
     this.#lapsesAt(offset, held);
     return true;
@@ -702,7 +696,7 @@ export class GroupTracker {
   /** Requeues a record as if delivery number `attempts` had never happened. */
   #undo(offset: number, event: "withdraw" | "refund", attempts: number): void {
     const next: TrackedJob = wasLost(this.#held.get(offset))
-      ? { state: "lost", attempts: attempts - 1, token: 0 }
+      ? { state: "lost", attempts: attempts - 1, token: undefined }
       : ready(attempts - 1);
     this.#become(offset, event, next);
   }
@@ -826,27 +820,22 @@ function dueAfter(attempts: number, parking: Parking, nowMs: number): TrackedJob
   return { state: "delayed", attempts, untilMs, blocksKey };
 }
 
-/** Whether `held` is the claim with these `attempts` and `token`. Token 0 matches any token. */
-function isClaim(held: Held, attempts: number, token: number): boolean {
-  return held.state === "claimed" && held.attempts === attempts &&
-    (token === 0 || held.token === token || held.token === ANY_TOKEN);
+/** Whether `held` is the claim that `delivery` names. Without a token, its number decides. */
+function isClaim(held: Held | undefined, { attempts, token }: Delivery): boolean {
+  return held?.state === "claimed" && held.attempts === attempts &&
+    (token === undefined || held.token === token || held.token === "unknown");
 }
 
 /**
- * Whether `attempts` and `token` identify the record's current, unexpired claim. A worker's claim
- * (non-zero `token`) stays valid past its deadline, until `expire` removes it.
+ * Whether `held` is the claim that `delivery` names, and has not expired. A worker's claim stays
+ * valid past its deadline, until `expire` removes it.
  */
-function isCurrentClaim(
-  held: Held | undefined,
-  attempts: number,
-  token: number,
-  nowMs: number,
-): held is ClaimedJob {
-  if (held?.state !== "claimed" || !isClaim(held, attempts, token)) return false;
-  return token !== 0 || held.untilMs > nowMs;
+function isCurrentClaim(held: Held | undefined, delivery: Delivery, nowMs: number): boolean {
+  return held?.state === "claimed" && isClaim(held, delivery) &&
+    (delivery.token !== undefined || held.untilMs > nowMs);
 }
 
-/** Whether the worker's claim `token` has expired and the record is not yet redelivered. */
-function wasLostBy(held: Held | undefined, token: number): boolean {
-  return held?.state === "lost" && token !== 0 && held.token === token;
+/** Whether a worker's `delivery` has expired, and the record is not yet redelivered. */
+function wasLostBy(held: Held | undefined, { token }: Delivery): boolean {
+  return held?.state === "lost" && token !== undefined && held.token === token;
 }

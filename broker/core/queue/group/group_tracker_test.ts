@@ -16,12 +16,12 @@ Deno.test("a group with too many delayed records gets no new ones until those ar
     return { offsets: claims.map(({ offset }) => offset), capped };
   };
   const { offsets } = claim(MAX_DELAYED);
-  for (const offset of offsets) tracker.release(offset, 1, DELAY_MS, 0);
+  for (const offset of offsets) tracker.release({ offset, attempts: 1 }, DELAY_MS, 0);
   assertEquals([tracker.hasWork(tail), claim(2)], [false, { offsets: [], capped: true }]);
   tracker.finish(7);
   assertEquals([tracker.hasWork(tail), claim(1).offsets], [true, [MAX_DELAYED]]);
-  tracker.release(MAX_DELAYED, 1, 0, 0);
-  tracker.release(8, 0, DELAY_MS, 0);
+  tracker.release({ offset: MAX_DELAYED, attempts: 1 }, 0, 0);
+  tracker.release({ offset: 8 }, DELAY_MS, 0);
   assertEquals(claim(1).offsets, [MAX_DELAYED], "what was handed out before goes on");
   assertEquals(claim(2, 2 * DELAY_MS).offsets, [0, 1]);
 });
@@ -32,7 +32,9 @@ Deno.test("a new leader accepts one nack for a record that the old leader delive
   const holder = { connection: 1, member: null };
   const claim = (nowMs: number) =>
     tracker.claim({ nowMs, tail: 1, max: 1, visibilityMs: 100, holder, reclaim: false }).claims;
-  const answers = [2, 1, 1].map((attempts) => tracker.release(0, attempts, DELAY_MS, 0));
+  const answers = [2, 1, 1].map((attempts) =>
+    tracker.release({ offset: 0, attempts }, DELAY_MS, 0)
+  );
   assertEquals(answers, ["stale", "owed", "stale"]);
   assertEquals([claim(DELAY_MS - 1), claim(DELAY_MS)], [[], [{ offset: 0, attempts: 2 }]]);
 });
@@ -44,7 +46,7 @@ Deno.test("sleeping jobs do not count as in flight, and a woken job is runnable 
   const request = { nowMs: 0, tail: Infinity, max: 1, visibilityMs: 100, holder, reclaim: false };
   for (let offset = 0; offset <= MAX_DELAYED; offset++) {
     assertEquals(tracker.claim({ ...request, token: 1 }).claims[0]?.offset, offset);
-    tracker.park(offset, 1, { delayMs: DELAY_MS, wakes: 1 }, 0);
+    tracker.park({ offset, attempts: 1 }, { delayMs: DELAY_MS, wakes: 1 }, 0);
   }
   assertEquals(tracker.firstUnparked, MAX_DELAYED + 1);
   tracker.wake(7, 1);

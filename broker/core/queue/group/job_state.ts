@@ -21,8 +21,11 @@ export interface ClaimedJob {
   readonly holder: Holder | null;
   /** The new connection of a reconnected consumer, which takes over this claim. */
   reservedFor: number | null;
-  /** The worker's claim token; 0 if the consumer is not a job worker. */
-  readonly token: number;
+  /**
+   * The token of the poll, if the consumer is a job worker. It is `unknown`, and matches every
+   * token, if the claim was restored from a journal entry that cannot store one.
+   */
+  readonly token: number | "unknown" | undefined;
   /** Whether the worker of the previous delivery stopped responding. */
   readonly wasLost: boolean;
   /** Number of wake-ups since the delivery, which child jobs send when they finish. */
@@ -52,8 +55,8 @@ export class ParkedJob {
 export interface LostJob {
   readonly state: "lost";
   readonly attempts: number;
-  /** The token of the expired claim, whose outcome still counts; 0 if there is none. */
-  readonly token: number;
+  /** The token of the expired claim, whose outcome still counts, until the next delivery. */
+  readonly token: number | undefined;
 }
 
 /** The record's dead letter is being written. */

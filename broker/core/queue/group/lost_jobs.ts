@@ -20,7 +20,7 @@ const SHARED_MS = { usual: 60_000, last: 600_000 };
 /** Assumed delay from a job's redelivery to its start, until its worker reports the start. */
 const START_MS = 1000;
 
-interface Delivery {
+interface Redelivery {
   /** Attempts that the job had used before this delivery. */
   readonly attempts: number;
   readonly isLast: boolean;
@@ -33,7 +33,7 @@ export class LostJobs {
   readonly #isLast: (offset: number) => boolean;
   readonly #offsets = new Set<number>();
   /** Recently redelivered jobs. Each stays until it ends or has run for `LAST_GAP_MS`. */
-  readonly #delivered = new Map<number, Delivery>();
+  readonly #delivered = new Map<number, Redelivery>();
   #nowMs = 0;
 
   /** `isLast` tells whether the next attempt of the job at an offset is its last. */

@@ -55,7 +55,7 @@ test("QU40, QU41 a nack and an expired claim each wake a waiting poll", 2, async
   await world.poll(2, { visibilityMs: 2000 });
   const [first, second] = [new Poll(world, 1), new Poll(world, 1)];
   await settled();
-  world.group().nack(1, 1, 0);
+  world.group().nack({ offset: 1, attempts: 1 }, 0);
   await settled();
   assertEquals([first.result, second.result], ["1#2", null]);
   await world.time.pass(1999);
@@ -68,7 +68,7 @@ test("a delayed nack wakes a waiting poll when the delay ends", 1, async (world)
   await world.poll(1);
   const poll = new Poll(world);
   await settled();
-  world.group().nack(0, 1, 5000);
+  world.group().nack({ offset: 0, attempts: 1 }, 5000);
   await world.time.pass(4999);
   assertEquals(poll.result, null);
   await world.time.pass(1);
@@ -97,7 +97,7 @@ test("QU45 a poll at the in-flight limit is woken by an ack", 3, async (world) =
   const poll = new Poll(world, 3);
   await settled();
   assertEquals([poll.result, world.counters.capped], [null, 2]);
-  await world.group().ack(0);
+  await world.group().ack({ offset: 0 });
   await settled();
   assertEquals(poll.result, "2#1");
 }, { maxInFlight: 2 });
@@ -116,7 +116,7 @@ test("a new record wakes only the poll that has waited longest", 0, async (world
 
 test("a seek, a redrive and a delete wake waiting polls", 2, async (world) => {
   await world.poll(2);
-  for (const offset of [0, 1]) await world.group().deadLetter(offset);
+  for (const offset of [0, 1]) await world.group().deadLetter({ offset });
   const polls = Array.from({ length: 3 }, () => new Poll(world, 1));
   await settled();
   await world.group().redrive(1);

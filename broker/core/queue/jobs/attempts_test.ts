@@ -16,7 +16,7 @@ async function worldWith(jobs: number, attempts = 0): Promise<GroupWorld> {
 }
 
 function start(world: GroupWorld, offset: number, attempts: number, token: number) {
-  world.group().extend(offset, attempts, CLAIM_MS, token);
+  world.group().extend({ offset, attempts, token }, CLAIM_MS);
   return world.group().claimCommitted(offset);
 }
 
@@ -41,7 +41,7 @@ Deno.test("only the job that crashes its worker uses attempts and is dead-letter
   for (const offset of [1, 2, 3]) {
     const { got, token } = await claim(world, 4);
     assertEquals(got, `${offset}#1`);
-    await world.group().ack(offset, 1, undefined, token);
+    await world.group().ack({ offset, attempts: 1, token });
   }
   assertEquals(world.group().deadLetters(), [0]);
   const { reason, errors } = await world.group().jobs.statusOf(0);
@@ -65,7 +65,7 @@ Deno.test("a job that crashes its worker causes no other job to be dead-lettered
       for (const job of isKilled && second === 0 ? [] : running) {
         if (job.offset === killer || !hasEnded(job)) {
           await start(world, job.offset, job.attempts, job.token);
-        } else await world.group().ack(job.offset, job.attempts, undefined, job.token);
+        } else await world.group().ack(job);
       }
       running = isKilled ? [] : running.filter((job) => !hasEnded(job));
       await world.time.pass(1000);
@@ -107,16 +107,16 @@ Deno.test("a worker's claim on a job survives a crash of the broker", async () =
   const world = await worldWith(3, 1);
   const { token } = await claim(world, 3);
   await start(world, 0, 1, token);
-  await world.group().refund(2, 1, token);
+  await world.group().refund({ offset: 2, attempts: 1, token });
   await world.crash();
   assertEquals((await claim(world, 3, { id: 2 })).got, "2#1");
   await world.time.pass(CLAIM_MS - 1);
   await start(world, 0, 1, token);
-  await world.group().nack(1, 1, 0, { token });
+  await world.group().nack({ offset: 1, attempts: 1, token }, 0);
   assertEquals(world.group().deadLetters(), [1], "its own limit was restored too");
-  await world.group().ack(0, 1, undefined, token);
+  await world.group().ack({ offset: 0, attempts: 1, token });
   assertEquals((await world.group().jobs.statusOf(0)).state, "completed");
-  await world.group().ack(2);
+  await world.group().ack({ offset: 2 });
   assertEquals(world.journal.groups.get("workers")!.claims.size, 0);
 });
 
@@ -129,15 +129,15 @@ Deno.test("a worker's late ack or nack is accepted until another worker has the 
   const group = world.group();
   for (
     const late of [
-      () => group.ack(0, 1, undefined, token),
-      () => group.nack(0, 1, 0, { token }),
-      () => group.refund(0, 1, token),
-      () => group.extend(0, 1, CLAIM_MS, token),
-      () => group.deadLetter(0, "late", 1, { token }),
+      () => group.ack({ offset: 0, attempts: 1, token }),
+      () => group.nack({ offset: 0, attempts: 1, token }, 0),
+      () => group.refund({ offset: 0, attempts: 1, token }),
+      () => group.extend({ offset: 0, attempts: 1, token }, CLAIM_MS),
+      () => group.deadLetter({ offset: 0, attempts: 1, token }, "late"),
     ]
   ) assertEquals(await resultOf(late), "stale_claim fatal");
-  await group.ack(1, 1, undefined, token);
-  await group.nack(2, 1, 1000, { token, reason: "late" });
+  await group.ack({ offset: 1, attempts: 1, token });
+  await group.nack({ offset: 2, attempts: 1, token }, 1000, { reason: "late" });
   assertEquals(group.jobs.counts(), { waiting: 0, active: 1, retrying: 1, parked: 0, dead: 0 });
 });
 
@@ -147,8 +147,11 @@ Deno.test("a late ack completes a job that was dead-lettered when its claim expi
   await start(world, 0, 1, token);
   await world.time.pass(CLAIM_MS + 1);
   assertEquals(world.group().deadLetters(), [0]);
-  assertEquals(await resultOf(() => world.group().refund(0, 1, token)), "stale_claim fatal");
-  await world.group().ack(0, 1, Uint8Array.of(7), token);
+  assertEquals(
+    await resultOf(() => world.group().refund({ offset: 0, attempts: 1, token })),
+    "stale_claim fatal",
+  );
+  await world.group().ack({ offset: 0, attempts: 1, token }, Uint8Array.of(7));
   await world.crash();
   const { state, result } = await world.group().jobs.statusOf(0);
   assertEquals([state, result], ["completed", Uint8Array.of(7)]);
@@ -165,7 +168,7 @@ Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pa
   const cancels = Promise.all([0, 1, 2].map((offset) => group.cancel(offset)));
   await world.time.pass(200);
   assert(!isPaused);
-  await group.refund(1, 1, token);
+  await group.refund({ offset: 1, attempts: 1, token });
   await start(world, 2, 1, token);
   await world.time.pass(1000);
   assertEquals([await cancels, isPaused], [[false, true, false], true]);
@@ -174,7 +177,7 @@ Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pa
 Deno.test("a back-off lasting days survives a crash, and promote ends it", async () => {
   const world = await worldWith(1);
   const { token } = await claim(world, 1);
-  await world.group().nack(0, 1, 30 * DAY_MS, { token, isExact: true });
+  await world.group().nack({ offset: 0, attempts: 1, token }, 30 * DAY_MS, { isExact: true });
   const dueMs = world.wallMs + 30 * DAY_MS;
   await world.crash();
   assertEquals((await world.group().jobs.statusOf(0)).dueMs, dueMs);
@@ -198,7 +201,7 @@ Deno.test("the claim of a retried dead job above the cursor survives a restart",
   const world = await GroupWorld.open();
   await addNumbered(world, 2);
   await claim(world, 2);
-  await world.group().deadLetter(1);
+  await world.group().deadLetter({ offset: 1 });
   await world.group().redrive(1);
   assertEquals((await claim(world, 1)).got, "1#1");
   await world.restart();

@@ -16,7 +16,7 @@ async function retain(world: GroupWorld, maxBytes = Infinity): Promise<void> {
 async function finishMany(world: GroupWorld): Promise<void> {
   const added = await addNumbered(world, 20);
   await claim(world, 20);
-  for (const { offset } of added) await world.group().ack(offset!);
+  for (const { offset } of added) await world.group().ack({ offset: offset! });
 }
 
 for (const restarts of [false, true]) {
@@ -26,8 +26,8 @@ for (const restarts of [false, true]) {
     await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
     await add(world, keyed("dead", "a"), keyed("retrying", "b"), keyed("blocked", "b"));
     await world.poll(3);
-    await world.group().deadLetter(0);
-    await world.group().nack(1, 1, 3_600_000);
+    await world.group().deadLetter({ offset: 0 });
+    await world.group().nack({ offset: 1, attempts: 1 }, 3_600_000);
     await finishMany(world);
     await retain(world);
     assertEquals(world.log.base, world.log.tail);
@@ -45,10 +45,10 @@ for (const restarts of [false, true]) {
     await world.group().promote(1);
     await step();
     assertEquals(await world.poll(9), "0=dead#1 1=retrying#2");
-    for (const offset of [0, 1]) await world.group().ack(offset);
+    for (const offset of [0, 1]) await world.group().ack({ offset });
     await step();
     assertEquals(await world.poll(9), "2=blocked#1");
-    await world.group().ack(2);
+    await world.group().ack({ offset: 2 });
     assertEquals(await world.poll(9), "23=later#1");
     await world.time.pass(2000);
     assertEquals([world.journal.jobs.moved.size, world.counters.trimmed], [0, 0]);
@@ -61,7 +61,7 @@ Deno.test("a job awaiting a retry survives retention of its record, and then a c
   await add(world, keyed("due", "a"));
   await world.poll(1);
   await finishMany(world);
-  await world.group().nack(0, 1, 0);
+  await world.group().nack({ offset: 0, attempts: 1 }, 0);
   await retain(world);
   assertEquals(world.log.base, world.log.tail);
   await world.crash();
@@ -74,7 +74,7 @@ Deno.test("retention copies some dead jobs to the journal, but no waiting backlo
   await retain(world);
   assertEquals([world.journal.jobs.moved.size, world.log.base], [0, 0]);
   await world.poll(10);
-  for (let offset = 0; offset < 10; offset++) await world.group().deadLetter(offset);
+  for (let offset = 0; offset < 10; offset++) await world.group().deadLetter({ offset });
   await finishMany(world);
   await retain(world, 150);
   await retain(world, 150);
@@ -87,9 +87,9 @@ Deno.test("dead jobs are discarded after their retention, and by default never",
   const world = await GroupWorld.open();
   await addNumbered(world, 2);
   await world.poll(2);
-  await world.group().deadLetter(0);
+  await world.group().deadLetter({ offset: 0 });
   await world.time.pass(20_000);
-  await world.group().deadLetter(1);
+  await world.group().deadLetter({ offset: 1 });
   await world.crash();
   assertEquals(world.group().deadLetters(), [0, 1]);
   await world.groups.configure("workers", { dead_retention_ms: 10_000 });

@@ -6,7 +6,8 @@ import type { Group } from "../group/group.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import { parseStepOwner, PROGRESS_SLOT, STEP_LIMITS, stepKey } from "../journal/stored_steps.ts";
 import { GroupRefused } from "../shared/group_refused.ts";
-import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
+import type { Delivery } from "../shared/claim.ts";
+import type { GroupShard } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 
@@ -66,7 +67,7 @@ export class JobSteps {
    * group's steps.
    * @throws {GroupRefused}
    */
-  save(group: Group, claim: WorkerClaim, { steps, progress }: StepEntries): Promise<string> {
+  save(group: Group, claim: Delivery, { steps, progress }: StepEntries): Promise<string> {
     const { journal, log, watchers, changes } = this.#on;
     const { offset } = claim;
     return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {

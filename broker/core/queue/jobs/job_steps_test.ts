@@ -85,8 +85,8 @@ Deno.test("a job's steps are deleted after it finishes, but not while it is dead
   const { world, first } = await claimed(3);
   await world.groups.configure("workers", { result_ttl_ms: 5000 });
   for (const offset of [0, 1, 2]) await save(world, { ...first, offset });
-  await world.group().ack(0, 1, undefined, first.token);
-  await world.group().deadLetter(1, "no", 1, first);
+  await world.group().ack({ offset: 0, attempts: 1, token: first.token });
+  await world.group().deadLetter({ offset: 1, attempts: 1, token: first.token }, "no");
   const counts = () => Promise.all([0, 1, 2].map(async (at) => (await stepsOf(world, at)).length));
   await world.time.pass(4000);
   assertEquals(await counts(), [1, 1, 1]);
@@ -109,7 +109,9 @@ Deno.test("only the last thousand finished jobs retain their steps", async () =>
     const { token } = await claim(world, 600);
     const claims = Array.from({ length: 600 }, () => ({ offset: offset++, attempts: 1, token }));
     await Promise.all(claims.map((each) => save(world, each)));
-    await Promise.all(claims.map((each) => world.group().ack(each.offset, 1, undefined, token)));
+    await Promise.all(
+      claims.map((each) => world.group().ack({ offset: each.offset, attempts: 1, token })),
+    );
   }
   await world.time.pass(2000);
   assertEquals([await stepsOf(world, 199), await stepsOf(world, 200)], [[], [1]]);
@@ -121,7 +123,9 @@ Deno.test("a child job's result outlives its TTL until the parent job releases i
   await add(world, ...[done, "other", cancelled].map((id) => job(id, { id, dedupeMs: HOUR_MS })));
   await world.groups.configure("workers", { result_ttl_ms: 1000 });
   const { token } = await claim(world, 2);
-  for (const offset of [0, 1]) await world.group().ack(offset, 1, Uint8Array.of(7), token);
+  for (const offset of [0, 1]) {
+    await world.group().ack({ offset, attempts: 1, token }, Uint8Array.of(7));
+  }
   await world.groups.actions.cancel(world.group(), { id: cancelled });
   const states = () =>
     Promise.all([0, 1, 2].map(async (at) => (await world.group().jobs.statusOf(at)).state));
@@ -164,6 +168,6 @@ Deno.test("a schedule skips ticks while its last job is unfinished, then continu
     await put();
     await world.time.pass(3000);
     assertEquals(world.log.tail, tail);
-    await world.group().ack(tail - 1);
+    await world.group().ack({ offset: tail - 1 });
   }
 });

@@ -2,7 +2,8 @@
 // background maintenance. A shard that never had a job stores no job state and runs no job timer.
 
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
-import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
+import type { Delivery } from "../shared/claim.ts";
+import type { GroupShard } from "../shared/group_types.ts";
 import { NotReadyError } from "../../committer.ts";
 import { type AddedJob, addJobs, type AddRequest } from "./add_jobs.ts";
 import { EntrySweeper } from "./entry_sweeper.ts";
@@ -207,7 +208,7 @@ export class ShardJobs {
   }
 
   /** Stores steps and progress; see `JobSteps.save`. */
-  saveSteps(group: Group, claim: WorkerClaim, entries: StepEntries): Promise<string> {
+  saveSteps(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const bytes = entries.steps.reduce((sum, step) => sum + step.length, JOB_BYTES);
     return this.#bounded(bytes, () => this.steps.save(group, claim, entries));
   }

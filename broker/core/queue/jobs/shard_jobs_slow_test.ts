@@ -146,12 +146,12 @@ Deno.test("a job outcome that a full disk refused is written once space is free"
   await world.poll(1);
   world.disk.capacityBytes = 0;
   const result = encoder.encode("result");
-  await assertRejects(() => world.group().ack(0, 1, result));
+  await assertRejects(() => world.group().ack({ offset: 0, attempts: 1 }, result));
   await assertRejects(() => world.group().cancel(1));
   await assertRejects(() => world.poll(1));
   world.disk.capacityBytes = Infinity;
   await world.poll(1);
-  await world.group().ack(2);
+  await world.group().ack({ offset: 2 });
   await world.crash();
   const { jobs } = world.group();
   const [startedMs, finishedMs] = [world.wallMs, world.wallMs];
@@ -166,11 +166,11 @@ Deno.test("a job id is reusable only after its job and its dedupe window have en
     (await add(world, job(id, { id, dedupeMs })))[0]!.isDuplicate;
   assertEquals([await isTaken("slow", 1000), await isTaken("fast", 10_000)], [false, false]);
   await world.poll(2);
-  await world.group().ack(1);
+  await world.group().ack({ offset: 1 });
   await world.time.pass(5000);
   await world.crash();
   assertEquals([await isTaken("slow"), await isTaken("fast")], [true, true]);
-  await world.group().ack(0);
+  await world.group().ack({ offset: 0 });
   await world.time.pass(5000);
   assertEquals([await isTaken("slow"), await isTaken("fast")], [false, false]);
 });
@@ -180,9 +180,9 @@ Deno.test("ids and results expire eventually, and their memory is released", asy
   await world.groups.configure("workers", { keep: true, result_ttl_ms: 10_000 });
   await add(world, job("a", { id: "a" }), job("b"));
   await world.poll(2);
-  await world.group().ack(0, 1, encoder.encode("first"));
-  await world.group().ack(0, 1, encoder.encode("second"));
-  await world.group().ack(1);
+  await world.group().ack({ offset: 0, attempts: 1 }, encoder.encode("first"));
+  await world.group().ack({ offset: 0, attempts: 1 }, encoder.encode("second"));
+  await world.group().ack({ offset: 1 });
   await world.crash();
   const status = () => world.group().jobs.statusOf(0);
   const { state, result } = await status();
@@ -199,9 +199,9 @@ Deno.test("retention spares everything from the oldest unfinished or dead job on
   const floor = () => world.time.pass(1000).then(() => floorIn(world.journalLog));
   await add(world, job("0"), job("1"), job("2"), job("3"));
   await world.poll(3);
-  await world.group().ack(0);
-  await world.group().deadLetter(1);
-  await world.group().ack(2);
+  await world.group().ack({ offset: 0 });
+  await world.group().deadLetter({ offset: 1 });
+  await world.group().ack({ offset: 2 });
   assertEquals(await floor(), 1);
   await world.group().cancel(1);
   assertEquals(await floor(), 3);
@@ -218,8 +218,8 @@ Deno.test("a key with 100,000 waiting jobs does not starve the others", async ()
   await add(world, keyed("a1", "a"), keyed("b1", "b"), keyed("a2", "a"));
   await world.restart();
   assertEquals(await world.poll(10), "0=hot#1 100000=a1#1 100001=b1#1");
-  await world.group().ack(0);
-  await world.group().ack(100_000);
+  await world.group().ack({ offset: 0 });
+  await world.group().ack({ offset: 100_000 });
   assertEquals([await world.poll(1), await world.poll(1)], ["1=hot#1", "100002=a2#1"]);
 });
 
@@ -228,14 +228,17 @@ Deno.test("a job waits for its key's previous job, even across retries and resta
   await world.groups.configure("workers", { key_concurrency: 1 });
   await add(world, keyed("0", "k"), keyed("1", "k"));
   assertEquals(await world.poll(2), "0#1");
-  await world.group().nack(0, 1, 1000);
+  await world.group().nack({ offset: 0, attempts: 1 }, 1000);
   assertEquals(await world.poll(2), "");
   await world.time.pass(1000);
   assertEquals(await world.poll(2), "0#2");
   await world.crash();
-  assertEquals(await resultOf(() => world.group().ack(0, 1)), "stale_claim fatal");
+  assertEquals(
+    await resultOf(() => world.group().ack({ offset: 0, attempts: 1 })),
+    "stale_claim fatal",
+  );
   assertEquals(await world.poll(2), "");
-  await world.group().deadLetter(0, "", 2);
+  await world.group().deadLetter({ offset: 0, attempts: 2 }, "");
   assertEquals(await world.poll(2), "1#1");
 });
 
@@ -257,6 +260,6 @@ Deno.test("a restart does not reset the rate limit; a poll wakes when it allows 
 Deno.test("a shard without jobs stores nothing for them and runs no timer", async () => {
   const world = await GroupWorld.open(1);
   await world.poll(1);
-  await world.group().ack(0);
+  await world.group().ack({ offset: 0 });
   assertEquals([await floorIn(world.journalLog), world.time.armed], [null, 0]);
 });

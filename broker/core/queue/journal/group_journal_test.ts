@@ -17,7 +17,7 @@ function range(from: number, to: number): number[] {
 }
 
 async function ack(world: GroupWorld, from: number, to: number): Promise<void> {
-  await Promise.all(range(from, to).map((offset) => world.group().ack(offset)));
+  await Promise.all(range(from, to).map((offset) => world.group().ack({ offset })));
 }
 
 async function pollAll(world: GroupWorld): Promise<string[]> {
@@ -59,7 +59,7 @@ groupTest(
   5001,
   async (world) => {
     await world.poll(1);
-    await world.group().nack(0, 1, 600_000);
+    await world.group().nack({ offset: 0, attempts: 1 }, 600_000);
     for (let from = 1; from < 5001; from += 500) await ack(world, from, from + 500);
     assertEquals(world.journal.groups.get("workers")!.pages.size, 2, "a run stores only its ends");
     world.wallOffsetMs += 100_000;
@@ -70,7 +70,7 @@ groupTest(
     assertEquals(await world.poll(10), "");
     await world.time.pass(1);
     assertEquals(await world.poll(10), "0#2");
-    await world.group().ack(0);
+    await world.group().ack({ offset: 0 });
     const { pages, retries, position } = world.journal.groups.get("workers")!;
     assertEquals([position?.cursor, [...pages.keys()], retries.size], [5001, [4], 0]);
   },
@@ -78,7 +78,7 @@ groupTest(
 
 groupTest("a clock set back delays a retry by at most the maximum nack delay", 1, async (world) => {
   await world.poll(1);
-  await world.group().nack(0, 1, 10);
+  await world.group().nack({ offset: 0, attempts: 1 }, 10);
   world.wallOffsetMs = 0;
   await world.restart();
   assertEquals(await world.poll(1), "");
@@ -88,7 +88,7 @@ groupTest("a clock set back delays a retry by at most the maximum nack delay", 1
 
 groupTest("a restart does not dead-letter a job allowed extra attempts", 1, async (world) => {
   await world.poll(1, { maxAttempts: 3 });
-  await world.group().nack(0, 1, 1000);
+  await world.group().nack({ offset: 0, attempts: 1 }, 1000);
   await world.restart();
   await world.poll(0);
   await world.time.pass(1000);
@@ -115,7 +115,11 @@ groupTest(
     const sync = Promise.withResolvers<void>();
     let syncs = 0;
     world.disk.beforeSync = () => (syncs++, sync.promise);
-    const settles = [ack(world, 1, 3), world.group().nack(3, 1, 5), ack(world, 4, 9)];
+    const settles = [
+      ack(world, 1, 3),
+      world.group().nack({ offset: 3, attempts: 1 }, 5),
+      ack(world, 4, 9),
+    ];
     await settled();
     settles.push(ack(world, 5, 6));
     assertEquals(await Promise.race([...settles, settled().then(() => "waiting")]), "waiting");
@@ -135,8 +139,8 @@ for (const tail of [0, 2, 1024, 1500]) {
   groupTest(`all state past a stream that was cut at ${tail} is removed`, 4000, async (world) => {
     await pollAll(world);
     await ack(world, 1, 3000);
-    await world.group().nack(3000, 1, 60_000);
-    await world.group().deadLetter(3001);
+    await world.group().nack({ offset: 3000, attempts: 1 }, 60_000);
+    await world.group().deadLetter({ offset: 3001 });
     await world.log.truncate(tail);
     await world.crash();
     await world.append(4000 - tail);
@@ -179,19 +183,23 @@ async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
   const world = await GroupWorld.open(5, options);
   const group = world.group();
   await world.poll(5);
-  await Promise.all([group.nack(0, 1, 0), group.nack(1, 1, 0), group.ack(2)]);
-  for (const offset of [3, 4]) await group.deadLetter(offset, "bad");
+  await Promise.all([
+    group.nack({ offset: 0, attempts: 1 }, 0),
+    group.nack({ offset: 1, attempts: 1 }, 0),
+    group.ack({ offset: 2 }),
+  ]);
+  for (const offset of [3, 4]) await group.deadLetter({ offset }, "bad");
   await group.redrive(4);
   return world;
 }
 
 Deno.test("a crash after any journal record leaves an operation complete or undone", async () => {
   const operations: [(world: GroupWorld) => Promise<unknown>, after: string][] = [
-    [(world) => world.group().ack(0), "1#2 4#1 | 3#1:bad"],
-    [(world) => world.group().ack(1), "0#2 4#1 | 3#1:bad"],
-    [(world) => world.group().ack(4), "0#2 1#2 | 3#1:bad"],
-    [(world) => world.group().nack(1, 0, 50), "0#2 4#1 | 3#1:bad"],
-    [(world) => world.group().deadLetter(1, "odd"), "0#2 4#1 | 1#1:odd,3#1:bad"],
+    [(world) => world.group().ack({ offset: 0 }), "1#2 4#1 | 3#1:bad"],
+    [(world) => world.group().ack({ offset: 1 }), "0#2 4#1 | 3#1:bad"],
+    [(world) => world.group().ack({ offset: 4 }), "0#2 1#2 | 3#1:bad"],
+    [(world) => world.group().nack({ offset: 1 }, 50), "0#2 4#1 | 3#1:bad"],
+    [(world) => world.group().deadLetter({ offset: 1 }, "odd"), "0#2 4#1 | 1#1:odd,3#1:bad"],
     [(world) => world.group().discard(3), "0#2 1#2 4#1 | "],
     [(world) => world.group().redrive(3), "0#2 1#2 3#1 4#1 | "],
     [(world) => world.group().seek({ offset: 1 }, false), "1#1 2#1 3#1 4#1 | 3#1:bad"],
@@ -225,9 +233,9 @@ Deno.test("a journal conversion survives a crash after any record", () =>
 Deno.test("a journal format conversion loses no group state and no pending write", async () => {
   const world = await busyWorld({ mayConvert: false });
   assertEquals(world.journalLog.tail, 0, "nothing that a released broker cannot read");
-  const inFlight = world.group().deadLetter(1, "late");
+  const inFlight = world.group().deadLetter({ offset: 1 }, "late");
   world.mayConvert = true;
-  await Promise.all([world.group().ack(2), inFlight]);
+  await Promise.all([world.group().ack({ offset: 2 }), inFlight]);
   await world.crash();
   assertEquals(await observe(world), "0#2 4#1 | 1#1:late,3#1:bad");
   await world.close();

@@ -25,7 +25,7 @@ async function sweep(world: GroupWorld, seconds: number) {
 async function fail(world: GroupWorld, offset: number, detail: string) {
   const { token } = await claim(world, 1);
   const { attempts } = await statusOf(world, offset);
-  await world.group().nack(offset, attempts!, 0, { token, reason: "failed", detail });
+  await world.group().nack({ offset, attempts: attempts!, token }, 0, { reason: "failed", detail });
 }
 
 Deno.test("a job history entry round-trips its events", () => {
@@ -55,7 +55,7 @@ Deno.test("a job's times, attempts and last five errors survive a crash", async 
   const [{ token }, startedMs] = [await claim(world, 1), world.wallMs];
   await world.time.pass(20_000);
   await world.crash();
-  await world.group().ack(0, 8, bytes("done"), token);
+  await world.group().ack({ offset: 0, attempts: 8, token }, bytes("done"));
   await world.crash();
   const { errors: _, ...status } = await statusOf(world, 0);
   const times = { startedMs, finishedMs: startedMs + 20_000 };
@@ -67,7 +67,10 @@ Deno.test("a job's status shows its error even before the nack is committed", as
   const world = await GroupWorld.open();
   await addNumbered(world, 1);
   const { token } = await claim(world, 1);
-  const nacked = world.group().nack(0, 1, 60_000, { token, reason: "failed", detail: "boom" });
+  const nacked = world.group().nack({ offset: 0, attempts: 1, token }, 60_000, {
+    reason: "failed",
+    detail: "boom",
+  });
   const early = await statusOf(world, 0);
   await nacked;
   assertEquals([early.state, early.errors?.map(({ text }) => text)], ["retrying", ["boom"]]);
@@ -92,7 +95,9 @@ Deno.test("history memory grows per 1,024 jobs, not per job, and is freed on exp
   for (let page = 0; page < 3; page++) await addNumbered(world, 1000, { attempts: 1 });
   for (const offset of range(3000)) {
     if (offset === 1500) await fail(world, offset, "boom");
-    else await world.poll(1).then(() => world.group().ack(offset, 1, bytes(`${offset}`)));
+    else {await world.poll(1).then(() =>
+        world.group().ack({ offset, attempts: 1 }, bytes(`${offset}`))
+      );}
   }
   await sweep(world, 30);
   await world.crash();
@@ -118,7 +123,7 @@ Deno.test("an acked job's result survives a power loss during history compaction
   await addNumbered(world, 4);
   await fail(world, 0, "boom");
   await claim(world, 4);
-  for (const offset of [3, 0, 1]) await world.group().ack(offset, 0, bytes(`${offset}`));
+  for (const offset of [3, 0, 1]) await world.group().ack({ offset }, bytes(`${offset}`));
   const crashes: SimulatedDisk[] = [];
   world.disk.beforeOperation = () =>
     crashes.push(...CRASH_SHAPES.map((shape) => world.disk.afterCrash(shape)));
@@ -142,9 +147,12 @@ Deno.test("no crash leaves a dead-lettered job without the error of its last att
     world.disk.beforeOperation = () =>
       crashes.push(...CRASH_SHAPES.map((shape) => world.disk.afterCrash(shape)));
     // Keep a write of another job's outcome in flight, so that this job's error must wait for it.
-    const acked = isBusy && world.group().ack(1, 1, bytes("done"), token);
+    const acked = isBusy && world.group().ack({ offset: 1, attempts: 1, token }, bytes("done"));
     await Promise.resolve();
-    await world.group().nack(0, 1, 0, { token, reason: "failed", detail: "boom" });
+    await world.group().nack({ offset: 0, attempts: 1, token }, 0, {
+      reason: "failed",
+      detail: "boom",
+    });
     await acked;
     const texts = new Set<string>();
     for (const disk of [...crashes, world.disk.afterCrash(CRASH_SHAPES[0]!)]) {
@@ -159,7 +167,7 @@ Deno.test("after a seek, earlier results remain and skipped jobs report expired"
   const world = await GroupWorld.open(2);
   await addNumbered(world, 2);
   await claim(world, 1);
-  await world.group().ack(0, 1, bytes("paid"));
+  await world.group().ack({ offset: 0, attempts: 1 }, bytes("paid"));
   await world.group().seek("latest", false);
   await world.groups.jobs.protect();
   await world.crash();
@@ -185,10 +193,10 @@ Deno.test("a journal upgrades to version 4 only once all brokers can read it", a
     (await world.journal.cache.valuesOf([VERSION_KEY])).get(VERSION_KEY)![0];
   await addNumbered(world, 5);
   const { token } = await claim(world, 4);
-  await world.group().ack(0, 1, bytes("old"), token);
-  await world.group().ack(1, 1, undefined, token);
-  await world.group().nack(2, 1, 1000, { token, detail: "boom" });
-  await world.group().deadLetter(3, "bad", 1, { token });
+  await world.group().ack({ offset: 0, attempts: 1, token }, bytes("old"));
+  await world.group().ack({ offset: 1, attempts: 1, token });
+  await world.group().nack({ offset: 2, attempts: 1, token }, 1000, { detail: "boom" });
+  await world.group().deadLetter({ offset: 3, attempts: 1, token }, "bad");
   await world.time.pass(3 * PASS_MS);
   const { history, idBlocks } = world.journal.jobs;
   const { claims, retries, letters } = world.journal.groups.get("workers")!;
@@ -198,7 +206,7 @@ Deno.test("a journal upgrades to version 4 only once all brokers can read it", a
   world.mayRecord = true;
   await addNumbered(world, 1);
   assertEquals([await version(), (await claim(world, 2)).got], [Version.records, "2#2 4#1"]);
-  await world.group().ack(4);
+  await world.group().ack({ offset: 4 });
   await world.crash();
   assertEquals(await statusOf(world, 0), { state: "completed", result: bytes("old") });
   assertEquals(await listed(world, "completed"), [0, 1, 4]);
@@ -209,7 +217,7 @@ Deno.test("an archived id finds its job for the whole result TTL", async () => {
   const world = await GroupWorld.open();
   await add(world, ...range(1000).map((at) => job(`${at}`, { id: `id ${at}` })));
   await claim(world, 1000);
-  await Promise.all(range(1000).map((offset) => world.group().ack(offset)));
+  await Promise.all(range(1000).map((offset) => world.group().ack({ offset })));
   await world.time.pass(3 * PASS_MS);
   await world.crash();
   assertEquals(world.jobEnvironment.usedBytes, 0);
@@ -229,7 +237,7 @@ Deno.test("a job id plus request hash finds the original job after the id is reu
   assert(await actions.cancel(world.group(), cancelled));
   const dead = await delayed("dead");
   await world.time.pass(1000);
-  await world.poll(1).then(() => world.group().deadLetter(0));
+  await world.poll(1).then(() => world.group().deadLetter({ offset: 0 }));
   const waiting = await delayed("waiting");
   assert(await actions.cancel(world.group(), cancelled), "it is still cancelled");
   assert(!await actions.promote(world.group(), dead));
@@ -246,7 +254,7 @@ for (const next of ["delayed", "cancelled"]) {
     const world = await GroupWorld.open();
     const [first] = await add(world, job("first", { id: "a", dueMs: world.wallMs + 500 }));
     await world.time.pass(2000);
-    await world.poll(1).then(() => world.group().ack(0));
+    await world.poll(1).then(() => world.group().ack({ offset: 0 }));
     const dueMs = next === "delayed" ? world.wallMs + 5000 : null;
     await add(world, job("second", { id: "a", dueMs }));
     if (next === "cancelled") await world.groups.actions.cancel(world.group(), 1);
@@ -270,7 +278,7 @@ Deno.test("draining a queue cancels jobs that are not running, and frees their i
   const ids = ["active", "retrying", "waiting"];
   await add(world, ...ids.map((id) => withId(id)), withId("delayed", world.wallMs + 1e6));
   await claim(world, 2);
-  await world.group().nack(1, 1, 5000);
+  await world.group().nack({ offset: 1, attempts: 1 }, 5000);
   const before = world.log.tail;
   await addNumbered(world, 1);
   const drain = (withDelayed: boolean) =>

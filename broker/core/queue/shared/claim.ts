@@ -15,6 +15,22 @@ export interface Claim {
   readonly attempts: number;
 }
 
+/** The delivery that a consumer's request is about. */
+export interface Delivery {
+  readonly offset: number;
+  /** The number of the delivery. An ack, nack or dead letter without it applies to any delivery. */
+  readonly attempts?: number | undefined;
+  /** The token of the poll, if the consumer is a job worker. */
+  readonly token?: number | undefined;
+}
+
+/** Reads the delivery that a request names. On the wire, 0 stands for an absent field. */
+export function deliveryOf(
+  { offset, attempts, token }: Omit<Delivery, "offset"> & { readonly offset: bigint },
+): Delivery {
+  return { offset: Number(offset), attempts: attempts || undefined, token: token || undefined };
+}
+
 export interface ClaimRequest {
   readonly nowMs: number;
   /** Only records below this offset may be delivered. */

@@ -1,6 +1,8 @@
 // The error with which a group refuses a client's request. Its codes and retry classes are those of
 // spec/semantics.md §8. Its message is sent to the client.
 
+import type { Delivery } from "./claim.ts";
+
 export class GroupRefused extends Error {
   override readonly name = "GroupRefused";
 
@@ -21,7 +23,7 @@ export function invalid(message: string): GroupRefused {
 }
 
 /** The error for a request that refers to a claim that has expired or been superseded. */
-export function stale(offset: number, attempts: number): GroupRefused {
+export function stale({ offset, attempts = 0 }: Delivery): GroupRefused {
   const message = `the claim on offset ${offset} (delivery ${attempts}) is no longer valid`;
   return new GroupRefused("stale_claim", "fatal", message);
 }

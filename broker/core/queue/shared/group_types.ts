@@ -43,17 +43,8 @@ export interface WorkerPoll {
   readonly isDurable: boolean;
 }
 
-/** Identifies one delivery of a job to a worker. */
-export interface WorkerClaim {
-  readonly offset: number;
-  readonly attempts: number;
-  readonly token: number;
-}
-
-/** Details that a consumer sends with a nack or a dead letter. */
+/** Details that a consumer sends with a nack. */
 export interface Report {
-  /** The token of the poll in which a worker claimed the job. */
-  readonly token?: number | undefined;
   /** Whether to honour the nack's delay even if it exceeds the broker's maximum. */
   readonly isExact?: boolean | undefined;
   /** A one-line error, stored in the dead letter. */

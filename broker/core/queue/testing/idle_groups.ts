@@ -24,7 +24,7 @@ async function pollTime(world: GroupWorld, group: string, records: number): Prom
   const began = performance.now();
   for (let done = 0; done < records; done++) {
     const [record] = await world.group(group).poll(PLAIN_POLL);
-    await world.group(group).ack(record!.offset);
+    await world.group(group).ack({ offset: record!.offset });
   }
   return (performance.now() - began) * 1000 / records;
 }
@@ -40,7 +40,7 @@ if (import.meta.main) {
     await Promise.all(Array.from({ length: AT_ONCE }, async (_, at) => {
       const group = `group ${first + at}`;
       await world.group(group).poll(PLAIN_POLL);
-      await world.group(group).ack(0);
+      await world.group(group).ack({ offset: 0 });
     }));
   }
   const perGroup = (usedBytes() - before) / GROUPS;
