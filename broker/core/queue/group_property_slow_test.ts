@@ -217,7 +217,7 @@ class Pair {
 
   /** Compares the state of every job. */
   checkStates(): void {
-    const { jobs } = this.world.group();
+    const jobs = this.world.group().refreshJobs();
     const expected = this.#model.states();
     assertEquals(expected.map((_, offset) => jobs.stateOf(offset)), expected);
   }

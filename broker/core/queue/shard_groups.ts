@@ -170,7 +170,7 @@ export class ShardGroups {
   readQueues(): QueueReading[] {
     return this.#measured().map((group) => ({
       group,
-      counts: { ...this.group(group).jobs.counts(), delayed: this.jobs.ledger.timerCount },
+      counts: { ...this.group(group).refreshJobs().counts(), delayed: this.jobs.ledger.timerCount },
       oldestWaitingMs: this.#waitedMs(group),
     }));
   }
@@ -268,7 +268,7 @@ export class ShardGroups {
     // the shard's leadership while it waits.
     const firsts = this.#measured().flatMap((name) => {
       if (journal.jobs.settings.get(name)?.paused) return [];
-      const offset = this.group(name).jobs.firstWaiting;
+      const offset = this.group(name).refreshJobs().firstWaiting;
       return offset === undefined ? [] : [{ name, offset }];
     });
     const oldest = new Map<string, { offset: number; timeMs: number }>();

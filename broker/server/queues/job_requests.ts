@@ -154,7 +154,8 @@ export function describe(
   { group, request_id }: Omit<wire.QueueDescribeMessage, "type">,
   { groups }: JournalCall,
 ): Reply {
-  const { jobs, policy } = groups.group(group);
+  const served = groups.group(group);
+  const [jobs, { policy }] = [served.refreshJobs(), served];
   const { retention_ms, dead_retention_ms, ...settings } = policy.settings;
   const { waiting, active, retrying, parked, dead } = jobs.counts();
   return Promise.resolve({

@@ -7,7 +7,7 @@ import { EventKind } from "../journal/history_format.ts";
 import { attemptsIn } from "../journal/job_stamp.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
-import { GroupProgress, WORKER_LOST } from "./group_progress.ts";
+import { GroupProgress, type ProgressHost, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
 import type { GroupTracker, Parking } from "./group_tracker.ts";
@@ -42,6 +42,10 @@ export class Group {
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
+  readonly #host: ProgressHost = {
+    isDurable: () => this.policy.isDurable,
+    jobChanged: () => this.#waiting.jobChanged(),
+  };
   /** The group's claims and progress, loaded on first use and replaced by a seek or deletion. */
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
@@ -142,8 +146,9 @@ export class Group {
   cancel(offset: number, force = false): Promise<boolean> {
     return this.#operate(async () => {
       await this.#untilReturned(offset);
-      const was = this.jobs.stateOf(offset);
-      if (was === "finished") return (await this.jobs.statusOf(offset)).state === "cancelled";
+      const jobs = this.refreshJobs();
+      const was = jobs.stateOf(offset);
+      if (was === "finished") return (await jobs.statusOf(offset)).state === "cancelled";
       if (was !== "dead") return (await this.cancelAll([offset], force)).length > 0;
       this.#current().record(EventKind.cancelled, offset, this.#letters.get(offset)!.attempts);
       await this.#discard(offset);
@@ -157,7 +162,7 @@ export class Group {
    */
   cancelAll(offsets: readonly number[], force = false): Promise<number[]> {
     return this.#operate(async () => {
-      const [state, { jobs }] = [this.#current(), this];
+      const [state, jobs] = [this.#current(), this.refreshJobs()];
       const { tracker } = state;
       const idle = offsets.filter((offset) =>
         tracker.stateOf(offset) === "claimed"
@@ -178,7 +183,6 @@ export class Group {
   async promote(offset: number): Promise<boolean> {
     const state = this.#current();
     const wasRetrying = state.tracker.promote(offset);
-    this.#waiting.changed();
     await state.commit();
     return wasRetrying;
   }
@@ -193,23 +197,18 @@ export class Group {
   /** Applies changed settings. If they make claims durable, this journals the existing claims. */
   reconfigured(): Promise<void> {
     const state = this.#current();
-    if (this.policy.isDurable) {
-      const nowMs = this.#on.environment.nowMs();
-      for (const [offset, held] of state.tracker.held) {
-        // Skip a claim that has no deadline yet: its poll is still running and will journal it.
-        if (held.state !== "claimed" || held.untilMs === Infinity) continue;
-        state.claimed(offset, held.untilMs - nowMs);
-      }
-    }
+    if (this.policy.isDurable) state.storeAllClaims();
     this.#waiting.changed();
     return state.commit();
   }
 
-  /** A view of the group's jobs by state, after expiring lapsed claims. */
-  get jobs(): GroupJobs {
+  /**
+   * Ends the claims and delays that are over, which may start journal writes, and returns a view of
+   * the group's jobs by state.
+   */
+  refreshJobs(): GroupJobs {
     const state = this.#current();
     this.#expire(this.#on.environment.nowMs());
-    this.#waiting.changed();
     return new GroupJobs(this.#name, this.#on, state);
   }
 
@@ -236,7 +235,6 @@ export class Group {
     if (text && claim?.state !== "buried") {
       state.failed(offset, tracker.attemptsOf(offset), claim, text);
     }
-    this.#waiting.changed();
     return released === "spent"
       ? this.#operate(() => this.#writeDeadLetters(state, [offset], report.reason))
       : state.commitWithLetter(offset);
@@ -248,12 +246,11 @@ export class Group {
     const state = this.#current();
     // Expire claims first, so that a worker cannot refund a claim that has already lapsed.
     if (token !== undefined) this.#expire(this.#on.environment.nowMs());
-    if (!state.tracker.refund(delivery)) throw stale(delivery);
+    if (!state.tracker.isRefundable(delivery)) throw stale(delivery);
     const cancel = this.#cancels.get(offset);
     cancel?.resolve();
-    if (cancel !== undefined) return this.#cancel(state, offset);
-    state.unclaimed(offset);
-    this.#waiting.changed();
+    if (cancel !== undefined) return this.#cancel(state, offset, delivery.attempts! - 1);
+    state.tracker.refund(delivery);
     return state.commit();
   }
 
@@ -283,7 +280,6 @@ export class Group {
     const steps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, delivery.offset);
     if (isHeld && parking.wakes !== undefined && !steps) throw invalid("the job has no steps");
     if (isHeld) state.tracker.park(delivery, parking, this.#on.environment.nowMs());
-    this.#waiting.changed();
     // A client that resends this request takes a `stale` error to mean that the first one
     // succeeded. So commit before reporting that error.
     await state.commit();
@@ -298,7 +294,6 @@ export class Group {
   async wake(offset: number, count: number): Promise<boolean> {
     const state = this.#current();
     const isWoken = state.tracker.wake(offset, count);
-    this.#waiting.changed();
     await state.commit();
     return isWoken;
   }
@@ -321,18 +316,13 @@ export class Group {
    * @throws {GroupRefused}
    */
   extend(delivery: Delivery, extendMs: number, hasStarted = true): number {
-    const { offset } = delivery;
     if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
-    const state = this.#current();
-    const { tracker } = state;
+    const { tracker } = this.#current();
     const { nowMs, settings } = this.#on.environment;
     const granted = Math.min(extendMs, settings.maxVisibilityMs);
-    const stands = this.#isOpen(tracker, offset) &&
-      tracker.extend(delivery, granted, nowMs());
+    const stands = this.#isOpen(tracker, delivery.offset) &&
+      tracker.extend(delivery, granted, nowMs(), hasStarted);
     if (!stands) throw stale(delivery);
-    if (hasStarted) tracker.start(offset, nowMs());
-    if (this.#isJournaled(state, offset)) state.claimed(offset, granted);
-    this.#waiting.changed();
     return granted;
   }
 
@@ -342,7 +332,7 @@ export class Group {
    */
   claimCommitted(offset: number): Promise<void> | null {
     const state = this.#current();
-    return this.#isJournaled(state, offset) ? state.commit() : null;
+    return state.isDurableClaim(offset) ? state.commit() : null;
   }
 
   /**
@@ -385,7 +375,7 @@ export class Group {
     // Discard a dead job by cancelling it, which stores an outcome. A finished job without one
     // would be reported as completed.
     const hasOutcomes = this.policy.isConfigured || this.#on.journal.hasRecords;
-    if (hasOutcomes && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
+    if (hasOutcomes && this.refreshJobs().stateOf(offset) === "dead") await this.cancel(offset);
     else await this.#operate(() => this.#discard(offset));
   }
 
@@ -400,8 +390,6 @@ export class Group {
       this.#checkDead(offset);
       await this.#current().setLetter(offset, REDRIVEN);
       if (isFinished()) this.#current().tracker.redrive(offset);
-      this.#on.changes.add(this.#name, "waiting", offset);
-      this.#waiting.changed();
       await this.#on.journal.sync();
     });
   }
@@ -435,7 +423,7 @@ export class Group {
 
   describe(): GroupView {
     const { journal, shard, environment } = this.#on;
-    const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on);
+    const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on, this.#host);
     const nowMs = environment.nowMs();
     this.#expire(nowMs);
     const committed = tracker.committed || journal.cursor(this.#name);
@@ -505,7 +493,6 @@ export class Group {
 
   #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
     if (isOpen) state.tracker.finish(offset);
-    this.#waiting.changed();
     if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
     return this.#operate(async () => {
       await state.commit();
@@ -513,8 +500,12 @@ export class Group {
     });
   }
 
-  #cancel(state: GroupProgress, offset: number): Promise<void> {
-    state.record(EventKind.cancelled, offset, state.tracker.attemptsOf(offset));
+  #cancel(
+    state: GroupProgress,
+    offset: number,
+    attempts = state.tracker.attemptsOf(offset),
+  ): Promise<void> {
+    state.record(EventKind.cancelled, offset, attempts);
     return this.#finish(state, offset, true);
   }
 
@@ -553,12 +544,6 @@ export class Group {
     }
     await state.commit();
     if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
-  }
-
-  #isJournaled(state: GroupProgress, offset: number): boolean {
-    if (this.policy.isDurable) return true;
-    const held = state.tracker.held.get(offset);
-    return held?.state === "claimed" && held.token !== undefined && state.isJournaled(offset);
   }
 
   /** Whether an ack must journal the job's outcome: that it completed, and its result. */
@@ -601,14 +586,14 @@ export class Group {
   }
 
   #current(): GroupProgress {
-    const state = this.#state ??= new GroupProgress(this.#name, this.#on);
+    const state = this.#state ??= new GroupProgress(this.#name, this.#on, this.#host);
     this.policy.applyTo(state.tracker);
     return state;
   }
 
   /** Drops all claims and restarts the group at `start`. `write` must journal that change. */
   async #beginAt<Result>(start: Position, write: () => Promise<Result>): Promise<Result> {
-    this.#replace(new GroupProgress(this.#name, this.#on, start));
+    this.#replace(new GroupProgress(this.#name, this.#on, this.#host, start));
     try {
       return await this.#operate(write);
     } catch (error) {
@@ -713,10 +698,7 @@ export class Group {
         // have been configured to journal its claims during that check.
         await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
         const startMs = nowMs();
-        for (const record of records) {
-          tracker.extend(record, visibilityMs, startMs);
-          this.#on.changes.add(this.#name, "active", record.offset);
-        }
+        tracker.send(records, visibilityMs, startMs);
         if (worker !== undefined) this.#deliveredMs = startMs;
         if (!request.gone.aborted && !policy.settings.paused) return records;
         this.#takeBack(state, records);
@@ -740,11 +722,7 @@ export class Group {
     visibilityMs: number,
     worker: WorkerPoll | undefined,
   ): Promise<unknown> | undefined {
-    const { isDurable } = this.policy;
-    const asWorker = this.#on.journal.hasRecords ? worker : undefined;
-    if (!isDurable && !asWorker?.isDurable) return undefined;
-    if (asWorker !== undefined) state.claimedByWorker(claims, asWorker.token, visibilityMs);
-    else for (const { offset } of claims) state.claimed(offset, visibilityMs);
+    if (!state.storeClaims(claims, visibilityMs, worker)) return undefined;
     const stored = Promise.all([state.commit(), this.policy.storeRate()]);
     stored.catch(() => {});
     return stored;
@@ -752,7 +730,6 @@ export class Group {
 
   #takeBack(state: GroupProgress, claims: readonly Claim[]): void {
     state.tracker.takeBack(claims, "refund");
-    for (const { offset } of claims) state.unclaimed(offset);
     void state.commit();
   }
 
@@ -783,7 +760,7 @@ export class Group {
     const spent = state?.tracker.takeSpent() ?? [];
     if (spent.length === 0) return;
     // If the write fails, the records are requeued; the next poll retries and reports the error.
-    this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => this.#waiting.changed());
+    this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => {});
   }
 
   /** Writes dead letters for records in the tracker's `buried` state, then finishes them. */
@@ -802,11 +779,6 @@ export class Group {
       }));
     } catch (error) {
       tracker.unbury(offsets);
-      for (const offset of offsets) {
-        if (tracker.stateOf(offset) === "ready") {
-          state.returned(offset, tracker.attemptsOf(offset), 0);
-        }
-      }
       throw error;
     }
     this.#on.environment.counters.deadLetters += offsets.length;
@@ -814,7 +786,6 @@ export class Group {
       tracker.finish(offset);
       this.#on.changes.add(this.#name, "dead", offset);
     }
-    this.#waiting.changed();
     await state.commit();
     await this.#on.journal.sync();
   }

@@ -18,7 +18,7 @@ export type RecordState = OpenState | "dead" | "finished";
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Reports the states and counts of one group's jobs. Created by `Group.jobs`. */
+/** Reports the states and counts of one group's jobs. Created by `Group.refreshJobs`. */
 export class GroupJobs {
   readonly #name: string;
   readonly #on: GroupShard;

@@ -8,8 +8,9 @@ import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.
 import type { Claim } from "../shared/claim.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
-import { type ClaimedJob, type HeldView, reportedStateOf, wasLost } from "./job_state.ts";
-import type { GroupShard } from "../shared/group_types.ts";
+import { reportedStateOf, wasLost } from "./job_state.ts";
+import type { ClaimedJob, HeldView, TrackedJob, Transition } from "./job_state.ts";
+import type { GroupShard, WorkerPoll } from "../shared/group_types.ts";
 import { pageOf } from "../journal/journal_format.ts";
 import type { Epochs, Letter, Position, Retry } from "../journal/journal_format.ts";
 import type { StoredGroup } from "../journal/journal_state.ts";
@@ -21,6 +22,14 @@ const encoder = new TextEncoder();
 
 /** The error text recorded for an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
+
+/** What a `GroupProgress` needs from its group. */
+export interface ProgressHost {
+  /** Whether the group journals all claims, and not only those of workers that ask for it. */
+  isDurable(): boolean;
+  /** Called after a transition that may concern a waiting poll. */
+  jobChanged(): void;
+}
 
 /**
  * Persists one group's progress in the journal. A seek or a group deletion creates a new instance.
@@ -34,6 +43,7 @@ export class GroupProgress implements TrackerObserver {
   readonly stepOwner: string;
   readonly #name: string;
   readonly #on: GroupShard;
+  readonly #host: ProgressHost;
   /**
    * The finished offsets, from which the journal's bitmaps are written. Unlike the tracker's set,
    * this one includes redriven offsets, so that rewriting a bitmap never clears a bit.
@@ -78,11 +88,12 @@ export class GroupProgress implements TrackerObserver {
    * Restores the group's state from the journal. If `start` is given, the group starts afresh at
    * that position instead, and the caller must journal it.
    */
-  constructor(name: string, on: GroupShard, start?: Position) {
+  constructor(name: string, on: GroupShard, host: ProgressHost, start?: Position) {
     const { journal, log, environment: { settings: { maxAttempts, maxInFlight } } } = on;
     const stored = start === undefined ? journal.groups.get(name) : undefined;
     this.#name = name;
     this.#on = on;
+    this.#host = host;
     this.epochs = start ?? journal.epochsOf(name);
     this.owner = ownerKey(name, this.epochs.created);
     this.stepOwner = stepOwner(name, this.epochs.epoch);
@@ -93,7 +104,7 @@ export class GroupProgress implements TrackerObserver {
     for (const [offset, { state, epoch, finishes }] of journal.deadLetters(name)) {
       if (offset < committed || finished.has(offset)) {
         if (state === "redriven") owed.push(offset);
-      } else if (finishes && epoch === this.epochs.epoch) this.finished(offset, true);
+      } else if (finishes && epoch === this.epochs.epoch) this.#finish(offset, true);
     }
     const inheritedBelow = start === undefined ? log.tail : 0;
     const options = { committed, inheritedBelow, finished, owed, maxAttempts, maxInFlight };
@@ -186,12 +197,88 @@ export class GroupProgress implements TrackerObserver {
     return this.#converted.wallMs;
   }
 
-  lapsed(offset: number, claim: Readonly<ClaimedJob>): void {
-    const text = typeof claim.token === "number" ? WORKER_LOST : "the claim expired";
-    this.failed(offset, claim.attempts, claim, text);
+  /** Journals a transition as spec/jobs.md §1 lists it, reports it, and wakes a waiting poll. */
+  changed(
+    offset: number,
+    event: Transition,
+    before: HeldView | undefined,
+    after: Readonly<TrackedJob>,
+    forMs: number,
+  ): void {
+    switch (event) {
+      // A poll journals its claims together (`storeClaims`), and wakes the next poll when it ends.
+      case "deliver":
+      case "withdraw":
+      case "restore":
+        return;
+      case "takeOver":
+        this.#setRetry(offset, before!.attempts, before, 0, 0);
+        return this.#on.changes.add(this.#name, "waiting", offset);
+      case "send":
+        return this.#on.changes.add(this.#name, "active", offset);
+      case "extend":
+        if (this.isDurableClaim(offset)) this.#storeClaim(offset, forMs);
+        break;
+      case "lapse":
+        if (before?.state === "claimed" && before.phase === "started") {
+          const text = typeof before.token === "number" ? WORKER_LOST : "the claim expired";
+          this.failed(offset, before.attempts, before, text);
+        }
+        this.#returned(offset, after, 0);
+        break;
+      case "refund":
+        // If the claim had already expired, it was journaled as an attempt.
+        if (before === undefined || this.#isJournaled(offset)) this.#returned(offset, after, 0);
+        break;
+      case "nack":
+      case "park":
+      case "wake":
+      case "promote":
+      case "unbury":
+        this.#returned(offset, after, forMs);
+        break;
+      case "finish":
+        this.#finish(offset, offset >= this.tracker.committed);
+        break;
+      case "redrive":
+        this.#on.changes.add(this.#name, "waiting", offset);
+        break;
+      default:
+        event satisfies "due" | "bury" | "trim";
+    }
+    this.#host.jobChanged();
   }
 
-  finished(offset: number, isAhead: boolean): void {
+  /**
+   * Journals the claims of one poll, given in ascending order, if the group or the worker uses
+   * durable claims. Returns whether it did.
+   */
+  storeClaims(claims: readonly Claim[], claimMs: number, worker: WorkerPoll | undefined): boolean {
+    const asWorker = this.#on.journal.hasRecords ? worker : undefined;
+    if (!this.#host.isDurable() && !asWorker?.isDurable) return false;
+    if (asWorker !== undefined) this.#storeBatch(claims, asWorker.token, claimMs);
+    else for (const { offset } of claims) this.#storeClaim(offset, claimMs);
+    return true;
+  }
+
+  /** Journals the existing claims, after the group's claims have been made durable. */
+  storeAllClaims(): void {
+    const nowMs = this.#on.environment.nowMs();
+    for (const [offset, held] of this.tracker.held) {
+      // Skip a claim that has no deadline yet: its poll is still running and will journal it.
+      if (held.state !== "claimed" || held.untilMs === Infinity) continue;
+      this.#storeClaim(offset, held.untilMs - nowMs);
+    }
+  }
+
+  /** Whether the start and the extensions of the claim on `offset` are journaled. */
+  isDurableClaim(offset: number): boolean {
+    if (this.#host.isDurable()) return true;
+    const held = this.tracker.held.get(offset);
+    return held?.state === "claimed" && held.token !== undefined && this.#isJournaled(offset);
+  }
+
+  #finish(offset: number, isAhead: boolean): void {
     this.#on.watchers.notify(offset);
     if (isAhead) {
       this.#finished.add(offset);
@@ -202,25 +289,27 @@ export class GroupProgress implements TrackerObserver {
     else this.#dirtyRetries.delete(offset);
   }
 
-  returned(offset: number, attempts: number, delayMs: number): void {
-    this.#setRetry(offset, attempts, Math.ceil(delayMs), 0);
-    const state = reportedStateOf(delayMs === 0 ? undefined : this.tracker.held.get(offset));
-    this.#on.changes.add(this.#name, state, offset);
+  /** Journals that a record awaits redelivery after `delayMs`, unless it is a dead letter now. */
+  #returned(offset: number, job: Readonly<TrackedJob>, delayMs: number): void {
+    if (job.state === "buried" || job.state === "finished") return;
+    const held = job.state === "ready" ? undefined : job;
+    this.#setRetry(offset, job.attempts, held, Math.ceil(delayMs), 0);
+    this.#on.changes.add(this.#name, reportedStateOf(held), offset);
   }
 
   /** Journals the claim on `offset`, unless it has ended or is already journaled unchanged. */
-  claimed(offset: number, claimMs: number): void {
+  #storeClaim(offset: number, claimMs: number): void {
     const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
     if (held?.state !== "claimed") return;
     const detail = stored?.detail;
     const isSame = stored?.attempts === held.attempts && (!detail ||
       (detail.token === storedTokenOf(held) && detail.started === (held.phase === "started")));
     if (isSame && (stored.claimMs ?? 0) >= claimMs) return;
-    this.#setRetry(offset, held.attempts, 0, Math.max(1, Math.ceil(claimMs)));
+    this.#setRetry(offset, held.attempts, held, 0, Math.max(1, Math.ceil(claimMs)));
   }
 
   /** Journals the claims of one worker poll, given in ascending order. Needs journal version 4. */
-  claimedByWorker(claims: readonly Claim[], token: number, claimMs: number): void {
+  #storeBatch(claims: readonly Claim[], token: number, claimMs: number): void {
     const { tracker } = this;
     const limit = tracker.ownLimit(claims[0]!.offset);
     const letters = this.#on.journal.deadLetters(this.#name);
@@ -229,7 +318,7 @@ export class GroupProgress implements TrackerObserver {
       // A job's retry entry or dead letter would override its claim in a batch.
       const isFirst = attempts === 1 && !this.#retried.has(offset) && !letters.has(offset) &&
         offset >= tracker.committed;
-      if (!isFirst || tracker.ownLimit(offset) !== limit) this.claimed(offset, claimMs);
+      if (!isFirst || tracker.ownLimit(offset) !== limit) this.#storeClaim(offset, claimMs);
       else if (runs.at(-1)?.[1] === offset) runs.at(-1)![1]++;
       else runs.push([offset, offset + 1]);
     }
@@ -239,24 +328,22 @@ export class GroupProgress implements TrackerObserver {
   }
 
   /** Whether the claim on `offset` may be in the journal. */
-  isJournaled(offset: number): boolean {
+  #isJournaled(offset: number): boolean {
     return this.#batches.size > 0 || (this.#retried.get(offset)?.claimMs ?? 0) > 0;
   }
 
-  /** Journals that the claim on `offset` was undone, if that claim is in the journal. */
-  unclaimed(offset: number): void {
-    const { tracker } = this;
-    const isUndone = ["lost", "ready"].includes(tracker.stateOf(offset));
-    if (isUndone && this.isJournaled(offset)) this.returned(offset, tracker.attemptsOf(offset), 0);
-  }
-
-  #setRetry(offset: number, attempts: number, delayMs: number, claimMs: number): void {
+  #setRetry(
+    offset: number,
+    attempts: number,
+    held: HeldView | undefined,
+    delayMs: number,
+    claimMs: number,
+  ): void {
     const { journal, environment } = this.#on;
     const dueMs = delayMs === 0 ? 0 : Math.ceil(environment.wallMs() + delayMs);
     const limit = journal.jobs.checkpoint === null ? 0 : this.tracker.ownLimit(offset);
     const { epoch } = this.epochs;
-    const held = journal.hasRecords ? this.tracker.held.get(offset) : undefined;
-    const detail = held && {
+    const detail = journal.hasRecords && held && {
       token: storedTokenOf(held),
       sinceMs: held.state === "claimed" && claimMs > 0 ? this.wallOf(held) : 0,
       delayMs,
@@ -275,7 +362,7 @@ export class GroupProgress implements TrackerObserver {
   trimmed(base: number): void {
     const { tracker } = this;
     for (const offset of this.#retried.keys()) {
-      if (offset < base && tracker.stateOf(offset) === "finished") this.finished(offset, false);
+      if (offset < base && tracker.stateOf(offset) === "finished") this.#finish(offset, false);
     }
     // Mark the offsets that retention removed as finished in the journal. The cursor may be below
     // them, because an older job can still be unfinished.

@@ -42,14 +42,19 @@ const HELD_PER_MS = 1000;
 /** With this many delayed records in memory, no new records are delivered. */
 export const MAX_DELAYED = 100_000;
 
-/** Receives the tracker's state changes that must be persisted. */
+/** Receives every change of the tracker's state. */
 export interface TrackerObserver {
-  /** Called when a record is finished. `isAhead` is true if the cursor has not passed it yet. */
-  finished(offset: number, isAhead: boolean): void;
-  /** Called when a record is returned for redelivery after `delayMs`. */
-  returned(offset: number, attempts: number, delayMs: number): void;
-  /** Called when a claim expires, if it counted as an attempt. */
-  lapsed(offset: number, claim: Readonly<ClaimedJob>): void;
+  /**
+   * Called after each transition. `before` is undefined if the record was not held. `forMs` is the
+   * length of the delay or claim that a nack, park or extension sets.
+   */
+  changed(
+    offset: number,
+    event: Transition,
+    before: HeldView | undefined,
+    after: Readonly<TrackedJob>,
+    forMs: number,
+  ): void;
   /**
    * Called after retention has removed the records below `base`. Jobs that were copied into the
    * journal may still be unfinished.
@@ -350,14 +355,12 @@ export class GroupTracker {
     const { token, phase } = claim;
     const attempts = phase === "started" ? claim.attempts : claim.attempts - 1;
     const isWorker = typeof token === "number";
-    if (phase === "started") this.#observer?.lapsed(offset, claim);
     if (phase === "started" && attempts >= this.#limitOf(offset)) {
       this.#become(offset, "lapse", { state: "buried", attempts, wasLost: isWorker });
       this.#spent.push(offset);
       return;
     }
     this.#become(offset, "lapse", isWorker ? { state: "lost", attempts, token } : ready(attempts));
-    this.#observer?.returned(offset, attempts, 0);
   }
 
   /**
@@ -406,7 +409,6 @@ export class GroupTracker {
     };
     for (const offset of this.#reservedFor(holder.connection)) {
       if (claims.length >= max) break;
-      this.#observer?.returned(offset, this.attemptsOf(offset), 0);
       give(offset, "takeOver");
     }
     // Records found to have no attempts left (`exhausted`) are about to be dead-lettered, so they
@@ -442,42 +444,43 @@ export class GroupTracker {
 
   readonly #isReady = (offset: number): boolean => this.stateOf(offset) === "ready";
 
-  /** Undoes claims that never reached the consumer, so that they do not count as attempts. */
+  /** Starts the timeouts of claims as their poll is answered, unless they have ended meanwhile. */
+  send(claims: readonly Claim[], visibilityMs: number, nowMs: number): void {
+    for (const claim of claims) {
+      const held = this.#held.get(claim.offset);
+      if (held?.state !== "claimed" || !isCurrentClaim(held, claim, nowMs)) continue;
+      this.#renew(claim.offset, "send", held, visibilityMs, nowMs);
+    }
+  }
+
+  /**
+   * Undoes claims that never reached the consumer, so that they do not count as attempts. The event
+   * is `withdraw` if they cannot be in the journal yet.
+   */
   takeBack(claims: readonly Claim[], event: "withdraw" | "refund"): void {
     for (const { offset, attempts } of claims) {
       if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, event, attempts);
     }
   }
 
-  /**
-   * Undoes a delivery, so that it does not count as an attempt. Returns false if it is not the
-   * record's latest delivery, or if it was a worker's claim that has expired.
-   */
-  refund(delivery: Delivery): boolean {
-    const { offset, attempts } = delivery;
-    const held = this.#held.get(offset);
-    const isLatest = held === undefined
-      ? this.attemptsOf(offset) === attempts
-      : isClaim(held, delivery);
-    if (attempts === undefined || !isLatest) return false;
-    this.#undo(offset, "refund", attempts);
-    // If the claim had already expired, it was journaled as an attempt, so journal the lower count.
-    if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
-    return true;
+  /** Whether this is the record's latest delivery, and not a worker's claim that has expired. */
+  isRefundable(delivery: Delivery): boolean {
+    const held = this.#held.get(delivery.offset);
+    if (held !== undefined) return isClaim(held, delivery);
+    return this.#attempts.has(delivery.offset) &&
+      this.attemptsOf(delivery.offset) === delivery.attempts;
+  }
+
+  /** Undoes a delivery, so that it does not count as an attempt. Check `isRefundable` first. */
+  refund(delivery: Delivery): void {
+    invariant(this.isRefundable(delivery), "B15: only the latest delivery is refunded");
+    this.#undo(delivery.offset, "refund", delivery.attempts!);
   }
 
   /** Whether the record is now claimed by another delivery. */
   isClaimedByOther(delivery: Delivery): boolean {
     const held = this.#held.get(delivery.offset);
     return held?.state === "claimed" && !isClaim(held, delivery);
-  }
-
-  /** Records that a worker has started the job's handler, so the claim counts as an attempt. */
-  start(offset: number, nowMs: number): void {
-    const held = this.#held.get(offset);
-    if (held?.state !== "claimed" || held.phase === "started") return;
-    held.phase = "started";
-    this.#lost.started(offset, nowMs);
   }
 
   /** Whether this worker's claim is the job's latest delivery, even if the claim has expired. */
@@ -494,8 +497,8 @@ export class GroupTracker {
     const received = held?.state === "claimed" ? held.wakesReceived : Infinity;
     const wakes = parking.wakes && parking.wakes - received;
     const delayMs = parking.wakes && wakes! <= 0 ? 0 : parking.delayMs;
-    this.#become(offset, "park", dueAfter(attempts - 1, { ...parking, delayMs, wakes }, nowMs));
-    this.#observer?.returned(offset, attempts - 1, delayMs);
+    const next = dueAfter(attempts - 1, { ...parking, delayMs, wakes }, nowMs);
+    this.#become(offset, "park", next, delayMs);
   }
 
   /**
@@ -510,7 +513,6 @@ export class GroupTracker {
     held.wakesNeeded -= count;
     if (held.wakesNeeded > 0) return false;
     this.#become(offset, "wake", ready(held.attempts));
-    this.#observer?.returned(offset, held.attempts, 0);
     return true;
   }
 
@@ -519,7 +521,6 @@ export class GroupTracker {
     const held = this.#held.get(offset);
     if (held?.state !== "delayed") return false;
     this.#become(offset, "promote", ready(held.attempts));
-    this.#observer?.returned(offset, held.attempts, 0);
     return true;
   }
 
@@ -545,7 +546,6 @@ export class GroupTracker {
   /** Marks a record as finished, even if a consumer has claimed it. */
   finish(offset: number): void {
     this.#become(offset, "finish", FINISHED);
-    this.#observer?.finished(offset, offset >= this.committed);
   }
 
   /** Finishes an internal record undelivered; the next offset's `skippedBefore` counts it. */
@@ -616,18 +616,23 @@ export class GroupTracker {
       this.#become(offset, "nack", { state: "buried", attempts: deliveries, wasLost: false });
       return "spent";
     }
-    this.#become(offset, "nack", dueAfter(deliveries, { delayMs }, nowMs));
-    this.#observer?.returned(offset, deliveries, delayMs);
+    this.#become(offset, "nack", dueAfter(deliveries, { delayMs }, nowMs), delayMs);
     return "owed";
   }
 
-  /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
-  extend(delivery: Delivery, extendMs: number, nowMs: number): boolean {
+  /**
+   * Extends a current claim to `extendMs` from now; `false` if it is not current. `hasStarted`: the
+   * worker has started the job's handler, so the claim counts as an attempt.
+   */
+  extend(delivery: Delivery, extendMs: number, nowMs: number, hasStarted: boolean): boolean {
     const { offset } = delivery;
     const held = this.#held.get(offset);
     if (held?.state !== "claimed" || !isCurrentClaim(held, delivery, nowMs)) return false;
-    held.untilMs = nowMs + extendMs;
-    this.#lapsesAt(offset, held);
+    if (hasStarted && held.phase !== "started") {
+      held.phase = "started";
+      this.#lost.started(offset, nowMs);
+    }
+    this.#renew(offset, "extend", held, extendMs, nowMs);
     return true;
   }
 
@@ -702,7 +707,7 @@ export class GroupTracker {
   }
 
   /** Changes the state of one record. Only `trim` finishes records without it, by the range. */
-  #become(offset: number, event: Transition, next: TrackedJob): void {
+  #become(offset: number, event: Transition, next: TrackedJob, forMs = 0): void {
     const before = this.#held.get(offset);
     const from = before?.state ?? this.#unheldStateOf(offset);
     invariant(isListed(event, from, next.state), "B15: only listed transitions happen");
@@ -725,6 +730,20 @@ export class GroupTracker {
         this.#advance();
       }
     } else this.#hold(offset, next);
+    this.#observer?.changed(offset, event, before, next, forMs);
+  }
+
+  /** Moves the deadline of a claim, which stays the same object. */
+  #renew(
+    offset: number,
+    event: "send" | "extend",
+    claim: ClaimedJob,
+    forMs: number,
+    nowMs: number,
+  ): void {
+    claim.untilMs = nowMs + forMs;
+    this.#lapsesAt(offset, claim);
+    this.#observer?.changed(offset, event, claim, claim, forMs);
   }
 
   #hold(offset: number, held: Held): void {

@@ -88,6 +88,8 @@ const TRANSITIONS = {
   deliver: { from: ["ready", "lost"], to: ["claimed", "buried"] },
   takeOver: { from: ["claimed"], to: ["claimed", "buried"] },
   withdraw: { from: HELD, to: ["ready", "lost"] },
+  send: { from: ["claimed"], to: ["claimed"] },
+  extend: { from: ["claimed"], to: ["claimed"] },
   lapse: { from: ["claimed"], to: ["ready", "lost", "buried"] },
   refund: { from: OPEN, to: ["ready", "lost"] },
   nack: {

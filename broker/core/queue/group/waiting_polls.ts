@@ -28,6 +28,8 @@ export class WaitingPolls {
   readonly #wakes = new Set<(isWork: boolean) => void>();
   #lapse: { readonly atMs: number; readonly cancel: () => void } | null = null;
   #closed = false;
+  /** Number of transitions since the polls were last woken for them. */
+  #transitions = 0;
 
   constructor(environment: GroupEnvironment, awaited: Awaited) {
     this.#environment = environment;
@@ -61,7 +63,15 @@ export class WaitingPolls {
     return false;
   }
 
-  /** Call after an append, nack, ack or delivery; wakes the oldest poll if there is work. */
+  /**
+   * Call after a job's transition, which frees at most one job or slot, and so wakes at most one
+   * poll. That happens in a microtask, because the tracker may be in the middle of an operation.
+   */
+  jobChanged(): void {
+    if (this.#transitions++ === 0) void Promise.resolve().then(this.#wakeForTransitions);
+  }
+
+  /** Call after an append, a poll or a change of settings; wakes the oldest poll if there is work. */
   changed(): void {
     if (this.#wakes.size > 0 && this.#awaited.hasWork()) {
       const first = this.#wakes.values().next().value!;
@@ -82,6 +92,12 @@ export class WaitingPolls {
     this.end();
   }
 
+  readonly #wakeForTransitions = (): void => {
+    let polls = Math.min(this.#transitions, this.#wakes.size);
+    this.#transitions = 0;
+    do this.changed(); while (--polls > 0);
+  };
+
   #disarm(): void {
     this.#lapse?.cancel();
     this.#lapse = null;
@@ -101,7 +117,7 @@ export class WaitingPolls {
     const cancel = after(Math.min(Math.max(0, atMs - nowMs()), MAX_TIMER_MS), () => {
       this.#lapse = null;
       this.#awaited.expire(nowMs());
-      this.changed();
+      if (this.#transitions === 0) this.changed();
     });
     this.#lapse = { atMs, cancel };
   }

@@ -24,7 +24,7 @@ Deno.test("only the job that crashes its worker uses attempts and is dead-letter
   const world = await worldWith(4, 1);
   assertEquals((await claim(world, 4)).got, "0#1 1#1 2#1 3#1");
   await world.time.pass(CLAIM_MS);
-  assertEquals(world.group().jobs.counts(), {
+  assertEquals(world.group().refreshJobs().counts(), {
     waiting: 4,
     active: 0,
     retrying: 0,
@@ -44,7 +44,7 @@ Deno.test("only the job that crashes its worker uses attempts and is dead-letter
     await world.group().ack({ offset, attempts: 1, token });
   }
   assertEquals(world.group().deadLetters(), [0]);
-  const { reason, errors } = await world.group().jobs.statusOf(0);
+  const { reason, errors } = await world.group().refreshJobs().statusOf(0);
   assertEquals([reason, errors!.map(({ text }) => text)], [WORKER_LOST, [WORKER_LOST]]);
 });
 
@@ -71,7 +71,7 @@ Deno.test("a job that crashes its worker causes no other job to be dead-lettered
       await world.time.pass(1000);
     }
     assertEquals(world.group().deadLetters(), [killer], `${attempts} attempts`);
-    assertEquals(world.group().jobs.counts(), {
+    assertEquals(world.group().refreshJobs().counts(), {
       waiting: 0,
       active: 0,
       retrying: 0,
@@ -115,7 +115,7 @@ Deno.test("a worker's claim on a job survives a crash of the broker", async () =
   await world.group().nack({ offset: 1, attempts: 1, token }, 0);
   assertEquals(world.group().deadLetters(), [1], "its own limit was restored too");
   await world.group().ack({ offset: 0, attempts: 1, token });
-  assertEquals((await world.group().jobs.statusOf(0)).state, "completed");
+  assertEquals((await world.group().refreshJobs().statusOf(0)).state, "completed");
   await world.group().ack({ offset: 2 });
   assertEquals(world.journal.groups.get("workers")!.claims.size, 0);
 });
@@ -138,7 +138,13 @@ Deno.test("a worker's late ack or nack is accepted until another worker has the 
   ) assertEquals(await resultOf(late), "stale_claim fatal");
   await group.ack({ offset: 1, attempts: 1, token });
   await group.nack({ offset: 2, attempts: 1, token }, 1000, { reason: "late" });
-  assertEquals(group.jobs.counts(), { waiting: 0, active: 1, retrying: 1, parked: 0, dead: 0 });
+  assertEquals(group.refreshJobs().counts(), {
+    waiting: 0,
+    active: 1,
+    retrying: 1,
+    parked: 0,
+    dead: 0,
+  });
 });
 
 Deno.test("a late ack completes a job that was dead-lettered when its claim expired", async () => {
@@ -153,7 +159,7 @@ Deno.test("a late ack completes a job that was dead-lettered when its claim expi
   );
   await world.group().ack({ offset: 0, attempts: 1, token }, Uint8Array.of(7));
   await world.crash();
-  const { state, result } = await world.group().jobs.statusOf(0);
+  const { state, result } = await world.group().refreshJobs().statusOf(0);
   assertEquals([state, result], ["completed", Uint8Array.of(7)]);
 });
 
@@ -161,8 +167,14 @@ Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pa
   const world = await worldWith(3);
   const { token } = await claim(world, 3, { free: 1 });
   const group = world.group();
-  assertEquals(group.jobs.counts(), { waiting: 2, active: 1, retrying: 0, parked: 0, dead: 0 });
-  assertEquals(await group.jobs.statusOf(1), { state: "waiting", attempts: 0 });
+  assertEquals(group.refreshJobs().counts(), {
+    waiting: 2,
+    active: 1,
+    retrying: 0,
+    parked: 0,
+    dead: 0,
+  });
+  assertEquals(await group.refreshJobs().statusOf(1), { state: "waiting", attempts: 0 });
   let isPaused = false;
   void world.groups.configure("workers", { paused: true }).then(() => isPaused = true);
   const cancels = Promise.all([0, 1, 2].map((offset) => group.cancel(offset)));
@@ -180,7 +192,7 @@ Deno.test("a back-off lasting days survives a crash, and promote ends it", async
   await world.group().nack({ offset: 0, attempts: 1, token }, 30 * DAY_MS, { isExact: true });
   const dueMs = world.wallMs + 30 * DAY_MS;
   await world.crash();
-  assertEquals((await world.group().jobs.statusOf(0)).dueMs, dueMs);
+  assertEquals((await world.group().refreshJobs().statusOf(0)).dueMs, dueMs);
   assert(await world.groups.actions.promote(world.group(), 0));
   await world.crash();
   assertEquals((await claim(world, 1)).got, "0#2");

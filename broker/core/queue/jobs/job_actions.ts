@@ -86,7 +86,7 @@ export class JobActions {
     markers: readonly string[] = [],
   ): Promise<Drained> {
     await this.#jobs.enable();
-    const { jobs } = group;
+    const jobs = group.refreshJobs();
     const offsets = (["retrying", "waiting"] as const).flatMap((state) =>
       jobs.candidates(state, 0).take(DRAIN_JOBS).filter((at) => at < before).toArray()
     ).sort((one, other) => one - other);

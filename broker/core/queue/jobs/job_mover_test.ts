@@ -34,7 +34,7 @@ for (const restarts of [false, true]) {
     await step();
     assertEquals(await world.poll(3), "");
     await step();
-    const { jobs } = world.group();
+    const jobs = world.group().refreshJobs();
     assertEquals(jobs.counts(), { waiting: 1, active: 0, retrying: 1, parked: 0, dead: 1 });
     assertEquals([await listed(world, "waiting"), await listed(world, "dead")], [[2], [0]]);
     const [letter] = await world.group().readDeadLetters(0);

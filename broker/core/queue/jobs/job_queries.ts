@@ -1,4 +1,4 @@
-// Finds and lists the jobs of one shard, as a group sees them (spec/jobs.md §1). Writes nothing.
+// Finds and lists the jobs of one shard, as a group sees them (spec/jobs.md §1).
 
 import { TrimmedError } from "@felix/storage";
 import type { Group } from "../group/group.ts";
@@ -111,8 +111,9 @@ export class JobQueries {
       if (found === null) return null;
       if (!("id" in found)) {
         const offset = job = found.place;
-        if (!mayWait || FINAL.includes(group.jobs.stateOf(offset)) || hasChanged?.(offset)) {
-          return { ...await group.jobs.statusOf(offset), offset };
+        const jobs = group.refreshJobs();
+        if (!mayWait || FINAL.includes(jobs.stateOf(offset)) || hasChanged?.(offset)) {
+          return { ...await jobs.statusOf(offset), offset };
         }
         mayWait = await watchers.wait(offset, endMs - nowMs(), stopWaiting);
         continue;
@@ -143,7 +144,7 @@ export class JobQueries {
     if (state === "delayed") return await this.#listDelayed({ dueMs: from, version }, isDescending);
     const items: JobView[] = [];
     let bytes = 0;
-    const offsets = group.jobs.candidates(state, from, isDescending).take(MAX_EXAMINED + 1)
+    const offsets = group.refreshJobs().candidates(state, from, isDescending).take(MAX_EXAMINED + 1)
       .toArray();
     for (const [index, offset] of offsets.entries()) {
       const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
@@ -269,7 +270,7 @@ export class JobQueries {
 
   /** Reads the job at `offset`; `null` if the record is not a job in the `wanted` state. */
   async #inStream(group: Group, offset: number, wanted?: JobState): Promise<JobView | null> {
-    const job = { ...await group.jobs.statusOf(offset), offset };
+    const job = { ...await group.refreshJobs().statusOf(offset), offset };
     if (job.state !== (wanted ?? job.state)) return null;
     const { shard, pages } = this.#on;
     if (!pages.has(offset) || offset >= shard.tail) return job;

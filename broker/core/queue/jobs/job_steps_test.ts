@@ -65,7 +65,7 @@ Deno.test("a parent job does not hang if a crash lost its children's wake-ups", 
   await world.group().park({ ...first, token }, { delayMs: HOUR_MS, wakes: 2 });
   await world.group().wake(0, 1);
   await world.crash();
-  assertEquals(world.group().jobs.stateOf(0), "parked");
+  assertEquals(world.group().refreshJobs().stateOf(0), "parked");
   assertEquals(await world.group().wake(0, 1), true);
 });
 
@@ -128,7 +128,9 @@ Deno.test("a child job's result outlives its TTL until the parent job releases i
   }
   await world.groups.actions.cancel(world.group(), { id: cancelled });
   const states = () =>
-    Promise.all([0, 1, 2].map(async (at) => (await world.group().jobs.statusOf(at)).state));
+    Promise.all(
+      [0, 1, 2].map(async (at) => (await world.group().refreshJobs().statusOf(at)).state),
+    );
   await world.time.pass(3 * PASS_MS);
   await world.crash();
   await world.time.pass(3 * PASS_MS);

@@ -153,7 +153,7 @@ Deno.test("a job outcome that a full disk refused is written once space is free"
   await world.poll(1);
   await world.group().ack({ offset: 2 });
   await world.crash();
-  const { jobs } = world.group();
+  const jobs = world.group().refreshJobs();
   const [startedMs, finishedMs] = [world.wallMs, world.wallMs];
   const completed = { state: "completed", result, attempts: 1, startedMs, finishedMs } as const;
   assertEquals(await jobs.statusOf(0), completed);
@@ -184,7 +184,7 @@ Deno.test("ids and results expire eventually, and their memory is released", asy
   await world.group().ack({ offset: 0, attempts: 1 }, encoder.encode("second"));
   await world.group().ack({ offset: 1 });
   await world.crash();
-  const status = () => world.group().jobs.statusOf(0);
+  const status = () => world.group().refreshJobs().statusOf(0);
   const { state, result } = await status();
   assertEquals([state, result], ["completed", encoder.encode("first")]);
   assert(world.jobEnvironment.usedBytes > 0);

@@ -11,7 +11,8 @@ import { add, addNumbered, claim, job, listed } from "../testing/job_fixture.ts"
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const range = (length: number, from = 0) => Array.from({ length }, (_, at) => from + at);
-const statusOf = (world: GroupWorld, offset: number) => world.group().jobs.statusOf(offset);
+const statusOf = (world: GroupWorld, offset: number) =>
+  world.group().refreshJobs().statusOf(offset);
 const partsIn = ({ journal }: GroupWorld) =>
   [...journal.jobs.history.owners.values()].flatMap((pages) => [...pages.values()].flat());
 
