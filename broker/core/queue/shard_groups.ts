@@ -355,5 +355,5 @@ async function clamp(
     );
   }
   // Make the repair durable: a stale cursor restored by a crash would skip newly appended records.
-  if (isWrong) await journal.secure();
+  if (isWrong) await journal.fsyncedOnMajority();
 }

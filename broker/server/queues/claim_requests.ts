@@ -37,7 +37,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     throw new GroupRefused("invalid_request", "fatal", message);
   }
   const { worker: id, free = Infinity, queue: isDurable = false } = request;
-  if (isDurable && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
+  if (isDurable && groups.jobs.mayUpgrade) await groups.jobs.enable();
   const retains = isDurable && groups.jobs.lacksKeep && mayRetain(request, call);
   // On an empty shard the first add may still name another group, which must not lose its `keep`.
   if (retains && (shard.eventsEnd > shard.base || request.group === DEFAULT_GROUP)) {
@@ -143,7 +143,7 @@ export async function nack(request: GroupNackMessage, { context, groups }: Journ
   // Upgrade the journal for a delay above the maximum visibility timeout, which survives a restart
   // only in journal version 4.
   const isLong = isExact && delayMs > group.visibilityFor(delayMs);
-  if (isLong && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
+  if (isLong && groups.jobs.mayUpgrade) await groups.jobs.enable();
   const report = { reason: shortened(reason), detail: shortened(request.detail), isExact };
   if (request.unstarted) await group.refund(delivery);
   else await group.nack(delivery, delayMs, report);

@@ -132,7 +132,7 @@ export class Group {
       return this.#operate(() => this.#ackLate(state, delivery, result));
     }
     this.#checkHolder(tracker, delivery);
-    if (this.#needsOutcome(state, offset, isOpen, result !== undefined)) {
+    if (state.needsOutcome(offset, isOpen, result !== undefined)) {
       state.completed(offset, attempts ?? (held?.attempts || 1), held, result);
     }
     return this.#finish(state, offset, isOpen);
@@ -171,7 +171,7 @@ export class Group {
       );
       const commits = new Set(idle.map((offset) => this.#cancel(state, offset)));
       await Promise.all(commits);
-      if (idle.length > 0) await this.#on.journal.sync();
+      if (idle.length > 0) await this.#on.journal.fsynced();
       return idle;
     });
   }
@@ -374,7 +374,7 @@ export class Group {
     this.#checkDead(offset);
     // Discard a dead job by cancelling it, which stores an outcome. A finished job without one
     // would be reported as completed.
-    const hasOutcomes = this.policy.isConfigured || this.#on.journal.hasRecords;
+    const hasOutcomes = this.#on.history.storesCancels(this.#name);
     if (hasOutcomes && this.refreshJobs().stateOf(offset) === "dead") await this.cancel(offset);
     else await this.#operate(() => this.#discard(offset));
   }
@@ -390,7 +390,7 @@ export class Group {
       this.#checkDead(offset);
       await this.#current().setLetter(offset, REDRIVEN);
       if (isFinished()) this.#current().tracker.redrive(offset);
-      await this.#on.journal.sync();
+      await this.#on.journal.fsynced();
     });
   }
 
@@ -411,12 +411,10 @@ export class Group {
       throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
     }
     const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
-    // Make the jobs below the new cursor report `expired`. A finished job without a stored outcome
-    // would otherwise report `completed`.
-    if (this.policy.isConfigured && journal.hasRecords) journal.jobs.expireBelow(offset);
+    this.#on.history.passed(this.#name, offset);
     await this.#beginAt({ ...epochs, cursor: offset }, async () => {
       await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
-      await journal.sync();
+      await journal.fsynced();
     });
     return { offset, moved: true };
   }
@@ -447,7 +445,7 @@ export class Group {
     if (used || journal.groups.has(this.#name)) this.#workers.removeAll();
     const existed = await this.#beginAt({ ...journal.nextEpochs(null), cursor: null }, async () => {
       const existed = await journal.forget(this.#name);
-      await journal.sync();
+      await journal.fsynced();
       return existed;
     });
     return existed || used;
@@ -488,7 +486,7 @@ export class Group {
   async #removeLetter(offset: number): Promise<void> {
     await this.#on.journal.setLetter(this.#name, offset, null);
     this.#on.watchers.notify(offset);
-    await this.#on.journal.sync();
+    await this.#on.journal.fsynced();
   }
 
   #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
@@ -539,26 +537,11 @@ export class Group {
       return await this.#finish(state, offset, false);
     }
     if (letter?.reason !== WORKER_LOST || letter.attempts !== attempts) return;
-    if (this.#needsOutcome(state, offset, true, result !== undefined)) {
+    if (state.needsOutcome(offset, true, result !== undefined)) {
       state.completed(offset, letter.attempts, undefined, result);
     }
     await state.commit();
     if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
-  }
-
-  /** Whether an ack must journal the job's outcome: that it completed, and its result. */
-  #needsOutcome(
-    state: GroupProgress,
-    offset: number,
-    isOpen: boolean,
-    hasResult: boolean,
-  ): boolean {
-    if (this.#on.journal.hasRecords) return isOpen;
-    // Never replace the stored outcome of a finished job. An unfinished job has one only if a crash
-    // cut a journal append short, and that one must be replaced.
-    if (!isOpen) return hasResult && !state.hasOldOutcome(offset);
-    const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
-    return hasResult || mayLookExpired || state.hasOldOutcome(offset);
   }
 
   /**
@@ -787,7 +770,7 @@ export class Group {
       this.#on.changes.add(this.#name, "dead", offset);
     }
     await state.commit();
-    await this.#on.journal.sync();
+    await this.#on.journal.fsynced();
   }
 
   /** Finishes the records that retention has removed, and deletes their dead letters. */

@@ -2,9 +2,8 @@
 // (spec/jobs.md §1). A job is reported as finished only once that is committed.
 
 import { EventKind, type JobEvent } from "../journal/history_format.ts";
-import { decodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
+import { resultTtlMsOf } from "../journal/job_format.ts";
 import type { JobRecord } from "../journal/job_history.ts";
-import { numberIn } from "../journal/stored_jobs.ts";
 import type { GroupProgress } from "./group_progress.ts";
 import { isPrefetched, type OpenState, reportedStateOf } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
@@ -53,10 +52,13 @@ export class GroupJobs {
     // Include the failed attempts that are not journaled yet. An unfinished job's state comes from
     // memory, and its errors must match that state.
     const pending = progress.pendingFailuresOf(offset);
-    const record = await this.#on.history.recordOf(progress.owner, offset, pending);
+    const { history, shard } = this.#on;
+    const record = await history.recordOf(progress.owner.key, offset, pending);
     if (open !== null) return { ...failuresOf(record), ...open };
     const { outcome } = record;
-    if (outcome === undefined) return await this.#oldOutcomeOf(offset);
+    if (outcome === undefined) {
+      return await history.unrecordedEndOf(progress.owner, offset, shard.base);
+    }
     const isHeld = this.#on.journal.jobs.children.has(offset);
     if (outcome.endedMs <= this.#horizonMs && !isHeld) return { state: "expired" };
     const { kind, attempts, startedMs, endedMs: finishedMs, data } = outcome;
@@ -140,21 +142,6 @@ export class GroupJobs {
     return { state, attempts, ...isRunning && { startedMs: this.#progress.wallOf(held) } };
   }
 
-  /** The status of a job that finished before journal version 4, or whose outcome has expired. */
-  async #oldOutcomeOf(offset: number): Promise<JobStatus> {
-    const { journal, shard } = this.#on;
-    const key = outcomeKey(this.#name, this.#progress.epochs.epoch, offset);
-    const value = (await journal.cache.valuesOf([key])).get(key);
-    if (value !== undefined) {
-      const result = decodeOutcome(value);
-      return result === "cancelled" ? { state: result } : { state: "completed", result };
-    }
-    const { expiredBelow, recordedFrom, settings } = journal.jobs;
-    const mayBeTrimmed = offset < shard.base && !settings.get(this.#name)?.keep;
-    const isExpired = offset < expiredBelow || offset >= recordedFrom || mayBeTrimmed;
-    return { state: isExpired ? "expired" : "completed" };
-  }
-
   /**
    * Returns the offsets of the unfinished jobs from `first` on, plus all redriven jobs. Jobs that
    * retention has removed are left out.
@@ -197,13 +184,7 @@ export class GroupJobs {
     if (state === "completed") {
       addFinished(Math.max(base, jobs.expiredBelow), Math.min(tail, jobs.recordedFrom));
     }
-    for (const key of jobs.outcomes) found.add(numberIn(key));
-    const horizonMs = this.#horizonMs;
-    for (const parts of jobs.history.owners.get(owner)?.values() ?? []) {
-      for (const { kinds, from, to, newestMs } of parts) {
-        if (kinds & EventKind[state] && newestMs > horizonMs) found.add(from, to);
-      }
-    }
+    this.#on.history.addCandidates(found, owner, EventKind[state], this.#horizonMs);
     return found;
   }
 }

@@ -4,7 +4,7 @@
 // and the old one then writes nothing.
 
 import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_format.ts";
-import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
+import type { HistoryOwner } from "../journal/job_history.ts";
 import type { Claim } from "../shared/claim.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
@@ -37,8 +37,8 @@ export interface ProgressHost {
 export class GroupProgress implements TrackerObserver {
   readonly tracker: GroupTracker;
   readonly epochs: Epochs;
-  /** The key under which the journal stores this group's job history. */
-  readonly owner: string;
+  /** The name under which the journal stores this group's job history. */
+  readonly owner: HistoryOwner;
   /** The key under which the journal stores the steps of this group's jobs. */
   readonly stepOwner: string;
   readonly #name: string;
@@ -95,7 +95,7 @@ export class GroupProgress implements TrackerObserver {
     this.#on = on;
     this.#host = host;
     this.epochs = start ?? journal.epochsOf(name);
-    this.owner = ownerKey(name, this.epochs.created);
+    this.owner = { name, epoch: this.epochs.epoch, key: ownerKey(name, this.epochs.created) };
     this.stepOwner = stepOwner(name, this.epochs.epoch);
     this.#hasPosition = (start?.cursor ?? stored?.position ?? null) !== null;
     const committed = this.#cursor = start?.cursor ?? stored?.position?.cursor ?? 0;
@@ -132,14 +132,12 @@ export class GroupProgress implements TrackerObserver {
   get #hasEntries(): boolean {
     const hasEntries = !this.#dirtyFinished.empty || this.#dirtyRetries.size > 0 ||
       this.#batches.isDirty;
-    return hasEntries && this.#on.journal.isUnified;
+    return hasEntries && this.#on.journal.stores("progress");
   }
 
-  /** Whether the job already has an outcome, either pending or stored in the version 3 format. */
-  hasOldOutcome(offset: number): boolean {
-    if (this.#events.some((event) => event.offset === offset)) return true;
-    const { outcomes } = this.#on.journal.jobs;
-    return outcomes.size > 0 && outcomes.has(outcomeKey(this.#name, this.epochs.epoch, offset));
+  /** Whether an ack must journal the job's outcome; see `JobHistory.needsOutcome`. */
+  needsOutcome(offset: number, isOpen: boolean, hasResult: boolean): boolean {
+    return this.#on.history.needsOutcome(this.owner, offset, isOpen, hasResult, this.#events);
   }
 
   /** The job's failed attempts that are not committed yet. */
@@ -149,8 +147,7 @@ export class GroupProgress implements TrackerObserver {
 
   /**
    * Queues an event for the job's history. The next commit writes it before the entry that finishes
-   * or retries the job. `claim` is the delivery that the event ends. Journals before version 4
-   * store only completions and cancellations.
+   * or retries the job. `claim` is the delivery that the event ends.
    */
   record(kind: number, offset: number, attempts: number, claim?: HeldView, data = NO_DATA): void {
     const endedMs = Math.floor(this.#on.environment.wallMs());
@@ -175,13 +172,12 @@ export class GroupProgress implements TrackerObserver {
     if (typeof result !== "string") {
       return this.record(EventKind.completed, offset, attempts, claim, result);
     }
-    const data = this.#on.journal.hasRecords ? encoder.encode(result) : NO_DATA;
-    this.record(EventKind.withoutResult, offset, attempts, claim, data);
+    this.record(EventKind.withoutResult, offset, attempts, claim, encoder.encode(result));
   }
 
-  /** Records why an attempt failed, if the journal's version supports error records. */
+  /** Records why an attempt failed, if the journal stores that. */
   failed(offset: number, attempts: number, claim: HeldView | undefined, text: string): void {
-    if (!this.#on.journal.hasRecords) return;
+    if (!this.#on.journal.stores("history")) return;
     this.record(EventKind.failed, offset, attempts, claim, encoder.encode(text));
   }
 
@@ -254,7 +250,7 @@ export class GroupProgress implements TrackerObserver {
    * durable claims. Returns whether it did.
    */
   storeClaims(claims: readonly Claim[], claimMs: number, worker: WorkerPoll | undefined): boolean {
-    const asWorker = this.#on.journal.hasRecords ? worker : undefined;
+    const asWorker = this.#on.journal.stores("claim_batches") ? worker : undefined;
     if (!this.#host.isDurable() && !asWorker?.isDurable) return false;
     if (asWorker !== undefined) this.#storeBatch(claims, asWorker.token, claimMs);
     else for (const { offset } of claims) this.#storeClaim(offset, claimMs);
@@ -285,7 +281,7 @@ export class GroupProgress implements TrackerObserver {
       this.#dirtyFinished.add(offset);
     }
     if (!this.#retried.delete(offset)) return;
-    if (this.#on.journal.isUnified) this.#dirtyRetries.add(offset);
+    if (this.#on.journal.stores("progress")) this.#dirtyRetries.add(offset);
     else this.#dirtyRetries.delete(offset);
   }
 
@@ -308,7 +304,7 @@ export class GroupProgress implements TrackerObserver {
     this.#setRetry(offset, held.attempts, held, 0, Math.max(1, Math.ceil(claimMs)));
   }
 
-  /** Journals the claims of one worker poll, given in ascending order. Needs journal version 4. */
+  /** Journals the claims of one worker poll, given in ascending order. */
   #storeBatch(claims: readonly Claim[], token: number, claimMs: number): void {
     const { tracker } = this;
     const limit = tracker.ownLimit(claims[0]!.offset);
@@ -341,9 +337,9 @@ export class GroupProgress implements TrackerObserver {
   ): void {
     const { journal, environment } = this.#on;
     const dueMs = delayMs === 0 ? 0 : Math.ceil(environment.wallMs() + delayMs);
-    const limit = journal.jobs.checkpoint === null ? 0 : this.tracker.ownLimit(offset);
+    const limit = this.tracker.ownLimit(offset);
     const { epoch } = this.epochs;
-    const detail = journal.hasRecords && held && {
+    const detail = held && {
       token: storedTokenOf(held),
       sinceMs: held.state === "claimed" && claimMs > 0 ? this.wallOf(held) : 0,
       delayMs,
@@ -352,10 +348,7 @@ export class GroupProgress implements TrackerObserver {
       isParked: held.state === "parked",
       blocksKey: held.state === "delayed" && held.blocksKey,
     };
-    const retry = detail
-      ? { epoch, attempts, dueMs, limit, claimMs, detail }
-      : { epoch, attempts, dueMs, limit, claimMs };
-    this.#retried.set(offset, retry);
+    this.#retried.set(offset, journal.storable({ epoch, attempts, dueMs, limit, claimMs, detail }));
     this.#dirtyRetries.add(offset);
   }
 
@@ -388,11 +381,11 @@ export class GroupProgress implements TrackerObserver {
   /** Journals a dead letter, after any queued job history events. @throws {StorageError} */
   setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
     const { journal, environment } = this.#on;
-    const time = journal.hasRecords && { sinceMs: Math.floor(environment.wallMs()) };
+    const sinceMs = Math.floor(environment.wallMs());
     const write = (): Promise<unknown> =>
       Promise.all([
-        this.#hasPosition || !journal.isUnified ? null : this.#writePosition(this.#cursor),
-        journal.setLetter(this.#name, offset, { ...letter, ...time, epoch: this.epochs.epoch }),
+        this.#hasPosition || !journal.stores("progress") ? null : this.#writePosition(this.#cursor),
+        journal.setLetter(this.#name, offset, { ...letter, sinceMs, epoch: this.epochs.epoch }),
       ]);
     if (this.#events.length > this.#submitted) void this.commit();
     const written = this.#gathering === null
@@ -493,12 +486,9 @@ export class GroupProgress implements TrackerObserver {
   }
 
   #writeEvents(): Promise<unknown> {
-    const { journal, history } = this.#on;
     const events = this.#events.slice(this.#submitted);
     this.#submitted = this.#events.length;
-    const written = journal.hasRecords
-      ? history.append(this.owner, events)
-      : Promise.all(events.map((event) => this.#writeOldOutcome(event)));
+    const written = this.#on.history.append(this.owner, events);
     const settle = (hasFailed: boolean): void => {
       this.#writingOutcomes = null;
       this.#hasFailedOutcomes = hasFailed;
@@ -507,15 +497,6 @@ export class GroupProgress implements TrackerObserver {
     };
     this.#writingOutcomes = written.then(() => settle(false), () => settle(true));
     return written;
-  }
-
-  #writeOldOutcome({ kind, offset, data }: JobEvent): Promise<unknown> {
-    const { journal } = this.#on;
-    return journal.writeFor(
-      resultTtlMsOf(journal.jobs.settings.get(this.#name)),
-      outcomeKey(this.#name, this.epochs.epoch, offset),
-      encodeOutcome(kind === EventKind.cancelled ? "cancelled" : data),
-    );
   }
 
   async #writePosition(cursor: number): Promise<void> {

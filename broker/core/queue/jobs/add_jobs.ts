@@ -93,7 +93,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
     const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
     const nowMs = wallMs();
-    const addedMs = journal.hasRecords ? Math.floor(nowMs) : undefined;
+    const addedMs = journal.stores("added_times") ? Math.floor(nowMs) : undefined;
     const appends: StampedJob[] = [];
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
@@ -159,7 +159,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       throw isPartial ? new CommitUnknownError("quorum_timeout") : error;
     }
     for (const id of replaced) ledger.archive.add(id);
-    if (on.log.isSynced && timers.size + delayed.length > 0) await journal.syncLikeStream();
+    if (on.log.isSynced && timers.size + delayed.length > 0) await journal.durableAsPublish();
     counters.added += appends.length + timers.size;
 
     const offsets = plainOffsets().reverse();

@@ -37,7 +37,9 @@ export class IdArchive {
 
   /** Queues an id for the next `flush`, if the journal's version supports the archive. */
   add(id: ArchivedId): void {
-    if (this.#journal.hasRecords && this.#pending.length < MAX_PENDING) this.#pending.push(id);
+    if (this.#journal.stores("archived_ids") && this.#pending.length < MAX_PENDING) {
+      this.#pending.push(id);
+    }
   }
 
   get hasPending(): boolean {

@@ -104,7 +104,7 @@ export class JobLedger {
     const lost = [...entries].filter(([, entry]) => endOf(entry) > log.tail);
     await allEnded(lost.map(([key]) => this.put(key, null)));
     await this.writeCheckpoint();
-    await journal.secure();
+    await journal.fsyncedOnMajority();
   }
 
   hasTimer(key: string): boolean {
@@ -224,7 +224,7 @@ export class JobLedger {
         floor,
         expired,
         priorities,
-        ...journal.hasRecords && { recorded: Math.min(this.#stored.recordedFrom, tail) },
+        ...journal.stores("history") && { recorded: Math.min(this.#stored.recordedFrom, tail) },
         ...retentionMs !== Infinity && { retention_ms: retentionMs },
       };
       if (JSON.stringify(checkpoint) === JSON.stringify(before)) return;

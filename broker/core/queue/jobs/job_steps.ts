@@ -59,7 +59,7 @@ export class JobSteps {
       else if (this.#isOver(job)) this.ended(job.owner, job.offset);
     }
     await this.#delete(lost);
-    if (lost.length > 0) await journal.secure();
+    if (lost.length > 0) await journal.fsyncedOnMajority();
   }
 
   /**
@@ -88,7 +88,7 @@ export class JobSteps {
         progress && journal.write(stepKey(owner, offset, PROGRESS_SLOT), progress),
         ...steps.map((step, at) => journal.write(stepKey(owner, offset, first + at), step)),
       ]).finally(() => this.#recharge());
-      if (log.isSynced && steps.length > 0) await journal.syncLikeStream();
+      if (log.isSynced && steps.length > 0) await journal.durableAsPublish();
       if (progress !== undefined) {
         watchers.notify(offset);
         changes.add(parseStepOwner(owner).group, "progress", offset);

@@ -69,12 +69,12 @@ export class ShardJobs {
   /** Whether the shard is already set up for jobs, and its journal needs no format upgrade. */
   get isEnabled(): boolean {
     const { journal } = this.#on;
-    return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.mayRecord);
+    return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.supportsNewest);
   }
 
-  /** Whether the journal stores job history (format version 4), or can do so after `enable`. */
-  get mayRecord(): boolean {
-    return this.#on.journal.mayRecord;
+  /** Whether `enable` would give the journal its newest format, which it is not using yet. */
+  get mayUpgrade(): boolean {
+    return !this.isEnabled && this.#on.journal.supportsNewest;
   }
 
   /** Restores the job state when the shard opens, deleting any for offsets past the log's end. */
@@ -88,7 +88,7 @@ export class ShardJobs {
     await this.ledger.recover();
     await this.steps.recover();
     const wasAhead = await this.#history.clamp(tail);
-    if (wasAhead || lost.length > 0 || idBlocks.size < blocks) await journal.secure();
+    if (wasAhead || lost.length > 0 || idBlocks.size < blocks) await journal.fsyncedOnMajority();
   }
 
   /** How many milliseconds overdue the oldest unfired delayed job or schedule is; 0 if none is. */
@@ -114,7 +114,7 @@ export class ShardJobs {
       await journal.enableJobs();
       await this.ledger.writeCheckpoint();
       // Make the checkpoint durable first: without one, recovery would not replay job records.
-      await journal.secure();
+      await journal.fsyncedOnMajority();
       this.start();
     }
     if (group !== null && this.lacksKeep) await this.configure(group, { keep: true });
@@ -329,7 +329,8 @@ export class ShardJobs {
    */
   makeRoom(until: number, maxBytes: number): Promise<void> {
     const { journal, shard } = this.#on;
-    const mayMove = this.#isStarted && journal.hasRecords && shard.log!.moveHoldMs === null;
+    const mayMove = this.#isStarted && journal.stores("moved_jobs") &&
+      shard.log!.moveHoldMs === null;
     if (!mayMove || journal.jobs.checkpoint!.floor >= until) return Promise.resolve();
     return this.#moving ??= (async () => {
       await this.#mover.move(until, maxBytes);
@@ -377,7 +378,7 @@ export class ShardJobs {
         // whether that append fired a delayed job.
         if (this.ledger.appender.failure !== null) throw this.ledger.appender.failure;
         const result = await write();
-        if (this.#on.log.isSynced) await this.#on.journal.syncLikeStream();
+        if (this.#on.log.isSynced) await this.#on.journal.durableAsPublish();
         return result;
       }));
   }

@@ -65,6 +65,17 @@ interface QueuedWrite {
   reject(error: unknown): void;
 }
 
+/** What only some formats of the journal store. */
+export type Storable =
+  /** Retries, and acks above the cursor. */
+  | "progress"
+  | "claim_batches"
+  /** An event for every failed attempt, ack and cancel. */
+  | "history"
+  | "archived_ids"
+  | "moved_jobs"
+  | "added_times";
+
 /** Dead-letter reasons are truncated to this length, because they are held in memory. */
 const MAX_REASON_LENGTH = 256;
 const NONE: ReadonlyMap<number, Letter> = new Map();
@@ -77,7 +88,7 @@ export class GroupJournal {
   #main!: OpenLog;
   #legacy: Promise<LegacyLog> | null = null;
   readonly #legacyWrites = new Set<Promise<unknown>>();
-  #isUnified = false;
+  #hasLeftLegacy = false;
   #isClosed = false;
   /** Writes that wait for the format conversion; `null` if no conversion is running. */
   #queued: QueuedWrite[] | null = null;
@@ -114,7 +125,7 @@ export class GroupJournal {
     for (const owner of journal.jobs.steps.owners.keys()) {
       state.lastEpoch = Math.max(state.lastEpoch, parseStepOwner(owner).epoch);
     }
-    journal.#isUnified = state.version !== Version.legacy;
+    journal.#hasLeftLegacy = state.version !== Version.legacy;
     if (state.version >= Version.unified || !storage.hasDeadLetterLog) return journal;
     await journal.#openLegacy().catch(async (error) => {
       await cache.close();
@@ -123,22 +134,23 @@ export class GroupJournal {
     return journal;
   }
 
-  /**
-   * Whether writes use the unified (single-log) format. Unlike the legacy format, it stores retries
-   * and acks above the cursor. Once true, this stays true.
-   */
-  get isUnified(): boolean {
-    return this.#isUnified ||= this.#storage.mayConvert();
+  /** Whether the journal's format stores `what`. Once true, this stays true. */
+  stores(what: Storable): boolean {
+    return what === "progress" ? this.#isUnified : this.#hasRecords;
   }
 
-  /** Whether the journal has version 4, which stores a history for every job. */
-  get hasRecords(): boolean {
+  /** Whether the journal has the newest format, or `enableJobs` would upgrade it to that. */
+  get supportsNewest(): boolean {
+    return this.#hasRecords || (this.#storage.mayRecord?.() ?? true);
+  }
+
+  /** Whether writes use the unified (single-log) format. */
+  get #isUnified(): boolean {
+    return this.#hasLeftLegacy ||= this.#storage.mayConvert();
+  }
+
+  get #hasRecords(): boolean {
     return this.#state.version >= Version.records;
-  }
-
-  /** Whether the journal stores job history (format version 4), or can after `enableJobs`. */
-  get mayRecord(): boolean {
-    return this.hasRecords || (this.#storage.mayRecord?.() ?? true);
   }
 
   /** The committed state of each group, by name. Callers must not modify it. */
@@ -210,8 +222,8 @@ export class GroupJournal {
    * @throws {StorageError}
    */
   async enableJobs(): Promise<void> {
-    this.#isUnified = true;
-    const version = this.mayRecord ? Version.records : Version.jobs;
+    this.#hasLeftLegacy = true;
+    const version = this.supportsNewest ? Version.records : Version.jobs;
     if (this.#state.version < version) await this.write(VERSION_KEY, Uint8Array.of(version));
   }
 
@@ -246,7 +258,7 @@ export class GroupJournal {
    * Allocates a group's version numbers after a seek, or for a new group (`previous` is `null`).
    */
   nextEpochs(previous: Epochs | null): Epochs {
-    if (!this.isUnified) return LEGACY_EPOCHS;
+    if (!this.#isUnified) return LEGACY_EPOCHS;
     const epoch = ++this.#state.lastEpoch;
     return { created: previous?.created ?? epoch, epoch };
   }
@@ -257,7 +269,7 @@ export class GroupJournal {
   }
 
   /**
-   * Writes or deletes bitmap page `index` of a group's finished offsets. Needs `isUnified`.
+   * Writes or deletes bitmap page `index` of a group's finished offsets. Needs `progress`.
    * @throws {StorageError}
    */
   setPage(
@@ -270,12 +282,21 @@ export class GroupJournal {
     return this.write(entryKey("page", group, index), value);
   }
 
-  /** Writes or deletes a record's retry state. Needs `isUnified`. @throws {StorageError} */
+  /** Returns `retry` without the fields that the journal's format does not store. */
+  storable(retry: Retry): Retry {
+    const { epoch, attempts, dueMs, claimMs = 0, detail } = retry;
+    const limit = this.jobs.checkpoint === null ? 0 : retry.limit ?? 0;
+    return detail && this.#hasRecords
+      ? { epoch, attempts, dueMs, limit, claimMs, detail }
+      : { epoch, attempts, dueMs, limit, claimMs };
+  }
+
+  /** Writes or deletes a record's retry state. Needs `progress`. @throws {StorageError} */
   setRetry(group: string, offset: number, retry: Retry | null): Promise<unknown> {
     return this.write(entryKey("retry", group, offset), retry && encodeRetry(retry));
   }
 
-  /** Writes or deletes a batch of claims. Needs `hasRecords`. @throws {StorageError} */
+  /** Writes or deletes a batch of claims. Needs `claim_batches`. @throws {StorageError} */
   setClaims(group: string, first: number, batch: ClaimBatch | null): Promise<unknown> {
     return this.write(entryKey("claims", group, first), batch && encodeClaims(batch));
   }
@@ -284,8 +305,9 @@ export class GroupJournal {
   setLetter(group: string, offset: number, given: Letter | null): Promise<unknown> {
     // Copy the characters: a V8 string slice would retain the whole of a long reason in memory.
     const reason = [...given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? ""].join("");
-    const letter = given && { ...given, reason };
-    if (this.isUnified) {
+    const letter = given &&
+      { ...given, reason, sinceMs: this.#hasRecords ? given.sinceMs : undefined };
+    if (this.#isUnified) {
       return this.write(entryKey("letter", group, offset), letter && encodeLetter(letter));
     }
     const written = this.#openLegacy().then(async ({ cache, letters }) => {
@@ -299,28 +321,28 @@ export class GroupJournal {
   /** Deletes a group; returns whether it existed. @throws {StorageError} */
   async forget(group: string): Promise<boolean> {
     const existed = this.groups.has(group);
-    const letters = this.isUnified ? [] : [...this.deadLetters(group).keys()];
+    const letters = this.#isUnified ? [] : [...this.deadLetters(group).keys()];
     const removed = letters.map((offset) => this.setLetter(group, offset, null));
     await Promise.all([...removed, this.write(group, null)]);
     return existed;
   }
 
   /** Resolves when all committed writes are fsynced. @throws {StorageError} */
-  async sync(): Promise<void> {
+  async fsynced(): Promise<void> {
     for (const { log } of await this.#logs()) await log.flush();
   }
 
   /** Resolves when all committed writes are fsynced and on a majority. @throws {StorageError} */
-  async secure(): Promise<void> {
+  async fsyncedOnMajority(): Promise<void> {
     for (const { cache } of await this.#logs()) await cache.projection.writes.secure();
   }
 
   /**
-   * Makes the committed writes as durable as a publish. It fsyncs and replicates them now, even
-   * with `FELIX_GROUP_ACK_FSYNC=periodic`, because that setting is meant only for acks.
+   * Resolves when all committed writes are as durable as a publish. It fsyncs and replicates
+   * them now, even with `FELIX_GROUP_ACK_FSYNC=periodic`, because that setting is only for acks.
    */
-  async syncLikeStream(): Promise<void> {
-    if (!this.#main.log.isSynced) await this.secure();
+  async durableAsPublish(): Promise<void> {
+    if (!this.#main.log.isSynced) await this.fsyncedOnMajority();
   }
 
   /** Stops background work; the logs stay open. */
@@ -370,7 +392,7 @@ export class GroupJournal {
   /** Writes a key, or deletes it for `null`. A legacy journal is first converted, if allowed. */
   write(key: string, value: Uint8Array | null): Promise<WriteResult> {
     if (this.#queued === null) {
-      if (this.#state.version >= Version.unified || !this.isUnified) {
+      if (this.#state.version >= Version.unified || !this.#isUnified) {
         return this.#append(key, value);
       }
       const queued: QueuedWrite[] = this.#queued = [];

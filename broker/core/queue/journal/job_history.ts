@@ -1,10 +1,14 @@
 // Writes and reads what has happened to the jobs of a shard: outcomes, times and errors
 // (spec/jobs.md §1). Each commit writes journal entries (parts), and `HistorySweeper` merges and
-// removes them.
+// removes them. Before version 4, a journal stores only results and cancels, one entry for each;
+// this file hides that format from the groups.
 
 import type { GroupJournal } from "./group_journal.ts";
 import { pageOf } from "./journal_format.ts";
-import { decodePart, encodePart, EventKind } from "./history_format.ts";
+import { decodeOutcome, encodeOutcome, outcomeKey, resultTtlMsOf } from "./job_format.ts";
+import type { OffsetSet } from "./offset_set.ts";
+import { numberIn } from "./stored_jobs.ts";
+import { decodePart, encodePart, EventKind, NO_DATA } from "./history_format.ts";
 import type { JobEvent, Part } from "./history_format.ts";
 
 /** Size at which a history entry is full. Its last event may take it over this size. */
@@ -35,6 +39,21 @@ export interface JobRecord {
   readonly failures: readonly JobEvent[];
 }
 
+/** The group that a history belongs to. */
+export interface HistoryOwner {
+  readonly name: string;
+  /** The group's current epoch. */
+  readonly epoch: number;
+  /** The `ownerKey` of the group. */
+  readonly key: string;
+}
+
+/** How a job ended that has no outcome among its events. */
+export interface UnrecordedEnd {
+  readonly state: "completed" | "cancelled" | "expired";
+  readonly result?: Uint8Array;
+}
+
 export class JobHistory {
   readonly #journal: GroupJournal;
   readonly #cached = new Map<Part, readonly JobEvent[]>();
@@ -54,7 +73,11 @@ export class JobHistory {
    * precede any later journal write.
    * @throws {StorageError}
    */
-  append(owner: string, events: readonly JobEvent[]): Promise<unknown> {
+  append(group: HistoryOwner, events: readonly JobEvent[]): Promise<unknown> {
+    if (!this.#journal.stores("history")) {
+      return Promise.all(events.map((event) => this.#writeOldOutcome(group, event)));
+    }
+    const owner = group.key;
     const first = pageOf(events[0]!.offset);
     if (isSmall(events) && events.every(({ offset }) => pageOf(offset) === first)) {
       return this.#extend(owner, first, events);
@@ -76,6 +99,75 @@ export class JobHistory {
     }
     for (const page of open.keys()) write(page);
     return writes.length === 1 ? writes[0]! : Promise.all(writes);
+  }
+
+  /**
+   * Whether an ack must journal the job's outcome: that it completed, and its result. `pending` are
+   * the group's events that are not committed yet.
+   */
+  needsOutcome(
+    { name, epoch }: HistoryOwner,
+    offset: number,
+    isOpen: boolean,
+    hasResult: boolean,
+    pending: readonly JobEvent[],
+  ): boolean {
+    if (this.#journal.stores("history")) return isOpen;
+    const { outcomes, expiredBelow, settings } = this.#journal.jobs;
+    const mayLookExpired = offset < expiredBelow && settings.has(name);
+    if (isOpen && (hasResult || mayLookExpired)) return true;
+    const hasOutcome = pending.some((event) => event.offset === offset) ||
+      (outcomes.size > 0 && outcomes.has(outcomeKey(name, epoch, offset)));
+    // Never replace the stored outcome of a finished job. An unfinished job has one only if a crash
+    // cut a journal append short, and that one must be replaced.
+    return isOpen ? hasOutcome : hasResult && !hasOutcome;
+  }
+
+  /** Whether a cancel of the group's jobs is stored. */
+  storesCancels(name: string): boolean {
+    return this.#journal.stores("history") || this.#journal.jobs.settings.has(name);
+  }
+
+  /**
+   * Makes the jobs that a seek passes report `expired`. A finished job without a stored outcome
+   * would otherwise report `completed`.
+   */
+  passed(name: string, cursor: number): void {
+    const { jobs } = this.#journal;
+    if (this.#journal.stores("history") && jobs.settings.has(name)) jobs.expireBelow(cursor);
+  }
+
+  /**
+   * How a job ended that finished before the journal stored events, or whose outcome has expired.
+   * `base` is the start of the stream.
+   * @throws {StorageError}
+   */
+  async unrecordedEndOf(
+    { name, epoch }: HistoryOwner,
+    offset: number,
+    base: number,
+  ): Promise<UnrecordedEnd> {
+    const key = outcomeKey(name, epoch, offset);
+    const value = (await this.#journal.cache.valuesOf([key])).get(key);
+    if (value !== undefined) {
+      const result = decodeOutcome(value);
+      return result === "cancelled" ? { state: result } : { state: "completed", result };
+    }
+    const { expiredBelow, recordedFrom, settings } = this.#journal.jobs;
+    const mayBeTrimmed = offset < base && !settings.get(name)?.keep;
+    const isExpired = offset < expiredBelow || offset >= recordedFrom || mayBeTrimmed;
+    return { state: isExpired ? "expired" : "completed" };
+  }
+
+  /** Adds to `found` the offsets that may have an outcome of `kind` from after `horizonMs`. */
+  addCandidates(found: OffsetSet, { key }: HistoryOwner, kind: number, horizonMs: number): void {
+    const { outcomes, history } = this.#journal.jobs;
+    for (const outcome of outcomes) found.add(numberIn(outcome));
+    for (const parts of history.owners.get(key)?.values() ?? []) {
+      for (const { kinds, from, to, newestMs } of parts) {
+        if (kinds & kind && newestMs > horizonMs) found.add(from, to);
+      }
+    }
   }
 
   /**
@@ -129,6 +221,18 @@ export class JobHistory {
       this.#reading.set(part, decoded.finally(() => this.#reading.delete(part)));
     }
     return Promise.all(parts.map((part) => this.#cached.get(part) ?? this.#reading.get(part)!));
+  }
+
+  #writeOldOutcome(
+    { name, epoch }: HistoryOwner,
+    { kind, offset, data }: JobEvent,
+  ): Promise<unknown> {
+    const result = kind === EventKind.withoutResult ? NO_DATA : data;
+    return this.#journal.writeFor(
+      resultTtlMsOf(this.#journal.jobs.settings.get(name)),
+      outcomeKey(name, epoch, offset),
+      encodeOutcome(kind === EventKind.cancelled ? "cancelled" : result),
+    );
   }
 
   #extend(owner: string, page: number, events: readonly JobEvent[]): Promise<unknown> {

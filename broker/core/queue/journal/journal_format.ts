@@ -58,7 +58,7 @@ export interface Retry {
    */
   readonly claimMs?: number;
   /** Details of the claim or delay. Requires journal version 4. */
-  readonly detail?: RetryDetail;
+  readonly detail?: RetryDetail | undefined;
 }
 
 /** The fields that journal version 4 adds to a retry entry. */
@@ -113,7 +113,7 @@ export interface Letter extends DeadLetterCause {
   /** Whether this dead letter also marks its record as finished, until the group's next seek. */
   readonly finishes: boolean;
   /** Unix time at which this entry was written. Requires journal version 4. */
-  readonly sinceMs?: number;
+  readonly sinceMs?: number | undefined;
 }
 
 /** The kinds of journal entry that are keyed by a group and an offset or page number. */
