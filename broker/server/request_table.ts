@@ -84,6 +84,13 @@ const REQUESTS: RequestTable = {
   "deno.job_wait": { ...INSPECT, bytes: waitBytes, waits: true, handle: waitForJobs },
   "deno.job_save": { ...RUN_STEPS, bytes: steps.saveBytes, handle: steps.save },
   "deno.job_park": { ...RUN_STEPS, handle: steps.park },
+  "deno.job_time_out": { ...RUN_STEPS, bytes: LIST.bytes, handle: steps.timeOut },
+  "deno.job_send": {
+    ...PRODUCE,
+    feature: "deno_job_records",
+    bytes: LIST.bytes,
+    handle: steps.send,
+  },
   "deno.job_wake": { ...RUN_STEPS, createsNoGroup: true, handle: steps.wake },
   "deno.job_hold": { ...PRODUCE, createsNoGroup: true, bytes: LIST.bytes, handle: steps.hold },
   "deno.queue_events": { ...LIST, waits: true, handle: steps.events },

@@ -64,7 +64,7 @@ const DESCRIBE: GroupRequest<"group_info"> = {
 
 /** Decides when each record that a worker is ready to handle reaches the handler. */
 export interface WorkerGate {
-  /** Resolves to what `run`, which calls the handler, has returned, or to a `Park`. */
+  /** Resolves to what `run`, which calls the handler, has returned, or to a `RunOutcome`. */
   admit(job: WorkerJob, run: () => unknown): Promise<unknown>;
   /** Called when the worker starts to stop. */
   readonly stop: () => void;

@@ -9,6 +9,7 @@ import type {
   GroupRecordsMessage,
   JobAddedMessage,
   JobSavedMessage,
+  JobSentMessage,
   Message,
 } from "@felix/wire";
 import { isRefusal } from "../call/retry_policy.ts";
@@ -46,7 +47,8 @@ export type GroupAnswer =
   | GroupExtendedMessage
   | GroupRecordsMessage
   | JobAddedMessage
-  | JobSavedMessage;
+  | JobSavedMessage
+  | JobSentMessage;
 
 /** Id, time and attempt number of a sent request. */
 export interface SentAs {
@@ -157,6 +159,7 @@ export class GroupStream implements ChannelUser {
       case "group_records":
       case "deno.job_added":
       case "deno.job_saved":
+      case "deno.job_sent":
         return this.#answer(message);
       case "not_leader": {
         const call = this.#pending.takeOldest(message.type);

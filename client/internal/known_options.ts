@@ -130,6 +130,12 @@ export const NEW_JOB = { ...JOB, data: true } as const;
 export const JOBS = { ...CALL, newestFirst: true, previewBytes: true } as const;
 export const JOB_INFO = { ...CALL, steps: true } as const;
 export const CANCEL_JOB = { ...CALL, force: true } as const;
+export const STEP = {
+  attempts: true,
+  backoff: { baseMs: true, maxMs: true },
+  timeoutMs: true,
+} as const;
+export const WAIT_FOR = { timeoutMs: true } as const;
 export const RETRY_AFTER = { wholeKey: true } as const;
 export const DRAIN_JOBS = { ...CALL, delayed: true } as const;
 export const SCHEDULE = { ...CALL, ...JOB_FIELDS } as const;

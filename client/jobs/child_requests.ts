@@ -202,7 +202,9 @@ export class ParentWakes {
   }
 }
 
-function linkTo(jobs: Jobs, { namespace, queue, group }: ChildSet | ParentPlace): QueueLink {
+/** A link to the queue of a job's children or parent. */
+export function linkTo(jobs: Jobs, place: ChildSet | ParentPlace): QueueLink {
+  const { namespace, queue, group } = place;
   const { core, routes } = jobs.groups.context;
   const route = routes.route("stream", namespace, queue);
   return new QueueLink(jobs, { tenant: core.settings.tenant, group, route }, JSON_CODEC);

@@ -7,24 +7,29 @@ import { InvalidArgumentError, StaleClaimError } from "../errors/classes.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import { type Delivery, logField } from "../groups/settle_request.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
-import { redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
 import { fromUtf8 } from "../internal/bytes.ts";
 import * as known from "../internal/known_options.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
-import { ALL_WAKES, ParentWakes } from "./child_requests.ts";
-import { checkedData, decoded, encode, refuse, whole } from "./job_content.ts";
+import { ParentWakes } from "./child_requests.ts";
+import { checkedData, decoded, refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
-import { checkBackoff, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import {
+  backoffDelay,
+  backoffOfQueue,
+  DEFAULT_BACKOFF,
+  resultOf,
+  wakeParent,
+} from "./job_outcomes.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
 import { decodeProgress, encodeProgress, lineOf, progressOf } from "./step_format.ts";
-import { USUAL_BYTES } from "./step_store.ts";
+import { USUAL_BYTES } from "./steps/step_store.ts";
 import { withStoredFields } from "./stored_fields.ts";
 
 const DEFAULT_VISIBILITY_MS = 30_000;
 const DEFAULT_WAIT_MS = 5000;
-const DEFAULT_BACKOFF_MS = 1000;
 
 interface Receipt extends Delivery {
   /** Unix time in milliseconds at which the job's `attemptTimeoutMs` expires. */
@@ -140,19 +145,15 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
   }
 
   async complete(result?: Result, options: CallOptions = {}): Promise<void> {
-    const bytes = result === undefined
-      ? undefined
-      : encode(this.#link.codec, result, "claim.complete");
-    // An oversized result must not fail a job that succeeded, so complete the job without it.
-    if ((bytes?.length ?? 0) > JOB_LIMITS.resultBytes) {
-      await this.#claim.complete({ result: undefined, resultError: "it is larger than 64 KiB" });
-    } else await this.#claim.ack({ ...options, result: bytes });
-    await this.#wakeParent(1);
+    const outcome = resultOf(this.#link.codec, result, "claim.complete");
+    if (outcome.resultError !== undefined) await this.#claim.complete(outcome);
+    else await this.#claim.ack({ ...options, result: outcome.result });
+    await this.#wakeParent("ack");
   }
 
   async fail(error: unknown, options: types.FailOptions = {}): Promise<void> {
     const operation = "claim.fail";
-    this.#link.jobs.groups.context.core.hooks.optionNames.check(operation, options, known.FAIL);
+    this.#link.core.hooks.optionNames.check(operation, options, known.FAIL);
     const { retry = true, delayMs, ...call } = options;
     if (delayMs !== undefined) {
       whole(delayMs, "delayMs", 0, JOB_LIMITS.timeMs, operation);
@@ -163,28 +164,19 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
       // Ignore the refusal to dead-letter a job that has already finished, like other settle calls.
       if (retry || refusal.code !== "invalid_request") throw refusal;
     });
-    const { shard, offset, meta } = this.#held;
-    if (meta.parent === undefined) return;
-    const page = await this.#link.ask(shard, "deno.job_get", { offset, wait_ms: 0 }, call)
-      .catch(() => null);
-    if (page?.jobs[0]?.state === "dead") await this.#wakeParent(ALL_WAKES);
+    await this.#wakeParent("nack");
   }
 
   async #backoffMs(options: CallOptions): Promise<number> {
-    const { shard, attempts, meta } = this.#held;
-    let { backoff } = meta;
-    if (backoff === undefined) {
-      const { settings } = await this.#link.ask(shard, "deno.queue_describe", {}, options);
-      const { backoff_ms: baseMs = DEFAULT_BACKOFF_MS, max_backoff_ms: maxMs } = settings;
-      backoff = { baseMs, ...maxMs !== undefined && { maxMs } };
-    }
-    const retry = { ...checkBackoff(backoff, "claim.fail"), maxAttempts: Infinity };
-    return redeliveryDelayMs(retry, attempts, this.#link.jobs.groups.context.core.random());
+    const [link, { shard, attempts, meta }] = [this.#link, this.#held];
+    const backoff = meta.backoff ?? await backoffOfQueue(link, shard, options) ?? DEFAULT_BACKOFF;
+    return backoffDelay(link, backoff, attempts);
   }
 
-  async #wakeParent(count: number): Promise<void> {
-    const { parent } = this.#held.meta;
-    if (parent !== undefined) await new ParentWakes(this.#link.jobs).wake(parent, count);
+  async #wakeParent(settled: "ack" | "nack"): Promise<void> {
+    const [link, { parent }] = [this.#link, this.#held.meta];
+    if (parent === undefined) return;
+    await wakeParent(link, new ParentWakes(link.jobs), parent, this.#held, settled);
   }
 }
 

@@ -3,21 +3,28 @@
 // referring to that job, even if the id is reused, and to a job that replaces it while delayed.
 
 import type { JobChangedMessage, JobGetMessage } from "@felix/wire";
-import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
+import {
+  decodeRecordBlock,
+  JOB_LIMITS,
+  type JobEntry,
+  nameProblem,
+  POSITION_ID,
+} from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
 import { CallGuard } from "../call/call_guard.ts";
 import { JobError, NotFoundError, StaleClaimError } from "../errors/classes.ts";
 import { isPassing } from "../groups/worker/worker_plan.ts";
 import * as known from "../internal/known_options.ts";
 import type { CallOptions } from "../types.ts";
-import { decoded } from "./job_content.ts";
+import { decoded, encode, refuse } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";
 import type { QueueLink } from "./queue_link.ts";
-import type { AddedJob, JobCodec, JobInfo, JobStep } from "./queue_types.ts";
+import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
 import { cancelChildrenIn } from "./child_requests.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
-import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from "./step_format.ts";
+import { decodeProgress, decodeSteps, logLinesOf } from "./step_format.ts";
+import { callsOf } from "./steps/step_info.ts";
 import { withStoredFields } from "./stored_fields.ts";
 
 /** Pause before a failed request for a job's state is retried. */
@@ -76,7 +83,7 @@ export function infoOf<Data, Result>(
     },
     ..."progress" in progress && { progress: progress.progress },
     ...progress.logs.length > 0 && { logs: logLinesOf(progress) },
-    ...entry.steps && { steps: stepsOf(codec, decodeSteps(entry.steps)) },
+    ...entry.steps && callsOf(codec, decodeSteps(entry.steps)),
     ...key && { key: fromUtf8(key) },
     priority,
     attempts,
@@ -96,34 +103,6 @@ function metaOf({ block }: JobEntry): JobMeta {
   const header = block &&
     decodeRecordBlock(block).headers?.findLast(({ name }) => name === META_HEADER);
   return parseMeta(header && fromUtf8(header.value));
-}
-
-/** Builds one `JobStep` per step name, in the order in which the steps were first stored. */
-function stepsOf(codec: JobCodec, entries: readonly StepEntry[]): JobStep[] {
-  const steps = new Map<string, JobStep>();
-  for (const { kind, name, at: atMs, until, children, data } of entries) {
-    if (steps.has(name)) continue;
-    const at = new Date(atMs);
-    if (kind === "step") steps.set(name, { kind, name, at, ...decoded(codec, "result", data) });
-    else if (kind === "sleep") steps.set(name, { kind, name, at, until: new Date(until!) });
-    else if (children !== undefined) {
-      const { namespace, queue, group, count } = children;
-      const done = entries.some((other) => other.name === name && other.kind === "results");
-      const idPrefix = childId(children, 0).slice(0, -1);
-      steps.set(name, {
-        kind: "children",
-        name,
-        at,
-        namespace,
-        queue,
-        group,
-        count,
-        idPrefix,
-        done,
-      });
-    }
-  }
-  return [...steps.values()];
 }
 
 /**
@@ -178,7 +157,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   async info(
     options: CallOptions & { readonly steps?: boolean } = {},
   ): Promise<JobInfo<Data, Result> | null> {
-    this.#link.jobs.groups.context.core.hooks.optionNames.check("job.get", options, known.JOB_INFO);
+    this.#link.core.hooks.optionNames.check("job.get", options, known.JOB_INFO);
     const { steps, ...call } = options;
     const entry = await this.#get(steps ? { with_steps: true } : {}, call);
     return entry ? infoOf(this.#link.codec, this.#shard!, { id: this.id, ...entry }) : null;
@@ -255,6 +234,31 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     if (entry?.state !== "dead") return false;
     await this.#link.group.redrive({ shard: this.#shard!, offset: entry.offset! }, options);
     return true;
+  }
+
+  async send(
+    name: string,
+    value: unknown,
+    options: CallOptions = {},
+  ): Promise<"stored" | "duplicate" | "late"> {
+    const [operation, link] = ["job.send", this.#link];
+    link.core.hooks.optionNames.check(operation, options, known.CALL);
+    refuse(nameProblem("a value's name", name), operation);
+    const bytes = value === undefined ? new Uint8Array(0) : encode(link.codec, value, operation);
+    const isValid = bytes.length > 0 && bytes.length <= JOB_LIMITS.resultBytes;
+    refuse(isValid ? null : "a value must be defined, and at most 64 KiB", operation);
+    // Ask every shard, as a lookup by id does: a sender may not be allowed to read jobs.
+    const shards = this.#shard === undefined ? await link.shards(options) : [this.#shard];
+    const body = { ...this.#reference, name, value: bytes };
+    let isDelayed = false;
+    for (const shard of shards) {
+      const answer = await link.ask(shard, "deno.job_send", body, options).catch(ifGone);
+      if (answer?.outcome === "delayed") isDelayed = true;
+      else if (answer && answer.outcome !== "unknown") return answer.outcome;
+    }
+    const why = isDelayed ? "is still delayed: let its handler sleep instead" : NO_RESULT.unknown;
+    const detail = isDelayed ? { reason: "delayed" } : undefined;
+    throw new JobError("unknown", { message: `job ${this.id} ${why}`, operation, detail });
   }
 
   async #change(

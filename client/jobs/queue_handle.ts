@@ -30,7 +30,7 @@ import { QueueLink } from "./queue_link.ts";
 import { configure, limitsOf, settingsOf, tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
 import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
-import type { ChildQueue } from "./children.ts";
+import type { ChildQueue } from "./steps/children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
 import { batching } from "./work_batch.ts";
@@ -88,7 +88,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   work(
-    handler: (job: types.Job<Data>) => Result | Promise<Result>,
+    handler: (job: types.HandlerJob<Data>) => Result | Promise<Result>,
     options: types.WorkOptions<Data> = {},
   ): GroupWorker {
     return work(this.#link, this.#schema, handler, options);
@@ -98,7 +98,7 @@ export class FelixQueue<Data, Result, Input = Data>
     handler: types.BatchHandler<Data, Result>,
     options: types.BatchOptions<Data> = {},
   ): GroupWorker {
-    return work(this.#link, this.#schema, ...batching(this.#link, handler, options));
+    return work(this.#link, this.#schema, ...batching(handler, options));
   }
 
   async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {

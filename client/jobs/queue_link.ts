@@ -19,6 +19,7 @@ const ANSWERS = {
   "deno.queue_drain": "deno.queue_drained",
   "deno.job_hold": "deno.job_changed",
   "deno.job_save": "deno.job_saved",
+  "deno.job_send": "deno.job_sent",
   "deno.job_wake": "deno.job_changed",
   "deno.queue_events": "deno.queue_event_page",
   "deno.job_list": "deno.job_page",
@@ -45,6 +46,11 @@ export class QueueLink implements WaitLink {
     this.group = new FelixGroup(jobs.groups, scope, {});
   }
 
+  /** The client's settings, hooks and randomness. */
+  get core(): Jobs["groups"]["context"]["core"] {
+    return this.jobs.groups.context.core;
+  }
+
   readonly waitForOne: WaitLink["waitForOne"] = (shard, body, options) =>
     this.ask(shard, "deno.job_get", body, options);
 
@@ -53,7 +59,7 @@ export class QueueLink implements WaitLink {
 
   async shards(options: CallOptions): Promise<number[]> {
     this.jobs.groups.checkOpen("routing");
-    const { requestTimeoutMs } = this.jobs.groups.context.core.settings;
+    const { requestTimeoutMs } = this.core.settings;
     const guard = new CallGuard("routing", options, requestTimeoutMs);
     try {
       for (;; guard.check()) {

@@ -5,8 +5,8 @@ import type { HeadersLike } from "../publish/record_blocks.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 
 /**
- * The state of a job. `parked`: the job waits for its children or for a sleep to end. `expired`:
- * the job has finished, and its outcome is no longer stored.
+ * The state of a job. `parked`: the job waits for children, a value or the end of a sleep.
+ * `expired`: the job has finished, and its outcome is no longer stored.
  */
 export type JobState =
   | "delayed"
@@ -109,6 +109,12 @@ export interface JobFields<Name extends JobName = string> {
   readonly backoff?: JobBackoff | undefined;
 }
 
+/** A queue from `client.queue`, of which `job.children` needs the types of data and results. */
+export interface ChildTarget<Input, Result> {
+  /** See `QueueHandle.add`. */
+  add(data: Input): Promise<{ result(): Promise<Result> }>;
+}
+
 /** Options for all children of a call, or a function that returns the options for each child. */
 export type ChildOptions<Input> =
   | JobFields<JobName>
@@ -124,11 +130,31 @@ export interface JobLogLine {
   readonly text: string;
 }
 
+/** A failure of a step's function or of a child that is stored with the job. */
+export interface StepFailure {
+  /** When it was stored. */
+  readonly at: Date;
+  /** The error as text. */
+  readonly message: string;
+}
+
+/** What all calls that a job has stored have in common. */
+export interface StoredCall {
+  /** The name that the handler gave the call. */
+  readonly name: string;
+  /** When a step's result or first failure was stored, or when a wait began. */
+  readonly at: Date;
+  /** When the run of the handler that stored it made its first call. */
+  readonly runAt?: Date;
+  /** Failures that the handler went past, or that a step's own attempts have counted. */
+  readonly failures?: readonly StepFailure[];
+}
+
 /** A stored step, sleep or `children` call. Child number n has the id `idPrefix + n`, from 0. */
 export type JobStep =
-  & { readonly name: string; readonly at: Date }
+  & StoredCall
   & (
-    | { readonly kind: "step"; readonly result?: unknown }
+    | { readonly kind: "step"; readonly result?: unknown; readonly startedAt?: Date }
     | { readonly kind: "sleep"; readonly until: Date }
     | {
       readonly kind: "children";
@@ -138,8 +164,27 @@ export type JobStep =
       readonly count: number;
       readonly idPrefix: string;
       readonly done: boolean;
+      /** When their results were stored. */
+      readonly endedAt?: Date;
     }
   );
+
+/**
+ * Any call that a job has stored; later releases may add kinds. `failed`: a step that has failures
+ * and no result. `wait`: a `waitFor`, or a value that was sent before it.
+ */
+export type JobCall =
+  | JobStep
+  | StoredCall & { readonly kind: "failed"; readonly retryAt?: Date }
+  | StoredCall & {
+    readonly kind: "wait";
+    /** When the wait times out; absent if the handler has not asked for the value yet. */
+    readonly until?: Date;
+    /** When the value arrived or the timeout was stored; absent while the job waits. */
+    readonly endedAt?: Date;
+    readonly timedOut?: boolean;
+    readonly value?: unknown;
+  };
 
 /** A job's new state or progress, or a `gap`: changes were missed, so fetch what you need again. */
 export type QueueEvent = { readonly type: "gap" } | {
@@ -225,6 +270,8 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly logs?: readonly JobLogLine[];
   /** The job's stored steps; present only with `info({ steps: true })`. */
   readonly steps?: readonly JobStep[];
+  /** Like `steps`, but with waits for values and failed steps too. */
+  readonly calls?: readonly JobCall[];
   /** The job's priority, 0 to 7. */
   readonly priority: number;
   /** Attempts so far, the running one included. */
@@ -279,6 +326,16 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   promote(options?: CallOptions): Promise<boolean>;
   /** Retries a dead job with its attempts reset; resolves to whether the job was dead. */
   retry(options?: CallOptions): Promise<boolean>;
+  /**
+   * Sets the value that the job's `waitFor(name)` returns, now or later. The first value stands: a
+   * further one is a `duplicate`. It is `late` if the wait has timed out or the job has finished.
+   * @throws {JobError} the job is unknown, or still delayed
+   */
+  send(
+    name: string,
+    value: unknown,
+    options?: CallOptions,
+  ): Promise<"stored" | "duplicate" | "late">;
 }
 
 /** A job that `add` has stored or found. */
@@ -299,7 +356,10 @@ export interface Job<Data = unknown> {
   readonly key: string | undefined;
   /** The name that the job was added with. */
   readonly name: string | undefined;
-  /** Attempts so far, including this one. Resuming after a sleep or another wait does not count. */
+  /**
+   * Attempts so far, including this one. Resuming after a wait does not count. On default attempts,
+   * the count starts again with each run that stores a step.
+   */
   readonly attempts: number;
   /** The schedule that added the job, and the scheduled time. */
   readonly schedule: { readonly name: string; readonly at: Date } | undefined;
@@ -327,7 +387,7 @@ export interface Job<Data = unknown> {
    */
   children<Input, Result>(
     name: string,
-    queue: Pick<QueueHandle<unknown, Result, Input>, "add">,
+    queue: ChildTarget<Input, Result>,
     items: readonly NoInfer<Input>[],
     options?: ChildOptions<NoInfer<Input>>,
   ): Promise<Result[]>;
@@ -341,6 +401,60 @@ export interface Job<Data = unknown> {
   /** Stores a line of up to 1,000 characters for `info` and `follow`; no need to await it. */
   log(line: string): Promise<void>;
 }
+
+/** Options of one step. */
+export interface StepOptions {
+  /**
+   * How often the function runs before the call throws its error, up to 100. These do not use the
+   * job's attempts. If that error ends the handler, the job is dead at once.
+   */
+  readonly attempts?: number;
+  /** Delays between the step's `attempts`, during which the job is parked; default one second. */
+  readonly backoff?: JobBackoff;
+  /** A run of the function that takes longer fails with a `TimeoutError`, and its signal fires. */
+  readonly timeoutMs?: number;
+}
+
+/** The argument of the function of a step with options. */
+export interface StepContext {
+  /** The number of the step's own attempt, from 1. */
+  readonly attempt: number;
+  /** Fires when the step times out, or when the job's signal does. */
+  readonly signal: AbortSignal;
+}
+
+/** A job as `queue.work` passes it to its handler. */
+export interface HandlerJob<Data = unknown> extends Job<Data> {
+  /** Whether the job is dead if this run fails now. */
+  readonly isLastAttempt: boolean;
+  /**
+   * Runs `run` and stores its result; when the handler runs again, returns the stored result
+   * instead. The result passes through the queue's codec. `name` must be unique within the job.
+   */
+  step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
+  /** Runs a step with attempts, a back-off or a timeout of its own. */
+  step<Value>(
+    name: string,
+    run: (context: StepContext) => Value | Promise<Value>,
+    options: StepOptions,
+  ): Promise<Value>;
+  /**
+   * Parks the job until `send` sets the value `name`, and returns that value; `undefined` after
+   * `timeoutMs`. A value that was sent earlier is returned at once.
+   */
+  waitFor<Value = unknown>(
+    name: string,
+    options: { readonly timeoutMs: number },
+  ): Promise<Value | undefined>;
+  /**
+   * A key for a request to another service, such as a payment: 32 hexadecimal digits. It is the
+   * same in every run of this job, and differs for any other `name`, job or queue.
+   */
+  idempotencyKey(name: string): Promise<string>;
+}
+
+/** A subclass of `Error`. */
+export type ErrorClass = abstract new (...args: never[]) => Error;
 
 /** A job in a batch, which cannot have steps or wait. */
 export type BatchJob<Data = unknown> = Omit<
@@ -370,6 +484,11 @@ export interface BatchOptions<Data = unknown> extends WorkOptions<Data> {
 export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "onError"> {
   /** Fails an attempt whose handler runs longer, and fires `job.signal`; default: no limit. */
   readonly timeoutMs?: number;
+  /**
+   * Error classes that the handler tests with `instanceof`. A later run gets a copy of a step's
+   * caught error, which has its class if that is listed here.
+   */
+  readonly errors?: readonly ErrorClass[];
   /** Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. */
   readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
 }
@@ -524,7 +643,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
    * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
    */
   work(
-    handler: (job: Job<Data>) => Result | Promise<Result>,
+    handler: (job: HandlerJob<Data>) => Result | Promise<Result>,
     options?: WorkOptions<Data>,
   ): GroupWorker;
   /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */

@@ -16,31 +16,44 @@ export interface ChildSet {
   readonly count: number;
   /** The shard of each child job, by index; absent if all are on shard 0. */
   readonly shards?: readonly number[];
+  /** A hash of the children's data, in order; absent in entries of 0.3.0. */
+  readonly digest?: string;
 }
 
-/** One stored event in the history of the step `name`. */
+/** One stored event in the history of the call `name`; spec/jobs.md §8 describes each kind. */
 export interface StepEntry {
-  /**
-   * `step` has a result, and `sleep` a due time. The other kinds track a `children` call: the
-   * children were `planned`, `added`, or their retention was renewed (`held`); a child `failed`,
-   * the handler did not catch that (`uncaught`), and the child was `retried`; the `results` were
-   * stored, and the children's ids were `released`.
-   */
   readonly kind:
+    | "input"
     | "step"
     | "sleep"
+    | "wait"
+    | "received"
+    | "woke"
     | "planned"
     | "added"
     | "held"
+    | "results"
+    | "released"
     | "failed"
     | "uncaught"
-    | "retried"
-    | "results"
-    | "released";
+    | "retried";
   readonly name: string;
   /** When the entry was stored, in Unix milliseconds by the broker's clock. */
   readonly at: number;
+  /** When the run that stored the entry began to make calls. */
+  readonly run?: number;
+  /** When the step's function started. */
+  readonly since?: number;
+  /** When a wait ends, or a step with its own attempts runs again. */
   readonly until?: number;
+  /** Tells apart entries of the kinds that a name can have several times. */
+  readonly serial?: number;
+  /** The number of the failed attempt, if the step has its own attempts. */
+  readonly attempt?: number;
+  /** A step's error as text. */
+  readonly reason?: string;
+  /** Whether a wait has `received` its timeout rather than a value. */
+  readonly timedOut?: boolean;
   readonly children?: ChildSet;
   readonly failure?: ChildFailure;
   readonly data?: Uint8Array;
@@ -58,6 +71,11 @@ export interface ProgressEntry {
   progress?: unknown;
   /** Unix time, attempt and text of each line, oldest first. */
   logs: [number, number, string][];
+  /**
+   * Where the handler made its last report: how many of its calls had returned, and how many
+   * entries that mark an advance were stored.
+   */
+  mark?: [returned: number, advances: number];
 }
 
 const MAX_PROGRESS_LENGTH = 4096;
@@ -70,7 +88,13 @@ export function childId({ nonce }: ChildSet, index: number): string {
   return `${CHILD_ID_PREFIX}${nonce}.${index}`;
 }
 
-export function encodeStep({ data = new Uint8Array(0), ...head }: StepEntry): Uint8Array {
+/**
+ * Encodes an entry. With `hidesName`, the name is stored as `of`: a worker of 0.3.0 takes the first
+ * entry of a name for the call's kind.
+ */
+export function encodeStep(entry: StepEntry, hidesName = false): Uint8Array {
+  const { data = new Uint8Array(0), ...fields } = entry;
+  const head = hidesName ? { ...fields, name: "", of: entry.name } : fields;
   const line = encoder.encode(`${JSON.stringify(head)}\n`);
   const bytes = new Uint8Array(line.length + data.length);
   bytes.set(line);
@@ -78,14 +102,23 @@ export function encodeStep({ data = new Uint8Array(0), ...head }: StepEntry): Ui
   return bytes;
 }
 
-/** Decodes stored steps, skipping malformed entries. */
+/** Decodes stored steps, skipping malformed and repeated entries. */
 export function decodeSteps(stored: readonly Uint8Array[] = []): StepEntry[] {
+  const seen = new Set<string>();
   return stored.flatMap((bytes) => {
     const end = bytes.indexOf(NEWLINE);
-    const head = parseObject(bytes.subarray(0, Math.max(end, 0))) as Partial<StepEntry>;
-    const isStep = typeof head.name === "string" && typeof head.at === "number";
-    return isStep ? { ...head as StepEntry, data: bytes.subarray(end + 1) } : [];
+    const { of, ...head } = parseObject(bytes.subarray(0, Math.max(end, 0))) as
+      & StepEntry
+      & { of?: string };
+    const entry = { ...head, name: of ?? head.name, data: bytes.subarray(end + 1) };
+    if (typeof entry.name !== "string" || typeof entry.at !== "number") return [];
+    return seen.size < seen.add(identityOf(entry)).size ? entry : [];
   });
+}
+
+/** A text that is equal for two entries only if one repeats the other. */
+export function identityOf({ kind, at, serial, name }: StepEntry): string {
+  return `${kind} ${at} ${serial} ${name}`;
 }
 
 /** Concatenates the results of children, each prefixed with its length. */
@@ -136,8 +169,9 @@ export function encodeProgress(entry: ProgressEntry): Uint8Array {
 
 /** A stored progress entry, or an empty one. */
 export function decodeProgress(bytes: Uint8Array | undefined): ProgressEntry {
-  const { logs, ...rest } = bytes === undefined ? {} : parseObject(bytes) as Partial<ProgressEntry>;
-  return { ...rest, logs: Array.isArray(logs) ? logs.filter(Array.isArray) : [] };
+  const { logs, mark, ...rest }: Partial<ProgressEntry> = bytes ? parseObject(bytes) : {};
+  const lines = Array.isArray(logs) ? logs.filter(Array.isArray) : [];
+  return { ...rest, logs: lines, ...Array.isArray(mark) && { mark } };
 }
 
 export function logLinesOf({ logs }: ProgressEntry): JobLogLine[] {

@@ -3,13 +3,14 @@
 // attempt; from then on it is run like any other. A batch holds its slot until all its runs end.
 
 import { JOB_LIMITS } from "@felix/wire";
+import type { HeldClaim } from "../groups/claim_types.ts";
 import type { WorkerGate } from "../groups/group_handle.ts";
 import type { WorkerJob } from "../groups/worker/worker_job.ts";
-import { AckWith, Park } from "../groups/worker/worker_verdict.ts";
+import { RunOutcome } from "../groups/worker/worker_verdict.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
-import type { QueueLink } from "./queue_link.ts";
+import { NoResult } from "./job_outcomes.ts";
 import type { BatchHandler, BatchJob, BatchOptions, Job, WorkOptions } from "./queue_types.ts";
 
 const OPERATION = "queue.workBatch";
@@ -26,7 +27,6 @@ interface Queued {
 
 /** Adapts a batch handler to the arguments of `work`. @throws {InvalidArgumentError} */
 export function batching<Data, Result>(
-  link: QueueLink,
   handler: BatchHandler<Data, Result>,
   { size = 100, lingerMs = 20, concurrency = 1, ...options }: BatchOptions<Data>,
 ): [handler: (job: Job<Data>) => Promise<unknown>, options: WorkOptions<Data>, gate: WorkerGate] {
@@ -55,7 +55,6 @@ export function batching<Data, Result>(
     const arrivals: Promise<void>[] = [];
     let callWhen: (allJoined: Promise<unknown>) => void;
     const outcomes = new Promise((resolve) => callWhen = resolve).then(() => callHandler());
-    let unusable: string | undefined;
     const runs = batch.map((each, at) => {
       const ref = positionId(each.held.claim.shard, each.held.claim.offset);
       if (!starts[at] || isStopping || joins.has(ref)) return release(each);
@@ -74,7 +73,7 @@ export function batching<Data, Result>(
         jobs[at] = undefined;
         arrive();
       });
-      each.settle(run.then((done) => done ?? (unusable && new AckWith(undefined, unusable))));
+      each.settle(run);
       return run;
     });
 
@@ -91,9 +90,8 @@ export function batching<Data, Result>(
         // The outcomes cannot be matched to the jobs. Without an error, the work has succeeded.
         const error = list.find((outcome) => outcome instanceof Error);
         if (error !== undefined) throw error;
-        unusable = `the handler returned ${list.length} outcomes for ${joined.length} jobs`;
-        const fields = { queue: link.group.stream, reason: unusable };
-        link.jobs.groups.context.core.hooks.log("warn", "batch completed without results", fields);
+        const reason = `the handler returned ${list.length} outcomes for ${joined.length} jobs`;
+        for (const { at } of joined) byPlace[at] = new NoResult(reason);
       }
       return byPlace;
     };
@@ -118,7 +116,7 @@ export function batching<Data, Result>(
     admit: (held, run) =>
       new Promise((settle) => {
         // The worker extends the claim of a waiting job without reporting a start.
-        held.state = "waiting";
+        held.defer();
         const length = queued.push({ held, run, settle });
         if (length === 1 || length % size === 0) pump(false);
       }),
@@ -138,7 +136,8 @@ export function batching<Data, Result>(
 /** Returns a job to the broker without using an attempt. */
 function release({ held, settle }: Queued): void {
   if (held.state === "waiting") held.start(monotonicMs());
-  settle(new Park((claim) => held.isRefused ? Promise.resolve() : claim.release()));
+  const send = (claim: HeldClaim) => held.isRefused ? Promise.resolve() : claim.release();
+  settle(new RunOutcome({ kind: "park", send }));
 }
 
 /** Removes a job's step and wait methods, because one job's wait would block the whole batch. */

@@ -60,6 +60,11 @@ export function afterWrites(run: () => void): void {
   microtask(run);
 }
 
+/** Calls `run` in a later turn of the event loop, when all microtasks have run. */
+export function nextTurn(run: () => void): void {
+  setTimeout(run);
+}
+
 /**
  * Creates an async context. Browsers have no `AsyncLocalStorage`, so the value is lost at the first
  * await.

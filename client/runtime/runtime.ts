@@ -110,6 +110,11 @@ export function afterWrites(run: () => void): void {
   setImmediate(() => setImmediate(run));
 }
 
+/** Calls `run` in the next turn of the event loop, when all microtasks have run. */
+export function nextTurn(run: () => void): void {
+  setImmediate(run);
+}
+
 /** The part of `AsyncLocalStorage` that the client uses. */
 export interface AsyncContext<Value> {
   run<Result>(value: Value, call: () => Result): Result;

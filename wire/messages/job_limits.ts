@@ -18,8 +18,10 @@ export const JOB_LIMITS = {
   /** Like `jobBytes`, for a schedule's job, which the broker holds in memory. */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
-  /** Maximum number of stored steps of one job; `stepBytes` limits their size. */
+  /** Maximum number of steps of one job, which its worker enforces. */
   steps: 1000,
+  /** Maximum number of entries that a broker stores for those steps; `stepBytes` is their size. */
+  stepEntries: 4000,
   stepBytes: 4 * 1024 * 1024,
   /** Maximum size of a job's progress, including its log lines. */
   progressBytes: 65_536,

@@ -116,6 +116,8 @@ export interface GroupRecord {
    * before calling the handler.
    */
   readonly was_lost?: boolean;
+  /** Whether this is the job's last attempt, if the poll had `tell_jobs`. */
+  readonly is_last?: boolean;
 }
 
 /** The brokers that a shard is assigned to. */

@@ -127,6 +127,9 @@ import type {
   JobSavedMessage,
   JobSaveMessage,
   JobsCancelledMessage,
+  JobSendMessage,
+  JobSentMessage,
+  JobTimeOutMessage,
   JobWakeMessage,
   QueueEventPageMessage,
   QueueEventsMessage,
@@ -262,6 +265,9 @@ export type Message =
   | JobSavedMessage
   | JobParkMessage
   | JobWakeMessage
+  | JobSendMessage
+  | JobTimeOutMessage
+  | JobSentMessage
   | JobHoldMessage
   | JobCancelManyMessage
   | JobsCancelledMessage

@@ -33,6 +33,8 @@ export interface JobSaveMessage extends AboutGroup, WithRequestId {
   readonly progress?: Uint8Array;
   /** Asks for the job's stored steps in the response, if they total at most this many bytes. */
   readonly load_bytes?: number;
+  /** Whether the handler got further. On default attempts, this attempt then is the first. */
+  readonly renews?: boolean;
 }
 
 /** Confirms that the steps and progress of a `deno.job_save` are committed. */
@@ -45,6 +47,53 @@ export interface JobSavedMessage extends WithRequestId {
   readonly steps?: readonly Uint8Array[];
   /** With `steps`: the progress entry. */
   readonly progress?: Uint8Array;
+  /** Whether `renews` has left the job a further attempt. */
+  readonly renewed?: boolean;
+}
+
+/** Sets a job's named value once, and wakes the job; answered by `deno.job_sent`. */
+export interface JobSendMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_send";
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** Offset of the job's record. */
+  readonly offset?: bigint;
+  /** With `id`: selects the job whose receipt had this `nonce`; absent: the newest such job. */
+  readonly nonce?: number;
+  /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
+  readonly log_id?: string;
+  /** The value's name. */
+  readonly name: string;
+  /** The encoded value: 1 byte to 64 KiB. */
+  readonly value: Uint8Array;
+}
+
+/** Ends a job's wait for a value, unless one was sent; answered by `deno.job_sent`. */
+export interface JobTimeOutMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_time_out";
+  /** Offset of the job's record. */
+  readonly offset: bigint;
+  /** Delivery number of the claim. */
+  readonly attempts: number;
+  /** The fencing `token` from the poll's response, which identifies the claim. */
+  readonly token: number;
+  /** Id of the log that the job was claimed from. */
+  readonly log_id?: string;
+  /** The value's name. */
+  readonly name: string;
+}
+
+/** What has become of a value, once that is committed. */
+export interface JobSentMessage extends WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_sent";
+  /**
+   * `duplicate`: the name has a value already. `late`: its wait has timed out, or the job has
+   * finished. `delayed` and `unknown`: the job is not in this shard's stream.
+   */
+  readonly outcome: "stored" | "duplicate" | "late" | "delayed" | "unknown";
 }
 
 /** Suspends (parks) a job: ends its claim without using an attempt. Answered by `cache_ok`. */

@@ -92,6 +92,7 @@ export const GROUP_RECORD: JsonShape = object(
   optional("schedule", TEXT),
   optional("tick_ms", U64),
   optional("was_lost", BOOL),
+  optional("is_last", BOOL),
 );
 export const ACK_DURABILITY: JsonShape = object(
   required("ack_at", word("enqueue", "write")),

@@ -1,7 +1,7 @@
 // Steps, waits and state changes of jobs (spec/jobs.md §6), members in the order they are written.
 
 import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
-import type { MessageSchema } from "./json_schema.ts";
+import { type MessageSchema, word } from "./json_schema.ts";
 import { JOB_CHANGE, JOB_CONTENT, SCHEDULE_RULE } from "../messages/value_shapes.ts";
 
 const SHARD = [
@@ -27,6 +27,7 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     required("steps", list(BYTES)),
     optional("progress", BYTES),
     optional("load_bytes", U32),
+    optional("renews", BOOL),
   ),
   message(
     "deno.job_saved",
@@ -34,6 +35,23 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     required("now_ms", U64),
     optional("steps", list(BYTES)),
     optional("progress", BYTES),
+    optional("renewed", BOOL),
+  ),
+  message(
+    "deno.job_send",
+    ...GROUP,
+    optional("id", TEXT),
+    optional("offset", U64),
+    optional("nonce", U32),
+    optional("log_id", TEXT),
+    required("name", TEXT),
+    required("value", BYTES),
+  ),
+  message("deno.job_time_out", ...CLAIM, required("name", TEXT)),
+  message(
+    "deno.job_sent",
+    required("request_id", U64),
+    required("outcome", word("stored", "duplicate", "late", "delayed", "unknown")),
   ),
   message(
     "deno.job_park",

@@ -43,6 +43,7 @@ export function jobMessage(record: GroupRecord, sendsSkipped: boolean): GroupRec
   const block = withoutStamp(record.block);
   if (block.length > 0) Object.assign(message, { block });
   if (record.wasLost) Object.assign(message, { was_lost: true });
+  if (record.isLast) Object.assign(message, { is_last: true });
   if (!isNamedIn(record.block)) return message;
   const { kind, name, schedule = name, timeMs } = stampIn(record.block)!;
   const origin = kind === StampKind.id ? { job_id: name } : { schedule, tick_ms: BigInt(timeMs) };

@@ -291,7 +291,7 @@ function markersOf({ markers = [] }: { readonly markers?: readonly string[] }): 
   return markers;
 }
 
-function referenceOf(
+export function referenceOf(
   { id, offset, nonce }: Pick<wire.JobGetMessage, "id" | "offset" | "nonce">,
 ): JobReference {
   check((id ?? offset) === undefined ? "name a job by its id or its offset" : null);
@@ -345,6 +345,6 @@ function changed(
   return { type: "deno.job_changed", request_id, found };
 }
 
-function check(problem: string | null): void {
+export function check(problem: string | null): void {
   if (problem !== null) throw new GroupRefused("invalid_request", "fatal", problem);
 }

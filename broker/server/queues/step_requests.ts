@@ -1,10 +1,11 @@
 // Requests about the steps, waits and state changes of jobs (spec/jobs.md §8, §9).
 
-import { JOB_LIMITS } from "@felix/wire";
+import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import type * as wire from "@felix/wire";
 import { deliveryOf, GroupRefused } from "../../core/mod.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite } from "../streams/write_steps.ts";
+import { check, referenceOf } from "./job_requests.ts";
 
 /** Bytes charged for a pending `deno.job_save` and its response. */
 export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessage): number {
@@ -22,7 +23,9 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
   }
   if (!jobs.isEnabled) await jobs.enable();
   const claim = deliveryOf(request);
-  const owner = await jobs.saveSteps(groups.group(request.group), claim, request);
+  const group = groups.group(request.group);
+  const owner = await jobs.saveSteps(group, claim, request);
+  const renewed = request.renews && steps.length > 0 && group.renewAttempts(claim);
   const loads = load_bytes !== undefined && jobs.steps.bytesOf(owner, claim.offset) <= load_bytes;
   const stored = loads ? await jobs.steps.read(owner, claim.offset, true) : null;
   return {
@@ -31,7 +34,33 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
     now_ms: BigInt(Math.floor(context.wallMs())),
     ...stored && { steps: stored.steps },
     ...stored?.progress && { progress: stored.progress },
+    ...renewed && { renewed },
   };
+}
+
+export async function send(request: wire.JobSendMessage, call: JournalCall): Reply {
+  const { context, client, groups, groups: { jobs } } = call;
+  const { name, value, request_id } = request;
+  const isValid = value.length > 0 && value.length <= JOB_LIMITS.resultBytes;
+  check(nameProblem("a value's name", name));
+  check(isValid ? null : `a value has 1 to ${JOB_LIMITS.resultBytes} bytes`);
+  const place = await groups.queries.locate(referenceOf(request));
+  if (typeof place !== "number") {
+    const outcome = place === "cancelled" ? "late" : place ?? "unknown";
+    return { type: "deno.job_sent", request_id, outcome };
+  }
+  const overQuota = chargeWrite(context, client.grants, call.shard, 1, value.length);
+  if (overQuota !== null) return overQuota;
+  if (!jobs.isEnabled) await jobs.enable();
+  const outcome = await jobs.sendValue(groups.group(request.group), place, name, value);
+  return { type: "deno.job_sent", request_id, outcome };
+}
+
+export async function timeOut(request: wire.JobTimeOutMessage, { groups }: JournalCall): Reply {
+  const { group, name, request_id } = request;
+  check(nameProblem("a value's name", name));
+  const outcome = await groups.jobs.steps.timeOut(groups.group(group), deliveryOf(request), name);
+  return { type: "deno.job_sent", request_id, outcome };
 }
 
 export async function park(request: wire.JobParkMessage, { groups }: JournalCall): Reply {

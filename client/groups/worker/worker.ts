@@ -2,19 +2,19 @@
 // `#pump`, and a periodic tick calls it too, so a lost wake-up cannot leave the worker idle. The
 // worker ends only when it is stopped or fails permanently, and reports that through `done`.
 
+import { WORKER_RESERVE_MS } from "@felix/wire/internal";
 import { Deque } from "../../internal/deque.ts";
-import { ClosedError, OverloadedError, StaleClaimError } from "../../errors/classes.ts";
+import { ClosedError, OverloadedError } from "../../errors/classes.ts";
 import { afterWrites, monotonicMs } from "../../runtime/runtime.ts";
 import { startTimeout } from "../../internal/timeout.ts";
 import type { Claim, HeldClaim } from "../claim_types.ts";
-import { describeError } from "./describe_error.ts";
+import { describeError, type ErrorText } from "./describe_error.ts";
 import { WorkerJob } from "./worker_job.ts";
 import type { WorkerSettings } from "./worker_options.ts";
 import { WorkerPlan } from "./worker_plan.ts";
 import type { PollOrder } from "./worker_plan.ts";
 import type { GroupWorker, GroupWorkerOptions, Verdict, WorkerStats } from "./worker_types.ts";
-import { AckWith, isVerdict, Park, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
-import type { Settlement } from "./worker_verdict.ts";
+import { isVerdict, RunOutcome, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 
 /** Interval of the checks for extensions, expiries and polls that are due. */
 const TICK_MS = 100;
@@ -22,15 +22,11 @@ const TICK_MS = 100;
 const SETTLE_MS = 2000;
 /** If a poll returns at least this many records, the next poll is sent before they are handled. */
 const MANY_RECORDS = 128;
-/**
- * A prefetched record that has not started within this time is released. Brokers rely on this limit
- * (spec/jobs.md §4).
- */
-const RESERVE_MS = 200;
 
-const RELEASE: Settlement = { kind: "release" };
+const ACKED = new RunOutcome({ kind: "ack" });
+const RELEASED = new RunOutcome({ kind: "release" });
 
-/** A `ClaimHandler` that may also return a job result (`AckWith`) or suspend its job (`Park`). */
+/** A `ClaimHandler` that may also return a `RunOutcome`. */
 export type WorkerHandler = (claim: Claim, context: WorkerJob) => unknown;
 
 /** Where a worker's records come from. */
@@ -144,9 +140,7 @@ export class ClaimWorker implements GroupWorker {
     }
     const { heartbeat } = this.#settings;
     for (const job of this.#jobs.values()) {
-      if (job.state === "running" && job.isLapsing(nowMs)) {
-        job.abort(lostClaim("the claim could not be extended in time"));
-      }
+      job.abortIfLapsing(nowMs);
       if (!job.needsExtension(nowMs, heartbeat)) continue;
       void job.extend(nowMs, heartbeat).then((how) => how === "stale" && this.#lose(plan!, job));
     }
@@ -158,7 +152,7 @@ export class ClaimWorker implements GroupWorker {
    * explicit `prefetch`, records may wait for any length of time.
    */
   #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
-    return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > RESERVE_MS;
+    return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > WORKER_RESERVE_MS;
   }
 
   /** Starts handlers for waiting records and sends polls, as far as the worker has capacity. */
@@ -265,14 +259,14 @@ export class ClaimWorker implements GroupWorker {
     job.start(startMs);
     plan.running++;
     const mayRun = !job.claim.wasLost || await this.#confirm(job, startMs);
-    const settlement = mayRun ? await this.#handle(job) : RELEASE;
+    const outcome = mayRun ? await this.#handle(job) : RELEASED;
     const nowMs = monotonicMs();
     plan.ended(nowMs - startMs);
     plan.released(shard);
     // A stopping worker that timed out has already released the record.
     if (job.state !== "running") return;
-    if (settlement === null) return this.#over(job);
-    void this.#settle(plan, job, settlement);
+    if (outcome === null) return this.#over(job);
+    void this.#settle(plan, job, outcome);
     // Start the next handler without waiting for the broker's response to the ack or nack.
     this.#pump(nowMs);
   }
@@ -287,28 +281,32 @@ export class ClaimWorker implements GroupWorker {
   }
 
   /** Runs the handler and returns how to settle the record; `null` if nothing is left to settle. */
-  async #handle(job: WorkerJob): Promise<Settlement | null> {
+  async #handle(job: WorkerJob): Promise<RunOutcome | null> {
     const { claim } = job;
-    const { retry } = this.#settings;
-    let verdict: Verdict;
+    let outcome: RunOutcome;
     try {
       const result = await this.#handler(claim, job);
-      if (result instanceof Park) return result;
-      if (result instanceof AckWith) job.outcome = result;
-      verdict = isVerdict(result) ? result : "ack";
-      this.#counts.handled++;
+      outcome = result instanceof RunOutcome
+        ? result
+        : isVerdict(result)
+        ? this.#outcomeOf(result, claim)
+        : ACKED;
     } catch (error) {
-      this.#counts.failed++;
-      job.failure = describeError(error);
-      verdict = await this.#classify(error, claim);
+      outcome = this.#outcomeOf(await this.#classify(error, claim), claim, describeError(error));
     }
+    if (outcome.settlement.kind === "park") return outcome;
+    this.#counts[outcome.hasFailed ? "failed" : "handled"]++;
     if (claim.settled || (job.isRefused && !job.isFenced)) return null;
-    if (job.isAborted) {
-      // The job was aborted. If the broker has not rejected its claim, the cause was a broker
-      // outage, so release the record instead of counting an attempt.
-      return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASE : null;
-    }
-    return settlementOf(verdict, retry, claim.attempts, this.#source.random());
+    if (!job.isAborted) return outcome;
+    // The job was aborted. If the broker has not rejected its claim, the cause was a broker outage,
+    // so release the record instead of counting an attempt.
+    return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASED : null;
+  }
+
+  #outcomeOf(verdict: Verdict, { attempts }: Claim, failure?: ErrorText): RunOutcome {
+    const [{ retry }, random] = [this.#settings, this.#source.random()];
+    const settlement = settlementOf(verdict, retry, attempts, random, failure);
+    return new RunOutcome(settlement, failure !== undefined);
   }
 
   async #classify(error: unknown, claim: Claim): Promise<Verdict> {
@@ -321,25 +319,25 @@ export class ClaimWorker implements GroupWorker {
     }
   }
 
-  async #settle(plan: WorkerPlan, job: WorkerJob, settlement: Settlement): Promise<void> {
-    job.state = settlement.kind === "ack" ? "acking" : "returning";
+  async #settle(plan: WorkerPlan, job: WorkerJob, outcome: RunOutcome): Promise<void> {
+    const { settlement, afterwards } = outcome;
+    job.beginSettling(settlement);
     plan.settling++;
-    const isAcked = settlement.kind === "ack" && await job.claim.ackInBatch?.(job.outcome);
+    const isAcked = settlement.kind === "ack" && await job.claim.ackInBatch?.(settlement.outcome);
     const done = isAcked ? "ack" : await job.settle(settlement, () => this.#hasEnded);
     plan.settling--;
     if (done === "nack" || done === "release") this.#counts.nacked++;
     else if (done === "deadLetter") this.#counts.deadLettered++;
     else if (done === "stale" && !job.isRefused) this.#counts.staleClaims++;
-    if (job.onSettled !== undefined) await job.onSettled(done);
+    if (afterwards !== undefined) await afterwards(done);
     this.#over(job);
   }
 
   /** Aborts a job whose claim now belongs to another consumer. */
   #lose(plan: WorkerPlan, job: WorkerJob): void {
     if (job.isRefused) return;
-    job.isRefused = true;
     this.#counts.staleClaims++;
-    job.abort(lostClaim("the claim was lost"));
+    job.refuse();
     if (job.state !== "waiting" || !this.#waiting.remove(job)) return;
     plan.released(job.claim.shard);
     this.#over(job);
@@ -347,7 +345,7 @@ export class ClaimWorker implements GroupWorker {
 
   #over(job: WorkerJob): void {
     if (job.state === "over") return;
-    job.state = "over";
+    job.end();
     this.#open--;
     const key = keyOf(job.claim);
     if (this.#jobs.get(key) === job) this.#jobs.delete(key);
@@ -362,7 +360,7 @@ export class ClaimWorker implements GroupWorker {
   #release(plan: WorkerPlan, job: WorkerJob): void {
     plan.released(job.claim.shard);
     plan.overestimated();
-    void this.#settle(plan, job, RELEASE);
+    void this.#settle(plan, job, RELEASED);
   }
 
   async #drain(): Promise<void> {
@@ -376,11 +374,14 @@ export class ClaimWorker implements GroupWorker {
     const plan = this.#plan;
     if (plan !== null) {
       this.#returnWaiting(plan);
-      await this.#settledWithin(this.#settings.drainMs);
+      // A worker that waits without a limit lets its handlers run all their steps.
+      const { drainMs } = this.#settings;
+      for (const job of this.#jobs.values()) job.isStopping = drainMs !== Infinity;
+      await this.#settledWithin(drainMs);
       for (const job of this.#jobs.values()) {
         if (job.state !== "running") continue;
         job.abort(reason);
-        void this.#settle(plan, job, RELEASE);
+        void this.#settle(plan, job, RELEASED);
       }
       await this.#settledWithin(SETTLE_MS);
     }
@@ -400,10 +401,6 @@ export class ClaimWorker implements GroupWorker {
     stopTimer?.();
     this.#quiet = null;
   }
-}
-
-function lostClaim(message: string): StaleClaimError {
-  return new StaleClaimError({ message, operation: "group.consume" });
 }
 
 /** The map key of a record: a number for shard 0, because numbers are much cheaper keys. */

@@ -2,12 +2,12 @@
 // before another worker can get the record. A handler whose signal fired may have stopped early, so
 // its result is ignored. Any other outcome is resent until the broker responds.
 
+import { WORKER_START_MS } from "@felix/wire/internal";
 import { StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
 import type { HeldClaim } from "../claim_types.ts";
-import type { ErrorText } from "./describe_error.ts";
-import type { AckWith, Settlement } from "./worker_verdict.ts";
+import type { Settled, Settlement } from "./worker_verdict.ts";
 
 /** Delay between attempts to settle a record. */
 const SETTLE_AGAIN_MS = 250;
@@ -17,31 +17,26 @@ const WORTH_BEGINNING = 0.2;
 const LAPSE_MARGIN_MS = 200;
 
 /**
- * Maximum delay before a claim's first extension. The extension reports that the handler has
- * started, and on older brokers its response reveals the claim's duration.
- */
-const FIRST_EXTEND_MS = 500;
-
-/**
  * State of a job. `acking`: its ack is in flight. `returning`: a nack, release or other non-ack
  * request is in flight.
  */
 export type JobState = "waiting" | "running" | "acking" | "returning" | "over";
 
+/**
+ * What the broker knows of a claim. `unconfirmed`: not that its handler has started. `lapsing`: an
+ * extension is overdue, and may still arrive in time. `refused`: it has rejected the claim.
+ */
+type ClaimState = "unconfirmed" | "confirmed" | "lapsing" | "refused";
+
 export class WorkerJob {
   /** The newest claim on the record. */
   claim: HeldClaim;
-  state: JobState = "waiting";
   /** When the record was received, on the monotonic clock. */
   readonly receivedMs: number;
-  /** The error that the handler threw. */
-  failure: ErrorText | undefined;
-  /** The result to send with the ack. */
-  outcome: AckWith | undefined;
-  /** Called after the record is settled; a stopping worker waits for it. It must not reject. */
-  onSettled: ((done: Settlement["kind"] | "stale" | "lapsed") => Promise<void>) | undefined;
-  /** The broker has rejected the claim as stale. */
-  isRefused = false;
+  /** Whether the worker is stopping, so that the handler should start no further step. */
+  isStopping = false;
+  #state: JobState = "waiting";
+  #claimState: ClaimState = "unconfirmed";
   /** Controls the handler's abort signal. Created on demand: most handlers never read it. */
   #abort: AbortController | undefined;
   /** The abort reason, stored even if the signal has not been created. */
@@ -52,14 +47,21 @@ export class WorkerJob {
   #lifeMs = 0;
   #extendAtMs = 0;
   #extending = false;
-  /** Whether the broker has been told that the handler has started. */
-  #isConfirmed = false;
 
   /** A record that was just received, at `nowMs` on the monotonic clock. */
   constructor(claim: HeldClaim, nowMs: number) {
     this.claim = claim;
     this.receivedMs = nowMs;
     this.adopt(claim, nowMs);
+  }
+
+  get state(): JobState {
+    return this.#state;
+  }
+
+  /** Whether the broker has rejected the claim as stale. */
+  get isRefused(): boolean {
+    return this.#claimState === "refused";
   }
 
   /** Fires when the claim was or may have been lost, or the worker stopped waiting. */
@@ -95,25 +97,47 @@ export class WorkerJob {
     return this.claim.lapsesMs - nowMs < this.#lifeMs * WORTH_BEGINNING;
   }
 
-  /** Whether the claim is about to expire and the job has not been aborted yet. */
-  isLapsing(nowMs: number): boolean {
-    const marginMs = Math.min(LAPSE_MARGIN_MS, this.#lifeMs / 10);
-    return this.isFenced && this.#reason === undefined && this.claim.lapsesMs - nowMs < marginMs;
+  /** Aborts a running job whose claim is about to expire. */
+  abortIfLapsing(nowMs: number): void {
+    if (this.#state !== "running" || !this.isFenced || this.#reason !== undefined) return;
+    if (this.claim.lapsesMs - nowMs >= Math.min(LAPSE_MARGIN_MS, this.#lifeMs / 10)) return;
+    this.#claimState = "lapsing";
+    this.abort(lostClaim("the claim could not be extended in time"));
+  }
+
+  /** Aborts a job whose claim the broker has rejected. */
+  refuse(): void {
+    this.#claimState = "refused";
+    this.abort(lostClaim("the claim was lost"));
   }
 
   /** Switches to a new claim on the same record. */
   adopt(claim: HeldClaim, nowMs: number): void {
     this.claim = claim;
     this.#wantedMs = this.#lifeMs = claim.lapsesMs - nowMs;
-    this.#extendAtMs = nowMs + Math.min(this.#lifeMs / 3, FIRST_EXTEND_MS);
-    this.isRefused = this.#isConfirmed = false;
+    this.#extendAtMs = nowMs + Math.min(this.#lifeMs / 3, WORKER_START_MS);
+    this.#claimState = "unconfirmed";
     this.#reason = undefined;
   }
 
   /** Marks the job as running; call it just before the handler starts. */
   start(nowMs: number): void {
-    this.state = "running";
-    if (this.isFenced) this.#extendAtMs = Math.min(this.#extendAtMs, nowMs + FIRST_EXTEND_MS);
+    this.#state = "running";
+    if (this.isFenced) this.#extendAtMs = Math.min(this.#extendAtMs, nowMs + WORKER_START_MS);
+  }
+
+  /** Takes back `start`, because the handler will be called only later. */
+  defer(): void {
+    this.#state = "waiting";
+  }
+
+  beginSettling({ kind }: Settlement): void {
+    this.#state = kind === "ack" ? "acking" : "returning";
+  }
+
+  /** Marks the job as no longer held by the worker. */
+  end(): void {
+    this.#state = "over";
   }
 
   /** Aborts the `AbortSignal` that the handler was given. */
@@ -127,7 +151,8 @@ export class WorkerJob {
     if (this.#extending || nowMs < this.#extendAtMs || this.claim.settled) return false;
     if (this.isRefused || this.isAborted) return false;
     if (this.state === "waiting") return heartbeat;
-    return this.state === "running" && (heartbeat || (this.isFenced && !this.#isConfirmed));
+    const mustConfirm = this.isFenced && this.#claimState === "unconfirmed";
+    return this.state === "running" && (heartbeat || mustConfirm);
   }
 
   /** Extends the claim if it may have lapsed. @throws {StaleClaimError} another worker has it */
@@ -145,12 +170,16 @@ export class WorkerJob {
       const grantedMs = await (hasStarted ? claim.extend(wantedMs) : claim.hold(wantedMs));
       if (claim !== this.claim) return "extended";
       if (heartbeat) this.#lifeMs = grantedMs;
-      this.#isConfirmed ||= hasStarted;
-      const hasStartedSince = this.isFenced && !hasStarted && this.state === "running";
-      this.#extendAtMs = nowMs + (hasStartedSince ? 0 : this.#lifeMs / 3);
       // The claim survived a broker outage, so forget an abort that the handler has not seen: it
       // has not read its signal yet.
-      if (heartbeat && this.state === "running" && !this.isAborted) this.#reason = undefined;
+      const hasSurvived = this.#claimState === "lapsing" && heartbeat &&
+        this.state === "running" && !this.isAborted;
+      if (hasSurvived) this.#reason = undefined;
+      if (hasSurvived || this.#claimState === "unconfirmed") {
+        this.#claimState = hasStarted ? "confirmed" : "unconfirmed";
+      }
+      const hasStartedSince = this.isFenced && !hasStarted && this.#state === "running";
+      this.#extendAtMs = nowMs + (hasStartedSince ? 0 : this.#lifeMs / 3);
       return "extended";
     } catch (error) {
       // Ignore the failure if the claim has since been replaced or is being settled: an ack that
@@ -159,7 +188,7 @@ export class WorkerJob {
       if (claim !== this.claim || claim.settled || !isHeld) return "failed";
       this.#extendAtMs = error instanceof UnsupportedError
         ? Infinity
-        : nowMs + Math.min(this.#lifeMs / 10, FIRST_EXTEND_MS);
+        : nowMs + Math.min(this.#lifeMs / 10, WORKER_START_MS);
       return error instanceof StaleClaimError ? "stale" : "failed";
     } finally {
       this.#extending = false;
@@ -173,7 +202,7 @@ export class WorkerJob {
   async settle(
     settlement: Settlement,
     hasEnded: () => boolean,
-  ): Promise<Settlement["kind"] | "stale" | "lapsed"> {
+  ): Promise<Settled> {
     for (;;) {
       const { claim } = this;
       try {
@@ -182,8 +211,9 @@ export class WorkerJob {
         if (claim !== this.claim) continue;
         if (error instanceof StaleClaimError) return "stale";
         // If the cluster cannot store results yet, ack without one rather than rerun the job.
-        if (this.outcome && (error as FelixError).brokerCode === "feature_not_enabled") {
-          this.outcome = undefined;
+        const hasResult = settlement.kind === "ack" && settlement.outcome !== undefined;
+        if (hasResult && (error as FelixError).brokerCode === "feature_not_enabled") {
+          settlement = { kind: "ack" };
           continue;
         }
         const again = error instanceof FelixError && (error.retryable || error.outcomeUnknown);
@@ -195,18 +225,18 @@ export class WorkerJob {
   }
 
   async #settleOnce(settlement: Settlement): Promise<Settlement["kind"]> {
-    const { claim, failure } = this;
+    const { claim } = this;
     if (settlement.kind === "park") {
       await settlement.send(claim);
       return "park";
     }
     if (settlement.kind === "ack" || settlement.kind === "release") {
-      await (settlement.kind === "ack" ? claim.complete(this.outcome) : claim.release());
+      await (settlement.kind === "ack" ? claim.complete(settlement.outcome) : claim.release());
       return settlement.kind;
     }
     const delayMs = settlement.kind === "nack" ? settlement.delayMs : 0;
     try {
-      await claim.fail(settlement.kind === "nack" ? delayMs : null, failure);
+      await claim.fail(settlement.kind === "nack" ? delayMs : null, settlement.failure);
       return settlement.kind;
     } catch (error) {
       if (!(error instanceof UnsupportedError)) throw error;
@@ -218,6 +248,10 @@ export class WorkerJob {
     await claim.nack();
     return "nack";
   }
+}
+
+function lostClaim(message: string): StaleClaimError {
+  return new StaleClaimError({ message, operation: "group.consume" });
 }
 
 /** Sleeps without keeping the process alive; the worker's own timer does that. */

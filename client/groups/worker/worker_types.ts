@@ -61,7 +61,8 @@ export interface GroupWorkerOptions {
   readonly signal?: AbortSignal;
   /**
    * Milliseconds that a stopping worker waits for running handlers, or `Infinity`; default 25 000.
-   * Then their signals fire, and their records are released without counting an attempt.
+   * Then their signals fire, and their records are released without counting an attempt. Unless it
+   * is `Infinity`, a job is handed over before its next step.
    */
   readonly drainMs?: number;
 }

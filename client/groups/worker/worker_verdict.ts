@@ -3,31 +3,34 @@
 
 import { backoffDelayMs } from "../../call/retry_policy.ts";
 import type { Verdict, WorkerRetry } from "./worker_types.ts";
-import type { HeldClaim } from "../claim_types.ts";
+import type { AckOutcome, HeldClaim } from "../claim_types.ts";
+import type { ErrorText } from "./describe_error.ts";
 
 /** `WorkerRetry` with defaults filled in. */
 export type ResolvedRetry = Required<WorkerRetry>;
 
-/** How to settle a claim; `release` returns it without using an attempt. */
+/**
+ * How to settle a claim. `release` returns it without using an attempt, and so does `park`, whose
+ * `send` makes the request once, under the given claim.
+ */
 export type Settlement =
-  | { readonly kind: "ack" | "deadLetter" | "release" }
-  | { readonly kind: "nack"; readonly delayMs: number }
-  | Park;
+  | { readonly kind: "ack"; readonly outcome?: AckOutcome }
+  | { readonly kind: "release" }
+  | { readonly kind: "park"; send(claim: HeldClaim): Promise<unknown> }
+  | { readonly kind: "nack"; readonly delayMs: number; readonly failure?: ErrorText | undefined }
+  | { readonly kind: "deadLetter"; readonly failure?: ErrorText | undefined };
 
-/** Returned by a job's handler to end its claim without an outcome and without using an attempt. */
-export class Park {
-  readonly kind = "park";
+/** How a settlement has ended: the broker has taken it or refused it, or it was given up. */
+export type Settled = Settlement["kind"] | "stale" | "lapsed";
 
-  /**
-   * `send` sends the request that parks the job (suspends it at the broker), once, under the given
-   * claim.
-   */
-  constructor(readonly send: (claim: HeldClaim) => Promise<unknown>) {}
-}
-
-/** A handler's return value: ack the job with `result`, or with why it could not be encoded. */
-export class AckWith {
-  constructor(readonly result: Uint8Array | undefined, readonly resultError?: string) {}
+/** Returned by the runner of a job's handler, which has decided how to settle the job. */
+export class RunOutcome {
+  /** `afterwards` must not reject; a stopping worker waits for it. */
+  constructor(
+    readonly settlement: Settlement,
+    readonly hasFailed = false,
+    readonly afterwards?: (settled: Settled) => Promise<void>,
+  ) {}
 }
 
 /** Redelivery delay: uniformly random below a bound that doubles with each attempt. */
@@ -48,12 +51,14 @@ export function settlementOf(
   retry: ResolvedRetry,
   attempts: number,
   random: number,
+  failure?: ErrorText,
 ): Settlement {
-  if (verdict === "ack" || verdict === "deadLetter") return { kind: verdict };
+  if (verdict === "ack") return { kind: verdict };
+  if (verdict === "deadLetter") return { kind: verdict, failure };
   const delayMs = verdict === "nack"
     ? redeliveryDelayMs(retry, attempts, random)
     : verdict.nack.delayMs;
-  return { kind: "nack", delayMs };
+  return { kind: "nack", delayMs, failure };
 }
 
 /** The default verdict for a record whose handler threw. */

@@ -167,6 +167,28 @@ export const MUTANTS: readonly Mutant[] = [
     to: "PROGRESS_SLOT + 1",
     profile: "steps and children",
   },
+  // Safeguards of a handler's replay.
+  {
+    name: "a stopping worker starts further steps",
+    file: "../client/jobs/steps/run_step.ts",
+    from: "run.job.isStopping && call.outer === undefined",
+    to: "false",
+    profile: "generated handlers",
+  },
+  {
+    name: "a failure that the handler went past is not replayed",
+    file: "../client/jobs/steps/run_step.ts",
+    from: 'store.current(name, "failed")[met] ??',
+    to: "",
+    profile: "generated handlers",
+  },
+  {
+    name: "a replay ignores the order in which calls finished",
+    file: "../client/jobs/steps/call_order.ts",
+    from: "other === undefined || state.rank < other.rank",
+    to: "other === undefined",
+    profile: "generated handlers",
+  },
   {
     name: "a group forgets the jobs that were moved into the journal",
     file: "core/queue/group/group.ts",

@@ -90,6 +90,13 @@ export class Group {
     return this.#current().stepOwner;
   }
 
+  /** Resolves to `stepOwner`, once the group's epoch is journaled. @throws {StorageError} */
+  async storedStepOwner(): Promise<string> {
+    const state = this.#current();
+    await state.storePosition();
+    return state.stepOwner;
+  }
+
   /** Returns a new non-zero token, which identifies the claims that a worker gets in one poll. */
   nextToken(): number {
     return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
@@ -265,6 +272,14 @@ export class Group {
     const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
     if (!isStored || !tracker.isHeldBy(delivery)) throw stale(delivery);
     return stepOwner;
+  }
+
+  /**
+   * Lets a claim count as the job's first attempt, unless the job or its group has a set number.
+   * Returns whether the job then has a further attempt.
+   */
+  renewAttempts(delivery: Delivery): boolean {
+    return this.#current().tracker.renewAttempts(delivery);
   }
 
   /**
@@ -731,7 +746,8 @@ export class Group {
       if (limit > 0) tracker.setLimit(offset, limit);
       const skippedBefore = tracker.skippedBefore(offset);
       const held = tracker.held.get(offset);
-      return { offset, attempts, payload, block, skippedBefore, wasLost: wasLost(held) };
+      const isLast = attempts >= tracker.limitOf(offset);
+      return { offset, attempts, payload, block, skippedBefore, wasLost: wasLost(held), isLast };
     });
   }
 

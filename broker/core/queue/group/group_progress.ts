@@ -378,6 +378,12 @@ export class GroupProgress implements TrackerObserver {
     return promise;
   }
 
+  /** Journals the group's position, if it has none yet. @throws {StorageError} */
+  async storePosition(): Promise<void> {
+    const stored = this.#on.journal.groups.get(this.#name)?.position;
+    if (stored?.epoch !== this.epochs.epoch) await this.#writePosition(this.#cursor);
+  }
+
   /** Journals a dead letter, after any queued job history events. @throws {StorageError} */
   setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
     const { journal, environment } = this.#on;

@@ -116,7 +116,7 @@ export class GroupTracker {
    * per-key queues.
    */
   needsKeys = false;
-  readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
+  readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.limitOf(offset));
   /** The `base` of the last `trim` call, which finished the records that retention had removed. */
   #trimmedTo = 0;
   /**
@@ -298,6 +298,7 @@ export class GroupTracker {
       // The journal does not record which child jobs have already sent a wake-up. Assume that all
       // have, so that the parent does not wait for one in vain.
       wakesReceived: ALL_WAKES,
+      isRenewed: false,
     });
   }
 
@@ -316,7 +317,8 @@ export class GroupTracker {
     return Math.min(this.#maxInFlight, this.#rules.concurrency) - busy;
   }
 
-  #limitOf(offset: number): number {
+  /** The maximum attempts of a record. */
+  limitOf(offset: number): number {
     return this.#limits.get(offset) ?? this.#rules.attempts ?? this.#maxAttempts;
   }
 
@@ -339,7 +341,7 @@ export class GroupTracker {
       if (held.state === "lost" || held.state === "buried") continue;
       if (held.untilMs > nowMs) {
         next = Math.min(next, held.untilMs);
-        const isLast = held.state === "claimed" && held.attempts >= this.#limitOf(offset);
+        const isLast = held.state === "claimed" && held.attempts >= this.limitOf(offset);
         if (isLast) nextSpent = Math.min(nextSpent, held.untilMs);
       } else if (held.state === "claimed") this.#lapse(offset, held);
       // The end of a delay never makes a dead letter. A delayed record can be over the attempt
@@ -353,9 +355,9 @@ export class GroupTracker {
 
   #lapse(offset: number, claim: ClaimedJob): void {
     const { token, phase } = claim;
-    const attempts = phase === "started" ? claim.attempts : claim.attempts - 1;
+    const attempts = usedBy(claim, claim.attempts) - (phase === "started" ? 0 : 1);
     const isWorker = typeof token === "number";
-    if (phase === "started" && attempts >= this.#limitOf(offset)) {
+    if (phase === "started" && attempts >= this.limitOf(offset)) {
       this.#become(offset, "lapse", { state: "buried", attempts, wasLost: isWorker });
       this.#spent.push(offset);
       return;
@@ -386,7 +388,7 @@ export class GroupTracker {
     const exhausted = this.takeSpent();
     const give = (offset: number, event: "deliver" | "takeOver", wasLost = false): void => {
       const attempts = this.attemptsOf(offset);
-      if (attempts >= this.#limitOf(offset)) {
+      if (attempts >= this.limitOf(offset)) {
         this.#become(offset, event, { state: "buried", attempts, wasLost: false });
         exhausted.push(offset);
         return;
@@ -403,8 +405,9 @@ export class GroupTracker {
         token,
         wasLost,
         wakesReceived: 0,
+        isRenewed: false,
       });
-      if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.#limitOf(offset));
+      if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.limitOf(offset));
       claims.push({ offset, attempts: attempts + 1 });
     };
     for (const offset of this.#reservedFor(holder.connection)) {
@@ -489,6 +492,15 @@ export class GroupTracker {
     return delivery.token !== undefined && (isClaim(held, delivery) || wasLostBy(held, delivery));
   }
 
+  /** See `Group.renewAttempts`. */
+  renewAttempts(delivery: Delivery): boolean {
+    const held = this.#held.get(delivery.offset);
+    const isSet = (this.#limits.get(delivery.offset) ?? this.#rules.attempts) !== undefined;
+    if (isSet || held?.state !== "claimed" || !isClaim(held, delivery)) return false;
+    held.isRenewed = true;
+    return this.#maxAttempts > 1;
+  }
+
   /** Suspends a job, ending its claim without using an attempt. Check `isHeldBy` first. */
   park({ offset, attempts = 1 }: Delivery, parking: Parking, nowMs: number): void {
     const held = this.#held.get(offset);
@@ -497,7 +509,7 @@ export class GroupTracker {
     const received = held?.state === "claimed" ? held.wakesReceived : Infinity;
     const wakes = parking.wakes && parking.wakes - received;
     const delayMs = parking.wakes && wakes! <= 0 ? 0 : parking.delayMs;
-    const next = dueAfter(attempts - 1, { ...parking, delayMs, wakes }, nowMs);
+    const next = dueAfter(usedBy(held, attempts) - 1, { ...parking, delayMs, wakes }, nowMs);
     this.#become(offset, "park", next, delayMs);
   }
 
@@ -611,8 +623,8 @@ export class GroupTracker {
       wasLostBy(held, delivery) || this.#isInherited(offset, attempts);
     if (!isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
-    const deliveries = attempts ?? this.attemptsOf(offset);
-    if (deliveries >= this.#limitOf(offset)) {
+    const deliveries = usedBy(held, attempts ?? this.attemptsOf(offset));
+    if (deliveries >= this.limitOf(offset)) {
       this.#become(offset, "nack", { state: "buried", attempts: deliveries, wasLost: false });
       return "spent";
     }
@@ -700,9 +712,11 @@ export class GroupTracker {
 
   /** Requeues a record as if delivery number `attempts` had never happened. */
   #undo(offset: number, event: "withdraw" | "refund", attempts: number): void {
-    const next: TrackedJob = wasLost(this.#held.get(offset))
-      ? { state: "lost", attempts: attempts - 1, token: undefined }
-      : ready(attempts - 1);
+    const held = this.#held.get(offset);
+    const used = usedBy(held, attempts) - 1;
+    const next: TrackedJob = wasLost(held)
+      ? { state: "lost", attempts: used, token: undefined }
+      : ready(used);
     this.#become(offset, event, next);
   }
 
@@ -779,7 +793,7 @@ export class GroupTracker {
     if (held.state === "lost" || held.state === "buried") return;
     const { attempts, untilMs } = held;
     this.#nextLapseMs = Math.min(this.#nextLapseMs, untilMs);
-    if (attempts >= this.#limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
+    if (attempts >= this.limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
   }
 
   #unheldStateOf(offset: number): "ready" | "finished" {
@@ -828,6 +842,11 @@ export class GroupTracker {
 
 function ready(attempts: number): TrackedJob {
   return { state: "ready", attempts };
+}
+
+/** The attempts that a job has used when delivery number `attempts` ends as one of them. */
+function usedBy(held: Held | undefined, attempts: number): number {
+  return held?.state === "claimed" && held.isRenewed ? 1 : attempts;
 }
 
 /** The state of a record that is due for delivery after a delay. */

@@ -30,6 +30,8 @@ export interface ClaimedJob {
   readonly wasLost: boolean;
   /** Number of wake-ups since the delivery, which child jobs send when they finish. */
   wakesReceived: number;
+  /** Whether the job's handler got further, so that this delivery counts as its first attempt. */
+  isRenewed: boolean;
 }
 
 /** The record is in back-off. */

@@ -18,6 +18,17 @@ const MAX_FINISHED = 1000;
 /** Maximum jobs checked for having finished per sweep, and whose steps are deleted per batch. */
 const SWEEP = { checks: 64, deletes: 1024 };
 
+/** The share of the free job memory up to which a job that has run a step may store it. */
+const STARTED_SHARE = 0.9;
+/** Limits on the values that are sent to one job, which leave its handler room for its steps. */
+const VALUES = { count: 500, bytes: STEP_LIMITS.stepBytes / 2 };
+/** The start of the entry of a value or a timeout. Clients read it as a step (spec/jobs.md §8). */
+const RECEIVED = '{"kind":"received","name":"","of":';
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
+
+/** What has become of a value that was sent to a job. */
+export type Sent = "stored" | "duplicate" | "late";
+
 /** The saved steps and the latest progress report of one job. */
 export interface StepEntries {
   readonly steps: readonly Uint8Array[];
@@ -67,33 +78,52 @@ export class JobSteps {
    * group's steps.
    * @throws {GroupRefused}
    */
-  save(group: Group, claim: Delivery, { steps, progress }: StepEntries): Promise<string> {
-    const { journal, log, watchers, changes } = this.#on;
+  save(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const { offset } = claim;
     return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
       const owner = group.checkClaim(claim);
-      if (steps.length === 0 && progress === undefined) return owner;
-      const sizes = journal.jobs.steps.sizesOf(owner, offset) ?? [];
-      const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
-      const bytes = steps.reduce((sum, step) => sum + step.length, 0);
-      const storedBytes = sizes.slice(PROGRESS_SLOT + 1).reduce((sum, size) => sum + size, 0);
-      checkLimit(first - 1 + steps.length, STEP_LIMITS.steps, "steps");
-      checkLimit(storedBytes + bytes, STEP_LIMITS.stepBytes, "bytes of steps");
-      checkLimit(progress?.length ?? 0, STEP_LIMITS.progressBytes, "bytes of progress");
-      // Check the memory budget only on a job's first save. Refusing later saves would keep the job
-      // from finishing, and finishing is what frees its memory.
-      if (sizes.length === 0) this.#ledger.admit(CHARGE.job);
-      log.checkSpace(bytes);
-      await allEnded([
-        progress && journal.write(stepKey(owner, offset, PROGRESS_SLOT), progress),
-        ...steps.map((step, at) => journal.write(stepKey(owner, offset, first + at), step)),
-      ]).finally(() => this.#recharge());
-      if (log.isSynced && steps.length > 0) await journal.durableAsPublish();
-      if (progress !== undefined) {
-        watchers.notify(offset);
-        changes.add(parseStepOwner(owner).group, "progress", offset);
-      }
+      await this.#write(owner, offset, entries);
       return owner;
+    });
+  }
+
+  /**
+   * Gives a job's wait `name` its value and wakes the job, unless the wait has ended.
+   * @throws {GroupRefused}
+   */
+  async send(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
+    const owner = await group.storedStepOwner();
+    return await this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+      const { outcome, others } = await this.#received(owner, offset, name);
+      if (outcome === "late") return outcome;
+      if (outcome === undefined && group.refreshJobs().stateOf(offset) === "finished") {
+        return await group.committed().then(() => "late");
+      }
+      const bytes = others.reduce((sum, { length }) => sum + length, value.length);
+      if (outcome === undefined && (others.length >= VALUES.count || bytes > VALUES.bytes)) {
+        const message = `a job takes at most ${VALUES.count} values, and ${VALUES.bytes} bytes`;
+        throw new GroupRefused("limit_exceeded", "fatal", message, "value_limit");
+      }
+      // Wake the job for a duplicate too: the first request may have failed before it did.
+      await allEnded([
+        outcome === undefined &&
+        this.#write(owner, offset, this.#entryOf(name, value), "value_limit"),
+        group.wake(offset, 1),
+      ]);
+      return outcome ?? "stored";
+    });
+  }
+
+  /**
+   * Ends a job's wait `name` with its timeout, unless it has ended. @throws {GroupRefused}
+   */
+  timeOut(group: Group, claim: Delivery, name: string): Promise<Sent> {
+    const { offset } = claim;
+    return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+      const owner = group.checkClaim(claim);
+      const { outcome } = await this.#received(owner, offset, name);
+      if (outcome === undefined) await this.#write(owner, offset, this.#entryOf(name, null));
+      return outcome ?? "stored";
     });
   }
 
@@ -162,6 +192,66 @@ export class JobSteps {
     }
   }
 
+  /** Call it under the job's lock. `reason` is that of a refusal for a limit. */
+  async #write(
+    owner: string,
+    offset: number,
+    { steps, progress }: StepEntries,
+    reason = "step_limit",
+  ): Promise<void> {
+    const { journal, log, watchers, changes } = this.#on;
+    const sizes = journal.jobs.steps.sizesOf(owner, offset) ?? [];
+    // Check the memory budget only until a job has an entry. Refusing later saves would keep the
+    // job from finishing, and finishing is what frees its memory. A worker's load, which saves
+    // nothing, is refused first, so that no step runs whose result would be.
+    const share = steps.length > 0 && reason === "step_limit" ? STARTED_SHARE : undefined;
+    if (sizes.length === 0) this.#ledger.admit(CHARGE.job, share);
+    if (steps.length === 0 && progress === undefined) return;
+    const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
+    const bytes = steps.reduce((sum, step) => sum + step.length, 0);
+    const storedBytes = sizes.slice(PROGRESS_SLOT + 1).reduce((sum, size) => sum + size, 0);
+    checkLimit(first - 1 + steps.length, STEP_LIMITS.stepEntries, "step entries", reason);
+    checkLimit(storedBytes + bytes, STEP_LIMITS.stepBytes, "bytes of steps", reason);
+    checkLimit(progress?.length ?? 0, STEP_LIMITS.progressBytes, "bytes of progress", reason);
+    log.checkSpace(bytes);
+    await allEnded([
+      progress && journal.write(stepKey(owner, offset, PROGRESS_SLOT), progress),
+      ...steps.map((step, at) => journal.write(stepKey(owner, offset, first + at), step)),
+    ]).finally(() => this.#recharge());
+    if (log.isSynced && steps.length > 0) await journal.durableAsPublish();
+    if (progress !== undefined) {
+      watchers.notify(offset);
+      changes.add(parseStepOwner(owner).group, "progress", offset);
+    }
+  }
+
+  /** What a further value for the wait `name` would be, and the entries of all ended waits. */
+  async #received(owner: string, offset: number, name: string) {
+    const starts = (step: Uint8Array, text: string): boolean =>
+      decoder.decode(step.subarray(0, encoder.encode(text).length)) === text;
+    const others = (await this.read(owner, offset, true)).steps.filter((step) =>
+      starts(step, RECEIVED)
+    );
+    const head = `${RECEIVED}${JSON.stringify(name)},`;
+    const own = others.find((step) => starts(step, head));
+    const outcome: Sent | undefined = own &&
+      (starts(own, `${head}"timedOut"`) ? "late" : "duplicate");
+    // The request that wrote the entry may have failed before it was durable.
+    if (own !== undefined && this.#on.log.isSynced) await this.#on.journal.durableAsPublish();
+    return { outcome, others };
+  }
+
+  /** The broker writes the first line, so that a sender cannot forge another entry. */
+  #entryOf(name: string, value: Uint8Array | null): StepEntries {
+    const timedOut = value === null ? '"timedOut":true,' : "";
+    const atMs = Math.floor(this.#on.environment.wallMs());
+    const line = encoder.encode(`${RECEIVED}${JSON.stringify(name)},${timedOut}"at":${atMs}}\n`);
+    const entry = new Uint8Array(line.length + (value?.length ?? 0));
+    entry.set(line);
+    entry.set(value ?? [], line.length);
+    return { steps: [entry] };
+  }
+
   *#all(): Generator<StepJob, undefined> {
     for (const [owner, jobs] of this.#on.journal.jobs.steps.owners) {
       for (const offset of jobs.keys()) yield { owner, offset };
@@ -197,8 +287,8 @@ export class JobSteps {
   }
 }
 
-function checkLimit(value: number, max: number, what: string): void {
+function checkLimit(value: number, max: number, what: string, reason: string): void {
   if (value <= max) return;
   const message = `a job has at most ${max} ${what}`;
-  throw new GroupRefused("limit_exceeded", "fatal", message, "step_limit");
+  throw new GroupRefused("limit_exceeded", "fatal", message, reason);
 }

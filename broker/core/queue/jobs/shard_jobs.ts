@@ -16,7 +16,7 @@ import { JobMover } from "./job_mover.ts";
 import { allEnded } from "./key_locks.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
 import type { Group } from "../group/group.ts";
-import { JobSteps, type StepEntries } from "./job_steps.ts";
+import { JobSteps, type Sent, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
@@ -211,6 +211,15 @@ export class ShardJobs {
   saveSteps(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const bytes = entries.steps.reduce((sum, step) => sum + step.length, JOB_BYTES);
     return this.#bounded(bytes, () => this.steps.save(group, claim, entries));
+  }
+
+  /** Stores a value for a job; see `JobSteps.send`. */
+  sendValue(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
+    return this.#bounded(JOB_BYTES + value.length, async () => {
+      // Make the stream durable first: a value must not outlive its job, for another one to get.
+      await this.#on.secureStream();
+      return await this.steps.send(group, offset, name, value);
+    });
   }
 
   /**

@@ -8,7 +8,7 @@ import { SEPARATOR } from "./journal_format.ts";
 /** The slot of a job's progress entry. */
 export const PROGRESS_SLOT = 0;
 /** Limits on the steps and progress of one job. Clients have the same limits in `JOB_LIMITS`. */
-export const STEP_LIMITS = { steps: 1000, stepBytes: 4 * 1024 * 1024, progressBytes: 65_536 };
+export const STEP_LIMITS = { stepEntries: 4000, stepBytes: 4 * 1024 * 1024, progressBytes: 65_536 };
 /** The prefix of a child job's id, as in `@felix/wire`. */
 export const CHILD_ID_PREFIX = "felix.child.";
 const SHARED = { slots: 16, arrays: 256 };

@@ -69,6 +69,8 @@ export interface GroupRecord extends ClaimedRecord {
    * is starting the job before it calls the handler.
    */
   readonly wasLost: boolean;
+  /** Whether the job has no attempt after this one. */
+  readonly isLast: boolean;
 }
 
 /** A group's position and counts. */

@@ -1,10 +1,10 @@
 // A step must not start under an expired claim, since another worker may have stored it already.
 
 import { assertRejects } from "@std/assert";
-import { StaleClaimError } from "../errors/classes.ts";
-import type { HeldClaim } from "../groups/claim_types.ts";
-import { WorkerJob } from "../groups/worker/worker_job.ts";
-import type { QueueLink } from "./queue_link.ts";
+import { StaleClaimError } from "../../errors/classes.ts";
+import type { HeldClaim } from "../../groups/claim_types.ts";
+import { WorkerJob } from "../../groups/worker/worker_job.ts";
+import type { QueueLink } from "../queue_link.ts";
 import { StepStore } from "./step_store.ts";
 
 Deno.test("loading steps fails if the claim was lost before the response was read", async () => {

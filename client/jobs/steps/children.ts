@@ -1,0 +1,268 @@
+// One `job.children` call (spec/jobs.md §8). Each run of the parent continues from the entries that
+// earlier runs have stored. Rules: the children's ids are stored before any is added, and stay
+// reserved until their results are stored, so each child is added once.
+
+import { JOB_LIMITS, type JobEntry } from "@felix/wire";
+import { JobError, NotFoundError, StaleClaimError } from "../../errors/classes.ts";
+import type { WorkerJob } from "../../groups/worker/worker_job.ts";
+import { cancelChildren, childBatches, holdChildren, linkTo } from "../child_requests.ts";
+import { refuse } from "../job_content.ts";
+import { randomName } from "../job_producer.ts";
+import type { Jobs, RoutedJob } from "../jobs.ts";
+import type { QueueLink } from "../queue_link.ts";
+import { childId, joinResults } from "../step_format.ts";
+import type { ChildFailure, ChildSet } from "../step_format.ts";
+import type { Wait } from "./call_order.ts";
+import { type NewEntry, stepLimit, type StepStore } from "./step_store.ts";
+import type { ParentPlace } from "../job_meta.ts";
+import type { ChildOptions } from "../queue_types.ts";
+
+const OPERATION = "job.children";
+const DAY_MS = 86_400_000;
+/**
+ * How long brokers retain the children's ids and outcomes, and after how long a waiting parent
+ * renews that period.
+ */
+const HOLD = { forMs: 30 * DAY_MS, renewAfterMs: 7 * DAY_MS };
+/**
+ * Bounds of the delay after which a waiting parent job rechecks its children, in case a wake-up was
+ * lost. The delay is a quarter of its wait so far.
+ */
+const RECHECK_MS = { min: 15_000, max: 3_600_000 };
+/** Maximum bytes of child jobs added in one batch. */
+const ADD_BYTES = 8 * 1024 * 1024;
+
+/** Maximum children of one call. */
+export const MAX_CHILDREN = 100_000;
+
+/** The methods that a parent job needs from its children's queue handle. */
+export interface ChildQueue<Input> {
+  /** Resolves to the queue's request sender, after creating the queue if `create` is set. */
+  link(): Promise<QueueLink>;
+  /** Encodes and validates children. @throws {InvalidArgumentError} */
+  childJobs(
+    items: readonly Input[],
+    options: ChildOptions<Input>,
+    parent: ParentPlace,
+  ): Promise<RoutedJob[]>;
+}
+
+/** The parent job and the arguments of its `job.children` call. */
+export interface ChildrenCall {
+  readonly name: string;
+  readonly parent: { readonly link: QueueLink; readonly job: WorkerJob };
+  readonly store: StepStore;
+  /** The children's queue. */
+  readonly link: QueueLink;
+  readonly items: readonly unknown[];
+}
+
+/** The entry for the outcome of a `children` call, and when its children brought that about. */
+export interface ChildrenOutcome {
+  readonly entry: NewEntry;
+  readonly endedMs: number;
+}
+
+/**
+ * Returns the children that an earlier run has planned, if any.
+ * @throws {InvalidArgumentError} they were made from other items, so their results do not fit
+ */
+export function plannedChildren({ name, store, link, items }: ChildrenCall): ChildSet | undefined {
+  const set = store.first(name, "planned")?.children;
+  if (set === undefined) return undefined;
+  const isSame = set.count === items.length && set.queue === link.scope.route.name;
+  refuse(isSame ? null : `"${name}" had ${set.count} children in ${set.queue} before`, OPERATION);
+  if (set.digest === undefined || set.digest === digestOf(items)) return set;
+  const hint = "compute them in a step, so that every run has the same";
+  refuse(`"${name}" had other items before: ${hint}`, OPERATION);
+}
+
+/** Notes that the call had no items, so that no later run adds children. */
+export function planNone({ name, store, link }: ChildrenCall): void {
+  store.note({ kind: "planned", name, children: { ...placeOf(link), nonce: "", count: 0 } });
+}
+
+/** How long a parent waits for `wakes` unfinished children before it checks by itself. */
+export function waitForChildren({ name, store }: ChildrenCall, wakes: number): Wait {
+  const waitedMs = store.nowMs - store.first(name, "planned")!.at;
+  const delayMs = Math.min(Math.max(waitedMs / 4, RECHECK_MS.min), RECHECK_MS.max);
+  return { untilMs: store.nowMs + delayMs, wakes };
+}
+
+/** Reads the outcome of children that were added; while there is none, how long to wait. */
+export async function checkChildren(call: ChildrenCall): Promise<ChildrenOutcome | Wait> {
+  const { name, store, link } = call;
+  const set = store.first(name, "planned")!.children!;
+  const { results, failed, endedMs } = await store.retrying(() => readOutcomes(call, set));
+  if (failed.size > 0) {
+    const index = [...failed.keys()].reduce((one, other) => Math.min(one, other));
+    const job = failed.get(index);
+    const failure = failureOf(`child ${index} of "${name}"`, job);
+    const entry = { kind: "failed", name, failure } as const;
+    return { entry, endedMs: Number(job?.finished_ms ?? store.nowMs) };
+  }
+  if (results.size === set.count) {
+    const data = joinResults(Array.from({ length: set.count }, (_, index) => results.get(index)!));
+    return { entry: { kind: "results", name, data }, endedMs };
+  }
+  const held = store.entriesOf(name).findLast(({ kind }) => kind === "planned" || kind === "held")!;
+  if (store.nowMs - held.at > HOLD.renewAfterMs) {
+    await store.retrying(() => holdChildren(link, set, HOLD.forMs));
+    await store.save({ kind: "held", name });
+  }
+  return waitForChildren(call, set.count - results.size);
+}
+
+/** Frees the ids of children whose results are stored, unless an earlier run has. */
+export async function releaseChildren({ name, store, link }: ChildrenCall): Promise<void> {
+  if (store.first(name, "released") !== undefined) return;
+  await store.commit();
+  await store.retrying(() => holdChildren(link, store.first(name, "planned")!.children!, null));
+  await store.save({ kind: "released", name });
+}
+
+/** The names and children of a job's calls whose ids are still reserved. */
+export function openChildren(store: StepStore): [name: string, set: ChildSet][] {
+  return [...store.names].flatMap((name) => {
+    const set = store.first(name, "planned")?.children;
+    return set?.count && store.first(name, "released") === undefined ? [[name, set] as const] : [];
+  }) as [string, ChildSet][];
+}
+
+/** Retries the dead children of one call. */
+export async function retryChildren(jobs: Jobs, set: ChildSet): Promise<void> {
+  const link = linkTo(jobs, set);
+  await forEachEnded(link, set, async (job, _, shard) => {
+    if (job?.state === "dead") await link.group.redrive({ shard, offset: job.offset! });
+  }).catch((error) => {
+    // If their queue is gone, the call itself reports that.
+    if (!(error instanceof NotFoundError)) throw error;
+  });
+}
+
+/** Adds the child jobs; `planned` is what an earlier run has stored about them. */
+export async function addChildren(
+  call: ChildrenCall,
+  jobs: readonly RoutedJob[],
+  planned: ChildSet | undefined,
+): Promise<void> {
+  const { name, store, link, link: { scope }, parent } = call;
+  const set = planned ?? await store.retrying(() => plan(call, jobs));
+  if (planned === undefined) await store.save({ kind: "planned", name, children: set });
+  const dedupe_ms = BigInt(HOLD.forMs);
+  try {
+    for (let index = 0; index < jobs.length;) {
+      const batch: RoutedJob[] = [];
+      for (let bytes = 0; index < jobs.length && bytes < ADD_BYTES; index++) {
+        const job = { ...jobs[index]!.job, id: childId(set, index), dedupe_ms };
+        batch.push({ job, to: set.shards?.[index] ?? 0 });
+        bytes += 256 + job.payload.length;
+      }
+      await store.retrying(async () => {
+        // Confirm the parent's claim first: a stalled worker must not add children after their ids
+        // were released.
+        await store.load();
+        await link.jobs.add(scope, batch, OPERATION, {});
+      });
+    }
+    await store.save({ kind: "added", name });
+  } catch (error) {
+    // If the parent was cancelled meanwhile, cancel its children here: that cancellation missed the
+    // ones added after it.
+    const isLost = error instanceof StaleClaimError || error instanceof JobError;
+    if (isLost && await isCancelled(parent)) await cancelChildren(link.jobs, set, {});
+    throw error;
+  }
+}
+
+async function plan({ link, items }: ChildrenCall, jobs: readonly RoutedJob[]): Promise<ChildSet> {
+  const { jobs: all, scope: { route } } = link;
+  const shardCount = await all.currentShardCount(route);
+  const first = Math.floor(all.groups.context.core.random() * shardCount);
+  const shards = jobs.map(({ to }, index) =>
+    to instanceof Uint8Array ? route.shardOf(to) ?? 0 : (first + index) % shardCount
+  );
+  const set = { ...placeOf(link), nonce: randomName(), count: jobs.length };
+  return { ...set, ...shardCount > 1 && { shards }, digest: digestOf(items) };
+}
+
+function placeOf({ scope: { route, group } }: QueueLink) {
+  return { namespace: route.namespace, queue: route.name, group };
+}
+
+/**
+ * A 64-bit hash of the items as JSON. Their encoded form would not do: a codec that encrypts gives
+ * other bytes each time.
+ */
+function digestOf(items: readonly unknown[]): string {
+  let [low, high] = [0x811c9dc5, 0x9e3779b9];
+  const digits = (_: string, each: unknown): unknown => typeof each === "bigint" ? `${each}` : each;
+  for (const item of items) {
+    let text = "\n";
+    try {
+      text += JSON.stringify(item, digits);
+    } catch {
+      // Only a custom codec accepts a circular item. It then counts as equal to any other.
+    }
+    for (let at = 0; at < text.length; at++) {
+      low = Math.imul(low ^ text.charCodeAt(at), 0x01000193);
+      high = Math.imul(high ^ (high >>> 15) ^ low, 0x85ebca6b);
+    }
+  }
+  return [low, high].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
+}
+
+async function isCancelled({ link, job: { claim } }: ChildrenCall["parent"]): Promise<boolean> {
+  const body = { offset: claim.offset, wait_ms: 0 };
+  return (await link.ask(claim.shard, "deno.job_get", body, {})).jobs[0]?.state === "cancelled";
+}
+
+/** Reads the results and failures of children, by index, and when the last one ended. */
+async function readOutcomes({ name, link }: ChildrenCall, set: ChildSet) {
+  const results = new Map<number, Uint8Array>();
+  const failed = new Map<number, JobEntry | undefined>();
+  let [bytes, endedMs] = [0, 0];
+  await forEachEnded(link, set, (job, index) => {
+    if (job?.state !== "completed" || job.result_error !== undefined) failed.set(index, job);
+    else results.set(index, job.result ?? new Uint8Array(0));
+    endedMs = Math.max(endedMs, Number(job?.finished_ms ?? 0));
+    if ((bytes += job?.result?.length ?? 0) > JOB_LIMITS.stepBytes) {
+      throw stepLimit(`the results of "${name}" exceed ${JOB_LIMITS.stepBytes} bytes`);
+    }
+  });
+  return { results, failed, endedMs };
+}
+
+/** Calls `visit` for each child that has finished, is dead or is unknown (`undefined`). */
+function forEachEnded(
+  link: QueueLink,
+  set: ChildSet,
+  visit: (job: JobEntry | undefined, index: number, shard: number) => void | Promise<void>,
+): Promise<void> {
+  return childBatches(set, JOB_LIMITS.waitBatch, async (shard, indexes) => {
+    // Ask again for the children that were left out: the broker truncates a response that is too
+    // large.
+    for (let open = indexes, isCut = true; isCut && open.length > 0;) {
+      const body = { offsets: [], ids: open.map((index) => childId(set, index)), wait_ms: 0 };
+      const { ended, jobs, unknown } = await link.ask(shard, "deno.job_wait", body, {});
+      for (const at of unknown) void visit(undefined, open[at]!, shard);
+      for (const [at, job] of jobs.entries()) {
+        const visiting = visit(job, open[ended[at]!]!, shard);
+        if (visiting !== undefined) await visiting;
+      }
+      open = open.filter((_, at) => !ended.includes(at) && !unknown.includes(at));
+      isCut = ended.length > 0;
+    }
+  });
+}
+
+function failureOf(child: string, job: JobEntry | undefined): ChildFailure {
+  const { state = "unknown", reason, result_error, errors } = job ?? {};
+  const why = result_error === undefined ? state as "dead" : "result_unusable";
+  const what = state === "dead"
+    ? `failed: ${reason}`
+    : result_error === undefined
+    ? `is ${state}`
+    : `completed with an unusable result: ${result_error}`;
+  return { state: why, message: `${child} ${what}`, cause: errors?.at(-1)?.text };
+}

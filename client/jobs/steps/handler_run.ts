@@ -1,0 +1,407 @@
+// One run of a handler that makes calls: which of them may start and settle, and how the run ends
+// (spec/jobs.md §8). Rules: a call throws only its own failure. If the job must wait, the run is
+// interrupted or an entry cannot be stored, the call never settles, so no `catch` or `finally`
+// runs. A run ends only once its running steps have.
+
+import { nameProblem } from "@felix/wire";
+import { FelixError } from "../../errors/felix_error.ts";
+import type { HeldClaim } from "../../groups/claim_types.ts";
+import type { WorkerJob } from "../../groups/worker/worker_job.ts";
+import { type AsyncContext, asyncContext, monotonicMs, nextTurn } from "../../runtime/runtime.ts";
+import { ALL_WAKES, holdChildren, linkTo } from "../child_requests.ts";
+import { refuse } from "../job_content.ts";
+import type { QueueLink } from "../queue_link.ts";
+import { type Call, CallOrder, type Wait } from "./call_order.ts";
+import { openChildren, retryChildren } from "./children.ts";
+import { JobReports } from "./job_reports.ts";
+import { type Failure, StepFailures } from "./step_failures.ts";
+import { StepStore } from "./step_store.ts";
+import type { StoredErrors } from "./stored_value.ts";
+
+const OPERATION = "job.step";
+/** The longest that a worker holds a job for a handler that awaits something other than a call. */
+const MAX_LINGER_MS = 60_000;
+/** Errors with these reasons would recur in another attempt, or make it repeat a side effect. */
+const FINAL_REASONS: readonly unknown[] = ["step_limit", "step_result", "step_error"];
+
+/** How a run of a handler has ended. `send` parks the job under a claim. */
+export type Ending =
+  | { readonly kind: "returned"; readonly value: unknown }
+  | { readonly kind: "failed"; readonly error: unknown }
+  | { readonly kind: "parked"; send(claim: HeldClaim): Promise<unknown> };
+
+/** How a call settles. */
+export type Settled<Value> = { readonly value: Value } | { error: unknown; failure?: Failure };
+
+/** What the runs of one worker share. */
+export interface WorkerMemory {
+  readonly link: QueueLink;
+  readonly errors: StoredErrors;
+  /** The worker's own limit of attempts, or `Infinity`. */
+  readonly maxAttempts: number;
+  /**
+   * How long to wait before parking, by the number of calls that have returned. It is set where a
+   * handler has turned out to be still at work.
+   */
+  readonly lingersMs: Map<number, number>;
+}
+
+/** One run of a step's function. */
+interface Scope {
+  readonly run: HandlerRun;
+  readonly call: Call;
+  readonly outer: Scope | undefined;
+  /** The names of all calls inside it. */
+  readonly names: string[];
+  state: "running" | "returned" | "threw";
+}
+
+/**
+ * Tracks the step whose function is running. Created lazily, because async context tracking slows
+ * down promises.
+ */
+let currentScope: AsyncContext<Scope> | undefined;
+
+export class HandlerRun {
+  readonly store: StepStore;
+  readonly order: CallOrder;
+  readonly failures: StepFailures;
+  readonly reports: JobReports;
+  readonly worker: WorkerMemory;
+  readonly job: WorkerJob;
+  /** By name, how many of a step's stored failures this run has met. */
+  readonly failuresMet = new Map<string, number>();
+  readonly #onEnded: (ending: Ending) => void;
+  readonly #names = new Set<string>();
+  /** How many calls have returned to the handler itself. */
+  #returned = 0;
+  #retried: Promise<void> | undefined;
+  #hasRunStep = false;
+  #isHandingOver = false;
+  #ending: Ending | undefined;
+  #isConcluded = false;
+  /** Since when, on the monotonic clock, the run has only waited. */
+  #idleMs: number | undefined;
+  /** Whether the job was parked for its waits, although the handler may still be at work. */
+  #mayBeAtWork = false;
+
+  /** `onEnded` is called once the run has ended and everything is stored. */
+  constructor(worker: WorkerMemory, job: WorkerJob, onEnded: (ending: Ending) => void) {
+    this.worker = worker;
+    this.job = job;
+    this.store = new StepStore(worker.link, job, worker.maxAttempts === Infinity);
+    this.order = new CallOrder(() => this.store.nowMs, (waits) => this.#onIdle(waits));
+    this.failures = new StepFailures(this.store);
+    this.reports = new JobReports(this.store);
+    this.#onEnded = onEnded;
+  }
+
+  /** How many calls have returned to the handler; `undefined` inside a step's function. */
+  get place(): number | undefined {
+    return this.#scope === undefined ? this.#returned : undefined;
+  }
+
+  /** Whether the caller may still make calls. */
+  get isOpen(): boolean {
+    return this.#mayStart(this.#scope);
+  }
+
+  /**
+   * Makes one call of the handler. `run` starts once the entries are loaded, and resolves in the
+   * turn in which the call may settle. If it rejects, the run fails.
+   * @throws {InvalidArgumentError} the name is invalid or taken
+   */
+  async call<Value>(
+    name: string,
+    kind: "step" | "sleep" | "wait" | "planned",
+    run: (call: Call, mayStart: () => boolean) => Promise<Settled<Value>>,
+  ): Promise<Value> {
+    const [scope, { store, order, failures }] = [this.#scope, this];
+    refuse(nameProblem("a step's name", name), OPERATION);
+    if (!this.#mayStart(scope)) return this.#refuse();
+    refuse(this.#names.has(name) ? `the step name "${name}" is used twice` : null, OPERATION);
+    this.#names.add(name);
+    for (let each = scope; each !== undefined; each = each.outer) each.names.push(name);
+    failures.called();
+    this.#idleMs = undefined;
+    const call = order.open(scope?.call);
+    let settled: Settled<Value>;
+    try {
+      await store.load();
+      await (this.#retried ??= this.#retryAfterDeath());
+      if (!this.#mayStart(scope)) return this.halt(call, store.interruption);
+      const other = ["step", "sleep", "wait", "planned"] as const;
+      const isOther = other.some((each) => each !== kind && store.first(name, each));
+      refuse(isOther ? `"${name}" was another kind of step before` : null, OPERATION);
+      settled = await run(call, () => this.#mayStart(scope));
+      if (store.interruption !== undefined) throw store.interruption;
+    } catch (error) {
+      return this.halt(call, store.interruption ?? error);
+    }
+    order.close(call);
+    this.#idleMs = undefined;
+    failures.settled("value" in settled ? undefined : settled.failure);
+    if ("value" in settled) {
+      if (scope === undefined) this.#returned++;
+      return settled.value;
+    }
+    if (kind === "step") this.#names.delete(name);
+    throw settled.error;
+  }
+
+  /** Makes a request that has no entry, such as for the idempotency key. */
+  async request<Value>(send: () => Promise<Value>): Promise<Value> {
+    const [scope, { store, order }] = [this.#scope, this];
+    if (!this.#mayStart(scope)) return this.#refuse();
+    const call = order.open(scope?.call);
+    order.set(call, "running");
+    try {
+      const sending = store.retrying(send);
+      const value = await (scope === undefined ? order.aside(sending) : sending);
+      order.close(call);
+      return value;
+    } catch (error) {
+      return this.halt(call, store.interruption ?? error);
+    }
+  }
+
+  /** Calls a step's function, and waits for the steps that it has started. */
+  async runFunction(
+    call: Call,
+    run: () => unknown,
+  ): Promise<{ value: unknown } | { error: unknown }> {
+    const scope: Scope = { run: this, call, outer: this.#scope, names: [], state: "running" };
+    let outcome: { value: unknown } | { error: unknown };
+    this.#hasRunStep = true;
+    try {
+      outcome = { value: await (currentScope ??= asyncContext()).run(scope, run) };
+    } catch (error) {
+      outcome = { error };
+    }
+    if (this.#isConcluded) return this.#refuse();
+    scope.state = "threw";
+    if ("error" in outcome) this.#forget(() => this.failures.forgetWith(outcome.error, call));
+    if (call.inner > 0) await this.order.endStep(call);
+    if ("value" in outcome) scope.state = "returned";
+    // The function may run again in this run, and must then find its calls as a new run would.
+    for (const name of "error" in outcome ? scope.names : []) {
+      this.#names.delete(name);
+      this.failuresMet.delete(name);
+    }
+    return outcome;
+  }
+
+  /** Leaves `call` unsettled. With an `error`, the run fails once its other steps have ended. */
+  halt(call: Call, error?: unknown): Promise<never> {
+    if (error !== undefined) this.#fail(error);
+    this.order.set(call, "halted");
+    return never();
+  }
+
+  /** Leaves a step to another worker, which gets the job once the running steps have ended. */
+  handOver(call: Call): Promise<never> {
+    this.#isHandingOver = true;
+    return this.halt(call);
+  }
+
+  /** Ends the run without using an attempt; the job runs again after `delayMs`. */
+  retryAfter(delayMs: number, wholeKey: boolean): Promise<never> {
+    const [scope, { store, order }] = [this.#scope, this];
+    if (!this.#mayStart(scope)) return this.#refuse();
+    const untilMs = monotonicMs() + delayMs;
+    const send = (claim: HeldClaim) =>
+      store.park(claim, store.nowMs + untilMs - monotonicMs(), { whole_key: wholeKey });
+    this.#forget(() => this.failures.forgetForRetry(!this.#hasRunStep));
+    this.end({ kind: "parked", send });
+    // Check that the broker can park the job, so that an older one fails the attempt.
+    const call = order.open(scope?.call);
+    return store.load().then(() => this.halt(call), (error) => {
+      this.#ending = { kind: "failed", error };
+      return this.halt(call);
+    });
+  }
+
+  /** Ends the handler, so that it starts nothing more. Only the first ending counts. */
+  end(ending: Ending): void {
+    if (this.#ending !== undefined) return void this.#refuse();
+    this.#ending = ending;
+    if (ending.kind === "failed") {
+      const unrecognized = this.failures.unrecognized(ending.error);
+      if (unrecognized !== undefined) this.#ending = { kind: "failed", error: unrecognized };
+      else this.#forget(() => this.failures.forgetWith(ending.error));
+    }
+    this.order.endHandler();
+  }
+
+  /** Ends the run at once, without waiting for its steps. */
+  interrupt(error: unknown): void {
+    this.store.stop(error);
+    this.#ending = { kind: "failed", error };
+    void this.#conclude();
+  }
+
+  /** Fires a parked job's signal through `abort`. What the handler does then is not work. */
+  whileAborting(abort: () => void): void {
+    const mayBeAtWork = this.#mayBeAtWork;
+    this.#mayBeAtWork = false;
+    abort();
+    if (mayBeAtWork) nextTurn(() => this.#mayBeAtWork = true);
+  }
+
+  /** Whether another attempt would fail with `error` too, or repeat a step's side effect. */
+  isFinal(error: unknown): boolean {
+    return hasFinalReason(error) || this.failures.isFinal(error);
+  }
+
+  /** Stores what a retry of the job, which now dies of `error`, must run again. Never rejects. */
+  async recordDeath(error: unknown): Promise<void> {
+    const { store } = this;
+    const names = this.failures.namesToRetry(error);
+    // One entry is enough for all children that have no standing failure.
+    if (names.length === 0) names.push(...this.#retriableChildren([]).slice(0, 1).map(([n]) => n));
+    await Promise.allSettled(names.map((name) => store.save({ kind: "uncaught", name })));
+  }
+
+  get #scope(): Scope | undefined {
+    const scope = currentScope?.getStore();
+    return scope?.run === this && scope.state !== "returned" ? scope : undefined;
+  }
+
+  #mayStart(scope: Scope | undefined): boolean {
+    if (this.store.interruption !== undefined || this.#isConcluded) return false;
+    return scope === undefined ? this.#ending === undefined : scope.state === "running";
+  }
+
+  /** Leaves a call unsettled that comes too late. */
+  #refuse(): Promise<never> {
+    const { interruption } = this.store;
+    if (this.#mayBeAtWork) this.#resumeParked();
+    else if (interruption !== undefined && !this.#isConcluded) {
+      // A step that has made the call cannot end, so the run must not wait for it.
+      const call = this.order.open(this.#scope?.call);
+      return this.halt(call, interruption);
+    }
+    return never();
+  }
+
+  #fail(error: unknown): void {
+    if (error === this.store.overtaken) this.#ending = this.#parking(0, 0);
+    else if (this.#ending === undefined) this.end({ kind: "failed", error });
+    else if (this.#ending.kind !== "returned" && hasFinalReason(error)) {
+      this.#ending = { kind: "failed", error };
+    }
+    this.order.endHandler();
+  }
+
+  /** Runs `forget` unless it is too late to store anything. */
+  #forget(forget: () => void): void {
+    try {
+      forget();
+    } catch (error) {
+      if (!(error instanceof FelixError)) throw error;
+    }
+  }
+
+  #onIdle(waits: readonly Wait[]): number {
+    if (this.#ending === undefined && this.#isHandingOver) this.#ending = this.#parking(0, 0);
+    if (this.#ending === undefined) {
+      if (waits.length === 0) return Infinity;
+      const lingerMs = this.job.isStopping ? 0 : this.worker.lingersMs.get(this.#returned) ?? 0;
+      const leftMs = (this.#idleMs ??= monotonicMs()) + lingerMs - monotonicMs();
+      if (leftMs > 0) return this.store.nowMs + Math.ceil(leftMs);
+      const untilMs = Math.min(...waits.map(({ untilMs }) => untilMs));
+      const wakes = Math.min(...waits.map(({ wakes }) => wakes ?? ALL_WAKES));
+      this.#ending = this.#parking(untilMs, wakes);
+      this.#mayBeAtWork = true;
+    }
+    void this.#conclude();
+    return Infinity;
+  }
+
+  #parking(untilMs: number, wakes: number): Ending {
+    const { store } = this;
+    this.reports.markDone();
+    // A job without entries cannot be parked, but has nothing to continue from either.
+    const send = (claim: HeldClaim) =>
+      store.advances > 0 ? store.park(claim, untilMs, { wakes }) : claim.release();
+    return { kind: "parked", send };
+  }
+
+  async #conclude(): Promise<void> {
+    if (this.#isConcluded) return;
+    this.#isConcluded = true;
+    const { store, worker: { link } } = this;
+    this.order.stop();
+    await this.reports.stored;
+    try {
+      if (store.interruption === undefined) await store.commit();
+    } catch (error) {
+      if (this.#ending!.kind === "parked" && error !== store.overtaken) {
+        this.#ending = { kind: "failed", error };
+      }
+    }
+    if (this.#ending!.kind === "returned" && store.interruption === undefined) {
+      const open = openChildren(store);
+      await Promise.allSettled(
+        open.map(([, set]) => holdChildren(linkTo(link.jobs, set), set, null)),
+      );
+    }
+    await store.idle;
+    this.#onEnded(this.#ending!);
+  }
+
+  /**
+   * Wakes a job that was parked while its handler awaited something other than a call, and makes
+   * this worker wait longer at that place.
+   */
+  #resumeParked(): void {
+    const { link, lingersMs } = this.worker;
+    const { shard, offset } = this.job.claim;
+    const lateMs = monotonicMs() - this.#idleMs!;
+    this.#mayBeAtWork = false;
+    const message = "a handler awaits something outside of a step while its job waits: use a step";
+    if (lingersMs.size === 0) link.core.hooks.warn(`${link.scope.route.resource}: ${message}`);
+    if (lateMs >= MAX_LINGER_MS) return;
+    const lingerMs = Math.max(lingersMs.get(this.#returned) ?? 0, 2 * lateMs + 100);
+    lingersMs.set(this.#returned, Math.min(lingerMs, MAX_LINGER_MS));
+    link.ask(shard, "deno.job_wake", { offset, count: ALL_WAKES }, {}).catch(() => {});
+  }
+
+  /** If the job has died and was retried, retries its dead children and clears its failure. */
+  async #retryAfterDeath(): Promise<void> {
+    const { store, worker: { link }, job: { claim: { shard, offset, attempts } } } = this;
+    const deaths = [...store.names].flatMap((name) => store.current(name, "uncaught").at(-1) ?? []);
+    if (deaths.length === 0) return;
+    // The run that stored those entries may have been interrupted before the job was dead.
+    const ask = () => link.ask(shard, "deno.job_get", { offset, wait_ms: 0 }, {});
+    const { errors = [] } = (await store.retrying(ask)).jobs[0] ?? {};
+    const sinceMs = Math.min(...deaths.map(({ at }) => at));
+    const hasDied = errors.some(({ attempt, at_ms, text }) =>
+      at_ms >= sinceMs && attempt >= attempts && !text.startsWith("the claim expired")
+    );
+    if (!hasDied) return;
+    const names = deaths.map(({ name }) => name);
+    for (const [, set] of this.#retriableChildren(names)) {
+      await store.retrying(() => retryChildren(link.jobs, set));
+    }
+    for (const name of names) store.note({ kind: "retried", name });
+    await store.commit();
+  }
+
+  /** The open `children` calls, except those whose failure stands and is not among `uncaught`. */
+  #retriableChildren(uncaught: readonly string[]) {
+    const { store } = this;
+    return openChildren(store).filter(([name]) =>
+      uncaught.includes(name) || store.current(name, "failed").length === 0
+    );
+  }
+}
+
+function hasFinalReason(error: unknown): boolean {
+  return error instanceof FelixError && FINAL_REASONS.includes(error.detail?.reason);
+}
+
+/** A new promise each time: a shared one would keep every handler that awaits it in memory. */
+function never(): Promise<never> {
+  return new Promise(() => {});
+}

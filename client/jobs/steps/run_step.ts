@@ -1,0 +1,161 @@
+// One `job.step` call (spec/jobs.md §8). Rules: the nth call of a name gets that name's nth stored
+// outcome, and runs the function only if there is none. The function starts only when the limits
+// allow its result and all that led to it is stored.
+
+import { JOB_LIMITS } from "@felix/wire";
+import { InvalidArgumentError, TimeoutError } from "../../errors/classes.ts";
+import { describeError } from "../../groups/worker/describe_error.ts";
+import * as known from "../../internal/known_options.ts";
+import { backgroundTimeout } from "../../runtime/runtime.ts";
+import { encode, JSON_CODEC, refuse, whole } from "../job_content.ts";
+import { checkBackoff } from "../job_meta.ts";
+import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
+import type { JobCodec, StepContext, StepOptions } from "../queue_types.ts";
+import type { Call } from "./call_order.ts";
+import type { HandlerRun } from "./handler_run.ts";
+import type { Entry } from "./step_store.ts";
+
+const OPERATION = "job.step";
+const MAX_ATTEMPTS = 100;
+const MAX_REASON_LENGTH = 256;
+
+/** A step's arguments, and how to get its job's signal. */
+export interface Step {
+  readonly name: string;
+  readonly run: (context: StepContext) => unknown;
+  readonly options: StepOptions | undefined;
+  readonly job: { readonly signal: AbortSignal };
+}
+
+/** An outcome of a step, and if its function has just thrown, the error. */
+interface Outcome {
+  readonly entry: Entry;
+  readonly thrown?: { readonly error: unknown };
+}
+
+export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value> {
+  const { name } = step;
+  const { store, order, failures, failuresMet, worker: { link, errors } } = run;
+  check(run, step);
+  return await run.call<Value>(name, "step", async (call, mayStart) => {
+    for (let before: Entry | undefined;;) {
+      const met = failuresMet.get(name) ?? 0;
+      const stored = store.current(name, "failed")[met] ?? store.first(name, "step");
+      if (stored === undefined && before !== undefined) {
+        while (store.nowMs < before.until!) await order.wait(call, { untilMs: before.until! });
+      }
+      const { entry, thrown }: Outcome = stored === undefined
+        ? await attempt(run, call, step, (before?.attempt ?? 0) + 1, mayStart)
+        : { entry: stored };
+      if (entry.kind === "step") {
+        await order.finish(call, entry.position, stored === undefined && store.commit());
+        if (stored === undefined) run.reports.endReplay();
+        // Return the decoded result even if the step has just run, so that every run of the handler
+        // sees the same value.
+        const { data } = entry;
+        return { value: (data!.length === 0 ? undefined : link.codec.decode(data!)) as Value };
+      }
+      failuresMet.set(name, met + 1);
+      // Store the failure of a step with its own attempts at once, so that it is counted.
+      const storing = stored === undefined && entry.attempt !== undefined && store.commit();
+      if (entry.until !== undefined) {
+        await storing;
+        before = entry;
+        continue;
+      }
+      const { error, isExact } = thrown ? { ...thrown, isExact: true } : errors.decode(entry.data!);
+      const replayed = !thrown && { replayed: isExact ? "exact" : "partial" } as const;
+      const failure = failures.add({ call, entry, error, ...replayed });
+      await order.finish(call, entry.position, storing);
+      return { error, failure };
+    }
+  });
+}
+
+/** @throws {InvalidArgumentError} */
+function check({ worker: { link } }: HandlerRun, { run, options }: Step): void {
+  refuse(typeof run === "function" ? null : "a step needs a function", OPERATION);
+  if (options === undefined) return;
+  link.core.hooks.optionNames.check(OPERATION, options, known.STEP);
+  const { attempts, backoff, timeoutMs } = options;
+  if (attempts !== undefined) whole(attempts, "attempts", 1, MAX_ATTEMPTS, OPERATION);
+  if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, OPERATION);
+  if (backoff === undefined) return;
+  checkBackoff(backoff, OPERATION);
+  refuse(attempts === undefined ? "a step's backoff needs its attempts" : null, OPERATION);
+}
+
+/** Runs the step's function once, and notes its outcome. */
+async function attempt(
+  run: HandlerRun,
+  call: Call,
+  step: Step,
+  number: number,
+  mayStart: () => boolean,
+): Promise<Outcome> {
+  const { store, worker: { link, errors } } = run;
+  const { name, options: { attempts, backoff = DEFAULT_BACKOFF } = {} } = step;
+  run.order.set(call, "running");
+  if (run.job.isStopping && call.outer === undefined) return run.handOver(call);
+  store.reserve(name, "step");
+  await store.commit();
+  await store.load();
+  if (!mayStart()) return run.halt(call);
+  const since = store.nowMs;
+  const outcome = await runFunction(run, call, step, number);
+  if ("value" in outcome) {
+    const data = encodeResult(link.codec, name, outcome.value);
+    return { entry: store.note({ kind: "step", name, since, data }) };
+  }
+  // The function that made the call has ended and will not see the error, so the step runs again.
+  if (attempts === undefined && !mayStart()) return run.halt(call, store.interruption);
+  const isRepeated = number < (attempts ?? 0) && !run.isFinal(outcome.error);
+  const entry = store.note({
+    ...{ kind: "failed", name, since, data: errors.encode(outcome.error) },
+    reason: describeError(outcome.error).reason.slice(0, MAX_REASON_LENGTH),
+    ...attempts !== undefined && { attempt: number },
+    ...isRepeated && { until: store.nowMs + Math.ceil(backoffDelay(link, backoff, number)) },
+  });
+  return { entry, thrown: outcome };
+}
+
+async function runFunction(run: HandlerRun, call: Call, step: Step, attempt: number) {
+  const { name, options, job } = step;
+  // Pass no argument without options: the function may have an optional parameter of its own.
+  if (options === undefined) return await run.runFunction(call, step.run as () => unknown);
+  const { timeoutMs } = options;
+  const timeout = new AbortController();
+  let signal: AbortSignal | undefined;
+  const context = {
+    attempt,
+    get signal() {
+      return signal ??= AbortSignal.any([job.signal, timeout.signal]);
+    },
+  };
+  let stopTimer: (() => void) | undefined;
+  const limited = () =>
+    new Promise((resolve, reject) => {
+      stopTimer = timeoutMs === undefined ? undefined : backgroundTimeout(() => {
+        const message = `the step "${name}" timed out after ${timeoutMs} ms`;
+        const error = new TimeoutError(timeoutMs, { message, operation: OPERATION });
+        reject(error);
+        timeout.abort(error);
+      }, timeoutMs);
+      Promise.resolve(step.run(context)).then(resolve, reject);
+    }).finally(() => stopTimer?.());
+  return await run.runFunction(call, limited);
+}
+
+/** Encodes a step's result. @throws {InvalidArgumentError} with the reason `step_result` */
+function encodeResult(codec: JobCodec, name: string, value: unknown): Uint8Array {
+  try {
+    const data = encode(codec, value, OPERATION);
+    // A result that cannot be decoded would fail every later run.
+    if (codec !== JSON_CODEC && data.length > 0) codec.decode(data);
+    return data;
+  } catch (cause) {
+    const message = `the result of the step "${name}" ${(cause as Error).message}`;
+    const detail = { reason: "step_result" };
+    throw new InvalidArgumentError({ message, operation: OPERATION, detail, cause });
+  }
+}

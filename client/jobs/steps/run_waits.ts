@@ -1,0 +1,161 @@
+// The calls that wait: `job.sleep`, `job.waitFor` and `job.children` (spec/jobs.md §8). Rule: waits
+// that have ended settle in the order of their ends, and that order is stored before the handler
+// can act on it.
+
+import { JOB_LIMITS } from "@felix/wire";
+import { JobError } from "../../errors/classes.ts";
+import type { FelixClaim } from "../../groups/claim.ts";
+import { milliseconds, refuse } from "../job_content.ts";
+import type { RoutedJob } from "../jobs.ts";
+import type { QueueLink } from "../queue_link.ts";
+import type { ChildOptions } from "../queue_types.ts";
+import { splitResults } from "../step_format.ts";
+import type { Call } from "./call_order.ts";
+import * as children from "./children.ts";
+import type { HandlerRun, Settled } from "./handler_run.ts";
+import { type Entry, stepLimit } from "./step_store.ts";
+
+export async function runSleep(run: HandlerRun, name: string, delayMs: number): Promise<void> {
+  const { store, order } = run;
+  const checkedMs = delayOf(delayMs, "job.sleep");
+  return await run.call(name, "sleep", async (call) => {
+    const untilMs = (store.first(name, "sleep") ?? await begin(run, call, name, "sleep", checkedMs))
+      .until!;
+    while (store.nowMs < untilMs && !store.first(name, "woke")) await order.wait(call, { untilMs });
+    await wake(run, call, name, untilMs);
+    return { value: undefined };
+  });
+}
+
+export async function runWaitFor<Value>(
+  run: HandlerRun,
+  name: string,
+  timeoutMs: number,
+): Promise<Value | undefined> {
+  const { store, order, worker: { link } } = run;
+  const checkedMs = delayOf(timeoutMs, "job.waitFor", "timeoutMs");
+  return await run.call(name, "wait", async (call) => {
+    const untilMs = (store.first(name, "wait") ?? await begin(run, call, name, "wait", checkedMs))
+      .until!;
+    while (!store.first(name, "received")) {
+      if (store.nowMs < untilMs) await order.wait(call, { untilMs, wakes: 1 });
+      order.set(call, "checking");
+      await (store.nowMs < untilMs ? store.reload() : store.timeOut(name));
+    }
+    const { at, timedOut, data } = store.first(name, "received")!;
+    await wake(run, call, name, timedOut ? untilMs : at);
+    return { value: timedOut ? undefined : link.codec.decode(data!) as Value };
+  });
+}
+
+export async function runChildren<Input, Result>(
+  run: HandlerRun,
+  name: string,
+  queue: children.ChildQueue<Input>,
+  items: readonly Input[],
+  options: ChildOptions<Input>,
+): Promise<Result[]> {
+  const { store, order, job, worker: { link: own } } = run;
+  const isValid = typeof queue?.childJobs === "function" && Array.isArray(items);
+  refuse(isValid ? null : "children needs a name, a queue and an array", "job.children");
+  return await run.call<Result[]>(name, "planned", async (call) => {
+    const stored = store.first(name, "results") ?? store.current(name, "failed")[0];
+    const prepare = async () => {
+      const link = await store.retrying(() => queue.link());
+      const made = { name, parent: { link: own, job }, store, link, items };
+      return { made, planned: children.plannedChildren(made) };
+    };
+    if (stored !== undefined) {
+      return settle(run, call, stored, prepare().then(({ made }) => made), true);
+    }
+    // An empty call has no entry for its outcome, so no other call may settle before it is due.
+    if (items.length > 0) order.set(call, "checking");
+    const { made, planned } = await prepare();
+    if (items.length === 0) {
+      if (planned === undefined) children.planNone(made);
+      await wake(run, call, name, store.first(name, "planned")!.at);
+      return { value: [] };
+    }
+    if (store.first(name, "added") === undefined) {
+      if (items.length > children.MAX_CHILDREN) {
+        throw stepLimit(`a call has at most ${children.MAX_CHILDREN} children`);
+      }
+      let jobs: RoutedJob[];
+      try {
+        jobs = await queue.childJobs(items, options, placeOf(own, job.claim as FelixClaim));
+      } catch (error) {
+        await order.due(call, store.nowMs);
+        return { error };
+      }
+      store.reserve(name, "planned");
+      order.set(call, "running");
+      await children.addChildren(made, jobs, planned);
+      // Children that an earlier run has added may have sent their wake-ups already.
+      if (planned === undefined) {
+        await order.wait(call, children.waitForChildren(made, jobs.length));
+      }
+    }
+    for (;;) {
+      order.set(call, "checking");
+      const state = await children.checkChildren(made);
+      if ("entry" in state) {
+        await order.due(call, state.endedMs);
+        return settle(run, call, store.note(state.entry), Promise.resolve(made), false);
+      }
+      await order.wait(call, state);
+    }
+  });
+}
+
+/**
+ * Validates a delay. A negative one, as computed from a past deadline, becomes 0.
+ * @throws {InvalidArgumentError}
+ */
+export function delayOf(delayMs: number, operation: string, name = "the delay"): number {
+  const bounded = Number.isFinite(delayMs)
+    ? Math.min(Math.max(delayMs, 0), JOB_LIMITS.timeMs)
+    : NaN;
+  return Number(milliseconds(bounded, name, operation));
+}
+
+/** Stores when a new wait ends at the latest. */
+function begin(run: HandlerRun, call: Call, name: string, kind: "sleep" | "wait", delayMs: number) {
+  const { store } = run;
+  store.reserve(name, kind);
+  run.order.set(call, "checking");
+  return store.save({ kind, name, until: store.nowMs + delayMs });
+}
+
+/** Resolves in the turn in which a wait that ended at `endedMs` settles. */
+async function wake({ store, order }: HandlerRun, call: Call, name: string, endedMs: number) {
+  const stored = store.first(name, "woke");
+  if (stored !== undefined) return await order.finish(call, stored.position, undefined);
+  await order.due(call, endedMs);
+  if (order.isSequential) return;
+  await order.finish(call, store.note({ kind: "woke", name }).position, store.commit());
+}
+
+/** Settles a `children` call with its `results` or `failed` entry. */
+async function settle<Result>(
+  { order, failures }: HandlerRun,
+  call: Call,
+  entry: Entry,
+  preparing: Promise<children.ChildrenCall>,
+  isReplayed: boolean,
+): Promise<Settled<Result[]>> {
+  if (entry.failure !== undefined) {
+    const { state, ...init } = entry.failure;
+    const error = new JobError(state, { ...init, operation: "job.children" });
+    const failure = failures.add({ call, entry, error, ...isReplayed && { replayed: "exact" } });
+    await order.finish(call, entry.position, preparing);
+    return { error, failure };
+  }
+  const releasing = preparing.then(async (made) => (await children.releaseChildren(made), made));
+  const { link: { codec } } = await order.finish(call, entry.position, releasing);
+  const decode = (bytes: Uint8Array) => bytes.length === 0 ? undefined : codec.decode(bytes);
+  return { value: splitResults(entry.data!).map(decode) as Result[] };
+}
+
+function placeOf({ scope: { route, group } }: QueueLink, { shard, offset }: FelixClaim) {
+  return { namespace: route.namespace, queue: route.name, group, shard, offset: Number(offset) };
+}

@@ -1,0 +1,133 @@
+// The failures that one run's calls have thrown (spec/jobs.md §8). Rule: a failure that the handler
+// has gone past stands, and every later run gets it again. Any other is forgotten when the run
+// fails, so that the next attempt runs its step again.
+
+import { InvalidArgumentError } from "../../errors/classes.ts";
+import { type Call, isInside } from "./call_order.ts";
+import type { Entry, StepStore } from "./step_store.ts";
+
+/** Levels of `cause` that are searched for a call's error. */
+const MAX_CAUSES = 8;
+
+export interface Failure {
+  readonly call: Call;
+  readonly entry: Entry;
+  readonly error: unknown;
+  /** `exact` or `partial` if an earlier run stored it: how well its error could be rebuilt. */
+  readonly replayed?: "exact" | "partial";
+  /** How many calls the handler had made when it got the error; absent until then. */
+  callsBefore?: number;
+  /** Whether the handler made a call before anything else had settled. */
+  isAnswered?: boolean;
+}
+
+export class StepFailures {
+  readonly #store: StepStore;
+  readonly #all = new Set<Failure>();
+  #calls = 0;
+  /** The failure that the handler got last, unless another call has settled since. */
+  #latest: Failure | undefined;
+
+  constructor(store: StepStore) {
+    this.#store = store;
+  }
+
+  add(failure: Failure): Failure {
+    this.#all.add(failure);
+    return failure;
+  }
+
+  /** Notes that the handler has made a call. */
+  called(): void {
+    this.#calls++;
+    if (this.#latest !== undefined) this.#latest.isAnswered = true;
+  }
+
+  /** Notes that a call has settled, with `failure` if it threw. */
+  settled(failure: Failure | undefined): void {
+    if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;
+  }
+
+  /** Whether `error` comes from a child or a step that has had its own attempts. */
+  isFinal(error: unknown): boolean {
+    return this.#causing(error).some(({ entry }) => isSpent(entry));
+  }
+
+  /**
+   * The error that ends a run whose handler rethrew a failure that it had gone past before, because
+   * it did not recognize the rebuilt error. To run the step again might repeat a side effect.
+   */
+  unrecognized(error: unknown): InvalidArgumentError | undefined {
+    const failure = this.#causing(error).find((each) =>
+      each.replayed === "partial" && !this.#isPassed(each) && !isSpent(each.entry)
+    );
+    if (failure === undefined) return undefined;
+    const message = `the handler caught the error of the step "${failure.entry.name}" in an ` +
+      "earlier run, but not its stored copy: list its class in the worker's `errors`, or test " +
+      "its `name` or `code`; then retry the job";
+    const detail = { reason: "step_error" };
+    return new InvalidArgumentError({ message, operation: "job.step", detail, cause: error });
+  }
+
+  /** Forgets the failures that end with `error`: all, or those inside the step `scope`. */
+  forgetWith(error: unknown, scope?: Call): void {
+    const causing = this.#causing(error);
+    for (const failure of this.#all) {
+      if (scope !== undefined && !isInside(failure.call, scope)) continue;
+      const isCause = causing.includes(failure);
+      const isOpen = failure.replayed === undefined && !this.#isPassed(failure);
+      const isChild = failure.entry.failure !== undefined;
+      // A child's failure that is forgotten is only read again, so it gives no further attempt.
+      if (isSpent(failure.entry) ? isChild && isOpen : isCause || isOpen) this.#forget(failure);
+    }
+  }
+
+  /**
+   * Forgets the failures that a `retryAfter` may respond to. If the run has only replayed, those
+   * include all that the handler did not answer at once: else it would ask again without end.
+   */
+  forgetForRetry(hasOnlyReplayed: boolean): void {
+    const latest = this.#latest?.isAnswered ? undefined : this.#latest;
+    for (const failure of this.#all) {
+      const isOpen = failure.replayed === undefined && !this.#isPassed(failure);
+      const isStuck = hasOnlyReplayed && latest === undefined && !failure.isAnswered;
+      if (failure === latest || isOpen || isStuck) this.#forget(failure);
+    }
+  }
+
+  /** The calls that a retry of the job, which is dead because of `error`, must run again. */
+  namesToRetry(error: unknown): string[] {
+    const causing = this.#causing(error);
+    return [...this.#all]
+      .filter((each) => isSpent(each.entry) && (causing.includes(each) || !this.#isPassed(each)))
+      .map(({ entry }) => entry.name);
+  }
+
+  #forget(failure: Failure): void {
+    this.#store.forget(failure.entry);
+  }
+
+  #isPassed({ callsBefore = Infinity }: Failure): boolean {
+    return this.#calls > callsBefore;
+  }
+
+  /** The failures whose error is `thrown`, or one of its causes. */
+  #causing(thrown: unknown): Failure[] {
+    const errors = new Set([thrown]);
+    for (let [level, depth] = [[thrown], 0]; depth < MAX_CAUSES; depth++) {
+      level = level.flatMap((error) => error instanceof Error ? causesOf(error) : []);
+      for (const error of level) errors.add(error);
+    }
+    return [...this.#all].filter(({ error }) => errors.has(error));
+  }
+}
+
+function causesOf(error: Error): unknown[] {
+  const errors = error instanceof AggregateError ? error.errors : [];
+  return error.cause === undefined ? errors : [error.cause, ...errors];
+}
+
+/** Whether a failure is that of a child, or the last of a step with its own attempts. */
+function isSpent({ failure, attempt }: Entry): boolean {
+  return (failure ?? attempt) !== undefined;
+}

@@ -1,0 +1,47 @@
+// Turns a job's stored entries into the list of calls that `info({ steps: true })` returns. Pure.
+
+import { decoded } from "../job_content.ts";
+import type { JobCall, JobCodec, JobStep } from "../queue_types.ts";
+import { childId, type StepEntry } from "../step_format.ts";
+
+/** Builds one `JobCall` per name, in the order in which the names were first stored. */
+export function callsOf(
+  codec: JobCodec,
+  entries: readonly StepEntry[],
+): { steps: JobStep[]; calls: JobCall[] } {
+  const byName = new Map<string, StepEntry[]>();
+  for (const entry of entries) byName.set(entry.name, [...byName.get(entry.name) ?? [], entry]);
+  const calls = [...byName.values()].flatMap((own) => callOf(codec, own) ?? []);
+  return { steps: calls.filter((call) => call.kind !== "failed" && call.kind !== "wait"), calls };
+}
+
+function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undefined {
+  const first = (kind: StepEntry["kind"]) => entries.find((entry) => entry.kind === kind);
+  const time = (name: string, ms: number | undefined): object =>
+    ms === undefined ? {} : { [name]: new Date(ms) };
+  const failed = entries.filter(({ kind }) => kind === "failed");
+  const failures = failed.map(({ at, reason, failure }) => (
+    { at: new Date(at), message: String(reason ?? failure?.message) }
+  ));
+  const main = first("step") ?? first("sleep") ?? first("planned") ?? first("wait") ??
+    first("received") ?? failed[0];
+  if (main === undefined) return undefined;
+  const { kind, name, at, run, since, until, children, data } = main;
+  const step = { name, at: new Date(at), ...time("runAt", run), ...failed[0] && { failures } };
+  if (kind === "step") {
+    return { kind, ...step, ...time("startedAt", since), ...decoded(codec, "result", data) };
+  }
+  if (kind === "sleep") return { kind, ...step, until: new Date(until!) };
+  if (kind === "failed") return { kind, ...step, ...time("retryAt", entries.at(-1)!.until) };
+  if (kind !== "planned") {
+    const received = first("received");
+    const end = { ...time("endedAt", received?.at), ...decoded(codec, "value", received?.data) };
+    const timedOut = received?.timedOut && { timedOut: true };
+    return { kind: "wait", ...step, ...time("until", until), ...end, ...timedOut };
+  }
+  if (!children) return undefined;
+  const { namespace, queue, group, count } = children;
+  const [idPrefix, results] = [childId(children, 0).slice(0, -1), first("results")];
+  const end = { done: results !== undefined || count === 0, ...time("endedAt", results?.at) };
+  return { kind: "children", ...step, namespace, queue, group, count, idPrefix, ...end };
+}

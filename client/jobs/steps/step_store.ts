@@ -1,0 +1,369 @@
+// Loads and stores the steps and progress of one running job (spec/jobs.md §8). Only one request is
+// in flight, and entries saved meanwhile share the next, so the broker has them in the order of
+// their positions. Requests are retried through outages for as long as this worker holds the job.
+
+import { JOB_LIMITS } from "@felix/wire";
+import type { JobParkMessage, JobSavedMessage, JobSaveMessage } from "@felix/wire";
+import { FelixError } from "../../errors/felix_error.ts";
+import { NotFoundError, StaleClaimError } from "../../errors/classes.ts";
+import type { FelixClaim } from "../../groups/claim.ts";
+import type { HeldClaim } from "../../groups/claim_types.ts";
+import { groupFields } from "../../groups/group_scope.ts";
+import { logField } from "../../groups/settle_request.ts";
+import type { WorkerJob } from "../../groups/worker/worker_job.ts";
+import { isPassing } from "../../groups/worker/worker_plan.ts";
+import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
+import type { QueueLink } from "../queue_link.ts";
+import { tooOld } from "../queue_settings.ts";
+import { decodeProgress, decodeSteps, encodeProgress, encodeStep } from "../step_format.ts";
+import { identityOf, type ProgressEntry, type StepEntry } from "../step_format.ts";
+
+const OPERATION = "job.step";
+/** The pause before a failed request is repeated. */
+const RETRY_MS = 250;
+/**
+ * Initial size limit for loading steps. A broker reserves that much memory per load, so small
+ * limits let it serve more loads at once.
+ */
+export const USUAL_BYTES = 8192;
+
+/** What each kind of call counts against `JOB_LIMITS.steps`, by its first entry. */
+const WEIGHTS: Partial<Record<Kind, number>> = { step: 1, sleep: 1, wait: 2, planned: 4 };
+/** The entries that show that a handler got further. */
+const ADVANCES: readonly Kind[] = ["step", "sleep", "wait", "planned", "woke", "results"];
+/** Entries and bytes that a new call leaves free, for those that running calls still need. */
+const HEADROOM = { entries: JOB_LIMITS.steps, bytes: 1024 };
+
+type Kind = StepEntry["kind"];
+type SaveBody = Pick<JobSaveMessage, "steps" | "progress" | "load_bytes" | "renews">;
+
+/** An entry before it is stored. */
+export type NewEntry = Omit<StepEntry, "at">;
+
+/** An entry with its place among all entries of its job. */
+export interface Entry extends StepEntry {
+  readonly position: number;
+}
+
+/** The error for steps or children beyond a limit; the job becomes dead at once. */
+export function stepLimit(message: string): FelixError {
+  const detail = { reason: "step_limit" };
+  return new FelixError("limit_exceeded", { message, operation: OPERATION, detail });
+}
+
+function tooLarge(): FelixError {
+  return stepLimit(`a job has at most ${JOB_LIMITS.stepBytes} bytes of steps`);
+}
+
+/** The stored steps and progress of one job, loaded under its current claim. */
+export class StepStore {
+  /** Why a run stops that finds entries of another worker, which had the job in between. */
+  overtaken: StaleClaimError | undefined;
+  /** Whether the broker has renewed the job's attempts, so that this one is not the last. */
+  isRenewed = false;
+  /** How many entries mark an advance of the handler. */
+  advances = 0;
+  /** How many of those were stored before this run. Needs `load`. */
+  loadedAdvances = 0;
+  /** Returns the data of an `input` entry, which is stored before the job's first advance. */
+  input: (() => Uint8Array | undefined) | undefined;
+  readonly #link: QueueLink;
+  readonly #job: WorkerJob;
+  readonly #mayRenew: boolean;
+  readonly #entries = new Map<string, Entry[]>();
+  readonly #identities = new Set<string>();
+  /** The weight of each call that is stored or running. */
+  readonly #weights = new Map<string, number>();
+  readonly #used = { weight: 0, entries: 0, bytes: 0 };
+  #progress: ProgressEntry | null = null;
+  #isProgressDirty = false;
+  /** The claim that the entries were loaded under, and the broker's time at the first load. */
+  #loaded: { by: HeldClaim | null; readonly atMs: number } | undefined;
+  /** The broker's Unix time minus the monotonic clock. */
+  #clockOffsetMs = 0;
+  /** Entries that are sent only with a later one, or by `commit`. */
+  readonly #noted = new Map<Entry, Uint8Array>();
+  #unsent: Uint8Array[] = [];
+  #sentAdvances = 0;
+  /**
+   * The save request that is queued and has not started yet. `#last` resolves when the latest
+   * request ends, and `#durable` when the latest one with entries has succeeded.
+   */
+  #next: Promise<void> | null = null;
+  #last: Promise<unknown> = Promise.resolve();
+  #durable: Promise<void> | undefined;
+  #stopReason: unknown;
+
+  /** With `mayRenew`, an advance renews the job's attempts, unless the broker has a set number. */
+  constructor(link: QueueLink, job: WorkerJob, mayRenew = false) {
+    this.#link = link;
+    this.#job = job;
+    this.#mayRenew = mayRenew;
+  }
+
+  /** The broker's Unix time. Needs `load`. */
+  get nowMs(): number {
+    return Math.floor(monotonicMs() + this.#clockOffsetMs);
+  }
+
+  /** Resolves when nothing is being saved; never rejects. */
+  get idle(): Promise<unknown> {
+    return this.#last;
+  }
+
+  /** Why this run may no longer load or save steps; `undefined` while it may. */
+  get interruption(): unknown {
+    return this.#stopReason ?? this.#job.interruption;
+  }
+
+  /** Makes `load` and `save` throw `reason` from now on. */
+  stop(reason: unknown): void {
+    this.#stopReason ??= reason;
+  }
+
+  get isLoaded(): boolean {
+    return this.#loaded !== undefined;
+  }
+
+  /** The names of all calls that have entries. Needs `load`. */
+  get names(): Iterable<string> {
+    return this.#entries.keys();
+  }
+
+  /** The progress entry, to be changed by `saveProgress` only. Needs `load`. */
+  get progress(): Readonly<ProgressEntry> {
+    return this.#progress!;
+  }
+
+  /** The entries of one call, oldest first. Needs `load`. */
+  entriesOf(name: string): readonly Entry[] {
+    return this.#entries.get(name) ?? [];
+  }
+
+  /** A call's first entry of one kind. */
+  first(name: string, kind: Kind): Entry | undefined {
+    return this.entriesOf(name).find((entry) => entry.kind === kind);
+  }
+
+  /** A call's entries of one kind since it was last `retried`. */
+  current(name: string, kind: "failed" | "uncaught"): Entry[] {
+    const entries = this.entriesOf(name);
+    const start = entries.findLastIndex((entry) => entry.kind === "retried") + 1;
+    return entries.slice(start).filter((entry) => entry.kind === kind);
+  }
+
+  /** Renews the job's claim if it has expired, and loads its stored steps. @throws {FelixError} */
+  async load(): Promise<void> {
+    // Check the claim after loading too: it expires if this process stalls during the load.
+    for (;; await this.#flush()) {
+      this.#check();
+      await this.retrying(() => this.#job.renewIfLapsed());
+      // Reload if the job's claim has changed: another worker may have stored steps in between.
+      if (this.#loaded?.by === this.#job.claim) return;
+    }
+  }
+
+  /** Loads the values that were sent since `load`. @throws {FelixError} */
+  async reload(): Promise<void> {
+    await this.#last;
+    this.#loaded!.by = null;
+    await this.load();
+  }
+
+  /** Takes a new call's share of the limits, before it has any effect. @throws {FelixError} */
+  reserve(name: string, kind: Kind): void {
+    const { weight, entries, bytes } = this.#used;
+    const more = this.#weights.has(name) ? 0 : WEIGHTS[kind]!;
+    if (weight + more > JOB_LIMITS.steps) {
+      throw stepLimit(`a job has at most ${JOB_LIMITS.steps} steps`);
+    }
+    if (entries > JOB_LIMITS.stepEntries - HEADROOM.entries) {
+      throw stepLimit(`the job has ${entries} entries, most of them for failed steps`);
+    }
+    if (bytes > JOB_LIMITS.stepBytes - HEADROOM.bytes) throw tooLarge();
+    this.#weigh(name, WEIGHTS[kind]!);
+  }
+
+  /** Adds an entry that is stored only with a later one, or by `commit`. @throws {FelixError} */
+  note(fields: NewEntry): Entry {
+    this.#check();
+    const { kind, name } = fields;
+    const data = this.advances === 0 && ADVANCES.includes(kind) && this.input?.();
+    if (data) this.note({ kind: "input", name: "", data });
+    const isRepeatable = kind === "failed" || kind === "uncaught" || kind === "retried";
+    const serial = isRepeatable && { serial: this.#identities.size };
+    const stored = { ...fields, at: this.nowMs, run: this.#loaded!.atMs, ...serial };
+    const isKnown = ["step", "sleep", "planned"].includes(kind) || this.first(name, "planned");
+    const bytes = encodeStep(stored, !isKnown);
+    if (this.#used.bytes + bytes.length > JOB_LIMITS.stepBytes) throw tooLarge();
+    this.#used.entries++;
+    this.#used.bytes += bytes.length;
+    if (kind === "failed" && !isKnown) this.#weigh(name, 0);
+    const entry = this.#add(stored);
+    this.#noted.set(entry, bytes);
+    return entry;
+  }
+
+  /** Takes back a `failed` entry, so that its call runs again. The change is only noted. */
+  forget(entry: Entry): void {
+    const { name } = entry;
+    if (this.#noted.delete(entry)) {
+      this.#entries.set(name, this.entriesOf(name).filter((other) => other !== entry));
+    } else if (this.current(name, "failed").includes(entry)) this.note({ kind: "retried", name });
+  }
+
+  /** Stores the noted entries; resolves once all entries are stored. @throws {FelixError} */
+  commit(): Promise<void> | undefined {
+    if (this.#noted.size === 0) return this.#durable;
+    this.#check();
+    this.#unsent.push(...this.#noted.values());
+    this.#noted.clear();
+    return this.#durable = this.#flush();
+  }
+
+  /** Stores an entry. @throws {FelixError} */
+  async save(fields: NewEntry): Promise<Entry> {
+    const entry = this.note(fields);
+    await this.commit();
+    return entry;
+  }
+
+  /** Changes and stores the progress entry. Needs `load`. @throws {FelixError} */
+  saveProgress(change: (entry: ProgressEntry) => void): Promise<void> {
+    change(this.#progress!);
+    this.#isProgressDirty = true;
+    return this.#flush();
+  }
+
+  /** Ends the wait `name` with its timeout, unless a value came first. @throws {FelixError} */
+  async timeOut(name: string): Promise<void> {
+    await this.retrying(() => {
+      const { claim } = this.#job;
+      return this.#link.jobs.groups.settles.settle({
+        ...this.#request(claim),
+        answer: "deno.job_sent",
+        message: (id) => ({ type: "deno.job_time_out", ...this.#fields(claim, id), name }),
+      });
+    });
+    await this.reload();
+  }
+
+  /** Returns the job to the broker until `untilMs`, without using an attempt. */
+  park(
+    claim: HeldClaim,
+    untilMs: number,
+    how: Pick<JobParkMessage, "wakes" | "whole_key">,
+  ): Promise<unknown> {
+    const delay_ms = BigInt(Math.max(0, Math.ceil(untilMs - this.nowMs)));
+    return this.#link.jobs.groups.settles.settle({
+      ...this.#request(claim),
+      answer: "cache_ok",
+      message: (id) => ({ type: "deno.job_park", ...this.#fields(claim, id), delay_ms, ...how }),
+    });
+  }
+
+  /** Retries `work` after transient failures, for as long as the handler is running. */
+  async retrying<Result>(work: () => Promise<Result>): Promise<Result> {
+    for (const job = this.#job;;) {
+      const { claim } = job;
+      try {
+        return await work();
+      } catch (error) {
+        if (error instanceof StaleClaimError && claim !== job.claim) continue;
+        if (error instanceof StaleClaimError) {
+          job.abort(error);
+          this.stop(error);
+        }
+        const isOver = job.state !== "running" || this.interruption !== undefined;
+        const isFinal = !(error instanceof FelixError) || error instanceof NotFoundError;
+        if (isOver || isFinal || !isPassing(error)) throw error;
+      }
+      await new Promise<void>((resolve) => backgroundTimeout(resolve, RETRY_MS));
+    }
+  }
+
+  #check(): void {
+    if (this.interruption !== undefined) throw this.interruption;
+  }
+
+  #flush(): Promise<void> {
+    if (this.#next !== null) return this.#next;
+    const next = this.#next = this.#last.then(() => {
+      const steps = this.#unsent;
+      const progress = this.#isProgressDirty && { progress: encodeProgress(this.#progress!) };
+      const renews = this.#mayRenew && this.advances > this.#sentAdvances && { renews: true };
+      [this.#next, this.#unsent, this.#isProgressDirty] = [null, [], false];
+      this.#sentAdvances = this.advances;
+      return this.retrying(() => this.#send({ steps, ...progress, ...renews }));
+    });
+    this.#last = next.catch(() => {});
+    return next;
+  }
+
+  async #send(body: SaveBody): Promise<void> {
+    const { claim } = this.#job;
+    if (claim.token === undefined) throw tooOld("a job with steps or progress", OPERATION);
+    if (this.#loaded?.by !== claim) await this.#load(claim);
+    if (body.steps.length > 0 || body.progress !== undefined) await this.#ask(claim, body);
+  }
+
+  async #load(claim: HeldClaim): Promise<void> {
+    const load_bytes = this.#used.bytes + USUAL_BYTES;
+    let saved = await this.#ask(claim, { steps: [], load_bytes });
+    if (!saved.steps) saved = await this.#ask(claim, { steps: [], load_bytes: 2 ** 32 - 1 });
+    const isFirst = this.#loaded === undefined;
+    for (const entry of decodeSteps(saved.steps)) {
+      if (this.#identities.has(identityOf(entry))) continue;
+      if (!isFirst && entry.kind !== "received") {
+        const message = "another worker has continued the job";
+        this.stop(this.overtaken = new StaleClaimError({ message, operation: OPERATION }));
+        throw this.overtaken;
+      }
+      this.#add(entry);
+    }
+    if (isFirst) this.#sentAdvances = this.loadedAdvances = this.advances;
+    const bytes = saved.steps!.reduce((sum, { length }) => sum + length, 0);
+    this.#used.bytes = Math.max(this.#used.bytes, bytes);
+    this.#used.entries = Math.max(this.#used.entries, saved.steps!.length);
+    this.#progress ??= decodeProgress(saved.progress);
+    this.#loaded = { by: claim, atMs: this.#loaded?.atMs ?? this.nowMs };
+  }
+
+  async #ask(claim: HeldClaim, body: SaveBody): Promise<JobSavedMessage> {
+    const saved = await this.#link.jobs.groups.settles.settle({
+      ...this.#request(claim),
+      answer: "deno.job_saved",
+      message: (id) => ({ type: "deno.job_save", ...this.#fields(claim, id), ...body }),
+    }) as JobSavedMessage;
+    this.#clockOffsetMs = Number(saved.now_ms) - monotonicMs();
+    this.isRenewed ||= saved.renewed ?? false;
+    return saved;
+  }
+
+  #add(stored: StepEntry): Entry {
+    const { kind, name } = stored;
+    const entry = { ...stored, position: this.#identities.add(identityOf(stored)).size };
+    this.#entries.set(name, [...this.entriesOf(name), entry]);
+    const weight = stored.children?.count === 0 ? undefined : WEIGHTS[kind];
+    if (weight !== undefined) this.#weigh(name, weight);
+    if (ADVANCES.includes(kind)) this.advances++;
+    return entry;
+  }
+
+  #weigh(name: string, weight: number): void {
+    this.#used.weight += weight - (this.#weights.get(name) ?? 0);
+    if (weight > 0) this.#weights.set(name, weight);
+    else this.#weights.delete(name);
+  }
+
+  #request({ shard }: HeldClaim) {
+    const { scope } = this.#link;
+    return { operation: OPERATION, scope, shard, feature: "consumerGroup" } as const;
+  }
+
+  #fields(claim: HeldClaim, request_id: bigint) {
+    const { shard, offset, attempts, token, logId } = claim as FelixClaim;
+    const delivery = { offset, attempts, token: token!, ...logField(logId) };
+    return { ...groupFields(this.#link.scope, shard), request_id, ...delivery };
+  }
+}

@@ -1,0 +1,146 @@
+// Stores what no codec is meant for: the error of a step, and the output of a schema. Any value may
+// be passed, so nothing here throws; what cannot be stored is left out, and reported.
+
+import * as classes from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import { fromUtf8 } from "../../internal/bytes.ts";
+import type { ErrorClass } from "../queue_types.ts";
+
+/** Limits for one error: levels of causes and of members, and characters of one member as JSON. */
+const ERROR = { causes: 3, members: 32, depth: 2, length: 1000 };
+const BUILT_IN = [Error, AggregateError, DOMException, RangeError, ReferenceError, SyntaxError];
+const TAG = "felix:type";
+const encoder = new TextEncoder();
+
+interface StoredError {
+  /** The names of the error's class and its superclasses; absent if another value was thrown. */
+  readonly classes?: string[];
+  readonly members: Record<string, unknown>;
+  readonly cause?: StoredError;
+  readonly isPartial?: true;
+}
+
+/** Copies plain data to JSON, with tags for dates and big integers. */
+class Copier {
+  isPartial = false;
+
+  copy(value: unknown, depth: number): unknown {
+    if (typeof value === "bigint") return { [TAG]: "bigint", text: `${value}` };
+    if (value instanceof Date) return { [TAG]: "Date", text: value.toJSON() };
+    if (value === null || !["object", "function", "symbol"].includes(typeof value)) return value;
+    if (depth > 0 && Array.isArray(value)) return value.map((each) => this.copy(each, depth - 1));
+    if (depth > 0 && [Object.prototype, null].includes(Object.getPrototypeOf(value))) {
+      const members = Object.entries(value!);
+      return Object.fromEntries(members.map(([name, each]) => [name, this.copy(each, depth - 1)]));
+    }
+    this.isPartial = true;
+    return undefined;
+  }
+}
+
+/** Encodes plain data; `undefined` if it holds anything else. */
+export function encodeValue(value: unknown): Uint8Array | undefined {
+  try {
+    const copier = new Copier();
+    const text = JSON.stringify(copier.copy(value, 32));
+    return copier.isPartial || text === undefined ? undefined : encoder.encode(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The inverse of `encodeValue`. @throws {SyntaxError} */
+export function decodeValue(bytes: Uint8Array): unknown {
+  return JSON.parse(fromUtf8(bytes), (_, value) => {
+    const type = value?.[TAG];
+    return type === "Date" ? new Date(value.text) : type === "bigint" ? BigInt(value.text) : value;
+  });
+}
+
+/** Stores errors, and rebuilds them with the classes that one worker knows. */
+export class StoredErrors {
+  readonly #prototypes = new Map<string, object>();
+  readonly #onUnlisted: (name: string) => void;
+
+  /** `onUnlisted` is called once for each stored class that another process could not rebuild. */
+  constructor(listed: readonly ErrorClass[], onUnlisted: (name: string) => void) {
+    const own = [FelixError, ...Object.values(classes)];
+    for (const { name, prototype } of [...BUILT_IN, TypeError, URIError, ...own, ...listed]) {
+      this.#prototypes.set(name, prototype);
+    }
+    this.#onUnlisted = onUnlisted;
+  }
+
+  encode(thrown: unknown): Uint8Array {
+    try {
+      return encoder.encode(JSON.stringify(this.#describe(thrown, ERROR.causes)));
+    } catch {
+      return encoder.encode(JSON.stringify({ classes: [], members: {}, isPartial: true }));
+    }
+  }
+
+  /** Rebuilds an error. `isExact` is false if a handler might tell it from the original. */
+  decode(bytes: Uint8Array): { error: unknown; isExact: boolean } {
+    let isExact = true;
+    const rebuild = ({ classes: names, members, cause, isPartial }: StoredError): unknown => {
+      isExact &&= !isPartial && (names === undefined || this.#prototypes.has(names[0]!));
+      if (names === undefined) return members["value"];
+      const { name, message, stack, ...rest } = members as Record<string, string>;
+      const known = names.find((each) => this.#prototypes.has(each)) ?? "Error";
+      const error = known === "DOMException"
+        ? new DOMException(message, name)
+        : Object.setPrototypeOf(new Error(message), this.#prototypes.get(known)!);
+      const hidden = { name, stack, ...cause && { cause: rebuild(cause) } };
+      for (const [key, value] of Object.entries({ ...hidden, ...rest })) {
+        const enumerable = !(key in hidden);
+        Object.defineProperty(error, key, {
+          value,
+          enumerable,
+          writable: true,
+          configurable: true,
+        });
+      }
+      return error;
+    };
+    return { error: rebuild(decodeValue(bytes) as StoredError), isExact };
+  }
+
+  #describe(thrown: unknown, causes: number): StoredError {
+    const copier = new Copier();
+    const member = (value: unknown): unknown => {
+      const copy = copier.copy(value, ERROR.depth);
+      if ((JSON.stringify(copy)?.length ?? 0) <= ERROR.length) return copy;
+      copier.isPartial = true;
+      return typeof copy === "string" ? copy.slice(0, ERROR.length) : undefined;
+    };
+    if (!(thrown instanceof Error)) {
+      return { members: { value: member(thrown) }, ...copier.isPartial && { isPartial: true } };
+    }
+    const { name, message, stack, cause, ...rest } = thrown;
+    const all = Object.entries({ name, message, ...rest });
+    const members = Object.fromEntries(
+      all.slice(0, ERROR.members).map(([key, value]) => [key, member(value)]),
+    );
+    const isCut = all.length > ERROR.members || (cause !== undefined && causes === 0);
+    return {
+      classes: this.#classesOf(thrown),
+      members: { ...members, stack: stack?.slice(0, ERROR.length) },
+      ...cause !== undefined && causes > 0 && { cause: this.#describe(cause, causes - 1) },
+      ...(copier.isPartial || isCut || thrown instanceof AggregateError) && { isPartial: true },
+    };
+  }
+
+  #classesOf(error: Error): string[] {
+    const names: string[] = [];
+    for (let each = Object.getPrototypeOf(error); each instanceof Error;) {
+      const { name } = each.constructor;
+      names.push(name);
+      if (!this.#prototypes.has(name)) {
+        this.#prototypes.set(name, each);
+        this.#onUnlisted(name);
+      }
+      each = Object.getPrototypeOf(each);
+    }
+    return [...names, "Error"];
+  }
+}

@@ -1,0 +1,130 @@
+// Runs a generated program as a job's handler, and records every run of a step's function.
+
+import type { HandlerJob, QueueHandle } from "@felix/client";
+import { JobError } from "@felix/client/errors";
+import { sleep } from "../../../support/poll.ts";
+import type { Period } from "../scheduler.ts";
+import { partsOf, type Program } from "./program.ts";
+
+/** The data of a child job. */
+export interface Child {
+  readonly name: string;
+  readonly durationMs: number;
+  readonly fails: boolean;
+}
+
+/** A run of a handler or of a step's function. */
+export interface Run {
+  /** Its worker process, and when that was killed or stalled. */
+  readonly host: { readonly faults: readonly Period[] };
+  readonly startMs: number;
+  /** When the handler received its result. */
+  seenMs: number;
+}
+
+/** One run of a step's function. */
+export interface Effect extends Run {
+  readonly fails: boolean;
+}
+
+/** What happened to one job, over all runs of its handler. */
+export interface Trace {
+  readonly effects: Map<string, Effect[]>;
+  readonly runs: Run[];
+  readonly problems: string[];
+}
+
+/** The error of a step's function. Handlers recognize it by its class, also in a replay. */
+export class StepFailure extends Error {}
+
+export function runProgram(
+  root: Program,
+  job: HandlerJob<unknown>,
+  children: QueueHandle<Child, string>,
+  { effects, runs, problems }: Trace,
+  host: Run["host"],
+): Promise<unknown> {
+  runs.push({ host, startMs: performance.now(), seenMs: performance.now() + 5000 });
+  const step = async (name: string, failures = 0, durationMs = 0, attempts?: number) => {
+    const effect = async (): Promise<number> => {
+      const startMs = performance.now();
+      // A process that is killed or stalled gets no further than this.
+      await sleep(0);
+      const runs = effects.getOrInsert(name, []);
+      const fails = runs.length < failures;
+      const count = runs.push({ fails, host, startMs, seenMs: Infinity });
+      if (durationMs > 0) await sleep(durationMs);
+      if (fails) throw new StepFailure(name);
+      return count - 1;
+    };
+    const at = attempts === undefined
+      ? await job.step(name, effect)
+      : await job.step(name, effect, { attempts, backoff: { baseMs: 300 } });
+    const runs = effects.get(name)!;
+    const other = runs.findIndex(({ seenMs }, index) => index !== at && seenMs < Infinity);
+    if (other >= 0) problems.push(`${name} returned the results of its runs ${other} and ${at}`);
+    runs[at]!.seenMs = Math.min(runs[at]!.seenMs, performance.now());
+    return name;
+  };
+  const caught = (error: unknown, expected: new (...all: never[]) => Error = StepFailure) => {
+    if (!(error instanceof expected)) problems.push(`the handler caught ${error}`);
+    return "failed";
+  };
+  const decide = (path: string, decision: unknown) => step(`${path}=${decision}`);
+
+  const run = async (program: Program, path: string): Promise<unknown> => {
+    const parts = partsOf(program, path);
+    switch (program.kind) {
+      case "step":
+        return step(path, program.failures, program.durationMs);
+      case "attempts": {
+        const outcome = step(path, program.failures, 0, program.attempts);
+        return decide(path, await outcome.then(() => "ok", caught));
+      }
+      case "again":
+        for (let tries = 0;; tries++) {
+          if (await step(path, program.failures).catch(caught) === path) return decide(path, "ok");
+          if (program.pauseMs !== null) await job.sleep(`${path} pause ${tries}`, program.pauseMs);
+        }
+      case "sleep":
+        return job.sleep(path, program.delayMs).then(() => null);
+      case "children": {
+        const { count: length, durationMs, fails } = program;
+        const items = Array.from({ length }, (_, at) => ({ name: `${at}`, durationMs, fails }));
+        const results = job.children(path, children, items);
+        return decide(path, await results.catch((error) => caught(error, JobError)));
+      }
+      case "wait":
+        return decide(path, await job.waitFor(path, { timeoutMs: program.timeoutMs }) ?? "timeout");
+      case "report":
+        void job.log(path);
+        return job.progress(path).then(() => null);
+      case "sequence":
+      case "loop": {
+        const values = [];
+        for (const part of parts) values.push(await run(...part));
+        return values;
+      }
+      case "all":
+        return Promise.all(parts.map((part) => run(...part)));
+      case "race": {
+        const racers = parts.map(async (part, at) => [at, await run(...part)] as const);
+        const [winner, value] = await Promise.race(racers);
+        return [await decide(path, winner), value];
+      }
+      case "nested":
+        return job.step(path, () => run(...parts[0]!));
+      case "try":
+        try {
+          return await run(...parts[0]!);
+        } catch (error) {
+          caught(error);
+          if (program.isSlow) await job.log(`caught ${path}`);
+          if (program.recovery === "rethrow") throw error;
+          if (program.recovery === "retryAfter") await job.retryAfter(200);
+          return decide(path, "fallback");
+        }
+    }
+  };
+  return run(root, "p");
+}

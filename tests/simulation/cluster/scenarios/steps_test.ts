@@ -1,0 +1,323 @@
+// What a handler's calls promise beyond the order of a replay (spec/jobs.md §8), in virtual time.
+
+import type { FelixClient, HandlerJob, JobHandle, QueueHandle, WorkOptions } from "@felix/client";
+import { JobError, TimeoutError } from "@felix/client/errors";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { poll, sleep } from "../../../support/poll.ts";
+import type { SimulatedCluster } from "../cluster.ts";
+import type { Scenario, Scenarios } from "../scenario.ts";
+import { create, nextLeader } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const DAY_MS = 86_400_000;
+const SOON = { timeoutMs: 60_000 };
+const QUICK = { retry: { baseMs: 10 } };
+
+interface Scene {
+  readonly cluster: SimulatedCluster;
+  readonly client: FelixClient;
+  readonly queue: QueueHandle;
+  readonly parts: QueueHandle;
+}
+
+class Declined extends Error {
+  readonly code = 402;
+}
+
+function withQueues(test: (scene: Scene) => Promise<void>): Scenario {
+  return {
+    settings: { brokers: { FELIX_GROUP_MAX_ATTEMPTS: "5" } },
+    async run(cluster) {
+      for (const name of ["orders", "parts"]) await create(cluster, "stream", name);
+      const client = await cluster.connect();
+      await test({ cluster, client, queue: client.queue("orders"), parts: client.queue("parts") });
+    },
+  };
+}
+
+const until = (job: JobHandle, state: string) =>
+  poll(async () => (await job.info())?.state === state, { what: `the state ${state}` });
+const fail = (message = "no"): never => {
+  throw new Error(message);
+};
+
+/** Runs one job to its end on a worker of its own; resolves to its last state. */
+async function runOne(
+  queue: QueueHandle,
+  handler: (job: HandlerJob) => unknown,
+  options: WorkOptions = {},
+  added: { attempts?: number } = {},
+) {
+  await using _ = queue.work(handler, { ...QUICK, ...options });
+  const job = await queue.add(null, added);
+  await job.result(SOON).catch((error) => assert(error instanceof JobError, error));
+  return (await job.info({ steps: true }))!;
+}
+
+export const SCENARIOS: Scenarios = {
+  "progress renews default attempts, and no others": withQueues(async ({ queue }) => {
+    const campaign = (runs: Record<string, number> = {}) => async (job: HandlerJob) => {
+      for (const name of ["a", "b", "c"]) {
+        await job.step(name, () => (runs[name] = (runs[name] ?? 0) + 1) <= 4 && fail());
+      }
+    };
+    assertEquals((await runOne(queue, campaign())).state, "completed");
+    assertEquals((await runOne(queue, campaign(), {}, { attempts: 5 })).state, "dead");
+    const retry = { baseMs: 10, maxAttempts: 5 };
+    assertEquals((await runOne(queue, campaign(), { retry })).state, "dead");
+    const last: boolean[] = [];
+    await runOne(queue, async (job) => {
+      if (last.length === 4) await job.step("late", () => assert(job.isLastAttempt));
+      fail(`${last.push(job.isLastAttempt)}`);
+    });
+    assertEquals(last, [...new Array(8).fill(false), true]);
+    await queue.configure({ attempts: 5 });
+    assertEquals((await runOne(queue, campaign())).state, "dead");
+  }),
+
+  "a step has attempts and a timeout of its own": withQueues(async ({ queue }) => {
+    const did: unknown[] = [];
+    let isDown = true;
+    await using _ = queue.work(async (job) => {
+      try {
+        return await job.step("charge", async ({ attempt, signal }) => {
+          did.push([job.attempts, attempt]);
+          if (!isDown) return "paid";
+          await new Promise((resolve) => signal.addEventListener("abort", resolve));
+          return "too late";
+        }, { attempts: 3, backoff: { baseMs: 5000 }, timeoutMs: 1000 });
+      } catch (error) {
+        await job.step("release", () => did.push(error instanceof TimeoutError));
+        throw error;
+      }
+    }, { onError: () => ({ nack: { delayMs: 1 } }) });
+    const job = await queue.add(null);
+    await assertRejects(() => job.result(SOON), JobError, 'the step "charge" timed out');
+    assertEquals(did.splice(0), [[1, 1], [1, 2], [1, 3], true]);
+    const [charge] = (await job.info({ steps: true }))!.calls!;
+    assertEquals([charge!.kind, charge!.failures!.length], ["failed", 3]);
+    isDown = false;
+    await job.retry();
+    assertEquals([await job.result(SOON), did], ["paid", [[1, 1]]]);
+  }),
+
+  "a caught error keeps its class, or ends the job": withQueues(async ({ queue }) => {
+    let charges = 0;
+    const handler = async (job: HandlerJob) => {
+      const charge = () => Promise.reject(new Declined(`${++charges}`, { cause: 7 }));
+      const error = await job.step("card", charge).catch((error) => error);
+      if (!(error instanceof Declined)) throw error;
+      await job.sleep("nap", 5000);
+      return [error.message, error.code, error.cause];
+    };
+    const job = await queue.add(null);
+    for (const state of ["parked", "dead"]) {
+      await using _ = queue.work(handler);
+      await until(job, state);
+    }
+    assertMatch((await job.info())!.error!, /list its class in the worker's `errors`/);
+    await using _ = queue.work(handler, { errors: [Declined] });
+    await job.retry();
+    assertEquals([await job.result(SOON), charges], [["1", 402, 7], 1]);
+  }),
+
+  "a failure that is rethrown or retried later does not stand": withQueues(async ({ queue }) => {
+    const responses: ((job: HandlerJob, error: unknown) => unknown)[] = [
+      () => fail("reworded"),
+      (job, cause) =>
+        job.step("alert", () => 1).then(() => Promise.reject(new Error("", { cause }))),
+      (job) => job.retryAfter(100),
+      (job) => sleep(500).then(() => job.retryAfter(100)),
+    ];
+    for (const respond of responses) {
+      let runs = 0;
+      const { result } = await runOne(queue, (job) =>
+        Promise.all([
+          job.step("a", () => ++runs < 3 ? fail() : runs).catch((error) => respond(job, error)),
+          job.step("b", () => sleep(100)).then(() => job.step("c", () => "c")),
+        ]));
+      assertEquals(result, [3, "c"]);
+    }
+  }),
+
+  "a race is won by what ended first, also unobserved": withQueues(async ({ queue, parts }) => {
+    const handler = (job: HandlerJob) =>
+      Promise.race([
+        job.children("child", parts, [job.data]).then(() => "child"),
+        job.sleep("deadline", 5000).then(() => "deadline"),
+      ]);
+    const jobs = await queue.addMany([{ data: 3000 }, { data: 7000 }]);
+    {
+      await using _ = queue.work(handler);
+      for (const job of jobs) await until(job, "parked");
+    }
+    parts.work(({ data }) => sleep(data as number));
+    await sleep(10_000);
+    await using worker = queue.work(handler);
+    assertEquals(await Promise.all(jobs.map((job) => job.result(SOON))), ["child", "deadline"]);
+    await worker.stop();
+    const { result } = await runOne(
+      queue,
+      (job) =>
+        Promise.race([job.step("slow", () => sleep(9000)), job.sleep("limit", 1000).then(() => 1)]),
+    );
+    assertEquals(result, 1);
+  }),
+
+  "I/O outside of a step does not wait for another branch": withQueues(async ({ queue }) => {
+    const { result } = await runOne(queue, async (job) => {
+      await Promise.race([job.sleep("deadline", DAY_MS), job.step("fast", () => 1)]);
+      await sleep(700);
+      return await job.step("next", () => "done");
+    });
+    assertEquals(result, "done");
+  }),
+
+  "children from other items fail the attempt": withQueues(async ({ queue, parts }) => {
+    parts.work(({ data }) => data);
+    for (const lists of [[[1, 2], [2, 1]], [[1], []], [[], [1]]]) {
+      let runs = 0;
+      const { state, error } = await runOne(queue, async (job) => {
+        await job.children("c", parts, lists[Math.min(runs++, 1)]!).catch(() => fail("caught"));
+        await job.sleep("nap", 100);
+      });
+      assertEquals([state, /"c" had .* before/.test(error!)], ["dead", true]);
+    }
+  }),
+
+  "one retry of a parent retries all dead children": withQueues(async ({ queue, parts }) => {
+    let isDown = true;
+    parts.work(() => isDown && fail("outage"));
+    const part = (job: HandlerJob, name: string) => job.children(name, parts, [0], { attempts: 1 });
+    await using _ = queue.work(
+      (job) =>
+        job.data === "all"
+          ? Promise.all(["a", "b", "c"].map((name) => part(job, name)))
+          : part(job, "a").catch(() => fail("reworded")),
+      QUICK,
+    );
+    const jobs = await queue.addMany([{ data: "all" }, { data: "reworded" }]);
+    for (const job of jobs) await until(job, "dead");
+    await poll(async () => (await parts.counts()).dead === 4);
+    isDown = false;
+    assertEquals(await queue.retryDead(), 2);
+    for (const job of jobs) await job.result(SOON);
+  }),
+
+  "a limit refuses before the effect, and is final": withQueues(async ({ queue, parts }) => {
+    const options = { onError: () => "nack" as const };
+    let runs = 0;
+    const many = (job: HandlerJob, length: number) =>
+      Promise.all(Array.from({ length }, (_, at) => job.step(`${at}`, () => void runs++)));
+    const handlers = [
+      (job: HandlerJob) => many(job, 1000).then(() => job.step("over", () => runs++)),
+      (job: HandlerJob) => many(job, 997).then(() => job.children("over", parts, [1])),
+      (job: HandlerJob) =>
+        Promise.all([
+          job.step("a", fail),
+          job.step("b", () => sleep(50).then(() => BigInt(++runs))),
+        ]),
+    ];
+    const outcomes = [];
+    for (const handler of handlers) {
+      const { state, attempts } = await runOne(queue, handler, options);
+      outcomes.push([state, attempts, runs]);
+      runs = 0;
+    }
+    assertEquals(outcomes, [["dead", 1, 1000], ["dead", 1, 997], ["dead", 1, 1]]);
+    assertEquals((await parts.counts()).waiting, 0);
+    const sleeps = (job: HandlerJob) =>
+      Promise.all(Array.from({ length: 1000 }, (_, at) => job.sleep(`${at}`, 1000))).then(() => 1);
+    assertEquals((await runOne(queue, sleeps)).result, 1);
+  }),
+
+  "a schema judges a job once": withQueues(async ({ client }) => {
+    const validate = (value: unknown) =>
+      value as number > Date.now()
+        ? { value: new Date(value as number) }
+        : { issues: [{ message: "is over" }] };
+    const queue = client.queue<Date, number, number>("orders", {
+      schema: { "~standard": { validate } },
+    });
+    const [dueMs, stale] = [Date.now() + 5000, await queue.add(Date.now() + 500)];
+    await sleep(1000);
+    queue.work((job) => job.sleep("nap", 10_000).then(() => job.data.getTime()));
+    assertEquals(await (await queue.add(dueMs)).result(SOON), dueMs);
+    await assertRejects(() => stale.result(SOON), JobError, "is over");
+  }),
+
+  "an idempotency key is stable, and unique": withQueues(async ({ cluster, queue, parts }) => {
+    const keys: string[] = [];
+    const handler = async (job: HandlerJob) => {
+      keys.push(await job.idempotencyKey("a"));
+      await job.step("b", async () => keys.push(await job.idempotencyKey("b")));
+      await job.sleep("nap", 100);
+    };
+    for (const each of [queue, queue, parts]) await runOne(each, handler);
+    await cluster.deleteStream("parts");
+    await sleep(5000);
+    await create(cluster, "stream", "parts");
+    await runOne((await cluster.connect()).queue("parts"), handler);
+    assertEquals(keys.map((key) => keys.indexOf(key)), [0, 1, 0, 3, 4, 3, 6, 7, 6, 9, 10, 9]);
+    assertMatch(keys[0]!, /^[0-9a-f]{32}$/);
+  }),
+
+  "a value is set once, before or during its wait": withQueues(async ({ cluster, queue }) => {
+    const early = await queue.add(DAY_MS, { id: "early" });
+    assertEquals(await queue.job("early").send("ok", 1), "stored");
+    await sleep(5000);
+    assertEquals(await early.send("ok", 2), "duplicate");
+    queue.work(async (job) => {
+      const value = await job.waitFor("ok", { timeoutMs: job.data as number });
+      await job.sleep("nap", 3000);
+      return value ?? "timeout";
+    });
+    assertEquals(await early.result(SOON), 1);
+    assertEquals([await early.send("ok", 3), await early.send("other", 3)], ["duplicate", "late"]);
+
+    const [parked, brief] = await queue.addMany([{ data: DAY_MS }, { data: 100 }]);
+    await sleep(1000);
+    assertEquals(await brief!.send("ok", 1), "late");
+    const leader = await cluster.leaderOf("orders");
+    leader.kill();
+    await nextLeader(cluster, "orders", leader);
+    assertEquals(await parked!.send("ok", false), "stored");
+    assertEquals([await parked!.result(SOON), await brief!.result(SOON)], [false, "timeout"]);
+
+    const delayed = await queue.add(0, { delayMs: DAY_MS });
+    await assertRejects(() => delayed.send("ok", 1), JobError, "still delayed");
+    await assertRejects(() => queue.job("nobody").send("ok", 1), JobError, "is unknown");
+  }),
+
+  "a sender's limits leave the job alive": withQueues(async ({ queue }) => {
+    const job = await queue.add(null);
+    const codes = [];
+    for (const value of [undefined, "x".repeat(70_000)]) {
+      codes.push(await job.send("a", value).catch(({ code }) => code));
+    }
+    assertEquals(codes, ["invalid_argument", "invalid_argument"]);
+    // A name must not be able to add a member to the entry.
+    const forged = 'x","kind":"step","name":"pay';
+    for (let at = 0; at < 32; at++) await job.send(at ? `${at}` : forged, "x".repeat(65_000));
+    assertEquals(
+      await job.send("a", "x".repeat(65_000)).catch(({ code }) => code),
+      "limit_exceeded",
+    );
+    queue.work((job) => job.step("pay", () => "paid"));
+    assertEquals(await job.result(SOON), "paid");
+  }),
+
+  "a running step notices a value": withQueues(async ({ queue }) => {
+    queue.work(async (job) => {
+      const startMs = Date.now();
+      const long = job.step("long", () => sleep(20_000));
+      await Promise.race([long, job.waitFor("stop", { timeoutMs: DAY_MS })]);
+      return Date.now() - startMs;
+    });
+    const job = await queue.add(null);
+    await sleep(2000).then(() => job.send("stop", true));
+    assert(await job.result(SOON) as number < 4000);
+  }),
+};
+
+Deno.test("steps", asSteps(import.meta.url, SCENARIOS));

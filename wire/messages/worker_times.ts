@@ -1,0 +1,6 @@
+// Times that workers promise and brokers rely on (spec/jobs.md §4).
+
+/** A worker starts a prefetched job within this time, or returns it (spec/jobs.md §4). */
+export const WORKER_RESERVE_MS = 200;
+/** A worker reports within this time that it has started a job, by extending its claim. */
+export const WORKER_START_MS = 500;
