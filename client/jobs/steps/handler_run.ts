@@ -21,6 +21,7 @@ import type { StoredErrors } from "./stored_value.ts";
 const OPERATION = "job.step";
 /** The longest that a worker holds a job for a handler that awaits something other than a call. */
 const MAX_LINGER_MS = 60_000;
+const MAX_LINGERS = 1000;
 /** Errors with these reasons would recur in another attempt, or make it repeat a side effect. */
 const FINAL_REASONS: readonly unknown[] = ["step_limit", "step_result", "step_error"];
 
@@ -40,10 +41,10 @@ export interface WorkerMemory {
   /** The worker's own limit of attempts, or `Infinity`. */
   readonly maxAttempts: number;
   /**
-   * How long to wait before parking, by the number of calls that have returned. It is set where a
-   * handler has turned out to be still at work.
+   * How long to wait before parking, by the name of the call that a handler has made or settled
+   * last. It is set where a handler has turned out to be still at work.
    */
-  readonly lingersMs: Map<number, number>;
+  readonly lingersMs: Map<string, number>;
 }
 
 /** One run of a step's function. */
@@ -75,6 +76,7 @@ export class HandlerRun {
   readonly #names = new Set<string>();
   /** How many calls have returned to the handler itself. */
   #returned = 0;
+  #lastName = "";
   #retried: Promise<void> | undefined;
   #hasRunStep = false;
   #isHandingOver = false;
@@ -123,7 +125,7 @@ export class HandlerRun {
     this.#names.add(name);
     for (let each = scope; each !== undefined; each = each.outer) each.names.push(name);
     failures.called();
-    this.#idleMs = undefined;
+    [this.#idleMs, this.#lastName] = [undefined, name];
     const call = order.open(scope?.call);
     let settled: Settled<Value>;
     try {
@@ -139,7 +141,7 @@ export class HandlerRun {
       return this.halt(call, store.interruption ?? error);
     }
     order.close(call);
-    this.#idleMs = undefined;
+    [this.#idleMs, this.#lastName] = [undefined, name];
     failures.settled("value" in settled ? undefined : settled.failure);
     if ("value" in settled) {
       if (scope === undefined) this.#returned++;
@@ -212,9 +214,9 @@ export class HandlerRun {
     const send = (claim: HeldClaim) =>
       store.park(claim, store.nowMs + untilMs - monotonicMs(), { whole_key: wholeKey });
     this.#forget(() => this.failures.forgetForRetry(!this.#hasRunStep));
+    const call = order.open(scope?.call);
     this.end({ kind: "parked", send });
     // Check that the broker can park the job, so that an older one fails the attempt.
-    const call = order.open(scope?.call);
     return store.load().then(() => this.halt(call), (error) => {
       this.#ending = { kind: "failed", error };
       return this.halt(call);
@@ -306,7 +308,7 @@ export class HandlerRun {
     if (this.#ending === undefined && this.#isHandingOver) this.#ending = this.#parking(0, 0);
     if (this.#ending === undefined) {
       if (waits.length === 0) return Infinity;
-      const lingerMs = this.job.isStopping ? 0 : this.worker.lingersMs.get(this.#returned) ?? 0;
+      const lingerMs = this.job.isStopping ? 0 : this.worker.lingersMs.get(this.#lastName) ?? 0;
       const leftMs = (this.#idleMs ??= monotonicMs()) + lingerMs - monotonicMs();
       if (leftMs > 0) return this.store.nowMs + Math.ceil(leftMs);
       const untilMs = Math.min(...waits.map(({ untilMs }) => untilMs));
@@ -362,8 +364,9 @@ export class HandlerRun {
     const message = "a handler awaits something outside of a step while its job waits: use a step";
     if (lingersMs.size === 0) link.core.hooks.warn(`${link.scope.route.resource}: ${message}`);
     if (lateMs >= MAX_LINGER_MS) return;
-    const lingerMs = Math.max(lingersMs.get(this.#returned) ?? 0, 2 * lateMs + 100);
-    lingersMs.set(this.#returned, Math.min(lingerMs, MAX_LINGER_MS));
+    const lingerMs = Math.max(lingersMs.get(this.#lastName) ?? 0, 2 * lateMs + 100);
+    if (lingersMs.size >= MAX_LINGERS) lingersMs.delete(lingersMs.keys().next().value!);
+    lingersMs.set(this.#lastName, Math.min(lingerMs, MAX_LINGER_MS));
     link.ask(shard, "deno.job_wake", { offset, count: ALL_WAKES }, {}).catch(() => {});
   }
 

@@ -1,9 +1,9 @@
-// Times a parent job with 10,000 children against a BullMQ flow, and measures what 100,000 parked
-// jobs (waiting for a child or a sleep) cost a broker. Run with `deno task bench flows [children]
-// [parked]`.
+// Times a parent job with 10,000 children against a BullMQ flow, jobs with steps, and the delivery
+// of a value, and measures what 100,000 parked jobs cost a broker. Run with
+// `deno task bench flows [children] [parked] [jobs with steps]`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
-import type { Job } from "@felix/client";
+import type { HandlerJob } from "@felix/client";
 import { FlowProducer, Worker } from "bullmq";
 import { connectTo } from "../../support/dev_client.ts";
 import { probeMemory } from "../../support/memory_usage.ts";
@@ -13,7 +13,7 @@ import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { startRedis } from "../load/peer_servers.ts";
 import { bulks } from "./job.ts";
 
-const [CHILDREN = 10_000, PARKED = 100_000] = Deno.args.map(Number);
+const [CHILDREN = 10_000, PARKED = 100_000, STEPPED = 2000] = Deno.args.map(Number);
 const TRIALS = 5;
 const CONCURRENCY = 64;
 const DAY_MS = 86_400_000;
@@ -73,6 +73,47 @@ async function bullmqFlow(fsync: "always" | "everysec"): Promise<number[] | null
   return times;
 }
 
+/** Times jobs of five steps with a sleep in the middle, so that three steps are replayed. */
+async function steppedJobs(): Promise<void> {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker, { transport: "tcp" });
+  const queue = client.queue("events");
+  await using _ = queue.work(async (job) => {
+    for (let step = 0; step < 5; step++) {
+      if (step === 3) await job.sleep("nap", 50);
+      await job.step(`${step}`, () => step);
+    }
+  }, { concurrency: CONCURRENCY });
+  const times = await timed(async () => {
+    const jobs = await queue.addMany(Array.from({ length: STEPPED }, (_, data) => ({ data })));
+    await Promise.all(jobs.map((job) => job.result()));
+    return sum(ITEMS);
+  });
+  console.log(`felix (fsync), ${STEPPED} jobs of five steps and a sleep: ${times.join(", ")} ms`);
+}
+
+/** Compares the time from `send` to the resumed handler with that from `add` to the started one. */
+async function sentValues(): Promise<void> {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker, { transport: "tcp" });
+  const queue = client.queue<number>("events");
+  const [added, sent] = [new Map<number, number>(), new Map<number, number>()];
+  await using _ = queue.work(async (job) => {
+    added.getOrInsert(job.data, performance.now() - job.data);
+    const sentMs = await job.waitFor<number>("value", { timeoutMs: DAY_MS });
+    sent.set(job.data, performance.now() - sentMs!);
+  });
+  for (let round = 0; round < 300; round++) {
+    const job = await queue.add(performance.now());
+    await poll(async () => (await job.info())!.state === "parked", { everyMs: 5 });
+    await job.send("value", performance.now());
+    await job.result();
+  }
+  const [add, send] = [added, sent].map((all) => [...all.values()].sort((a, b) => a - b)[150]!);
+  const [times, ratio] = [[send!, add!].map((ms) => ms.toFixed(2)), (send! / add!).toFixed(1)];
+  console.log(`send to resumed handler, add to started handler: ${times.join(", ")} ms (${ratio})`);
+}
+
 /** Memory after a garbage collection, and the share of a core that an idle broker uses. */
 async function usageOf(broker: DevBroker) {
   const cpuSeconds = async (): Promise<number> => {
@@ -88,15 +129,16 @@ async function usageOf(broker: DevBroker) {
 }
 
 /**
- * Measures the memory and CPU cost of jobs suspended in `job.sleep`, relative to the same broker
- * after it has completed the same number of one-step jobs.
+ * Measures the memory and CPU cost of jobs parked in `job.waitFor`, relative to the same broker
+ * after it has completed the same number of jobs whose wait timed out.
  */
 async function parkedJobs(): Promise<void> {
   await using broker = await DevBroker.start({ durable: true, env: { TEST_MEMORY_PROBE: "1" } });
   const run = async (jobs: number, sleepMs: number, parked: number) => {
     await using client = await connectTo(broker, { transport: "tcp" });
     const queue = client.queue<unknown>("events");
-    const handler = (job: Job) => job.sleep("wait", sleepMs * (1 + Math.random()));
+    const handler = (job: HandlerJob) =>
+      job.waitFor("value", { timeoutMs: sleepMs * (1 + Math.random()) });
     await using _ = queue.work(handler, { concurrency: CONCURRENCY });
     for (const bulk of bulks(0, jobs)) await queue.addMany(bulk.map((data) => ({ data })));
     await poll(async () => {
@@ -127,4 +169,5 @@ if (CHILDREN > 0) {
     console.log(`BullMQ (appendfsync ${fsync}): ${figures ?? "Redis is not installed"}`);
   }
 }
+if (STEPPED > 0) await steppedJobs().then(sentValues);
 if (PARKED > 0) await parkedJobs();

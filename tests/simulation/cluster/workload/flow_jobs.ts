@@ -1,7 +1,8 @@
-// Parents with steps, children and sleeps, on the workers of `JobWorkers`, which crash and stall.
-// Checks that a stored step never runs again, each child is added once, and every parent finishes.
+// Parents with steps, children and waits, on the workers of `JobWorkers`, which crash and stall.
+// Checks that a stored step never runs again, each child is added once, every run sees the value
+// that was stored and none that was late, and every parent finishes.
 
-import type { FelixClient, GroupWorker, Job, JobHandle, QueueHandle } from "@felix/client";
+import type { FelixClient, GroupWorker, HandlerJob, JobHandle, QueueHandle } from "@felix/client";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
 import { sleep } from "../../../support/poll.ts";
 import { FLOWS, type SimulatedCluster } from "../cluster.ts";
@@ -38,6 +39,8 @@ export class FlowJobs {
    * The first result that `job.step` returned, by job name and step; a rerun must return the same.
    */
   readonly #stored = new Map<string, number>();
+  /** By parent, whether its wait has its value: as the first to know, sender or run, saw it. */
+  readonly #hasValue = new Map<string, boolean>();
   readonly #added = new Set<string>();
   readonly #finished = new Set<string>();
   readonly #broken = new Set<string>();
@@ -74,6 +77,7 @@ export class FlowJobs {
     this.#cluster.scheduler.trace(FLOWS, `added ${data.name} (${parent.id})`);
     if (kind !== "endless") this.#added.add(data.name);
     else await this.#cancelIfParked(parent).catch(ignoreFailedCall);
+    if (kind === "plain") void this.#send(parent, data.name).catch(ignoreFailedCall);
   }
 
   /** Waits until no job is left, and checks parents and children. */
@@ -124,12 +128,24 @@ export class FlowJobs {
     });
   }
 
+  async #send(parent: JobHandle, name: string): Promise<void> {
+    await sleep(this.#cluster.scheduler.random.pick([0, 1000, 2000, 4000]));
+    const answer = await parent.send("go", name, CALL);
+    // The entries of a job that has finished expire, and a repeated request is then late.
+    if (answer !== "late" || !this.#finished.has(name)) this.#sawValue(name, answer !== "late");
+  }
+
+  #sawValue(name: string, hasValue: boolean): void {
+    const isSame = this.#hasValue.getOrInsert(name, hasValue) === hasValue;
+    this.#check(isSame, `the value for ${name} was both stored and late`);
+  }
+
   async #cancelIfParked(parent: JobHandle): Promise<void> {
     await sleep(1000);
     if ((await parent.info(CALL))?.state === "parked") await parent.cancel(CALL);
   }
 
-  async #handle(queue: QueueHandle<FlowData>, host: WorkerProcess, job: Job<FlowData>) {
+  async #handle(queue: QueueHandle<FlowData>, host: WorkerProcess, job: HandlerJob<FlowData>) {
     const { scheduler, scheduler: { random } } = this.#cluster;
     const { name, kind, children } = job.data;
     const step = async (part: string): Promise<void> => {
@@ -161,7 +177,8 @@ export class FlowJobs {
     const [results] = await Promise.all([job.children("parts", queue, items), step("beside")]);
     this.#check(`${results}` === `${names}`, `the children of ${name} returned ${results}`);
     void job.progress(0.5);
-    await job.sleep("nap", 800);
+    if (kind !== "plain") await job.sleep("nap", 800);
+    else this.#sawValue(name, await job.waitFor("go", { timeoutMs: 800 }) === name);
     await step("last");
     this.#finished.add(name);
     return name;
