@@ -32,6 +32,7 @@ export interface Parking {
 }
 
 const ALL_WAKES = 2 ** 30;
+const RESUMABLE: readonly TrackedState[] = ["ready", "claimed", "lost"];
 const FINISHED = { state: "finished" } as const;
 
 /** Maximum size of `#reclaims`, which holds each named group member's newest connection. */
@@ -109,6 +110,8 @@ export class GroupTracker {
   #parked = 0;
   /** Caches `firstUnparked`: all jobs below this offset are finished or suspended (parked). */
   #parkedBelow = 0;
+  /** Offsets of jobs that were parked in their current attempt, and are ready, claimed or lost. */
+  readonly #resumed = new Set<number>();
   /** Offsets of delayed jobs that also hold back the other jobs with the same key. */
   readonly #blocking = new Set<number>();
   /**
@@ -228,7 +231,11 @@ export class GroupTracker {
     if (rules.perKey === before.perKey && rules.keyRate === before.keyRate) return;
     this.#highWater = this.committed;
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
-    if (lanes !== null) [lanes.blocking, lanes.keyRate] = [this.#blocking, rules.keyRate ?? null];
+    if (lanes !== null) {
+      lanes.blocking = this.#blocking;
+      lanes.resumed = this.#resumed;
+      lanes.keyRate = rules.keyRate ?? null;
+    }
     for (const offset of this.#held.keys()) lanes?.held(offset);
     // The log scan refills the new queues only from this offset on. Records below it that await
     // redelivery must be added here.
@@ -346,7 +353,7 @@ export class GroupTracker {
       } else if (held.state === "claimed") this.#lapse(offset, held);
       // The end of a delay never makes a dead letter. A delayed record can be over the attempt
       // limit, because a poll may raise that limit and a restart resets it.
-      else this.#become(offset, "due", ready(held.attempts));
+      else this.#become(offset, "due", ready(held.attempts, held.state === "parked"));
     }
     // With many records in flight, scan less often, so that each scan expires several claims.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
@@ -524,7 +531,7 @@ export class GroupTracker {
     if (held?.state !== "parked" || held.wakesNeeded === 0) return false;
     held.wakesNeeded -= count;
     if (held.wakesNeeded > 0) return false;
-    this.#become(offset, "wake", ready(held.attempts));
+    this.#become(offset, "wake", ready(held.attempts, true));
     return true;
   }
 
@@ -593,7 +600,7 @@ export class GroupTracker {
       this.#lanes?.finished(offset);
       this.#unhold(offset, held);
     }
-    for (const known of [this.#attempts, this.#limits]) {
+    for (const known of [this.#attempts, this.#limits, this.#resumed]) {
       for (const offset of known.keys()) if (removed.has(offset)) known.delete(offset);
     }
     const skippedFrom = Math.max(committed, this.#finished.lastEnd(base));
@@ -691,6 +698,9 @@ export class GroupTracker {
     for (const offset of this.#blocking) {
       invariant(this.#held.get(offset)?.state === "delayed", "B14: only a delay blocks a key");
     }
+    for (const offset of this.#resumed) {
+      invariant(RESUMABLE.includes(this.stateOf(offset)), "B14: a resumed job is runnable");
+    }
     const isAtGap = (this.#finished.first ?? Infinity) > this.committed;
     invariant(isAtGap, "B16: the cursor is at the first unfinished record");
     invariant(
@@ -731,6 +741,10 @@ export class GroupTracker {
       this.#attempts.delete(offset);
     } else if (from === "finished" && next.state !== "finished") this.#finished.delete(offset);
 
+    if (next.state === "ready" && next.resumes) this.#resumed.add(offset);
+    else if (this.#resumed.size > 0 && (event === "nack" || !RESUMABLE.includes(next.state))) {
+      this.#resumed.delete(offset);
+    }
     if (next.state === "ready") {
       this.#owed.add(offset);
       this.#lanes?.owed(offset);
@@ -840,8 +854,8 @@ export class GroupTracker {
   }
 }
 
-function ready(attempts: number): TrackedJob {
-  return { state: "ready", attempts };
+function ready(attempts: number, resumes = false): TrackedJob {
+  return { state: "ready", attempts, resumes };
 }
 
 /** The attempts that a job has used when delivery number `attempts` ends as one of them. */
@@ -852,7 +866,7 @@ function usedBy(held: Held | undefined, attempts: number): number {
 /** The state of a record that is due for delivery after a delay. */
 function dueAfter(attempts: number, parking: Parking, nowMs: number): TrackedJob {
   const { delayMs, wakes, blocksKey = false } = parking;
-  if (delayMs === 0) return ready(attempts);
+  if (delayMs === 0) return ready(attempts, wakes !== undefined);
   const untilMs = nowMs + delayMs;
   if (wakes !== undefined) return new ParkedJob(attempts, untilMs, wakes);
   return { state: "delayed", attempts, untilMs, blocksKey };

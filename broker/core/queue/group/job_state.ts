@@ -78,7 +78,8 @@ export type HeldView = Readonly<Held>;
 /** Any state of a record. Ready and finished records are stored as ranges, not as objects. */
 export type TrackedJob =
   | Held
-  | { readonly state: "ready"; readonly attempts: number }
+  /** `resumes`: the job's parking ends with this transition. */
+  | { readonly state: "ready"; readonly attempts: number; readonly resumes: boolean }
   | { readonly state: "finished" };
 
 export type TrackedState = TrackedJob["state"];

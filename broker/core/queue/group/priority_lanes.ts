@@ -1,13 +1,16 @@
 // Chooses the next job for a group that has priorities or per-key limits (spec/jobs.md §4). Waiting
 // jobs are held in queues called lanes: one per key, and one per priority for jobs without a key. A
 // lane delivers its lowest offset first. Among the lanes that can deliver, those of the highest
-// priority are served round-robin. Lanes are rebuilt from the log and do no I/O.
+// priority are served round-robin, except that a lane whose next job resumes after parking does not
+// wait for its turn. Lanes are rebuilt from the log and do no I/O.
 
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
 import type { KeyRate } from "./key_rate.ts";
 
 const PRIORITIES = 8;
+/** The two queues of lanes of each priority. Lanes whose next job resumes go first. */
+const Turn = { resuming: 1, ordinary: 2 } as const;
 
 /** Limits on the memory that one group's job queues (lanes) may use. */
 export interface LaneLimits {
@@ -35,7 +38,8 @@ interface Lane {
   held: number;
   /** Number of delayed jobs that block delivery of the key's other jobs. */
   blocked: number;
-  isReady: boolean;
+  /** The `Turn` flags of the queues that the lane is in. It can be in one of each kind. */
+  turns: number;
 }
 
 interface HeldJob {
@@ -69,12 +73,14 @@ export class Lanes {
    * Offsets of delayed jobs that hold back the other jobs of their key. `GroupTracker` updates it.
    */
   blocking: ReadonlySet<number> = new Set();
+  /** Offsets of jobs that resume after parking. `GroupTracker` updates it. */
+  resumed: ReadonlySet<number> = new Set();
   keyRate: KeyRate | null = null;
   readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
   readonly #held = new Map<number, HeldJob>();
-  /** The lanes that can deliver a job, in one round-robin queue per priority, highest first. */
-  readonly #ready = Array.from({ length: PRIORITIES }, () => new Ring<Lane>());
+  /** The lanes that can deliver a job, in the order of service: by priority, then by `Turn`. */
+  readonly #ready = Array.from({ length: 2 * PRIORITIES }, () => new Ring<Lane>());
   #waiting = 0;
 
   /** `perKey`: maximum claimed or delayed jobs per key; with `Infinity`, keys are ignored. */
@@ -126,10 +132,12 @@ export class Lanes {
    */
   take(isWaiting: (offset: number) => boolean): number | undefined {
     while (this.unplaced.size === 0) {
-      const lane = this.#ready.find(({ length }) => length > 0)?.shift();
-      if (lane === undefined) break;
-      lane.isReady = false;
-      if (!this.#hasCapacity(lane)) continue;
+      const at = this.#ready.findIndex(({ length }) => length > 0);
+      if (at < 0) break;
+      const lane = this.#ready[at]!.shift()!;
+      lane.turns &= at % 2 === 0 ? ~Turn.resuming : ~Turn.ordinary;
+      // The lane's other turn may have taken its last job.
+      if (lane.waiting.length === 0 || !this.#hasCapacity(lane)) continue;
       const job = popLowest(lane.waiting);
       this.#waiting--;
       const offset = Math.floor(job / PRIORITIES);
@@ -181,7 +189,7 @@ export class Lanes {
   #laneOf(id: number): Lane {
     let lane = this.#lanes.get(id);
     if (lane === undefined) {
-      this.#lanes.set(id, lane = { id, waiting: [], held: 0, blocked: 0, isReady: false });
+      this.#lanes.set(id, lane = { id, waiting: [], held: 0, blocked: 0, turns: 0 });
     }
     return lane;
   }
@@ -212,9 +220,12 @@ export class Lanes {
   #update(lane: Lane): void {
     const first = lane.waiting[0];
     if (first === undefined && lane.held === 0) this.#lanes.delete(lane.id);
-    if (first === undefined || lane.isReady || !this.#hasCapacity(lane)) return;
-    lane.isReady = true;
-    this.#ready[PRIORITIES - 1 - first % PRIORITIES]!.push(lane);
+    if (first === undefined) return;
+    const resumes = this.resumed.has(Math.floor(first / PRIORITIES));
+    const turn = resumes ? Turn.resuming : Turn.ordinary;
+    if (lane.turns & turn || !this.#hasCapacity(lane)) return;
+    lane.turns |= turn;
+    this.#ready[2 * (PRIORITIES - 1 - first % PRIORITIES) + (resumes ? 0 : 1)]!.push(lane);
   }
 }
 

@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld, resultOf } from "../testing/group_fixture.ts";
-import { add, addNumbered, claim, job } from "../testing/job_fixture.ts";
+import { add, addNumbered, claim, job, keyed } from "../testing/job_fixture.ts";
 import { PASS_MS } from "./entry_sweeper.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
@@ -79,6 +79,49 @@ Deno.test("a job's sleep survives a power loss, and a child's wake-up cannot end
   assertEquals((await claim(world, 1)).got, "");
   await world.time.pass(1000);
   assertEquals((await claim(world, 1)).got, "0#1");
+});
+
+/** The ways in which a parked job's wait ends. */
+const RESUMES: Record<string, (world: GroupWorld) => Promise<unknown>> = {
+  "its timer": (world) => world.time.pass(1000),
+  "a wake-up": (world) => world.group().wake(0, 1),
+  "its timer and a restart": (world) => world.time.pass(1000).then(() => world.restart()),
+  "a wake-up and a restart": (world) => world.group().wake(0, 1).then(() => world.restart()),
+};
+
+/** Parks the first of the waiting jobs for a second or a wake-up. */
+async function parkFirst(world: GroupWorld): Promise<void> {
+  const first = { offset: 0, attempts: 1, token: (await claim(world, 1)).token };
+  await save(world, first);
+  await world.group().park(first, { delayMs: 1000, wakes: 1 });
+}
+
+for (const [cause, resume] of Object.entries(RESUMES)) {
+  Deno.test(`a job resumed by ${cause} goes before other keys, but not before urgent jobs`, async () => {
+    for (const key_concurrency of [1, 2]) {
+      const world = await GroupWorld.open();
+      await add(world, ...[..."abcdea"].map((key, at) => keyed(`${at}`, key)));
+      await world.groups.configure("workers", { key_concurrency });
+      await parkFirst(world);
+      await resume(world);
+      await add(world, job("6", { priority: 1 }));
+      const got = [];
+      for (let polls = 0; polls < 3; polls++) got.push((await claim(world, 1)).got);
+      assertEquals(got, ["6#1", "0#1", "1#1"]);
+      await world.close();
+    }
+  });
+}
+
+Deno.test("a resumed job does not exceed the rate of its key", async () => {
+  const world = await GroupWorld.open();
+  await add(world, keyed("0", "a"), keyed("1", "b"));
+  await world.groups.configure("workers", { key_rate_max: 1, key_rate_per_ms: 5000 });
+  await parkFirst(world);
+  await world.time.pass(1000);
+  assertEquals((await claim(world, 2)).got, "1#1");
+  await world.time.pass(4001);
+  assertEquals((await claim(world, 2)).got, "0#1");
 });
 
 Deno.test("a job's steps are deleted after it finishes, but not while it is dead", async () => {
