@@ -11,7 +11,7 @@ import { GroupModel, type ModelClaim } from "./testing/group_model.ts";
 type Step =
   | { readonly kind: "append"; readonly count: number }
   | { readonly kind: "poll"; readonly max: number }
-  | { readonly kind: "ack" | "deadLetter" | "redrive"; readonly offset: number }
+  | { readonly kind: "ack" | "deadLetter" | "redrive" | "drain"; readonly offset: number }
   | {
     readonly kind: "nack" | "extend";
     readonly offset: number;
@@ -86,9 +86,9 @@ const workerStep = fc.oneof(
     arbitrary: fc.record({ kind: fc.constant("wake"), offset: job, count: fc.constantFrom(1, 2) }),
   },
   {
-    weight: 1,
+    weight: 3,
     arbitrary: fc.record({
-      kind: fc.constantFrom("cancel", "redrive"),
+      kind: fc.constantFrom("cancel", "redrive", "drain"),
       offset: job,
       force: fc.boolean(),
     }),
@@ -172,6 +172,11 @@ class Pair {
         const cancelled = await group.cancelAll([offset], force);
         return assertEquals(cancelled, model.cancel(offset, force) ? [offset] : []);
       }
+      case "drain": {
+        const { offset } = step;
+        if (offset >= model.tail) return;
+        return assertEquals(await group.drain([offset]), model.drain(offset) ? [offset] : []);
+      }
       case "complete":
       case "fail":
       case "start":
@@ -179,15 +184,16 @@ class Pair {
       case "park":
         return await this.#settle(step);
       default: {
-        const expected = model[step.kind](step.offset);
+        const { kind, offset } = step;
+        const expected = model[kind](offset);
         this.#same(
           expected,
           await resultOf(() =>
-            step.kind === "redrive" ? group.redrive(step.offset) : group[step.kind](step)
+            kind === "redrive" ? group.redrive(offset) : group[kind]({ offset })
           ),
           step,
         );
-        if (expected === "ok") this.#heldUntil.delete(step.offset);
+        if (expected === "ok") this.#heldUntil.delete(offset);
       }
     }
   }

@@ -183,6 +183,12 @@ export class Group {
     });
   }
 
+  /** Like `cancelAll`, but only for the jobs that are `GroupJobs.isDrainable`. */
+  drain(offsets: readonly number[]): Promise<number[]> {
+    const jobs = this.refreshJobs();
+    return this.cancelAll(offsets.filter((offset) => jobs.isDrainable(offset)));
+  }
+
   /**
    * Makes a job in back-off due now. Resolves to false if it was not in back-off.
    * @throws {StorageError}

@@ -88,6 +88,14 @@ export class GroupJobs {
     return counts;
   }
 
+  /** Whether a drain cancels the job: it is waiting or retrying, and neither claimed nor resumed. */
+  isDrainable(offset: number): boolean {
+    const { tracker } = this.#progress;
+    if (tracker.stateOf(offset) === "claimed" || tracker.isResumed(offset)) return false;
+    const state = this.stateOf(offset);
+    return state === "waiting" || state === "retrying";
+  }
+
   /** The offset of the oldest waiting job, if there is one. */
   get firstWaiting(): number | undefined {
     return this.#unfinished(this.#progress.tracker.firstUnparked).members(0)

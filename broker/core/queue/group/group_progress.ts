@@ -12,12 +12,21 @@ import { reportedStateOf, wasLost } from "./job_state.ts";
 import type { ClaimedJob, HeldView, TrackedJob, Transition } from "./job_state.ts";
 import type { GroupShard, WorkerPoll } from "../shared/group_types.ts";
 import { pageOf } from "../journal/journal_format.ts";
-import type { Epochs, Letter, Position, Retry } from "../journal/journal_format.ts";
+import type { Epochs, Letter, Position, Retry, RetryDetail } from "../journal/journal_format.ts";
 import type { StoredGroup } from "../journal/journal_state.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
-import { stepOwner } from "../journal/stored_steps.ts";
+import { PROGRESS_SLOT, stepOwner } from "../journal/stored_steps.ts";
 
 const COMMITTED = Promise.resolve();
+const RESUMED: RetryDetail = {
+  token: 0,
+  sinceMs: 0,
+  delayMs: 0,
+  started: true,
+  wasLost: false,
+  isParked: true,
+  blocksKey: false,
+};
 const encoder = new TextEncoder();
 
 /** The error text recorded for an attempt whose worker stopped responding. */
@@ -339,7 +348,9 @@ export class GroupProgress implements TrackerObserver {
     const dueMs = delayMs === 0 ? 0 : Math.ceil(environment.wallMs() + delayMs);
     const limit = this.tracker.ownLimit(offset);
     const { epoch } = this.epochs;
-    const detail = held && {
+    // A resumed job that is ready is stored as a parked one that is due.
+    const isResumed = held === undefined && this.tracker.isResumed(offset);
+    const detail = isResumed ? RESUMED : held && {
       token: storedTokenOf(held),
       sinceMs: held.state === "claimed" && claimMs > 0 ? this.wallOf(held) : 0,
       delayMs,
@@ -444,7 +455,12 @@ export class GroupProgress implements TrackerObserver {
         // resume the parent when the first child finishes.
         const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };
         this.tracker.restoreDelay(offset, attempts, { ...parking, delayMs }, now);
+        continue;
       }
+      // The entry of a claimed or lost job does not tell whether it was parked, so assume that for
+      // any job with steps.
+      const slots = this.#on.journal.jobs.steps.sizesOf(this.stepOwner, offset)?.length ?? 0;
+      if (slots > PROGRESS_SLOT + 1) this.tracker.restoreResumed(offset);
     }
   }
 

@@ -280,6 +280,11 @@ export class GroupTracker {
     return this.#parkedBelow = offset;
   }
 
+  /** Whether the job was parked in its current attempt, and is ready, claimed or lost now. */
+  isResumed(offset: number): boolean {
+    return this.#resumed.has(offset);
+  }
+
   /** The ranges of finished offsets in [from, to), including redriven ones below the cursor. */
   finishedRuns(from: number, to: number): [from: number, to: number][] {
     const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
@@ -312,6 +317,11 @@ export class GroupTracker {
   /** Restores a job whose worker stopped responding. */
   restoreLost(offset: number, attempts: number, token: number | undefined): void {
     this.#become(offset, "restore", { state: "lost", attempts, token });
+  }
+
+  /** Notes that a restored claim or lost job may have been parked before. */
+  restoreResumed(offset: number): void {
+    this.#resumed.add(offset);
   }
 
   /** Restores a record that is due after a delay, which may be 0. */

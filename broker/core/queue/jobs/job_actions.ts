@@ -76,8 +76,9 @@ export class JobActions {
   }
 
   /**
-   * Cancels one batch of the waiting and retrying jobs below offset `before`. If none are left and
-   * `withDelayed` is set, cancels one batch of delayed jobs instead.
+   * Cancels one batch of the waiting and retrying jobs below offset `before`, except those that
+   * resume after parking. If none are left and `withDelayed` is set, cancels one batch of delayed
+   * jobs instead.
    */
   async drain(
     group: Group,
@@ -88,13 +89,14 @@ export class JobActions {
     await this.#jobs.enable();
     const jobs = group.refreshJobs();
     const offsets = (["retrying", "waiting"] as const).flatMap((state) =>
-      jobs.candidates(state, 0).take(DRAIN_JOBS).filter((at) => at < before).toArray()
+      jobs.candidates(state, 0).filter((at) => jobs.isDrainable(at)).take(DRAIN_JOBS)
+        .filter((at) => at < before).toArray()
     ).sort((one, other) => one - other);
     const cancelled = new Set<number>();
     const cancel = async (count: number): Promise<number[]> => {
       const batch = offsets.splice(0, count);
       const ids = await this.#idsOf(batch);
-      for (const offset of await group.cancelAll(batch)) cancelled.add(offset);
+      for (const offset of await group.drain(batch)) cancelled.add(offset);
       await this.#jobs.releaseIds(new Map([...ids].filter(([, offset]) => cancelled.has(offset))));
       return [...cancelled];
     };

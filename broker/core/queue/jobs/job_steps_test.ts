@@ -113,6 +113,30 @@ for (const [cause, resume] of Object.entries(RESUMES)) {
   });
 }
 
+for (const [cause, resume] of Object.entries(RESUMES)) {
+  Deno.test(`a drain leaves a job alone that was resumed by ${cause}, until it fails`, async () => {
+    const world = await GroupWorld.open();
+    const drain = async () => (await world.groups.actions.drain(world.group(), 2, false)).count;
+    const take = async () => ({ offset: 0, attempts: 1, token: (await claim(world, 1)).token });
+    await addNumbered(world, 2);
+    await parkFirst(world);
+    await resume(world);
+    assertEquals([await drain(), world.group().refreshJobs().stateOf(0)], [1, "waiting"]);
+    const reserved = await take();
+    await world.restart();
+    await world.group().refund(reserved);
+    assertEquals(await drain(), 0, "given back to a new leader");
+    await take();
+    await world.time.pass(CLAIM_MS);
+    assertEquals(await drain(), 0, "lost");
+    await world.restart();
+    assertEquals(await drain(), 0, "lost before a restart");
+    await world.group().nack(await take(), 0);
+    assertEquals(await drain(), 1);
+    await world.close();
+  });
+}
+
 Deno.test("a resumed job does not exceed the rate of its key", async () => {
   const world = await GroupWorld.open();
   await add(world, keyed("0", "a"), keyed("1", "b"));

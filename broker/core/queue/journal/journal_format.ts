@@ -73,7 +73,7 @@ export interface RetryDetail {
   readonly started: boolean;
   /** Whether the job's worker stopped responding, and no later attempt has reported an outcome. */
   readonly wasLost: boolean;
-  /** Whether the job is sleeping or waiting for its children, rather than in back-off. */
+  /** Whether the job is parked rather than in back-off. Once due, it is resumed. */
   readonly isParked: boolean;
   /** Whether other jobs with the same key must also wait until the delay ends. */
   readonly blocksKey: boolean;

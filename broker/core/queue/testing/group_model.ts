@@ -17,6 +17,9 @@ interface Entry {
   wakes?: number;
   /** The value of `wakes` that ends the parking; `Infinity` for a sleep. */
   awaited?: number;
+  hasSteps?: boolean;
+  /** Whether the job has parked in its current attempt. */
+  hasParked?: boolean;
   /** The attempt whose lapse made the record a dead letter. */
   diedOf?: number | undefined;
 }
@@ -138,6 +141,7 @@ export class GroupModel {
     else if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return STALE;
     if (entry.attempts >= this.#settings.maxAttempts) return this.deadLetter(offset);
     entry.state = delayMs === 0 ? "owed" : "delayed";
+    entry.hasParked = false;
     entry.isRetried = true;
     entry.untilMs = nowMs + delayMs;
     return "ok";
@@ -223,6 +227,8 @@ export class GroupModel {
     const isWoken = wakes && (entry.state === "lost" || entry.wakes! >= wakes);
     entry.state = isWoken || delayMs === 0 ? "owed" : wakes === undefined ? "delayed" : "parked";
     entry.attempts = claim.attempts - 1;
+    entry.hasSteps = true;
+    entry.hasParked = wakes !== undefined || (delayMs === 0 && entry.hasParked === true);
     entry.untilMs = nowMs + delayMs;
     if (!wakes) entry.wakes = 0;
     return "ok";
@@ -244,6 +250,11 @@ export class GroupModel {
     if (state === "finished" || (state === "claimed" && !force)) return false;
     this.#complete(this.#entries[offset]!);
     return true;
+  }
+
+  /** Drains one job; returns whether it was cancelled. */
+  drain(offset: number): boolean {
+    return !this.#entries[offset]!.hasParked && this.cancel(offset, false);
   }
 
   /** Whether `claim` is the job's latest delivery, and has not ended other than by a lapse. */
@@ -270,6 +281,7 @@ export class GroupModel {
     this.#lostMs = -Infinity;
     for (const entry of this.#entries) {
       if (entry.state === "parked") [entry.wakes, entry.awaited] = [0, 1];
+      if (entry.state === "claimed" || entry.state === "lost") entry.hasParked = !!entry.hasSteps;
       if (entry.state !== "claimed") continue;
       if (entry.claim !== undefined) {
         entry.claim.isPrefetched = false;
@@ -333,6 +345,7 @@ export class GroupModel {
 
   #finish(entry: Entry): void {
     entry.state = "finished";
+    entry.hasParked = false;
     entry.isRetried = false;
     entry.attempts = 0;
   }
