@@ -478,8 +478,9 @@ export class GroupTracker {
    * is `withdraw` if they cannot be in the journal yet.
    */
   takeBack(claims: readonly Claim[], event: "withdraw" | "refund"): void {
-    for (const { offset, attempts } of claims) {
-      if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, event, attempts);
+    for (const claim of claims) {
+      const { offset, attempts } = claim;
+      if (isClaim(this.#held.get(offset), claim)) this.#undo(offset, event, attempts);
     }
   }
 

@@ -1,6 +1,8 @@
-// Tests the limit on delayed records, nacks after a change of leader, and suspended (parked) jobs.
+// Tests the limit on delayed records, nacks after a change of leader, suspended (parked) jobs, and
+// that only listed transitions happen.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
+import { CoreError } from "../../core_error.ts";
 import { GroupTracker, MAX_DELAYED } from "./group_tracker.ts";
 
 const DELAY_MS = 1000;
@@ -51,4 +53,29 @@ Deno.test("sleeping jobs do not count as in flight, and a woken job is runnable 
   assertEquals(tracker.firstUnparked, MAX_DELAYED + 1);
   tracker.wake(7, 1);
   assertEquals(tracker.firstUnparked, 7);
+});
+
+function withClaims(max: number) {
+  const settings = { maxAttempts: 5, maxInFlight: 10 };
+  const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
+  const holder = { connection: 1, member: null };
+  const request = { nowMs: 0, tail: max, max, visibilityMs: 100, holder, reclaim: false };
+  return { tracker, claims: tracker.claim(request).claims };
+}
+
+Deno.test("an abandoned poll does not undo a nack or dead letter that has ended its claim", () => {
+  const { tracker, claims } = withClaims(3);
+  tracker.release({ offset: 0 }, DELAY_MS, 0);
+  tracker.bury(1);
+  tracker.takeBack(claims, "refund");
+  assertEquals(claims.map(({ offset }) => tracker.stateOf(offset)), ["delayed", "buried", "ready"]);
+});
+
+Deno.test("B15 a transition that is not listed is refused, and changes nothing", () => {
+  const { tracker } = withClaims(2);
+  tracker.finish(1);
+  assertThrows(() => tracker.redrive(0), CoreError, "B15");
+  assertThrows(() => tracker.bury(1), CoreError, "B15");
+  assertEquals([tracker.stateOf(0), tracker.stateOf(1)], ["claimed", "finished"]);
+  tracker.verify();
 });

@@ -84,17 +84,16 @@ export type TrackedJob =
 
 export type TrackedState = TrackedJob["state"];
 
-const HELD = ["claimed", "delayed", "parked", "lost", "buried"] as const;
-const OPEN = [...HELD, "ready"] as const;
+const OPEN = ["claimed", "ready", "delayed", "parked", "lost", "buried"] as const;
 
 const TRANSITIONS = {
   deliver: { from: ["ready", "lost"], to: ["claimed", "buried"] },
   takeOver: { from: ["claimed"], to: ["claimed", "buried"] },
-  withdraw: { from: HELD, to: ["ready", "lost"] },
+  withdraw: { from: ["claimed"], to: ["ready", "lost"] },
   send: { from: ["claimed"], to: ["claimed"] },
   extend: { from: ["claimed"], to: ["claimed"] },
   lapse: { from: ["claimed"], to: ["ready", "lost", "buried"] },
-  refund: { from: OPEN, to: ["ready", "lost"] },
+  refund: { from: ["claimed", "ready"], to: ["ready", "lost"] },
   nack: {
     from: ["claimed", "ready", "delayed", "parked", "lost"],
     to: ["ready", "delayed", "buried"],
