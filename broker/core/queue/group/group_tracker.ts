@@ -764,10 +764,9 @@ export class GroupTracker {
       this.#lanes?.finished(offset);
       this.#limits.delete(offset);
       this.#skippedBefore.delete(offset);
-      if (offset >= this.committed) {
-        this.#finished.add(offset);
-        this.#advance();
-      }
+      // Most acks arrive in order, and move the cursor without changing a set.
+      if (offset === this.committed) this.#advance(offset + 1);
+      else if (offset > this.committed) this.#finished.add(offset);
     } else this.#hold(offset, next);
     this.#observer?.changed(offset, event, before, next, forMs);
   }
@@ -826,11 +825,12 @@ export class GroupTracker {
     return isPassed && !this.#owed.has(offset) ? "finished" : "ready";
   }
 
-  #advance(): void {
-    const end = this.#finished.gapFrom(this.committed);
+  /** Moves the cursor to the first unfinished record. All those below `from` are finished. */
+  #advance(from = this.committed): void {
+    const end = this.#finished.gapFrom(from);
     if (end === this.committed) return;
     invariant(!this.#held.has(this.committed), "B16: the cursor passes only finished records");
-    this.#finished.delete(this.committed, end);
+    this.#finished.deleteBelow(end);
     this.committed = end;
     this.#highWater = Math.max(this.#highWater, end);
   }
