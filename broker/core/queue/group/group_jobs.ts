@@ -88,7 +88,7 @@ export class GroupJobs {
     return counts;
   }
 
-  /** Whether a drain cancels the job: it is waiting or retrying, and neither claimed nor resumed. */
+  /** Whether a drain cancels the job: it is waiting or retrying, and not claimed or resumed. */
   isDrainable(offset: number): boolean {
     const { tracker } = this.#progress;
     if (tracker.stateOf(offset) === "claimed" || tracker.isResumed(offset)) return false;

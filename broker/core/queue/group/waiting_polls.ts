@@ -71,7 +71,7 @@ export class WaitingPolls {
     if (this.#transitions++ === 0) void Promise.resolve().then(this.#wakeForTransitions);
   }
 
-  /** Call after an append, a poll or a change of settings; wakes the oldest poll if there is work. */
+  /** Call after an append, a poll or a new setting; wakes the oldest poll if there is work. */
   changed(): void {
     if (this.#wakes.size > 0 && this.#awaited.hasWork()) {
       const first = this.#wakes.values().next().value!;

@@ -97,7 +97,7 @@ async function parkFirst(world: GroupWorld): Promise<void> {
 }
 
 for (const [cause, resume] of Object.entries(RESUMES)) {
-  Deno.test(`a job resumed by ${cause} goes before other keys, but not before urgent jobs`, async () => {
+  Deno.test(`a job resumed by ${cause} goes before other keys, but after urgent jobs`, async () => {
     for (const key_concurrency of [1, 2]) {
       const world = await GroupWorld.open();
       await add(world, ...[..."abcdea"].map((key, at) => keyed(`${at}`, key)));
