@@ -1,5 +1,6 @@
 /**
- * A throwaway broker for tests in Jest, Vitest, `node:test`, Bun or Deno.
+ * A throwaway broker, and a job that needs none, for tests in Jest, Vitest, `node:test`, Bun or
+ * Deno.
  *
  * @example
  * ```ts ignore
@@ -12,9 +13,12 @@
  */
 
 import { configFromEnv, connect } from "@felix/client";
-import type { ConnectOptions, FelixClient } from "@felix/client";
+import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
+import type { StepContext, StepOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
+import { Buffer } from "node:buffer";
 import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -113,4 +117,114 @@ export async function startFelix(
     await stopBroker();
     throw error;
   }
+}
+
+/** Options of {@link testJob}: members of the job, and what its calls return. */
+export interface TestJobOptions
+  extends Partial<Pick<HandlerJob, "id" | "key" | "name" | "attempts" | "isLastAttempt">> {
+  /** The schedule that added the job. */
+  readonly schedule?: HandlerJob["schedule"];
+  /** The job's signal; by default it never fires. */
+  readonly signal?: AbortSignal;
+  /** The job's headers. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** By name, functions that run in place of steps' own. */
+  readonly steps?: Readonly<Record<string, () => unknown>>;
+  /** By name, the values that `waitFor` returns. Any other wait times out at once. */
+  readonly values?: Readonly<Record<string, unknown>>;
+  /** By the name of a `children` call, the handler of one child; by default results are empty. */
+  readonly children?: Readonly<Record<string, (data: never, index: number) => unknown>>;
+  /** The queue's codec, through which results and values pass; default JSON. */
+  readonly codec?: JobCodec;
+}
+
+/** A call that a handler has made on a {@link TestJob}. */
+export interface TestCall {
+  /** The method. */
+  readonly kind: "step" | "sleep" | "waitFor" | "children" | "retryAfter" | "progress" | "log";
+  /** The name of a step or wait. */
+  readonly name?: string;
+  /** The delay, timeout, items, progress or line that was passed. */
+  readonly value?: unknown;
+}
+
+/** A job that runs a handler to its end in one call, and records what it does. */
+export interface TestJob<Data> extends HandlerJob<Data> {
+  /** The calls so far, in order. */
+  readonly calls: readonly TestCall[];
+}
+
+/** A {@link TestJob} has ended its handler, which called `retryAfter` or used a name twice. */
+export class TestJobError extends Error {
+  /** Name of the class. */
+  override readonly name = "TestJobError";
+  /** Creates the error with its stable code. */
+  constructor(readonly code: "retry_after" | "invalid_argument", message: string) {
+    super(message);
+  }
+}
+
+/**
+ * Makes a job for a unit test of a handler. Steps run at once, a step's own attempts have no delay
+ * or timeout, and nothing waits.
+ */
+export function testJob<Data>(data: Data, options: TestJobOptions = {}): TestJob<Data> {
+  const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule, codec } = options;
+  const { signal = new AbortController().signal } = options;
+  const calls: TestCall[] = [];
+  const names = new Set<string>();
+  const own = <Value>(all: Readonly<Record<string, Value>> | undefined, name: string) =>
+    all !== undefined && Object.hasOwn(all, name) ? all[name] : undefined;
+  const stored = (value: unknown): never => {
+    if (value === undefined) return value as never;
+    if (codec === undefined) return JSON.parse(JSON.stringify(value) ?? "null") as never;
+    const bytes = codec.encode(value);
+    return codec.decode(Buffer.from(bytes as string)) as never;
+  };
+  const record = async (call: TestCall): Promise<void> => {
+    if (call.name !== undefined && names.size === names.add(call.name).size) {
+      throw new TestJobError("invalid_argument", `the step name "${call.name}" is used twice`);
+    }
+    await calls.push(call);
+  };
+  return {
+    ...{ id, ref: id, data, key, name, attempts, isLastAttempt, schedule, signal, calls },
+    header: (name) => own(options.headers, name),
+    async step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
+      await record({ kind: "step", name });
+      const call = (own(options.steps, name) ?? run) as (context?: StepContext) => unknown;
+      for (let attempt = 1;; attempt++) {
+        const before = new Set(names);
+        try {
+          return stored(await (limits === undefined ? call() : call({ attempt, signal })));
+        } catch (error) {
+          // The function may run again, and with it the calls that it makes.
+          for (const each of names) if (!before.has(each)) names.delete(each);
+          if (attempt < (limits?.attempts ?? 1) && !(error instanceof TestJobError)) continue;
+          names.delete(name);
+          throw error;
+        }
+      }
+    },
+    sleep: (name, value) => record({ kind: "sleep", name, value }),
+    async waitFor(name, { timeoutMs }) {
+      await record({ kind: "waitFor", name, value: timeoutMs });
+      return stored(own(options.values, name));
+    },
+    async children(name, _queue, items) {
+      await record({ kind: "children", name, value: items });
+      const handler = own(options.children, name);
+      return await Promise.all(
+        items.map(async (item, at) => stored(await handler?.(item as never, at))),
+      );
+    },
+    async retryAfter(value) {
+      await record({ kind: "retryAfter", value });
+      throw new TestJobError("retry_after", `the job would run again after ${value} ms`);
+    },
+    idempotencyKey: (name) =>
+      Promise.resolve(createHash("sha256").update(`${id} ${name}`).digest("hex").slice(0, 32)),
+    progress: (value) => record({ kind: "progress", value }),
+    log: (value) => record({ kind: "log", value }),
+  };
 }

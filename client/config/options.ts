@@ -99,7 +99,10 @@ export interface ConnectOptions {
   readonly publishers?: boolean;
   /** Request each record's append time; default false. */
   readonly times?: boolean;
-  /** Publish the active OpenTelemetry span, if any, as header `traceparent`; default true. */
+  /**
+   * With OpenTelemetry, publish the active span as header `traceparent`, and make spans for jobs;
+   * default true.
+   */
   readonly tracing?: boolean;
   /** Default timeout of a call in milliseconds; default 30 000. */
   readonly requestTimeoutMs?: number;

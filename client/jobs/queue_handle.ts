@@ -24,6 +24,7 @@ import {
 } from "./job_content.ts";
 import { claimJobs, FelixJobClaim } from "./job_claims.ts";
 import { FelixJob, infoOf } from "./job_handle.ts";
+import { isTraced, startAddSpan } from "./job_spans.ts";
 import { work } from "./job_worker.ts";
 import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
@@ -354,7 +355,19 @@ export class FelixQueue<Data, Result, Input = Data>
     }
   }
 
-  async #add(
+  #add(operation: string, jobs: readonly NewJob<Input>[], options: CallOptions) {
+    if (!isTraced(this.#link)) return this.#send(operation, jobs, options);
+    const isSingle = operation === "queue.add";
+    const span = startAddSpan(this.#link, isSingle ? undefined : jobs.length);
+    const adding = span.run(() => this.#send(operation, jobs, options));
+    adding.then(
+      ([job]) => span.end(isSingle ? { "messaging.message.id": job!.id } : {}),
+      span.fail,
+    );
+    return adding;
+  }
+
+  async #send(
     operation: string,
     jobs: readonly NewJob<Input>[],
     options: CallOptions,

@@ -12,6 +12,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
 import { positionId } from "./job_handle.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import { isTraced, startRunSpan } from "./job_spans.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
 import { lineOf, type ProgressEntry, progressOf } from "./step_format.ts";
@@ -185,6 +186,8 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
   /** Calls the handler; resolves once the run has ended. `parked` is the abort reason for that. */
   run(handler: (job: this) => unknown, timeoutMs: number | undefined, parked: unknown) {
     return new Promise<Ending>((resolve) => {
+      const link = this.#link;
+      const span = isTraced(link) ? startRunSpan(link, this, this.#claim.shard) : undefined;
       let timedOut: TimeoutError | undefined;
       const stopTimer = timeoutMs === undefined ? undefined : startTimeout(() => {
         const message = `the job timed out after ${timeoutMs} ms`;
@@ -196,6 +199,8 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
       this.#onEnded = (ending) => {
         stopTimer?.();
         if (this.#end === undefined) this.#finish(ending.kind === "parked" ? parked : timedOut);
+        if (ending.kind === "failed") span?.fail(ending.error, { "felix.job.outcome": "failed" });
+        span?.end({ "felix.job.outcome": ending.kind === "parked" ? "parked" : "completed" });
         resolve(ending);
       };
       const end = (ending: Ending): void =>
@@ -203,8 +208,11 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
       const onValue = (value: unknown): void => end({ kind: "returned", value });
       const onError = (error: unknown): void => end({ kind: "failed", error });
       try {
-        const { tracing } = this.#link.core.settings;
-        const result = tracing ? this.#claim.traced(() => handler(this)) : handler(this);
+        const result = span !== undefined
+          ? span.run(() => handler(this))
+          : link.core.settings.tracing
+          ? this.#claim.traced(() => handler(this))
+          : handler(this);
         if (typeof (result as PromiseLike<unknown>)?.then !== "function") onValue(result);
         else (result as PromiseLike<unknown>).then(onValue, onError);
       } catch (error) {

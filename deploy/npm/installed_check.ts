@@ -150,7 +150,9 @@ async function tourInCluster(runtimes: readonly string[], cwd: string): Promise<
 }
 
 const DENO_TEST = `
-import { startFelix } from "@felix/felix/testing";
+import { startFelix, testJob } from "@felix/felix/testing";
+
+export const total: Promise<number> = testJob({ total: 1 }).step("a", () => 1);
 
 Deno.test("a cache is created", async () => {
   await using felix = await startFelix();
@@ -257,6 +259,19 @@ Deno.test("the adapters work with Keyv, express-session and express-rate-limit",
   await serve(dev, path, () => Deno.stat(`${path}/.felix/dev.json`), async () => {
     await run("env", [env, "npx", "vitest", "run"], path);
   });
+});
+
+const TRACING = [
+  "@opentelemetry/api@1.9.0",
+  "@opentelemetry/sdk-trace-node@2.12.2",
+];
+
+Deno.test("jobs and steps make spans in OpenTelemetry's SDK", async () => {
+  await using folder = await temporaryFolder();
+  const { path } = folder;
+  await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`, ...TRACING], path);
+  await Deno.copyFile(`${ROOT}deploy/npm/tracing_check.mjs`, `${path}/tracing_check.mjs`);
+  await run("node", ["tracing_check.mjs"], path);
 });
 
 Deno.test("the publish command that the packaged `felix dev` prints at startup works", async () => {

@@ -13,6 +13,12 @@ export declare class TestBrokerError extends Error {
 }
 /** Starts a broker and connects to it. It also stops when this process ends. */
 export declare function startFelix(options?: TestBrokerOptions): Promise<TestBroker>;
+/** A test job has ended its handler, which called retryAfter or used a name twice. */
+export declare class TestJobError extends Error {
+  readonly code: "retry_after" | "invalid_argument";
+}
+/** Makes a job for a unit test of a handler. Steps run at once, and nothing waits. */
+export declare function testJob<Data>(data: Data, options?: TestJobOptions): TestJob<Data>;
 `;
 
 /** Writes `testing.js`, `.cjs` and `.d.ts` to `folder`, which holds the client in `lib/`. */
@@ -36,7 +42,8 @@ function linked(text: string, client: string): string {
 function asCommonJs(text: string): string {
   const body = text
     .replace(/^import (.*) from (".*");$/gm, "const $1 = require($2);")
-    .replace(/\bexport (?=class|async function)/g, "")
+    .replace(/\bexport (?=class|(?:async )?function)/g, "")
     .replaceAll("import.meta.url", 'require("node:url").pathToFileURL(__filename).href');
-  return `"use strict";\n${body}\nmodule.exports = { startFelix, TestBrokerError };\n`;
+  const names = "startFelix, TestBrokerError, testJob, TestJobError";
+  return `"use strict";\n${body}\nmodule.exports = { ${names} };\n`;
 }

@@ -188,6 +188,10 @@ test("startFelix starts a broker for the test", async () => {
     await felix.stop();
   }
 }, 60_000);
+
+test("testJob needs no broker", async () => {
+  expect(await testJob(1, { values: { ok: 2 } }).waitFor("ok", { timeoutMs: 1 })).toBe(2);
+});
 `;
 
 /**
@@ -196,7 +200,12 @@ test("startFelix starts a broker for the test", async () => {
  */
 export async function checkTestRunners(context: Deno.TestContext, folder: string): Promise<void> {
   await run("npm", ["install", ...RUNNERS], folder);
-  const names = { startFelix: "testing", connect: "client", AuthError: "client/errors" };
+  const names = {
+    startFelix: "testing",
+    testJob: "testing",
+    connect: "client",
+    AuthError: "client/errors",
+  };
   const lines = (line: (name: string, entry: string) => string) =>
     Object.entries(names).map(([name, path]) => line(name, `"@felix/felix/${path}"`)).join("\n");
   const requires = lines((name, entry) => `const { ${name} } = require(${entry});`);

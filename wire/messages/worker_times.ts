@@ -3,4 +3,4 @@
 /** A worker starts a prefetched job within this time, or returns it (spec/jobs.md §4). */
 export const WORKER_RESERVE_MS = 200;
 /** A worker reports within this time that it has started a job, by extending its claim. */
-export const WORKER_START_MS = 500;
+export const WORKER_START_MS: number = 2.5 * WORKER_RESERVE_MS;

@@ -1,10 +1,17 @@
-// The core and wire packages each define the limits of job steps; this checks that they agree.
+// The core and wire packages each define limits of jobs and their steps; this checks that they agree.
 
 import * as wire from "@felix/wire";
-import { assertEquals } from "@std/assert";
+import { WORKER_RESERVE_MS, WORKER_START_MS } from "@felix/wire/internal";
+import { assert, assertEquals } from "@std/assert";
 import { CHILD_ID_PREFIX, STEP_LIMITS } from "../../core/mod.ts";
+import { REPORTED_MS, RESERVE_MS } from "../../core/queue/group/group.ts";
 
 Deno.test("clients and the broker agree on step limits and child job ids", () => {
   assertEquals({ ...wire.JOB_LIMITS, ...STEP_LIMITS }, { ...wire.JOB_LIMITS });
   assertEquals(CHILD_ID_PREFIX, wire.CHILD_ID_PREFIX);
+});
+
+Deno.test("a broker waits longer for a prefetched job than its worker takes to report it", () => {
+  assert(WORKER_RESERVE_MS < RESERVE_MS);
+  assert(WORKER_RESERVE_MS + WORKER_START_MS < REPORTED_MS);
 });

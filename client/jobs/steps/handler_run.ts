@@ -8,6 +8,7 @@ import { FelixError } from "../../errors/felix_error.ts";
 import type { HeldClaim } from "../../groups/claim_types.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { type AsyncContext, asyncContext, monotonicMs, nextTurn } from "../../runtime/runtime.ts";
+import type { Span } from "../../runtime/tracing.ts";
 import { ALL_WAKES, holdChildren, linkTo } from "../child_requests.ts";
 import { refuse } from "../job_content.ts";
 import type { QueueLink } from "../queue_link.ts";
@@ -74,6 +75,7 @@ export class HandlerRun {
   readonly failuresMet = new Map<string, number>();
   readonly #onEnded: (ending: Ending) => void;
   readonly #names = new Set<string>();
+  readonly #spans = new Set<Span>();
   /** How many calls have returned to the handler itself. */
   #returned = 0;
   #lastName = "";
@@ -167,18 +169,23 @@ export class HandlerRun {
     }
   }
 
-  /** Calls a step's function, and waits for the steps that it has started. */
+  /** Calls a step's function in `span`, and waits for the steps that it has started. */
   async runFunction(
     call: Call,
     run: () => unknown,
+    span: Span | undefined,
   ): Promise<{ value: unknown } | { error: unknown }> {
     const scope: Scope = { run: this, call, outer: this.#scope, names: [], state: "running" };
     let outcome: { value: unknown } | { error: unknown };
     this.#hasRunStep = true;
+    if (span !== undefined) this.#spans.add(span);
     try {
-      outcome = { value: await (currentScope ??= asyncContext()).run(scope, run) };
+      const traced = span === undefined ? run : () => span.run(run);
+      outcome = { value: await (currentScope ??= asyncContext()).run(scope, traced) };
+      span?.end();
     } catch (error) {
       outcome = { error };
+      span?.fail(error);
     }
     if (this.#isConcluded) return this.#refuse();
     scope.state = "threw";
@@ -334,6 +341,7 @@ export class HandlerRun {
     this.#isConcluded = true;
     const { store, worker: { link } } = this;
     this.order.stop();
+    for (const span of this.#spans) span.end({ "felix.step.outcome": "unfinished" });
     await this.reports.stored;
     try {
       if (store.interruption === undefined) await store.commit();

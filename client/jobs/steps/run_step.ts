@@ -10,6 +10,7 @@ import { backgroundTimeout } from "../../runtime/runtime.ts";
 import { encode, JSON_CODEC, refuse, whole } from "../job_content.ts";
 import { checkBackoff } from "../job_meta.ts";
 import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
+import { isTraced, startStepSpan } from "../job_spans.ts";
 import type { JobCodec, StepContext, StepOptions } from "../queue_types.ts";
 import type { Call } from "./call_order.ts";
 import type { HandlerRun } from "./handler_run.ts";
@@ -121,8 +122,9 @@ async function attempt(
 
 async function runFunction(run: HandlerRun, call: Call, step: Step, attempt: number) {
   const { name, options, job } = step;
+  const span = isTraced(run.worker.link) ? startStepSpan(name, attempt) : undefined;
   // Pass no argument without options: the function may have an optional parameter of its own.
-  if (options === undefined) return await run.runFunction(call, step.run as () => unknown);
+  if (options === undefined) return await run.runFunction(call, step.run as () => unknown, span);
   const { timeoutMs } = options;
   const timeout = new AbortController();
   let signal: AbortSignal | undefined;
@@ -143,7 +145,7 @@ async function runFunction(run: HandlerRun, call: Call, step: Step, attempt: num
       }, timeoutMs);
       Promise.resolve(step.run(context)).then(resolve, reject);
     }).finally(() => stopTimer?.());
-  return await run.runFunction(call, limited);
+  return await run.runFunction(call, limited, span);
 }
 
 /** Encodes a step's result. @throws {InvalidArgumentError} with the reason `step_result` */

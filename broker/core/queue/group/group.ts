@@ -31,9 +31,9 @@ import { WaitingPolls } from "./waiting_polls.ts";
 /** Maximum records in one response (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
 /** Time within which a worker must start a prefetched job or give it back. */
-const RESERVE_MS = 250;
+export const RESERVE_MS = 250;
 /** Time after delivery within which a worker must report whether it started a prefetched job. */
-const REPORTED_MS = 750;
+export const REPORTED_MS = 3 * RESERVE_MS;
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
 /** One group on one shard; made by `ShardGroups`. */

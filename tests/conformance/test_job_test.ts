@@ -1,0 +1,41 @@
+// The job of the testing entry, which runs a handler without a broker.
+
+import type { HandlerJob, QueueHandle } from "@felix/client";
+import { assertEquals, assertRejects } from "@std/assert";
+import { testJob, TestJobError } from "../../testing.ts";
+
+const shipping = {} as QueueHandle<string, string>;
+
+Deno.test("a test job runs a handler to its end, and records its calls", async () => {
+  const handler = async (job: HandlerJob<string[]>) => {
+    const charge = await job.step("charge", () => Promise.reject(new Error("no network")));
+    const flaky = ({ attempt }: { attempt: number }) =>
+      attempt < 3 ? Promise.reject() : new Date(0);
+    const date = await job.step("date", flaky, { attempts: 3 });
+    const labels = await job.children("labels", shipping, job.data);
+    await job.sleep("nap", 1e9);
+    await job.progress(1);
+    const waits = ["ok", "toString"].map((name) => job.waitFor(name, { timeoutMs: 5 }));
+    return [charge, date, labels, ...await Promise.all(waits)];
+  };
+  const job = testJob(["a"], {
+    steps: { charge: () => "ch_1" },
+    children: { labels: (item: string) => `${item}!` },
+    values: { ok: true },
+  });
+  assertEquals(await handler(job), ["ch_1", "1970-01-01T00:00:00.000Z", ["a!"], true, undefined]);
+  assertEquals(job.calls.slice(1, 5), [
+    { kind: "step", name: "date" },
+    { kind: "children", name: "labels", value: ["a"] },
+    { kind: "sleep", name: "nap", value: 1e9 },
+    { kind: "progress", value: 1 },
+  ]);
+});
+
+Deno.test("a test job refuses a name twice, and ends at `retryAfter`", async () => {
+  const job = testJob(null);
+  await assertRejects(() => job.step("a", () => Promise.reject(new RangeError())), RangeError);
+  await job.step("a", () => 1);
+  await assertRejects(() => job.sleep("a", 1), TestJobError, "used twice");
+  await assertRejects(() => job.retryAfter(50), TestJobError, "after 50 ms");
+});
