@@ -16,6 +16,14 @@ import { Progress, size } from "./progress.ts";
 import { Restore } from "./restore.ts";
 import type { Selected } from "./restore.ts";
 import { Site } from "./site.ts";
+import { LOCAL_VOLUME } from "./volume.ts";
+import type { Volume } from "./volume.ts";
+
+/** The files and the cluster that the commands work on. */
+export interface World {
+  readonly volume: Volume;
+  open(call: Call): Promise<Site>;
+}
 
 const DEFAULT_KEEP = 7;
 const THROTTLE: FlagTable = {
@@ -53,11 +61,11 @@ function refuseOutdated({ number, outdated }: Manifest): void {
   throw new FelixError("backup_incomplete", { message, operation: "backup" });
 }
 
-async function create(call: Call): Promise<void> {
+async function create(call: Call, world: World): Promise<void> {
   const keep = call.flags.count("keep") ?? DEFAULT_KEEP;
   if (keep < 1) usageError("--keep is 1 or more");
-  const [folder, progress] = [new BackupFolder(call.args[0]!), new Progress(call)];
-  await using site = await Site.open(call);
+  const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
+  await using site = await world.open(call);
   using _lock = await folder.lock();
   const manifest = await createBackup(site, folder, progress).catch((cause) => {
     if (cause?.code !== "ENOSPC") throw cause;
@@ -72,8 +80,8 @@ async function create(call: Call): Promise<void> {
   refuseOutdated(manifest);
 }
 
-async function list(call: Call): Promise<void> {
-  const folder = new BackupFolder(call.args[0]!);
+async function list(call: Call, world: World): Promise<void> {
+  const folder = new BackupFolder(call.args[0]!, world.volume);
   const number = call.flags.count("backup");
   if (number !== undefined) return listResources(call, await folder.manifest(number));
   const usable = await folder.usable();
@@ -106,8 +114,8 @@ function listResources(call: Call, { metadata, shards }: Manifest): void {
   call.print({ resources }, table(["KIND", "NAME", "SHARDS", "SIZE"], rows));
 }
 
-async function verify(call: Call): Promise<void> {
-  const [folder, progress] = [new BackupFolder(call.args[0]!), new Progress(call)];
+async function verify(call: Call, world: World): Promise<void> {
+  const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
   const manifest = await folder.manifest(call.flags.count("backup"));
   const problems: string[] = [];
   progress.shards = Object.keys(manifest.shards).length;
@@ -163,15 +171,15 @@ function selectOne(call: Call, { client }: Site, manifest: Manifest): Selected {
   return { source, target: { ...source, ...scope, [kindOf(source)]: renamed } };
 }
 
-async function restore(call: Call): Promise<void> {
-  const [folder, progress] = [new BackupFolder(call.args[0]!), new Progress(call)];
+async function restore(call: Call, world: World): Promise<void> {
+  const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
   const isWhole = call.args.length === 1;
   if (isWhole && (call.flags.has("as") || call.flags.has("cache"))) {
     usageError("--as and --cache need the NAME of one stream, queue or cache");
   }
   const manifest = await folder.manifest(call.flags.count("backup"));
   const { streams, caches, entries } = manifest.metadata;
-  await using site = await Site.open(call);
+  await using site = await world.open(call);
   const selected = isWhole
     ? [...streams, ...caches].map((source) => ({ source, target: source }))
     : [selectOne(call, site, manifest)];
@@ -193,7 +201,7 @@ async function restore(call: Call): Promise<void> {
   );
 }
 
-export const BACKUP_COMMANDS: readonly Command[] = [
+export const backupCommands = (world: World): readonly Command[] => [
   {
     name: "backup create",
     takes: "DIR",
@@ -203,7 +211,7 @@ export const BACKUP_COMMANDS: readonly Command[] = [
       ...TRANSFER,
     },
     examples: ["backup create backups --context prod/admin"],
-    run: create,
+    run: (call) => create(call, world),
   },
   {
     name: "backup list",
@@ -212,7 +220,7 @@ export const BACKUP_COMMANDS: readonly Command[] = [
     summary: "list the backups in DIR",
     flags: { backup: { takes: "N", summary: "list the streams and caches of this one instead" } },
     examples: ["backup list backups"],
-    run: list,
+    run: (call) => list(call, world),
   },
   {
     name: "backup verify",
@@ -220,7 +228,7 @@ export const BACKUP_COMMANDS: readonly Command[] = [
     summary: "read a backup and check its checksums; needs no cluster",
     flags: { ...WHICH, ...THROTTLE },
     examples: ["backup verify backups"],
-    run: verify,
+    run: (call) => verify(call, world),
   },
   {
     name: "backup restore",
@@ -237,6 +245,11 @@ export const BACKUP_COMMANDS: readonly Command[] = [
       "backup restore backups --context prod/admin",
       "backup restore backups orders --backup 12 --as orders-old",
     ],
-    run: restore,
+    run: (call) => restore(call, world),
   },
 ];
+
+export const BACKUP_COMMANDS: readonly Command[] = backupCommands({
+  volume: LOCAL_VOLUME,
+  open: Site.open,
+});

@@ -2,7 +2,6 @@
 // a shard is added to the manifest only when all its logs come from the same snapshot; an
 // unavailable shard does not stop the backup of the others.
 
-import { randomBytes } from "node:crypto";
 import type { BackupLog } from "@felix/wire";
 import { ProtocolError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -85,7 +84,7 @@ export async function createBackup(
   );
   const manifest = {
     number: (numbers.at(-1) ?? 0) + 1,
-    id: randomBytes(8).toString("hex"),
+    id: folder.volume.uniqueName(8),
     started_at,
     metadata: { ...metadata, streams: streams!, caches: caches! },
     shards,

@@ -1,14 +1,13 @@
 // A directory that holds a series of backups (spec/backup.md §2). Rules: a manifest is written only
 // after its data is fsynced; a data file is deleted only when no manifest references it.
 
-import * as fs from "node:fs/promises";
 import { join } from "node:path";
-import process from "node:process";
 import { crc32 } from "node:zlib";
 import { FelixError } from "../../errors/felix_error.ts";
 import { usageError } from "../flags.ts";
 import { damaged, PIECE_NAME, piecesOf, seal, unseal } from "./manifest.ts";
 import type { Manifest, Piece } from "./manifest.ts";
+import type { Volume } from "./volume.ts";
 
 const MANIFEST_NAME = /^backup-(\d+)\.json$/;
 const DATA = "data";
@@ -21,11 +20,11 @@ const PARTIAL = "partial.json";
 const CHUNK_BYTES = 384 * 1024;
 
 export class BackupFolder {
-  constructor(readonly path: string) {}
+  constructor(readonly path: string, readonly volume: Volume) {}
 
   /** Lists the numbers of the backups in the directory, oldest first. */
   async numbers(): Promise<number[]> {
-    const names = await orElse(fs.readdir(this.path), []);
+    const names = await this.volume.list(this.path);
     return names.flatMap((name) => MANIFEST_NAME.exec(name)?.[1] ?? []).map(Number)
       .sort((one, other) => one - other);
   }
@@ -40,7 +39,7 @@ export class BackupFolder {
       usageError(`${this.path} has no backup ${number}, only ${numbers.join(", ")}`);
     }
     const path = join(this.path, manifestName(number ?? numbers.at(-1)!));
-    return unseal(await fs.readFile(path, "utf8"), path);
+    return unseal(await this.volume.readText(path) ?? "", path);
   }
 
   /** The backups whose manifests are intact, oldest first. */
@@ -66,8 +65,8 @@ export class BackupFolder {
   }
 
   /** The size of a data file; -1 if it is missing. */
-  async sizeOf(piece: Piece): Promise<number> {
-    return (await orElse(fs.stat(this.pathOf(piece)), null))?.size ?? -1;
+  sizeOf(piece: Piece): Promise<number> {
+    return this.volume.size(this.pathOf(piece));
   }
 
   /**
@@ -77,8 +76,7 @@ export class BackupFolder {
    */
   async *read(piece: Piece): AsyncGenerator<Uint8Array, void, void> {
     const path = this.pathOf(piece);
-    // `Deno.open` reads on another thread, which `node:fs` in Deno does not.
-    using file = await orElse(Deno.open(path), null);
+    using file = await this.volume.read(path);
     if (file === null) throw damaged(`${path} is missing`);
     const size = Math.min(CHUNK_BYTES, piece.bytes);
     const buffers = [new Uint8Array(size), new Uint8Array(size)];
@@ -105,16 +103,14 @@ export class BackupFolder {
 
   /** Creates the folder if needed, and locks it against other writers until disposed. */
   async lock(): Promise<Disposable> {
-    const names: string[] = await orElse(fs.readdir(this.path), []);
+    const names = await this.volume.list(this.path);
     const isOurs = names.some((name) => name === LOCK || MANIFEST_NAME.test(name));
     if (!isOurs && names.some((name) => name !== DATA && !/^(\.|lost\+found$)/.test(name))) {
       usageError(`${this.path} holds other files: give a new or empty directory`);
     }
-    await fs.mkdir(join(this.path, DATA), { recursive: true, mode: 0o700 });
-    // The operating system releases the file lock however the process ends.
-    const file = await Deno.open(join(this.path, LOCK), { create: true, write: true });
-    if (await file.tryLock(true)) return file;
-    file.close();
+    await this.volume.makeDirectory(join(this.path, DATA));
+    const lock = await this.volume.tryLock(join(this.path, LOCK));
+    if (lock !== null) return lock;
     const message = `another backup is being written to ${this.path}: wait until it has finished`;
     throw new FelixError("backup_locked", { message, operation: "backup" });
   }
@@ -123,9 +119,9 @@ export class BackupFolder {
   async partial(): Promise<Manifest["shards"]> {
     const path = join(this.path, PARTIAL);
     try {
-      return unseal(await fs.readFile(path, "utf8"), path).shards;
+      return unseal(await this.volume.readText(path) ?? "", path).shards;
     } catch (error) {
-      if (error instanceof FelixError || codeOf(error) === "ENOENT") return {};
+      if (error instanceof FelixError) return {};
       throw error;
     }
   }
@@ -138,7 +134,7 @@ export class BackupFolder {
   /** Adds a backup's manifest. The caller must have fsynced its data files. */
   async add(manifest: Manifest): Promise<void> {
     await this.#replace(manifestName(manifest.number), seal(manifest));
-    await fs.rm(join(this.path, PARTIAL), { force: true });
+    await this.volume.remove(join(this.path, PARTIAL));
   }
 
   /** Deletes all but the newest `keep` backups, and the data that only they needed. */
@@ -150,50 +146,26 @@ export class BackupFolder {
       usable.flatMap(({ shards }) => piecesOf(shards)).map(({ file }) => file),
     );
     for (const number of numbers.slice(0, -keep)) {
-      await fs.rm(join(this.path, manifestName(number)));
+      await this.volume.remove(join(this.path, manifestName(number)));
     }
-    await syncDirectory(this.path);
+    await this.volume.syncDirectory(this.path);
     // Delete no data if a retained manifest is damaged: it may be repaired, and it is unknown which
     // files it needs.
     if (usable.length < retained.length) return;
-    for (const file of await fs.readdir(join(this.path, DATA))) {
-      if (PIECE_NAME.test(file) && !needed.has(file)) await fs.rm(this.pathOf({ file }));
+    for (const file of await this.volume.list(join(this.path, DATA))) {
+      if (PIECE_NAME.test(file) && !needed.has(file)) {
+        await this.volume.remove(this.pathOf({ file }));
+      }
     }
   }
 
   async #replace(name: string, text: string): Promise<void> {
-    await syncDirectory(join(this.path, DATA));
-    const unfinished = join(this.path, `${name}.tmp`);
-    {
-      await using file = await fs.open(unfinished, "w", 0o600);
-      await file.writeFile(text);
-      await file.sync();
-    }
-    await fs.rename(unfinished, join(this.path, name));
-    await syncDirectory(this.path);
+    await this.volume.syncDirectory(join(this.path, DATA));
+    await this.volume.replace(join(this.path, name), text);
+    await this.volume.syncDirectory(this.path);
   }
 }
 
 function manifestName(number: number): string {
   return `backup-${String(number).padStart(6, "0")}.json`;
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === "win32") return;
-  await using directory = await fs.open(path);
-  await directory.sync();
-}
-
-function codeOf(error: unknown): unknown {
-  return (error as { code?: unknown }).code;
-}
-
-/** The result of a file operation, or `absent` if the file does not exist. */
-async function orElse<Result, Absent>(work: Promise<Result>, absent: Absent) {
-  try {
-    return await work;
-  } catch (error) {
-    if (codeOf(error) === "ENOENT") return absent;
-    throw error;
-  }
 }

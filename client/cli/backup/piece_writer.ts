@@ -1,10 +1,10 @@
 // Appends the pages of a log to a backup's data files (spec/backup.md §2). Rule: bytes that a
 // manifest covers never change, so a file is only ever extended.
 
-import { randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { BackupFolder } from "./folder.ts";
 import type { Piece } from "./manifest.ts";
+import type { FileWriter } from "./volume.ts";
 
 /** Target size of a data file (piece). Expired records are deleted one whole file at a time. */
 const PIECE_BYTES = 64 * 1024 * 1024;
@@ -12,7 +12,7 @@ const PIECE_BYTES = 64 * 1024 * 1024;
 /** Writes to one data file at a time. */
 export class PieceWriter {
   readonly #folder: BackupFolder;
-  #open: { readonly name: string; readonly file: Deno.FsFile } | null = null;
+  #open: { readonly name: string; readonly file: FileWriter } | null = null;
   /** Fsync and close of the previous file, which run while the next file is written. */
   #closing: Promise<void> = Promise.resolve();
 
@@ -27,12 +27,11 @@ export class PieceWriter {
       (this.#open?.name === last.file || await this.#folder.sizeOf(last) === last.bytes);
     const piece = continues
       ? last
-      : { file: `${randomBytes(12).toString("hex")}.records`, bytes: 0, crc32: 0 };
+      : { file: `${this.#folder.volume.uniqueName(12)}.records`, bytes: 0, crc32: 0 };
     if (this.#open?.name !== piece.file) {
       await this.#closeInBackground();
-      // `Deno.open` writes on another thread while more pages arrive; `node:fs` in Deno does not.
-      const options = { append: true, create: true, mode: 0o600 };
-      this.#open = { name: piece.file, file: await Deno.open(this.#folder.pathOf(piece), options) };
+      const file = await this.#folder.volume.append(this.#folder.pathOf(piece));
+      this.#open = { name: piece.file, file };
     }
     const { file } = this.#open;
     const writing = file.write(records);
