@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { RecordKind } from "../format/record.ts";
 import type { NewRecord } from "../format/record.ts";
+import { encodeTrimBody } from "../format/trim_body.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import type { StoredBatch } from "../log/stored_records.ts";
 import { StorageError } from "../storage_error.ts";
@@ -75,6 +76,14 @@ Deno.test("a log is restored exactly, however its bytes are chunked", async () =
     }),
     { numRuns: 60 },
   );
+});
+
+Deno.test("a snapshot leaves out the records that a trim hides", async () => {
+  const log = await filled(3);
+  const payload = encodeTrimBody({ before: 2, headers: null });
+  await log.append([{ payload, kind: RecordKind.trim }]);
+  const { base, position, next } = log.snapshot();
+  assertEquals([log.base, base, position, next], [0, 2, 2, 4]);
 });
 
 Deno.test("any corrupt, missing or extra byte fails the restore", async () => {

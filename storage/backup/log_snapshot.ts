@@ -19,12 +19,12 @@ export class LogSnapshot {
   readonly #state: LogState;
   readonly #cuts: number;
 
-  /** Pins the log's current records. @throws {StorageError} the log is closed or has failed */
+  /** Pins the records that no trim hides. @throws {StorageError} the log is closed or has failed */
   constructor(state: LogState) {
     state.check();
     this.#state = state;
     this.#cuts = state.cuts;
-    this.base = this.position = state.base;
+    this.base = this.position = Math.max(state.base, state.hiddenBelow);
     this.next = state.tail;
     this.epochs = state.generations.history;
     state.readers.add(this);

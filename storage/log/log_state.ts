@@ -70,6 +70,11 @@ export class LogState {
     return this.sealed[0]?.base ?? this.active.base;
   }
 
+  /** The offset below which a durable, committed trim hides the records; 0 if none does. */
+  get hiddenBelow(): number {
+    return this.landmarks.hiddenBelow(Math.min(this.commits.durable, this.generations.floor));
+  }
+
   /** Bytes of all segment files. */
   get bytes(): number {
     let sum = this.active.bytes;

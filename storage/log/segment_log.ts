@@ -361,8 +361,7 @@ export class SegmentLog {
     this.#state.check();
     const { sealed, active, environment: { counters, settings } } = this.#state;
     this.segmentBytes = partBytes(policy, settings.segmentBytes);
-    const { landmarks, generations } = this.#state;
-    const hidden = landmarks.hiddenBelow(Math.min(this.durable, generations.floor));
+    const hidden = this.#state.hiddenBelow;
     const isDue = hidden > active.base ||
       isRollDue(active.bytes, this.#sinceMicros, policy, nowMicros);
     try {
