@@ -2,11 +2,13 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
-import { done, fails, felixIn } from "../support/felix_command.ts";
+import { done, fails, felixIn, MANIFEST } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
+const FELIX = new URL("felix.ts", REPOSITORY_ROOT).pathname;
 const catalog = {
   tenants: [{
     id: "t1",
@@ -209,4 +211,77 @@ Deno.test("a damaged manifest of the newest backup does not stop the next one", 
   assertMatch(out, /^Wrote backup 3 /);
   await done(felix, `backup restore ${folder.path} orders --as spare`);
   assertEquals(await done(felix, "stream read spare"), "first\nsecond\n");
+});
+
+Deno.test("another process's backup is not pruned until that process is killed", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  await using client = await connectTo(broker);
+  for (let at = 0; at < 30; at++) await client.stream("orders").publish("x".repeat(2 ** 20));
+  const slowly = (line: string) =>
+    new Deno.Command(Deno.execPath(), {
+      args: ["run", "-A", `--config=${MANIFEST}`, FELIX, ...line.split(" "), "--mib-per-second=1"],
+      env: { FELIX_DEV_FILE: `${broker.state}/dev.json`, FELIX_CLI_CONFIG: `${folder.path}/none` },
+      stdout: "null",
+      stderr: "null",
+    }).spawn();
+  const kill = (child: Deno.ChildProcess) => (child.kill("SIGKILL"), child.status);
+  const prune = `backup prune ${folder.path} --keep 1`;
+
+  await using writer = slowly(`backup create ${folder.path}`);
+  await poll(() => dataFiles(folder.path).length > 0, { deadlineMs: 60_000 });
+  await kill(writer);
+  for (const _ of [1, 2]) await done(felix, `backup create ${folder.path}`);
+  assertEquals(dataFiles(folder.path).length, 1, "the killed command's data is deleted");
+
+  await using reader = slowly(`backup restore ${folder.path} orders --backup 1 --as spare`);
+  const incoming = `${broker.state}/data/restoring`;
+  await poll(() => [...Deno.readDirSync(incoming)].length > 0, { deadlineMs: 60_000 });
+  assertMatch(await done(felix, prune), /^Deleted 0 backups.*\nBackup 1 stays: it is in use/);
+  assertMatch(await done(felix, `backup create ${folder.path} --keep 1`), /Backup 1 stays/);
+  await kill(reader);
+  assertMatch(await done(felix, prune), /^Deleted 1 backup and/);
+  await done(felix, `backup verify ${folder.path}`);
+});
+
+Deno.test("trimmed records leave the directory, and the others still restore", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  await using client = await connectTo(broker);
+  const orders = client.stream("orders");
+  await (await orders.producer()).publish("private, from a producer");
+  await orders.publish("private, with a key", { key: "ada" });
+  await orders.publish("kept");
+  await done(felix, `backup create ${folder.path}`);
+  await orders.trim(2n, { expectedOffset: 3n });
+  await done(felix, `backup create ${folder.path} --keep 1`);
+  assert(dataFiles(folder.path).every((file) => !Deno.readTextFileSync(file).includes("private")));
+  await done(felix, `backup restore ${folder.path} orders --as spare`);
+  assertEquals(await done(felix, "stream read spare"), "kept\n");
+});
+
+Deno.test("a standalone broker gets every stream but the damaged one", async () => {
+  await using folder = await temporaryFolder();
+  const [old, next] = [await start(), await start()];
+  await using _old = old.broker;
+  await using _next = next.broker;
+  for (const line of ["orders kept", "mail intact --shard 0", "mail flipped --shard 1"]) {
+    await done(old.felix, `pub ${line}`);
+  }
+  await done(old.felix, `backup create ${folder.path}`);
+  const file = dataFiles(folder.path).find((at) => Deno.readTextFileSync(at).endsWith("flipped"))!;
+  Deno.writeFileSync(file, Deno.readFileSync(file).with(-1, 0));
+  for (const flag of [" --dry-run", ""]) {
+    assertEquals(await done(next.felix, "stream read orders"), "");
+    const { code, out } = await next.felix(`backup restore ${folder.path} --json${flag}`);
+    const missing = JSON.parse(out).missing.map(({ name }: { name: string }) => name);
+    assertEquals([code, missing], [1, ["stream t1/default/mail"]]);
+  }
+  assertEquals(await done(next.felix, "stream read orders"), "kept\n");
+
+  const { err } = await old.felix(`backup create ${folder.path} --recheck`);
+  assertMatch(err, /fails its checksum: copying its records again/);
+  await done(next.felix, `backup restore ${folder.path} mail`);
 });

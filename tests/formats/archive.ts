@@ -49,7 +49,8 @@ export interface StoredCluster {
   readonly metadata: Readonly<Record<string, unknown>>;
 }
 
-async function tar(...args: readonly string[]): Promise<string> {
+/** Runs `tar`, and returns its output. */
+export async function tar(...args: readonly string[]): Promise<string> {
   const { success, stdout, stderr } = await new Deno.Command("tar", { args: [...args] }).output();
   assertEquals(success, true, new TextDecoder().decode(stderr));
   return new TextDecoder().decode(stdout);

@@ -1,4 +1,4 @@
-// `felix backup`: creates, lists, verifies and restores backups (docs/backup.md).
+// `felix backup`: creates, prunes, lists, verifies and restores backups (docs/backup.md).
 
 import { FelixError } from "../../errors/felix_error.ts";
 import { YES } from "../arguments.ts";
@@ -10,11 +10,25 @@ import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { createBackup } from "./create.ts";
 import { BackupFolder } from "./folder.ts";
-import { damaged, kindOf, labelOf, piecesOf, shardId, storedShards } from "./manifest.ts";
+import {
+  damaged,
+  kindOf,
+  labelOf,
+  piecesIn,
+  piecesOf,
+  resourcesOf,
+  shardId,
+  storedShards,
+} from "./manifest.ts";
 import type { Manifest, Piece, Resource } from "./manifest.ts";
 import { Progress, size } from "./progress.ts";
+import { prune } from "./prune.ts";
+import type { Pruned } from "./prune.ts";
 import { Restore } from "./restore.ts";
-import type { Selected } from "./restore.ts";
+import { entryLabel, listed, planRestore } from "./restore_plan.ts";
+import type { Plan, Selected } from "./restore_plan.ts";
+import { missingAfter } from "./restore_report.ts";
+import type { Missing } from "./restore_report.ts";
 import { Site } from "./site.ts";
 import { LOCAL_VOLUME } from "./volume.ts";
 import type { Volume } from "./volume.ts";
@@ -33,6 +47,9 @@ const TRANSFER: FlagTable = {
   ...THROTTLE,
   "timeout-ms": { takes: "MS", summary: "how long to retry an unavailable shard; default 120000" },
 };
+const KEEP: FlagTable = {
+  keep: { takes: "N", summary: `delete all but the newest N backups; default ${DEFAULT_KEEP}` },
+};
 const WHICH: FlagTable = {
   backup: { takes: "N", summary: "which backup of the directory; default the newest" },
 };
@@ -47,9 +64,12 @@ function summaryOf({ number, started_at, metadata, shards, outdated }: Manifest)
   return { backup: number, started_at, streams, caches, bytes, outdated };
 }
 
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}
+
 function describe(manifest: Manifest): string {
   const { backup, started_at, streams, caches, bytes } = summaryOf(manifest);
-  const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? "" : "s"}`;
   return `backup ${backup} of ${started_at} ` +
     `(${count(streams, "stream")}, ${count(caches, "cache")}, ${size(bytes)})`;
 }
@@ -61,41 +81,78 @@ function refuseOutdated({ number, outdated }: Manifest): void {
   throw new FelixError("backup_incomplete", { message, operation: "backup" });
 }
 
-async function create(call: Call, world: World): Promise<void> {
+function keepOf(call: Call): number {
   const keep = call.flags.count("keep") ?? DEFAULT_KEEP;
-  if (keep < 1) usageError("--keep is 1 or more");
+  return keep < 1 ? usageError("--keep is 1 or more") : keep;
+}
+
+function retainedLines({ retained }: Pruned): string {
+  return retained.map(({ backup, reason }) => `Backup ${backup} ${visible(reason)}.\n`).join("");
+}
+
+async function create(call: Call, world: World): Promise<void> {
+  const keep = keepOf(call);
   const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
   await using site = await world.open(call);
   using _lock = await folder.lock();
-  const manifest = await createBackup(site, folder, progress).catch((cause) => {
-    if (cause?.code !== "ENOSPC") throw cause;
-    const message = `the disk of ${folder.path} is full: free some space, and run this again`;
-    throw new FelixError("backup_incomplete", { message, operation: "backup", cause });
-  });
-  await folder.prune(keep);
+  const attempt = () =>
+    createBackup(site, folder, progress, call.flags.has("recheck") ? 1 : keep).catch((error) => {
+      if (error?.code !== "ENOSPC") throw error;
+      return null;
+    });
+  let manifest = await attempt();
+  if (manifest === null) {
+    // Make room, but never by going below `keep` backups: the next attempt may fail too.
+    const pruned = await prune(folder, keep);
+    if (pruned.freedBytes > 0 || pruned.deleted.length > 0) manifest = await attempt();
+    if (manifest === null) {
+      const why = pruned.retained.map(({ backup, reason }) => `. Backup ${backup} ${reason}`);
+      const message = `the disk of ${folder.path} is full: free some space or lower --keep, ` +
+        `and run this again${why.join("")}`;
+      throw new FelixError("backup_incomplete", { message, operation: "backup" });
+    }
+  }
+  const pruned = await prune(folder, keep);
   call.print(
-    { ...summaryOf(manifest), copied_bytes: progress.bytes },
-    `Wrote ${describe(manifest)}; copied ${progress.summary}.\n`,
+    { ...summaryOf(manifest), copied_bytes: progress.bytes, retained: pruned.retained },
+    `Wrote ${describe(manifest)}; copied ${progress.summary}.\n${retainedLines(pruned)}`,
   );
   refuseOutdated(manifest);
+}
+
+async function pruneFolder(call: Call, world: World): Promise<void> {
+  const [folder, keep] = [new BackupFolder(call.args[0]!, world.volume), keepOf(call)];
+  if ((await folder.numbers()).length === 0) usageError(`${folder.path} holds no backup`);
+  using _lock = await folder.lock();
+  const pruned = await prune(folder, keep);
+  const { deleted, freedBytes, retained } = pruned;
+  call.print(
+    { deleted, freed_bytes: freedBytes, retained },
+    `Deleted ${count(deleted.length, "backup")} and ${size(freedBytes)}.\n${retainedLines(pruned)}`,
+  );
 }
 
 async function list(call: Call, world: World): Promise<void> {
   const folder = new BackupFolder(call.args[0]!, world.volume);
   const number = call.flags.count("backup");
-  if (number !== undefined) return listResources(call, await folder.manifest(number));
-  const usable = await folder.usable();
-  // If no backup is usable, read the newest manifest, which throws an error that says why.
-  if (usable.length === 0) await folder.manifest();
-  for (const each of await folder.numbers()) {
-    if (usable.some(({ number }) => number === each)) continue;
-    call.host.err(`warning: the manifest of backup ${each} is damaged\n`);
+  const [numbers, usable] = [await folder.numbers(), await folder.usable()];
+  // If no backup is usable, opening the newest throws an error that says why.
+  if (number !== undefined || usable.length === 0) {
+    using backup = await folder.open(number);
+    if (number !== undefined) return listResources(call, backup.manifest);
   }
-  const backups = [];
+  const found = [];
   for (const manifest of usable) {
     const isDamaged = await folder.firstLacking(piecesOf(manifest.shards)) !== undefined;
     const state = isDamaged ? "damaged" : manifest.outdated.length > 0 ? "incomplete" : "complete";
-    backups.push({ ...summaryOf(manifest), state });
+    found.push({ ...summaryOf(manifest), state });
+  }
+  // A backup that has been pruned meanwhile is not damaged.
+  const remaining = new Set(await folder.numbers());
+  const backups = found.filter(({ backup }) => remaining.has(backup));
+  for (const each of numbers.filter((each) => remaining.has(each))) {
+    if (usable.some(({ number }) => number === each)) continue;
+    call.host.err(`warning: the manifest of backup ${each} is damaged\n`);
   }
   const rows = backups.map(({ backup, started_at, streams, caches, bytes, state }) => {
     return [backup, started_at, streams, caches, size(bytes), state].map(String);
@@ -103,10 +160,9 @@ async function list(call: Call, world: World): Promise<void> {
   call.print({ backups }, table(["BACKUP", "STARTED", "STREAMS", "CACHES", "SIZE", "STATE"], rows));
 }
 
-function listResources(call: Call, { metadata, shards }: Manifest): void {
-  const resources = [...metadata.streams, ...metadata.caches].map((resource) => {
-    const logs = storedShards(resource).flatMap((shard) => shards[shardId(resource, shard)] ?? []);
-    const bytes = bytesOf(logs.flatMap(({ pieces }) => pieces));
+function listResources(call: Call, manifest: Manifest): void {
+  const resources = resourcesOf(manifest.metadata).map((resource) => {
+    const bytes = bytesOf(piecesIn(manifest, resource));
     const [kind, name] = [kindOf(resource), labelOf(resource).replace(/^\w+ /, "")];
     return { kind, name, shards: resource.shards, bytes };
   });
@@ -116,23 +172,20 @@ function listResources(call: Call, { metadata, shards }: Manifest): void {
 
 async function verify(call: Call, world: World): Promise<void> {
   const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
-  const manifest = await folder.manifest(call.flags.count("backup"));
+  using backup = await folder.open(call.flags.count("backup"));
+  const { manifest } = backup;
   const problems: string[] = [];
   progress.shards = Object.keys(manifest.shards).length;
   for (const logs of Object.values(manifest.shards)) {
     for (const piece of logs.flatMap(({ pieces }) => pieces)) {
-      try {
-        for await (const { length } of folder.read(piece)) await progress.add(length);
-      } catch (error) {
-        if (!(error instanceof FelixError)) throw error;
-        problems.push(error.message);
-      }
+      const damage = await folder.damageOf([piece], (bytes) => progress.add(bytes));
+      if (damage !== null) problems.push(damage.message);
     }
     progress.shardsDone++;
   }
   if (problems.length > 0) {
-    const advice = "Delete the damaged files; felix backup create then copies their records " +
-      "into a new backup, and this one stays damaged";
+    const advice = `felix backup create ${folder.path} --recheck copies their records into a new ` +
+      "backup, and this one stays damaged";
     throw damaged(`${problems.join("; ")}. ${advice}`);
   }
   call.print(summaryOf(manifest), `Verified ${describe(manifest)}.\n`);
@@ -177,28 +230,83 @@ async function restore(call: Call, world: World): Promise<void> {
   if (isWhole && (call.flags.has("as") || call.flags.has("cache"))) {
     usageError("--as and --cache need the NAME of one stream, queue or cache");
   }
-  const manifest = await folder.manifest(call.flags.count("backup"));
-  const { streams, caches, entries } = manifest.metadata;
+  using backup = await folder.open(call.flags.count("backup"));
+  const { manifest } = backup;
+  const { entries } = manifest.metadata;
   await using site = await world.open(call);
   const selected = isWhole
-    ? [...streams, ...caches].map((source) => ({ source, target: source }))
+    ? resourcesOf(manifest.metadata).map((source) => ({ source, target: source }))
     : [selectOne(call, site, manifest)];
   const isNeeded = ({ type, tenant_id, namespace }: typeof entries[number]): boolean => {
     const { target } = selected[0]!;
     return tenant_id === target.tenant_id &&
       (type === "tenant" || type === "namespace" && namespace === target.namespace);
   };
-  for (const shard of manifest.outdated) {
-    call.host.err(`warning: ${visible(shard)} was unavailable when this backup was taken\n`);
+  const isDryRun = call.flags.has("dry-run");
+  const plan = await planRestore(site, folder, manifest, {
+    selected,
+    entries: isWhole ? entries : entries.filter(isNeeded),
+    isWhole,
+    readsAll: isDryRun,
+  });
+  for (const note of plan.notes) progress.note(note);
+  const run = new Restore(site, folder, manifest, progress);
+  await run.check(plan);
+  if (isDryRun) {
+    return printPlan(call, manifest, plan, await missingAfter(folder, manifest, plan.steps));
   }
-  await new Restore(site, folder, manifest, progress)
-    .run(selected, isWhole ? entries : entries.filter(isNeeded), (text) => call.confirm(text));
-  const restored = selected.map(({ target }) => labelOf(target));
-  const what = isWhole ? "" : `${visible(restored[0]!)} from `;
+  if (plan.question !== null) call.confirm(plan.question);
+  for (const { target } of plan.steps.filter(({ isDone }) => isDone)) {
+    progress.note(`${labelOf(target)} was restored from this backup earlier`);
+  }
+  if (isWhole || !plan.steps[0]?.problem) await run.run(plan);
+  const missing = [...await missingAfter(folder, manifest, plan.steps), ...run.refused];
+  if (!isWhole && plan.steps[0]?.problem) {
+    progress.note(`${missing[0]!.advice}.`);
+    throw plan.steps[0].problem;
+  }
+  const restored = plan.steps.filter(({ problem }) => !problem).map((s) => labelOf(s.target));
+  const what = !isWhole
+    ? `${visible(labelOf(selected[0]!.target))} from `
+    : missing.length > 0
+    ? "part of "
+    : "";
   call.print(
-    { backup: manifest.number, restored, sent_bytes: progress.bytes },
-    `Restored ${what}${describe(manifest)}; sent ${progress.summary}.\n`,
+    { backup: manifest.number, restored, missing, sent_bytes: progress.bytes },
+    `Restored ${what}${describe(manifest)}; sent ${progress.summary}.\n${missingLines(missing)}`,
   );
+  refuseMissing("the restore lacks", missing);
+}
+
+function printPlan(call: Call, manifest: Manifest, plan: Plan, missing: readonly Missing[]): void {
+  const resources = plan.steps.map(({ source, target, isDone, problem }) => {
+    const action = isDone ? "restored earlier" : problem ? "cannot restore" : "restore";
+    return { name: labelOf(target), bytes: bytesOf(piecesIn(manifest, source)), action };
+  });
+  const [entries, { question }] = [plan.entries.map(entryLabel), plan];
+  const rows = [
+    ...resources.map(({ name, bytes, action }) => [name, size(bytes), action]),
+    ...entries.map((name) => [name, "", "add"]),
+  ];
+  call.print(
+    { backup: manifest.number, resources, entries, question, missing },
+    `Plan for ${describe(manifest)}; nothing was changed.\n` +
+      table(["NAME", "SIZE", "ACTION"], rows) +
+      (question === null ? "" : `It will ask: ${visible(question)}\n`) + missingLines(missing),
+  );
+  refuseMissing("the restore would lack", missing);
+}
+
+function missingLines(missing: readonly Missing[]): string {
+  return missing.map(({ name, reason, advice }) =>
+    `Missing: ${visible(name)}: ${visible(reason)}.\n  ${visible(advice)}.\n`
+  ).join("");
+}
+
+function refuseMissing(lead: string, missing: readonly Missing[]): void {
+  if (missing.length === 0) return;
+  const message = `${lead} ${listed(missing.map(({ name }) => name))}; its summary says what to do`;
+  throw new FelixError("restore_incomplete", { message, operation: "restore" });
 }
 
 export const backupCommands = (world: World): readonly Command[] => [
@@ -207,11 +315,20 @@ export const backupCommands = (world: World): readonly Command[] => [
     takes: "DIR",
     summary: "back up a running cluster or broker; copies only what DIR does not have yet",
     flags: {
-      keep: { takes: "N", summary: `delete all but the newest N backups; default ${DEFAULT_KEEP}` },
+      ...KEEP,
+      recheck: { summary: "recheck all the data that this backup builds on, instead of a share" },
       ...TRANSFER,
     },
     examples: ["backup create backups --context prod/admin"],
     run: (call) => create(call, world),
+  },
+  {
+    name: "backup prune",
+    takes: "DIR",
+    summary: "delete old backups, and the data that only they need; needs no cluster",
+    flags: KEEP,
+    examples: ["backup prune backups --keep 2"],
+    run: (call) => pruneFolder(call, world),
   },
   {
     name: "backup list",
@@ -238,6 +355,7 @@ export const backupCommands = (world: World): readonly Command[] => [
       ...WHICH,
       as: { takes: "NAME", summary: "restore it under this name" },
       cache: { summary: "NAME is a cache, although a stream has the same name" },
+      "dry-run": { summary: "check the files and the cluster, print the plan, and change nothing" },
       ...TRANSFER,
       ...YES,
     },

@@ -2,15 +2,23 @@
 // a shard is added to the manifest only when all its logs come from the same snapshot; an
 // unavailable shard does not stop the backup of the others.
 
+import { crc32 } from "node:zlib";
 import type { BackupLog } from "@felix/wire";
 import { ProtocolError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
-import { holdsKafkaGroups, kindOf, labelOf, shardId, storedShards } from "./manifest.ts";
+import {
+  holdsKafkaGroups,
+  kindOf,
+  labelOf,
+  resourcesOf,
+  shardId,
+  storedShards,
+} from "./manifest.ts";
 import type { Manifest, Metadata, Piece, Resource, SavedLog } from "./manifest.ts";
 import { PieceWriter } from "./piece_writer.ts";
 import type { Progress } from "./progress.ts";
-import { isTransient, shardOf } from "./site.ts";
+import { isTransient, shardOf, SHORT_TIMEOUT_MS } from "./site.ts";
 import type { Site } from "./site.ts";
 import type { TransferStream } from "./transfer_stream.ts";
 
@@ -18,19 +26,18 @@ import type { TransferStream } from "./transfer_stream.ts";
 const PAGES_IN_FLIGHT = 4;
 /** Interval between checkpoints, from which an interrupted backup continues. */
 const CHECKPOINT_MS = 10_000;
-/**
- * Shorter timeout for the remaining shards once one has timed out; by then they have had time to
- * fail over.
- */
-const SHORT_TIMEOUT_MS = 2000;
 
 type Shards = Record<string, readonly SavedLog[]>;
 
-/** Adds a backup to a locked folder. */
+/**
+ * Adds a backup to a locked folder. Any `cycle` consecutive backups together recheck all the data
+ * that they build on, and leave out the records that the brokers had removed before them.
+ */
 export async function createBackup(
   site: Site,
   folder: BackupFolder,
   progress: Progress,
+  cycle: number,
 ): Promise<Manifest> {
   const numbers = await folder.numbers();
   const earlier = await folder.usable();
@@ -41,9 +48,12 @@ export async function createBackup(
   const started_at = new Date().toISOString();
   const metadata = await site.metadata();
   refuseUnfinishedRestore(metadata, earlier);
-  const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
+  const number = (numbers.at(-1) ?? 0) + 1;
+  const isDue = (name: string) => (number + crc32(name)) % cycle === 0;
+  const held = { ...previous, ...await folder.partial() };
+  const copier = new Copier(site, folder, progress, held, isDue);
   // Copy Kafka groups first, so that no committed offset is past the end of its stream's backup.
-  const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring)
+  const resources = resourcesOf(metadata).filter((each) => !each.restoring)
     .sort((one, other) => Number(holdsKafkaGroups(other)) - Number(holdsKafkaGroups(one)));
   const ids = resources.flatMap((each) => storedShards(each).map((at) => shardId(each, at)));
   const isRestored = resources.some((each) => earlier.some(({ id }) => id === each.restored_from));
@@ -83,7 +93,7 @@ export async function createBackup(
     all.filter((resource) => saved.has(resource))
   );
   const manifest = {
-    number: (numbers.at(-1) ?? 0) + 1,
+    number,
     id: folder.volume.uniqueName(8),
     started_at,
     metadata: { ...metadata, streams: streams!, caches: caches! },
@@ -103,11 +113,12 @@ function endOf(logs: readonly SavedLog[] = []): number {
  * from this folder under a new name is no part of the cluster yet, and is only left out.
  */
 function refuseUnfinishedRestore(metadata: Metadata, earlier: readonly Manifest[]): void {
-  const all = ({ streams, caches }: Metadata) => [...streams, ...caches];
-  for (const resource of all(metadata).filter(({ restoring }) => restoring)) {
+  for (const resource of resourcesOf(metadata).filter(({ restoring }) => restoring)) {
     const label = labelOf(resource);
-    const source = earlier.find(({ id }) => id === resource.restored_from);
-    if (source && !all(source.metadata).some((each) => labelOf(each) === label)) continue;
+    const [backup, original] = resource.restored_from?.split(".") ?? [];
+    // The backup that an abandoned copy came from may have been pruned since.
+    const source = earlier.find(({ id }) => id === backup) ?? (original && earlier.at(-1));
+    if (source && !resourcesOf(source.metadata).some((each) => labelOf(each) === label)) continue;
     const message = `no backup was taken, because the restore of ${label} is unfinished: ` +
       "wait for it, run felix backup restore again if it was interrupted, or delete that " +
       kindOf(resource);
@@ -141,14 +152,23 @@ class Copier {
    * The logs already backed up, by shard. One shard's logs may have been copied at different times.
    */
   readonly #held: Shards;
+  /** Whether it is this backup's turn for the data file or shard with this name. */
+  readonly #isDue: (name: string) => boolean;
   #checkpointMs = performance.now();
 
-  constructor(site: Site, folder: BackupFolder, progress: Progress, held: Shards) {
+  constructor(
+    site: Site,
+    folder: BackupFolder,
+    progress: Progress,
+    held: Shards,
+    isDue: (name: string) => boolean,
+  ) {
     this.#site = site;
     this.#folder = folder;
     this.#progress = progress;
     this.#writer = new PieceWriter(folder);
     this.#held = held;
+    this.#isDue = isDue;
   }
 
   /**
@@ -161,7 +181,7 @@ class Copier {
   ): Promise<readonly SavedLog[] | "deleted" | FelixError> {
     const id = shardId(resource, shard);
     const logs: SavedLog[] = [];
-    for (const log of this.#held[id] ?? []) logs.push(await this.#intactPart(log));
+    for (const log of this.#held[id] ?? []) logs.push(await this.#intactPart(id, log));
     this.#held[id] = logs;
     const heldNow = () =>
       this.#held[id]!.flatMap(({ log, pieces }) =>
@@ -169,7 +189,7 @@ class Copier {
       );
     let isDeleted = false;
     try {
-      return await this.#site.transfer({
+      await this.#site.transfer({
         get request() {
           return {
             type: "deno.backup_open",
@@ -190,6 +210,8 @@ class Copier {
       }
       throw error;
     }
+    if (this.#isDue(id)) await this.#dropRemoved(id);
+    return this.#held[id]!;
   }
 
   /** Fsyncs the copied data and records the progress. */
@@ -199,19 +221,37 @@ class Copier {
     this.#checkpointMs = performance.now();
   }
 
-  /** Returns `log` truncated before its first missing or too short data file. */
-  async #intactPart(log: SavedLog): Promise<SavedLog> {
+  /** Returns `log` truncated before its first data file that is known or found to be damaged. */
+  async #intactPart(id: string, log: SavedLog): Promise<SavedLog> {
     const pieces: Piece[] = [];
     for (const piece of log.pieces) {
       if (await this.#folder.sizeOf(piece) < piece.bytes) break;
+      // `#dropRemoved` needs an intact first piece.
+      const isDue = this.#isDue(piece.file) || pieces.length === 0 && this.#isDue(id);
+      const damage = isDue ? await this.#folder.damageOf([piece]) : null;
+      if (damage !== null) {
+        this.#progress.note(`${damage.message}: copying its records again`);
+        break;
+      }
       pieces.push(piece);
     }
     return { ...log, pieces };
   }
 
+  /** Replaces each log's first piece if it has records below the base, so that they age out. */
+  async #dropRemoved(id: string): Promise<void> {
+    const logs: SavedLog[] = [];
+    for (const log of this.#held[id]!) {
+      const [first, ...rest] = log.pieces.filter(({ next }) => next > log.base);
+      const head = first && log.base > 0 ? await this.#writer.from(first, log.base) : first;
+      logs.push({ ...log, pieces: head ? [head, ...rest] : [] });
+    }
+    this.#held[id] = logs;
+  }
+
   async #exists(resource: Resource): Promise<boolean> {
-    const { streams, caches } = await this.#site.metadata();
-    return [...streams, ...caches].some((each) => shardId(each, 0) === shardId(resource, 0));
+    const resources = resourcesOf(await this.#site.metadata());
+    return resources.some((each) => shardId(each, 0) === shardId(resource, 0));
   }
 
   async #download(
@@ -219,7 +259,7 @@ class Copier {
     stream: TransferStream,
     opened: readonly BackupLog[],
     progressed: () => void,
-  ): Promise<readonly SavedLog[]> {
+  ): Promise<void> {
     const logs = opened.map(({ log, base, next, first, epochs }) => {
       const held = first !== undefined
         ? this.#held[id]!.find((each) => each.log === log)
@@ -251,6 +291,5 @@ class Copier {
         if (performance.now() - this.#checkpointMs > CHECKPOINT_MS) await this.checkpoint();
       }
     }
-    return logs;
   }
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { FelixError } from "../../errors/felix_error.ts";
 import { usageError } from "../flags.ts";
-import { damaged, PIECE_NAME, piecesOf, seal, unseal } from "./manifest.ts";
+import { damaged, PIECE_NAME, seal, unseal } from "./manifest.ts";
 import type { Manifest, Piece } from "./manifest.ts";
 import type { Volume } from "./volume.ts";
 
@@ -30,29 +30,50 @@ export class BackupFolder {
   }
 
   /**
-   * Reads a backup's manifest, by default the newest. @throws {FelixError} it is missing or damaged
+   * Opens a backup, by default the newest. It is not pruned until the result is disposed.
+   * @throws {FelixError} it is missing, or its manifest is damaged
    */
-  async manifest(number?: number): Promise<Manifest> {
-    const numbers = await this.numbers();
-    if (numbers.length === 0) usageError(`${this.path} holds no backup`);
-    if (number !== undefined && !numbers.includes(number)) {
-      usageError(`${this.path} has no backup ${number}, only ${numbers.join(", ")}`);
+  async open(number?: number): Promise<{ readonly manifest: Manifest } & Disposable> {
+    let vanished: number | undefined;
+    for (;;) {
+      const numbers = (await this.numbers()).filter((each) => each !== vanished);
+      if (numbers.length === 0) usageError(`${this.path} holds no backup`);
+      if (number !== undefined && !numbers.includes(number)) {
+        usageError(`${this.path} has no backup ${number}, only ${numbers.join(", ")}`);
+      }
+      const chosen = number ?? numbers.at(-1)!;
+      using held = new DisposableStack();
+      // Lock before reading: a manifest that is still there then has all its data.
+      const lock = held.use(await this.volume.share(this.#manifestPath(chosen)));
+      const manifest = lock && await this.#manifest(chosen);
+      if (manifest !== null) return Object.assign(held.move(), { manifest });
+      vanished = chosen;
     }
-    const path = join(this.path, manifestName(number ?? numbers.at(-1)!));
-    return unseal(await this.volume.readText(path) ?? "", path);
   }
 
   /** The backups whose manifests are intact, oldest first. */
   async usable(): Promise<Manifest[]> {
     const manifests: Manifest[] = [];
     for (const number of await this.numbers()) {
-      try {
-        manifests.push(await this.manifest(number));
-      } catch (error) {
-        if (!(error instanceof FelixError) || error.code !== "backup_damaged") throw error;
-      }
+      const manifest = await this.#manifest(number).catch((error) => (asDamage(error), null));
+      if (manifest !== null) manifests.push(manifest);
     }
     return manifests;
+  }
+
+  /** Reads `pieces`, and returns the error of the first that is damaged. */
+  async damageOf(
+    pieces: readonly Piece[],
+    onRead?: (bytes: number) => Promise<void>,
+  ): Promise<FelixError | null> {
+    try {
+      for (const piece of pieces) {
+        for await (const chunk of this.read(piece)) await onRead?.(chunk.length);
+      }
+      return null;
+    } catch (error) {
+      return asDamage(error);
+    }
   }
 
   /** The first of `pieces` (ranges of saved records) whose data file is missing or too short. */
@@ -95,6 +116,8 @@ export class BackupFolder {
         sum = crc32(chunk, sum);
         yield chunk;
       }
+    } catch (error) {
+      throw (error as { code?: unknown }).code === "EIO" ? damaged(`${path} is unreadable`) : error;
     } finally {
       await reading.catch(() => {});
     }
@@ -111,7 +134,8 @@ export class BackupFolder {
     await this.volume.makeDirectory(join(this.path, DATA));
     const lock = await this.volume.tryLock(join(this.path, LOCK));
     if (lock !== null) return lock;
-    const message = `another backup is being written to ${this.path}: wait until it has finished`;
+    const message = `another backup is being written to ${this.path}, or it is being pruned: ` +
+      "wait until that has finished";
     throw new FelixError("backup_locked", { message, operation: "backup" });
   }
 
@@ -137,26 +161,41 @@ export class BackupFolder {
     await this.volume.remove(join(this.path, PARTIAL));
   }
 
-  /** Deletes all but the newest `keep` backups, and the data that only they needed. */
-  async prune(keep: number): Promise<void> {
-    const numbers = await this.numbers();
-    const retained = numbers.slice(-keep);
-    const usable = (await this.usable()).filter(({ number }) => retained.includes(number));
-    const needed = new Set(
-      usable.flatMap(({ shards }) => piecesOf(shards)).map(({ file }) => file),
-    );
-    for (const number of numbers.slice(0, -keep)) {
-      await this.volume.remove(join(this.path, manifestName(number)));
+  /** Deletes a backup's manifest. Returns `false` if the backup is open. */
+  async remove(number: number): Promise<boolean> {
+    using lock = await this.volume.tryLock(this.#manifestPath(number));
+    if (lock !== null) await this.volume.remove(this.#manifestPath(number));
+    return lock !== null;
+  }
+
+  /** Deletes all data but that of `needed`, and returns the number of bytes freed. */
+  async removeDataExcept(needed: readonly Piece[]): Promise<number> {
+    const lengths = new Map<string, number>();
+    for (const { file, bytes } of needed) {
+      lengths.set(file, Math.max(bytes, lengths.get(file) ?? 0));
     }
+    // A deleted manifest must not come back after a power loss, without its data.
     await this.volume.syncDirectory(this.path);
-    // Delete no data if a retained manifest is damaged: it may be repaired, and it is unknown which
-    // files it needs.
-    if (usable.length < retained.length) return;
+    let freedBytes = 0;
     for (const file of await this.volume.list(join(this.path, DATA))) {
-      if (PIECE_NAME.test(file) && !needed.has(file)) {
-        await this.volume.remove(this.pathOf({ file }));
-      }
+      if (!PIECE_NAME.test(file)) continue;
+      const [path, bytes] = [this.pathOf({ file }), lengths.get(file)];
+      const spareBytes = Math.max(0, await this.volume.size(path) - (bytes ?? 0));
+      if (bytes === undefined) await this.volume.remove(path);
+      else if (spareBytes > 0) await this.volume.truncate(path, bytes);
+      freedBytes += spareBytes;
     }
+    return freedBytes;
+  }
+
+  #manifestPath(number: number): string {
+    return join(this.path, manifestName(number));
+  }
+
+  /** Reads a manifest; `null` if it has been pruned. @throws {FelixError} `backup_damaged` */
+  async #manifest(number: number): Promise<Manifest | null> {
+    const text = await this.volume.readText(this.#manifestPath(number));
+    return text === null ? null : unseal<Manifest>(text, this.#manifestPath(number));
   }
 
   async #replace(name: string, text: string): Promise<void> {
@@ -164,6 +203,12 @@ export class BackupFolder {
     await this.volume.replace(join(this.path, name), text);
     await this.volume.syncDirectory(this.path);
   }
+}
+
+/** Returns a `backup_damaged` error, and throws any other. */
+function asDamage(error: unknown): FelixError {
+  if (error instanceof FelixError && error.code === "backup_damaged") return error;
+  throw error;
 }
 
 function manifestName(number: number): string {

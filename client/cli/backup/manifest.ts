@@ -44,15 +44,18 @@ export interface Resource {
   readonly restoring?: true;
 }
 
+/** A tenant, namespace, credential, permission or setting; other members pass through unread. */
+export interface Entry {
+  readonly type: string;
+  readonly tenant_id?: string;
+  readonly namespace?: string;
+  readonly name?: string;
+}
+
 /** The body of `GET /v1/backup`. */
 export interface Metadata {
   readonly features: readonly string[];
-  readonly entries: readonly {
-    readonly type: string;
-    readonly tenant_id?: string;
-    readonly namespace?: string;
-    readonly name?: string;
-  }[];
+  readonly entries: readonly Entry[];
   readonly streams: readonly Resource[];
   readonly caches: readonly Resource[];
 }
@@ -104,6 +107,21 @@ export function shardId(resource: Resource, shard: number): string {
 
 export function piecesOf(shards: Manifest["shards"]): Piece[] {
   return Object.values(shards).flat().flatMap(({ pieces }) => pieces);
+}
+
+export function resourcesOf({ streams, caches }: Metadata): Resource[] {
+  return [...streams, ...caches];
+}
+
+/** The pieces of one stream or cache. */
+export function piecesIn({ shards }: Manifest, resource: Resource): Piece[] {
+  return storedShards(resource).flatMap((shard) => shards[shardId(resource, shard)] ?? [])
+    .flatMap(({ pieces }) => pieces);
+}
+
+/** Labels of the shards of `resource` that were unavailable when the backup was taken. */
+export function outdatedShards({ outdated }: Manifest, resource: Resource): string[] {
+  return outdated.filter((shard) => shard.startsWith(`${labelOf(resource)}/`));
 }
 
 /** Serializes `content` as JSON with a format version and a checksum. */

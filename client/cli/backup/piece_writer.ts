@@ -6,8 +6,11 @@ import type { BackupFolder } from "./folder.ts";
 import type { Piece } from "./manifest.ts";
 import type { FileWriter } from "./volume.ts";
 
-/** Target size of a data file (piece). Expired records are deleted one whole file at a time. */
+/** Target size of a data file (piece). */
 const PIECE_BYTES = 64 * 1024 * 1024;
+const HEADER_BYTES = 28;
+const TAG_BYTES = 20;
+const LENGTH_MASK = 0x07FF_FFFF;
 
 /** Writes to one data file at a time. */
 export class PieceWriter {
@@ -38,6 +41,27 @@ export class PieceWriter {
     const sums = { bytes: piece.bytes + records.length, crc32: crc32(records, piece.crc32) };
     for (let at = await writing; at < records.length;) at += await file.write(records.subarray(at));
     pieces[pieces.length - (continues ? 1 : 0)] = { file: piece.file, ...sums, next, fingerprint };
+  }
+
+  /** Returns `piece` without its records below offset `base`: itself, or a copy in a new file. */
+  async from(piece: Piece, base: number): Promise<Piece> {
+    const bytes = new Uint8Array(piece.bytes);
+    let length = 0;
+    for await (const chunk of this.#folder.read(piece)) {
+      bytes.set(chunk, length);
+      length += chunk.length;
+    }
+    // Step over record headers (spec/storage.md §3.2): length and flags, then the offset.
+    const view = new DataView(bytes.buffer);
+    let at = 0;
+    while (at < length && view.getBigUint64(at + 4) < base) {
+      const word = view.getUint32(at);
+      at += HEADER_BYTES + (word >>> 31) * TAG_BYTES + (word & LENGTH_MASK);
+    }
+    if (at === 0) return piece;
+    const copy: Piece[] = [];
+    await this.append(copy, bytes.subarray(at), piece.next, piece.fingerprint);
+    return copy[0]!;
   }
 
   /** Fsyncs and closes everything that has been written. */

@@ -4,30 +4,17 @@
 
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
-import {
-  damaged,
-  holdsKafkaGroups,
-  kindOf,
-  labelOf,
-  nameOf,
-  shardId,
-  storedShards,
-} from "./manifest.ts";
-import type { Manifest, Metadata, Resource, SavedLog } from "./manifest.ts";
+import { kindOf, labelOf, nameOf, resourcesOf, shardId, storedShards } from "./manifest.ts";
+import type { Entry, Manifest, Metadata, Resource, SavedLog } from "./manifest.ts";
 import type { Progress } from "./progress.ts";
-import { shardOf } from "./site.ts";
+import { conflict, damageIn, entryLabel, originOf } from "./restore_plan.ts";
+import type { Plan, Selected, Step } from "./restore_plan.ts";
+import type { Missing } from "./restore_report.ts";
+import { isTransient, shardOf, SHORT_TIMEOUT_MS } from "./site.ts";
 import type { Site } from "./site.ts";
 
 /** Maximum metadata entries per request; the control plane accepts bodies of up to 2 MiB. */
 const ENTRIES_AT_ONCE = 200;
-/** Maximum number of conflicts listed in an error message. */
-const MAX_LISTED = 10;
-
-/** A stream or cache of the backup, and the names that it is restored under. */
-export interface Selected {
-  readonly source: Resource;
-  readonly target: Resource;
-}
 
 interface PlannedReplica {
   readonly node_id: string;
@@ -41,6 +28,10 @@ export class Restore {
   readonly #folder: BackupFolder;
   readonly #manifest: Manifest;
   readonly #progress: Progress;
+  /** The entries that the control plane has refused. */
+  readonly refused: Missing[] = [];
+  /** Whether a transfer has timed out. */
+  #isHurried = false;
 
   constructor(site: Site, folder: BackupFolder, manifest: Manifest, progress: Progress) {
     this.#site = site;
@@ -49,148 +40,130 @@ export class Restore {
     this.#progress = progress;
   }
 
-  /**
-   * Restores the selected resources and the `entries` that the cluster lacks. `confirm` throws
-   * unless the operator agrees.
-   */
-  async run(
-    wanted: readonly Selected[],
-    entries: Metadata["entries"],
-    confirm: (question: string) => void,
-  ): Promise<void> {
-    for (const { source } of wanted) await this.#checkFiles(source);
-    const { streams, caches, entries: present } = await this.#site.metadata();
-    const existing = new Map([...streams, ...caches].map((each) => [labelOf(each), each]));
-    const selected = withKafkaOffsets(wanted.filter(({ target }) => this.#fits(target, existing)));
-    if (this.#site.controlPlane === null) return await this.#intoBroker(selected, existing);
-    const isOurs = ({ restored_from }: Resource) => restored_from === this.#manifest.id;
-    refuseIfAny(
-      selected.flatMap(({ target }) => existing.get(labelOf(target)) ?? [])
-        .filter((held) => !held.restoring && !isOurs(held) && !holdsKafkaGroups(held)).map(labelOf),
-      "exists already: delete it first, or restore single ones under other names with --as",
-    );
-    // If this backup was restored here before, an operator probably deleted the missing resources
-    // on purpose, so ask before restoring them.
-    const earlier = selected.flatMap(({ target }) => existing.get(labelOf(target)) ?? [])
-      .filter((held) => isOurs(held) && storedShards(held).length > 0);
-    const known = new Set([...existing.keys(), ...present.map(entryLabel)]);
-    const lacking = [...entries.map(entryLabel), ...selected.map(({ target }) => labelOf(target))]
-      .filter((label) => !known.has(label));
-    if (earlier.length > 0 && lacking.length > 0 && !earlier.some(({ restoring }) => restoring)) {
-      confirm(`This backup was restored here before. Bring back ${listed(lacking)}?`);
+  /** Asks a standalone broker whether the shards are empty. @throws {FelixError} one is in use */
+  async check({ steps }: Plan): Promise<void> {
+    if (this.#site.controlPlane !== null) return;
+    for (const { target } of steps.filter(({ problem }) => problem === null)) {
+      for (const shard of storedShards(target)) await this.#upload(target, shard, null);
     }
-    const isScope = ({ type }: { readonly type: string }) => ["tenant", "namespace"].includes(type);
-    await this.#addEntries(entries.filter((entry) => isScope(entry) || entry.type === "setting"));
-    // Reserve all names first, so that no application can create an empty stream or cache under one
-    // of them during the restore.
-    const begun: Selected[] = [];
-    const isInMemory = ({ source }: Selected) => Number(storedShards(source).length === 0);
-    for (const { source, target } of selected.toSorted((a, b) => isInMemory(a) - isInMemory(b))) {
-      const held = existing.get(labelOf(target));
-      if (held === undefined || held.restoring || !isOurs(held)) {
-        begun.push(await this.#begin(source, target));
-      } else this.#progress.note(`${labelOf(target)} was restored from this backup earlier`);
-    }
-    this.#progress.shards = begun.flatMap(({ source }) => storedShards(source)).length;
-    const stored = begun.filter((each) => !isInMemory(each));
-    const addRest = () => this.#addEntries(entries.filter((entry) => !isScope(entry)));
-    if (stored.length === 0) await addRest();
-    for (const [done, each] of stored.entries()) {
-      await this.#fill(each, each === stored.at(-1) ? addRest : null).catch(async (error) => {
-        if (await this.#isReplaced(each.target)) throw replaced(each.target);
-        const more = done + 1 < stored.length ? ` and ${stored.length - done - 1} more` : "";
-        this.#progress.note(`not served until restored or deleted: ${labelOf(each.target)}${more}`);
-        throw error;
+  }
+
+  /** Carries out a plan, and sets the `problem` of each step that fails. */
+  async run({ steps, entries }: Plan): Promise<void> {
+    const isPending = ({ isDone, problem }: Step) => !isDone && problem === null;
+    this.#progress.shards = steps.filter(isPending).flatMap((s) => storedShards(s.source)).length;
+    if (this.#site.controlPlane === null) return await this.#intoBroker(steps.filter(isPending));
+    const comesFirst = ({ type }: Entry) => ["tenant", "namespace", "setting"].includes(type);
+    await this.#addEntries(entries.filter(comesFirst));
+    const begun = await this.#reserve(steps);
+    const stored = [...begun].filter(([step]) => isPending(step) && !isInMemory(step));
+    let addingRest: Promise<void> | undefined;
+    const addRest = () => addingRest ??= this.#addEntries(entries.filter((e) => !comesFirst(e)));
+    for (const [step, each] of stored) {
+      await this.#fill(each, step === stored.at(-1)![0] ? addRest : null).catch(async (error) => {
+        const isReplaced = await this.#isReplaced(each.target);
+        if (isReplaced) throw replaced(each.target);
+        // Without the control plane, nothing else can be restored either.
+        if (isReplaced === undefined) throw error;
+        await this.#fail(step, error);
       });
     }
-    for (const each of begun) await this.#awaitServed(each);
+    await addRest();
+    for (const [step, each] of stored.filter(([step]) => isPending(step))) {
+      step.isReserved = false;
+      await this.#awaitServed(each).catch((error) => this.#fail(step, error));
+    }
   }
 
   /**
-   * Whether to restore `target`. False only for a tenant's Kafka groups, if the broker has no Kafka
-   * listener or they could overwrite groups that are in use.
+   * Takes all names before any data is sent, so that no application can create an empty stream or
+   * cache under one of them. Returns the steps with their new incarnations.
    */
-  #fits(target: Resource, existing: ReadonlyMap<string, Resource>): boolean {
-    if (!holdsKafkaGroups(target)) return true;
-    const { id } = this.#manifest;
-    const held = existing.get(labelOf(target));
-    const hasTopics = [...existing.values()].some(({ tenant_id, durable, restored_from }) =>
-      tenant_id === target.tenant_id && durable === true && restored_from !== id
-    );
-    const isAlone = this.#site.controlPlane === null;
-    const isInUse = held !== undefined && !held.restoring && held.restored_from !== id && hasTopics;
-    if (isAlone ? held !== undefined : !isInUse) return true;
-    const why = isAlone ? "the broker has no Kafka listener" : "the tenant has other topics";
-    this.#progress.note(`the Kafka groups of ${target.tenant_id} are not restored: ${why}`);
-    return false;
+  async #reserve(steps: readonly Step[]): Promise<Map<Step, Selected>> {
+    const begun = new Map<Step, Selected>();
+    const reserved = steps.filter(({ isReserved }) => isReserved)
+      .sort((one, other) => Number(isInMemory(one)) - Number(isInMemory(other)));
+    for (const step of reserved) {
+      try {
+        begun.set(step, await this.#begin(step));
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        step.problem ??= error;
+        step.isReserved = false;
+      }
+    }
+    // A cluster that refuses everything does not get the credentials either.
+    if (reserved.length > 0 && begun.size === 0 && !steps.some(({ isDone }) => isDone)) {
+      throw reserved[0]!.problem;
+    }
+    return begun;
+  }
+
+  /** Records why a step failed. Throws `error` if no other step can succeed either. */
+  async #fail(step: Step, error: Error): Promise<void> {
+    if (isDenial(error)) throw error;
+    this.#isHurried ||= isTransient(error) && error.detail?.reason !== "disk_full";
+    // A broker may notice damage before the end of the file does, but cannot name the file.
+    const damage = isRefusal(error) && error.code !== "backup_damaged"
+      ? await damageIn(this.#folder, this.#manifest, step.source, error.code === "invalid_request")
+      : null;
+    step.problem = damage ?? error;
   }
 
   #logsOf(source: Resource, shard: number): readonly SavedLog[] {
     return this.#manifest.shards[shardId(source, shard)] ?? [];
   }
 
-  async #checkFiles(source: Resource): Promise<void> {
-    const logs = storedShards(source).flatMap((shard) => this.#logsOf(source, shard));
-    const piece = await this.#folder.firstLacking(logs.flatMap(({ pieces }) => pieces));
-    if (piece === undefined) return;
-    throw damaged(`${this.#folder.pathOf(piece)} of ${labelOf(source)} is missing or too short`);
-  }
-
-  /** Restores into a standalone broker, whose catalog file must already list the resources. */
-  async #intoBroker(
-    selected: readonly Selected[],
-    existing: ReadonlyMap<string, Resource>,
-  ): Promise<void> {
-    const stored = selected.filter(({ source }) => storedShards(source).length > 0);
-    const shapeOf = (resource: Resource): string =>
-      `${labelOf(resource)} (shards: ${resource.shards}` +
-      `${resource.routing === "jump_hash" ? ", routing: jump_hash" : ""}` +
-      `${resource.durable ? ", durable: true" : ""})`;
-    const listed = new Set([...existing.values()].map(shapeOf));
-    refuseIfAny(
-      stored.map(({ target }) => shapeOf(target)).filter((shape) => !listed.has(shape)),
-      "has to be in the broker's catalog first",
-    );
-    const shards = stored.flatMap(({ source, target }) =>
-      storedShards(source).map((shard) => {
-        return { source, target: existing.get(labelOf(target))!, shard };
-      })
-    );
-    this.#progress.shards = shards.length;
-    // The broker refuses a shard that is in use, so check all shards before changing any.
-    for (const { target, shard } of shards) await this.#upload(target, shard, null);
-    for (const { source, target, shard } of shards) {
-      await this.#upload(target, shard, this.#logsOf(source, shard));
-      this.#progress.shardsDone++;
+  async #intoBroker(steps: readonly Step[]): Promise<void> {
+    for (const step of steps) {
+      try {
+        for (const shard of storedShards(step.source)) {
+          await this.#upload(step.target, shard, this.#logsOf(step.source, shard));
+          this.#progress.shardsDone++;
+        }
+      } catch (error) {
+        await this.#fail(step, error as Error);
+      }
     }
   }
 
-  async #addEntries(entries: Metadata["entries"]): Promise<void> {
-    for (let at = 0; at < entries.length; at += ENTRIES_AT_ONCE) {
-      const body = { entries: entries.slice(at, at + ENTRIES_AT_ONCE) };
-      await this.#site.ask("POST", "/v1/restore/entries", body);
+  async #addEntries(all: readonly Entry[], atOnce = ENTRIES_AT_ONCE): Promise<void> {
+    for (let at = 0; at < all.length; at += atOnce) {
+      const entries = all.slice(at, at + atOnce);
+      try {
+        await this.#site.ask("POST", "/v1/restore/entries", { entries });
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        // One entry, such as an issuer that this cluster does not allow, fails its whole request.
+        if (entries.length > 1) await this.#addEntries(entries, 1);
+        else {
+          const advice = "Remove the cause, then repeat this command";
+          this.refused.push({ name: entryLabel(entries[0]!), reason: error.message, advice });
+        }
+      }
     }
   }
 
-  async #begin(source: Resource, resource: Resource): Promise<Selected> {
-    const { id: backup, metadata: { features } } = this.#manifest;
+  async #begin(selected: Selected): Promise<Selected> {
+    const { source, target: resource } = selected;
+    const backup = originOf(this.#manifest, selected);
     const { incarnation } = await this.#site.ask<{ incarnation: number }>(
       "POST",
       "/v1/restore/begin",
-      { backup, features, resource },
+      { backup, features: this.#manifest.metadata.features, resource },
     );
     return { source, target: { ...resource, incarnation } };
   }
 
-  /** Whether `target` has been deleted, or another restore has begun under its name. */
-  async #isReplaced(target: Resource): Promise<boolean> {
+  /**
+   * Whether `target` has been deleted, or another restore has begun under its name; `undefined` if
+   * no control plane responds.
+   */
+  async #isReplaced(target: Resource): Promise<boolean | undefined> {
     const asking = this.#site.controlPlane?.get<Metadata>("/v1/backup", { isVerbatim: true });
-    // If the control plane does not respond, return false, so that the caller reports its original
-    // error.
     const metadata = await asking?.catch(() => undefined);
-    if (metadata === undefined) return false;
-    const held = [...metadata.streams, ...metadata.caches]
-      .find((each) => labelOf(each) === labelOf(target));
+    if (metadata === undefined) return undefined;
+    const held = resourcesOf(metadata).find((each) => labelOf(each) === labelOf(target));
     return held?.incarnation !== target.incarnation;
   }
 
@@ -235,6 +208,7 @@ export class Restore {
       request: { type: "deno.restore_open", shard: shardOf(target, shard), bytes },
       opened: "ok",
       address,
+      timeoutMs: this.#isHurried ? SHORT_TIMEOUT_MS : undefined,
       // Do not retry on a full disk: each attempt would refill it and block other streams' writes.
       isWorthRetrying: async ({ code, detail }) =>
         code === "not_found" ? !await this.#isReplaced(target) : detail?.reason !== "disk_full",
@@ -283,41 +257,20 @@ export class Restore {
   }
 }
 
-/**
- * Sets `original_incarnation` on each durable stream that is restored together with its tenant's
- * Kafka groups, because their committed offsets refer to that incarnation.
- */
-function withKafkaOffsets(selected: readonly Selected[]): Selected[] {
-  const tenants = new Set(
-    selected.map(({ target }) => target).filter(holdsKafkaGroups).map((each) => each.tenant_id),
-  );
-  return selected.map(({ source, target: { original_incarnation: earlier, ...target } }) => {
-    const isTopic = target.durable === true && tenants.has(target.tenant_id);
-    const original_incarnation = earlier ?? source.incarnation ?? 0;
-    return { source, target: isTopic ? { ...target, original_incarnation } : target };
-  });
+function isInMemory({ source }: Selected): boolean {
+  return storedShards(source).length === 0;
 }
 
-/** Names an entry of the metadata, so that it can be recognized in another cluster. */
-function entryLabel({ type, tenant_id, namespace, name, ...rest }: Metadata["entries"][number]) {
-  const path = [tenant_id, namespace, name].filter((part) => part !== undefined).join("/");
-  const { issuer, policy, grouping } = rest as Record<string, Record<string, unknown> | undefined>;
-  const rule = Object.entries(policy ?? grouping ?? {}).sort().map(([, value]) => value);
-  return [type, path, ...issuer ? [issuer.issuer] : rule].join(" ");
+/** Whether the caller has lost its permission. */
+function isDenial(error: unknown): boolean {
+  return error instanceof FelixError && ["unauthenticated", "forbidden"].includes(error.code);
 }
 
-function listed(labels: readonly string[]): string {
-  const more = labels.length > MAX_LISTED ? ` and ${labels.length - MAX_LISTED} more` : "";
-  return labels.slice(0, MAX_LISTED).join(", ") + more;
+/** Whether `error` is a definite answer that concerns only its own request. */
+function isRefusal(error: unknown): error is FelixError {
+  return !isTransient(error) && !isDenial(error) && error instanceof FelixError;
 }
 
 function replaced(target: Resource): FelixError {
-  const message = `${labelOf(target)} was deleted, or another restore has taken it over`;
-  return new FelixError("restore_conflict", { message, operation: "restore" });
-}
-
-function refuseIfAny(labels: readonly string[], problem: string): void {
-  if (labels.length === 0) return;
-  const message = `nothing was restored: ${listed(labels)} ${problem}`;
-  throw new FelixError("restore_conflict", { message, operation: "restore" });
+  return conflict(`${labelOf(target)} was deleted, or another restore has taken it over`);
 }

@@ -20,6 +20,11 @@ import { TransferStream } from "./transfer_stream.ts";
 
 /** How long a transfer is retried without progress, unless `--timeout-ms` says otherwise. */
 const DEFAULT_TIMEOUT_MS = 120_000;
+/**
+ * Shorter timeout for the remaining shards once one has timed out; by then they have had time to
+ * fail over.
+ */
+export const SHORT_TIMEOUT_MS = 2000;
 const RETRY_MS = 250;
 /**
  * Frame size limit that fits a backup page with one record of the maximum size, 64 MiB; a page

@@ -1,0 +1,85 @@
+// Deletes old backups (spec/backup.md §2). Rules: a backup stays while a command reads it, or while
+// it has the last good copy of a stream or cache; data goes only when no manifest references it.
+
+import type { BackupFolder } from "./folder.ts";
+import { labelOf, outdatedShards, piecesIn, piecesOf, resourcesOf, shardId } from "./manifest.ts";
+import type { Manifest, Piece, Resource } from "./manifest.ts";
+
+export interface Pruned {
+  /** The numbers of the deleted backups. */
+  readonly deleted: readonly number[];
+  readonly freedBytes: number;
+  /** The backups that held back a deletion; `reason` continues the sentence "backup N …". */
+  readonly retained: readonly { readonly backup: number; readonly reason: string }[];
+}
+
+/** Deletes all but the newest `keep` backups of a locked folder, and the data that none needs. */
+export async function prune(folder: BackupFolder, keep: number): Promise<Pruned> {
+  const usable = await folder.usable();
+  const kept = usable.slice(-keep);
+  const oldest = usable.at(-keep)?.number ?? 0;
+  const [deleted, retained] = [[] as number[], [] as Pruned["retained"][number][]];
+  const checked = new Map<string, boolean>();
+  const areIntact = async (pieces: readonly Piece[]): Promise<boolean> => {
+    for (const piece of pieces) {
+      const key = keyOf(piece);
+      if (!checked.has(key)) checked.set(key, await folder.damageOf([piece]) === null);
+      if (!checked.get(key)) return false;
+    }
+    return true;
+  };
+  let knowsAllFiles = true;
+  for (const backup of (await folder.numbers()).reverse()) {
+    const manifest = usable.find(({ number }) => number === backup);
+    let reason: string;
+    if (backup >= oldest) {
+      if (manifest !== undefined) continue;
+      reason = "has a damaged manifest: no data is deleted until you repair or delete it";
+    } else {
+      const last = manifest && await lastGoodCopy(manifest, kept, areIntact);
+      if (last === undefined && await folder.remove(backup)) {
+        deleted.unshift(backup);
+        continue;
+      }
+      reason = last
+        ? `stays: it has the last good copy of ${labelOf(last)}`
+        : "stays: it is in use";
+    }
+    retained.unshift({ backup, reason });
+    if (manifest === undefined) knowsAllFiles = false;
+    else kept.unshift(manifest);
+  }
+  if (!knowsAllFiles) return { deleted, freedBytes: 0, retained };
+  const needed = [...kept.map(({ shards }) => shards), await folder.partial()].flatMap(piecesOf);
+  return { deleted, freedBytes: await folder.removeDataExcept(needed), retained };
+}
+
+/**
+ * A stream or cache of the newest backup that is intact and current in `old`, and in none of `kept`
+ * (oldest first). Usually this reads only what the backup after `old` added.
+ */
+async function lastGoodCopy(
+  old: Manifest,
+  kept: readonly Manifest[],
+  areIntact: (pieces: readonly Piece[]) => Promise<boolean>,
+): Promise<Resource | undefined> {
+  for (const resource of resourcesOf(kept.at(-1)!.metadata)) {
+    const has = (manifest: Manifest) =>
+      shardId(resource, 0) in manifest.shards && outdatedShards(manifest, resource).length === 0;
+    if (!has(old)) continue;
+    const own = piecesIn(old, resource);
+    const shared = new Set(own.map(keyOf));
+    let isReplaced = false;
+    for (const other of kept.filter(has)) {
+      // Damage to a piece that both have makes `old` no better than `other`.
+      isReplaced ||= await areIntact(
+        piecesIn(other, resource).filter((p) => !shared.has(keyOf(p))),
+      );
+    }
+    if (!isReplaced && await areIntact(own)) return resource;
+  }
+}
+
+function keyOf({ file, bytes, crc32 }: Piece): string {
+  return `${file} ${bytes} ${crc32}`;
+}

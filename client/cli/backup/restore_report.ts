@@ -1,0 +1,70 @@
+// Says what a restore lacks, and what to do about it (spec/backup.md §4). Rule: everything that is
+// not as it was when the backup began is named.
+
+import { FelixError } from "../../errors/felix_error.ts";
+import type { BackupFolder } from "./folder.ts";
+import { kindOf, labelOf, outdatedShards, piecesIn, resourcesOf, shardId } from "./manifest.ts";
+import type { Manifest } from "./manifest.ts";
+import type { Step } from "./restore_plan.ts";
+
+/** A stream, cache or entry that is not restored, or only in part. */
+export interface Missing {
+  readonly name: string;
+  readonly reason: string;
+  readonly advice: string;
+}
+
+/** What `steps` leave missing. Reads other backups to find intact copies of damaged ones. */
+export async function missingAfter(
+  folder: BackupFolder,
+  manifest: Manifest,
+  steps: readonly Step[],
+): Promise<Missing[]> {
+  const missing: Missing[] = [];
+  for (const step of steps) {
+    const { source, target, problem } = step;
+    const name = labelOf(target);
+    const outdated = outdatedShards(manifest, source);
+    if (problem !== null) {
+      const remedy = problem instanceof FelixError && problem.code === "backup_damaged"
+        ? await otherCopy(folder, manifest, step)
+        : `Remove the cause, then run ${commandFor(folder, manifest, step)}`;
+      const blocked = step.isReserved
+        ? `. Until you restore or delete this ${kindOf(target)}, it is not served, and ` +
+          "felix backup create may refuse to run"
+        : "";
+      missing.push({ name, reason: problem.message, advice: remedy + blocked });
+    } else if (outdated.length > 0) {
+      const reason = `${outdated.join(", ")} was unavailable when this backup was taken`;
+      const advice = "It is served with the records of an earlier backup, if any. " +
+        `felix backup list ${folder.path} shows which backups are complete`;
+      missing.push({ name, reason, advice });
+    }
+  }
+  return missing;
+}
+
+async function otherCopy(folder: BackupFolder, manifest: Manifest, step: Step): Promise<string> {
+  const id = shardId(step.source, 0);
+  for (const other of (await folder.usable()).reverse()) {
+    const source = resourcesOf(other.metadata).find((each) => shardId(each, 0) === id);
+    if (other.number === manifest.number || source === undefined) continue;
+    if (outdatedShards(other, source).length > 0) continue;
+    if (await folder.damageOf(piecesIn(other, source)) !== null) continue;
+    return `The backup of ${other.started_at} has an intact copy: ${
+      commandFor(folder, other, step)
+    }`;
+  }
+  return "No other backup here has an intact copy: take the file from a copy of the directory, " +
+    `then run ${commandFor(folder, manifest, step)}`;
+}
+
+function commandFor(
+  { path }: BackupFolder,
+  { number }: Manifest,
+  { source, target }: Step,
+): string {
+  const [from, to] = [source, target].map((each) => labelOf(each).replace(/^\w+ /, ""));
+  return `felix backup restore ${path} ${from} --backup ${number}` +
+    `${kindOf(source) === "cache" ? " --cache" : ""}${from === to ? "" : ` --as ${to}`}`;
+}

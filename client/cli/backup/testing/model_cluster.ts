@@ -1,0 +1,176 @@
+// The cluster of the backup model: streams of one log a shard, behind the requests of
+// spec/backup.md §1, §3 and §4. It remembers trimmed records, so that checks can compare with them.
+
+import { Buffer } from "node:buffer";
+import { crc32 } from "node:zlib";
+import type { BackupLog, BackupShard, Message } from "@felix/wire";
+import { FelixError } from "../../../errors/felix_error.ts";
+import type { Metadata, Resource } from "../manifest.ts";
+import type { Site, TransferPlan } from "../site.ts";
+import type { Process } from "./process.ts";
+
+/** Size of every record, with its header of 28 bytes. */
+export const RECORD_BYTES = 200;
+export const SCOPE = { tenant_id: "t1", namespace: "default" } as const;
+
+export interface ModelLog {
+  base: number;
+  /** By offset. A restored log has none below its first base. */
+  records: Buffer[];
+  isDown?: boolean;
+}
+
+export interface ModelStream {
+  resource: Resource;
+  readonly logs: ModelLog[];
+}
+
+/** Numbers that are unique across the clusters of one sequence. */
+export type Counter = () => number;
+
+export class ModelCluster {
+  readonly streams = new Map<string, ModelStream>();
+  readonly entries = new Map<string, Metadata["entries"][number]>();
+  readonly #unique: Counter;
+
+  constructor(unique: Counter) {
+    this.#unique = unique;
+  }
+
+  /** Creates a stream, in place of any other with its name. */
+  create(settings: Resource): ModelStream {
+    const resource = { ...settings, incarnation: this.#unique() };
+    const logs = Array.from({ length: resource.shards }, () => ({ base: 0, records: [] }));
+    this.streams.set(resource.stream!, { resource, logs });
+    return this.streams.get(resource.stream!)!;
+  }
+
+  append({ records }: ModelLog): void {
+    const record = Buffer.alloc(RECORD_BYTES);
+    record.writeUInt32BE(RECORD_BYTES - 28, 0);
+    record.writeUInt32BE(records.length, 8);
+    record.writeUInt32BE(this.#unique(), 28);
+    record.writeUInt32BE(crc32(record.subarray(0, -4)), RECORD_BYTES - 4);
+    records.push(record);
+  }
+
+  /** The cluster as `process` reaches it. */
+  site(process: Process): Site {
+    const step = async () => {
+      await process.step();
+      if (process.isCutOff) throw failure("unauthenticated");
+    };
+    const metadata = async (): Promise<Metadata> => {
+      await step();
+      const streams = [...this.streams.values()].map(({ resource }) => resource);
+      return { features: [], entries: [...this.entries.values()], streams, caches: [] };
+    };
+    return {
+      client: { tenant: SCOPE.tenant_id, stream: () => SCOPE },
+      controlPlane: { get: metadata },
+      metadata,
+      ask: async (_: string, path: string, body: never) => (await step(), this.#answer(path, body)),
+      transfer: async (plan: TransferPlan<Message["type"], unknown>) => {
+        for (let attempt = 1;; attempt++) {
+          try {
+            await step();
+            return await this.#transfer(plan, step);
+          } catch (error) {
+            if (!(error instanceof FelixError) || !error.retryable) throw error;
+            if (await plan.isWorthRetrying?.(error) === false || attempt === 2) throw error;
+          }
+        }
+      },
+      [Symbol.asyncDispose]: () => Promise.resolve(),
+    } as unknown as Site;
+  }
+
+  #answer(
+    path: string,
+    body: Pick<Metadata, "entries"> & {
+      backup: string;
+      resource: Resource;
+      key: Resource;
+      incarnation: number;
+    },
+  ): unknown {
+    const [route, query] = path.replace("/v1/restore/", "").split("?");
+    if (route === "entries") {
+      for (const entry of body.entries) this.entries.set(`${entry.type} ${entry.name}`, entry);
+      return null;
+    }
+    const name = (body?.resource ?? body?.key)?.stream ?? new URLSearchParams(query).get("stream")!;
+    const held = this.streams.get(name);
+    if (route === "begin") {
+      if (held !== undefined && !held.resource.restoring) throw failure("already_exists");
+      return this.create({ ...body.resource, restored_from: body.backup, restoring: true })
+        .resource;
+    }
+    if (route === "plan") {
+      if (!held?.resource.restoring) throw failure("unknown_shard");
+      return { shards: held.logs.map(() => [{ addr: "broker" }]) };
+    }
+    if (held?.resource.incarnation !== body.incarnation) throw failure("conflict");
+    const { restoring: _, ...resource } = held.resource;
+    return held.resource = resource;
+  }
+
+  #logOf({ name, shard, incarnation }: BackupShard): ModelLog {
+    const stream = this.streams.get(name);
+    if (stream?.resource.incarnation !== Number(incarnation)) throw failure("not_found", true);
+    if (stream.logs[shard]!.isDown) throw failure("shard_unavailable", true);
+    return stream.logs[shard]!;
+  }
+
+  #transfer(plan: TransferPlan<Message["type"], unknown>, step: () => Promise<void>) {
+    const request = plan.request as Extract<Message, { type: `deno.${string}_open` }>;
+    const log = this.#logOf(request.shard);
+    const run = (stream: object, opened: object) =>
+      plan.run(stream as never, opened as never, () => {});
+    const check = async () => void (await step(), this.#logOf(request.shard));
+    if (request.type === "deno.restore_open") return run(upload(log, check), {});
+    const [{ base, records }, next, [held]] = [log, log.records.length, request.held];
+    const fingerprintAt = (end: number) => records[end - 1]!.readUInt32BE(RECORD_BYTES - 4);
+    const known = Number(held?.next ?? 0);
+    const continues = known > base && known <= next && fingerprintAt(known) === held!.fingerprint;
+    let position = continues ? known : base;
+    const page = async () => {
+      await check();
+      const bytes = Buffer.concat(records.slice(position, position = Math.min(next, position + 3)));
+      return { records: bytes, next: position, fingerprint: fingerprintAt(position) };
+    };
+    const first = continues ? BigInt(known) : undefined;
+    const opened = { log: "streams", base: BigInt(base), next: BigInt(next), epochs: [], first };
+    return run({ send() {}, page }, { logs: next === 0 ? [] : [opened] });
+  }
+}
+
+/** A transfer stream that verifies records, and installs them in `log` at the commit. */
+function upload(log: ModelLog, check: () => Promise<void>): object {
+  const chunks: Uint8Array[] = [];
+  let announced: BackupLog;
+  return {
+    send: (message: Message) => message.type === "deno.restore_log" && (announced = message.log),
+    sendRecords: (chunk: Uint8Array) => (chunks.push(chunk.slice()), check()),
+    async message() {
+      await check();
+      const [bytes, base] = [Buffer.concat(chunks), Number(announced.base)];
+      const records = new Array<Buffer>(base);
+      for (let at = 0; at < bytes.length; at += RECORD_BYTES) {
+        const record = bytes.subarray(at, at + RECORD_BYTES);
+        const offset = record.readUInt32BE(8);
+        if (offset < base && records.length === base) continue;
+        const isIntact = crc32(record.subarray(0, -4)) === record.readUInt32BE(RECORD_BYTES - 4);
+        if (!isIntact || offset !== records.length) throw failure("invalid_request");
+        records.push(record);
+      }
+      if (records.length !== Number(announced.next)) throw failure("invalid_request");
+      Object.assign(log, { base, records });
+    },
+  };
+}
+
+function failure(code: string, isTransient = false): FelixError {
+  const retry = isTransient ? "retry" : "fatal";
+  return new FelixError(code as never, { message: code, operation: "model", retry });
+}
