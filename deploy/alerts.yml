@@ -32,6 +32,15 @@ groups:
             Stopping a machine is not safe: {{ $labels.code }}.
           description: >-
             Run `felix cluster status`, and see findings (docs/troubleshooting.md#findings).
+      - alert: FelixBackupOverdue
+        expr: max by (cluster, namespace) (felix_backup_age_seconds) > 26 * 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The last complete backup began over 26 hours ago.
+          description: >-
+            Check the job that runs `felix backup create`.
       - alert: FelixNotReady
         expr: felix_ready_state == 0
         for: 1m

@@ -14,6 +14,7 @@ export type AuditEventName =
   | `placement.${"pause" | "resume" | "abandon"}`
   | `bridge.${"add" | "remove"}`
   | `restore.${"entries" | "begin" | "finish"}`
+  | "backup.complete"
   | "backup.export"
   | "setting.patch"
   | "auth.refused"

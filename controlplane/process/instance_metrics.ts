@@ -215,6 +215,11 @@ function shardFamilies({ store, placement, figures }: InstanceReadings): Family[
       for (const { code, severity } of now.findings) found.add({ code, severity });
       return found.samples;
     }, "gauge"),
+    gauge(
+      "felix_backup_age_seconds",
+      "Time since the last complete backup began, on the leader; 0 if there has been none",
+      () => (now.backupAgeMs ?? 0) / 1000,
+    ),
     steps("felix_shard_move_steps_total"),
     steps("felix_shard_move_steps"),
   ];

@@ -6,6 +6,7 @@ import type { LeaderRequests } from "../leader/leader_requests.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { ShardPlacement } from "../leader/shard_placement.ts";
 import { countLacking, listReplication, type ShardsLacking } from "../placement/listings.ts";
+import { backupAgeMs } from "../state/last_backup.ts";
 import { type MetadataStore, StoreUnavailable } from "../store/metadata_store.ts";
 import type { Finding } from "./finding.ts";
 import { type Evidence, findingsOf } from "./findings.ts";
@@ -13,6 +14,7 @@ import { type Evidence, findingsOf } from "./findings.ts";
 /** Cluster-wide figures for the metrics. */
 export interface ClusterFigures extends ShardsLacking {
   readonly findings: readonly Finding[];
+  readonly backupAgeMs?: number | undefined;
 }
 
 /** Reports a cluster's findings: the problems that `felix cluster status` shows. */
@@ -44,7 +46,8 @@ export class ClusterStatus {
     if (!this.#store.leads) return { underReplicated: 0, missing: 0, halted: 0, findings: [] };
     const evidence = this.#evidence();
     const { items } = listReplication(evidence.input);
-    return { ...countLacking(items), findings: findingsOf(evidence, items) };
+    const findings = findingsOf(evidence, items);
+    return { ...countLacking(items), findings, backupAgeMs: evidence.backupAgeMs };
   }
 
   #evidence(): Evidence {
@@ -55,6 +58,7 @@ export class ClusterStatus {
       health: new Map(input.nodes.map((node) => [node.node_id, heardOf(node)?.health])),
       group: this.#store.consensus,
       pendingFeatures: this.#placement.pendingFeatures(),
+      backupAgeMs: backupAgeMs(this.#store.state, input.nowMillis),
     };
   }
 }

@@ -34,6 +34,7 @@ export const SEVERITIES = {
   disk_mostly_used: "notice",
   versions_differ: "notice",
   feature_not_finalized: "notice",
+  last_backup: "notice",
 } as const satisfies Record<string, Severity>;
 
 export type FindingCode = keyof typeof SEVERITIES;

@@ -20,11 +20,13 @@ export interface Evidence {
   readonly group: Group | null;
   /** Default features that every broker supports but that are not enabled yet. */
   readonly pendingFeatures: readonly string[];
+  /** The age of the last complete backup, if there has been one. */
+  readonly backupAgeMs?: number | undefined;
 }
 
 /** All findings, the most urgent first. Pass `shards` if they have been listed already. */
 export function findingsOf(
-  { input, health, group, pendingFeatures }: Evidence,
+  { input, health, group, pendingFeatures, backupAgeMs }: Evidence,
   shards: readonly ReplicationItem[] = listReplication(input).items,
 ): Finding[] {
   return [
@@ -32,6 +34,7 @@ export function findingsOf(
     ...brokerFindings(input, health),
     ...shardFindings(input, shards),
     ...restoreFindings(input),
+    ...backupFindings(backupAgeMs),
     ...pendingFeatures.map((feature): Observation => ({
       code: "feature_not_finalized",
       problem: `every broker supports the feature ${feature}, but it is off`,
@@ -40,6 +43,21 @@ export function findingsOf(
     })),
   ].map((found) => ({ ...found, severity: SEVERITIES[found.code] }))
     .sort((one, other) => URGENCY.indexOf(one.code) - URGENCY.indexOf(other.code));
+}
+
+function backupFindings(ageMs: number | undefined): Observation[] {
+  if (ageMs === undefined) return [];
+  const [minutes, hours] = [Math.floor(ageMs / 60_000), Math.floor(ageMs / 3_600_000)];
+  const age = hours >= 48
+    ? `${Math.floor(hours / 24)} days`
+    : hours >= 2
+    ? `${hours} hours`
+    : `${minutes} min`;
+  return [{
+    code: "last_backup",
+    problem: `the last complete backup began ${age} ago`,
+    advice: "if a newer one is due, check the job that runs felix backup create",
+  }];
 }
 
 function restoreFindings({ streams, caches }: PlacementInput): Observation[] {

@@ -176,6 +176,20 @@ Deno.test("the findings route and the metrics both reflect heartbeat reports", a
   assertEquals(api.options.status.figures().findings, items);
 });
 
+Deno.test("the age of the last complete backup is a notice, and no part of a backup", async () => {
+  const { api } = await placedApi(["replicated_streams"]);
+  const owner = await api.token("ops", "rbac.policy.manage:cluster:*");
+  const { status } = api.options;
+  assertEquals(status.figures().backupAgeMs, undefined);
+  await api.ask("POST /v1/backup/complete", owner, { elapsed_millis: 3 * DAY_MS });
+  const { backupAgeMs, findings } = status.figures();
+  const { severity, problem } = findings.find(({ code }) => code === "last_backup")!;
+  assertEquals([backupAgeMs, severity], [3 * DAY_MS, "notice"]);
+  assertEquals(problem, "the last complete backup began 3 days ago");
+  const { body } = await api.ask("GET /v1/backup", owner);
+  assertEquals(JSON.stringify(body).includes("last_backup"), false);
+});
+
 Deno.test("findings count a machine's workers as one machine, and report its failure once", () => {
   const workers = ["node-1.worker-2", "node-1", "node-2", "node-2.worker-2"];
   assertEquals(healthy(workers).codes(), ["few_replicas"]);

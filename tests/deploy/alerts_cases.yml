@@ -263,3 +263,16 @@ tests:
       - eval_time: 11m
         alertname: FelixClusterFailing
         exp_alerts: []
+  - name: a backup is overdue whichever member leads, and not in a cluster that has had none
+    interval: 1m
+    input_series:
+      - series: felix_backup_age_seconds{cluster="east",instance="a"}
+        values: 94000x5 0x9
+      - series: felix_backup_age_seconds{cluster="east",instance="b"}
+        values: 0x5 94400x9
+      - series: felix_backup_age_seconds{cluster="west",instance="c"}
+        values: 0x15
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: FelixBackupOverdue
+        exp_alerts: [{ exp_labels: { severity: warning, cluster: east } }]

@@ -42,4 +42,5 @@ Deno.test("backups of 0.3.0 restore, except for a damaged stream, and are contin
   await assertRejects(() => felix("backup restore backups"), Error, "Confirm with --yes");
   assertMatch(await felix("backup create backups --keep 1"), /^Wrote backup 3 /);
   assertMatch(await felix("backup verify backups"), /^Verified backup 3 /);
+  assertMatch(await machines.status(), /- the last complete backup began \d+ min ago/);
 });

@@ -1,5 +1,6 @@
 // `felix backup`: creates, prunes, lists, verifies and restores backups (docs/backup.md).
 
+import { AdminError } from "../../admin/http/admin_error.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
@@ -95,6 +96,7 @@ async function create(call: Call, world: World): Promise<void> {
   const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
   await using site = await world.open(call);
   using _lock = await folder.lock();
+  const startedMs = performance.now();
   const attempt = () =>
     createBackup(site, folder, progress, call.flags.has("recheck") ? 1 : keep).catch((error) => {
       if (error?.code !== "ENOSPC") throw error;
@@ -112,12 +114,24 @@ async function create(call: Call, world: World): Promise<void> {
       throw new FelixError("backup_incomplete", { message, operation: "backup" });
     }
   }
+  if (manifest.outdated.length === 0) await announce(site, progress, startedMs);
   const pruned = await prune(folder, keep);
   call.print(
     { ...summaryOf(manifest), copied_bytes: progress.bytes, retained: pruned.retained },
     `Wrote ${describe(manifest)}; copied ${progress.summary}.\n${retainedLines(pruned)}`,
   );
   refuseOutdated(manifest);
+}
+
+/** Tells the cluster of a complete backup. A failure leaves the backup as good as it is. */
+async function announce(site: Site, progress: Progress, startedMs: number): Promise<void> {
+  if (site.controlPlane === null) return;
+  const elapsed_millis = Math.round(performance.now() - startedMs);
+  await site.ask("POST", "/v1/backup/complete", { elapsed_millis }).catch((error) => {
+    // A control plane of an earlier release lacks the route.
+    if (error instanceof AdminError && error.status === 404) return;
+    progress.note(`the cluster has not recorded this backup: ${error.message}`);
+  });
 }
 
 async function pruneFolder(call: Call, world: World): Promise<void> {

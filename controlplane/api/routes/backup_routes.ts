@@ -9,6 +9,7 @@ import { ShardKeyBody } from "../../model/feed_schemas.ts";
 import { randomIncarnation } from "../../model/incarnation.ts";
 import type { Cache, Stream } from "../../model/records.ts";
 import { CacheBody, Name, NamespaceBody, StreamBody, TenantBody } from "../../model/schemas.ts";
+import { backupAt, LAST_BACKUP } from "../../state/last_backup.ts";
 import type { Metadata } from "../../state/metadata.ts";
 import { keyOf } from "../../state/table.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
@@ -85,6 +86,14 @@ export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     const [streams, caches] = [[...state.streams.values()], [...state.caches.values()]];
     return { features, entries: [...entriesOf(state)], streams, caches };
   });
+  route("POST /v1/backup/complete", {
+    summary: "Record that a backup is complete",
+    guard,
+    audit: "backup.complete",
+    body: z.object({ elapsed_millis: Count.openapi({ description: "Time since it began" }) }),
+  }, async ({ body }) => {
+    await store.write(backupAt(Math.max(0, context.nowMs() - body.elapsed_millis)));
+  });
   route("POST /v1/restore/entries", {
     summary: "Add the tenants, namespaces, permissions and settings of a backup that are missing",
     guard,
@@ -158,6 +167,7 @@ function* entriesOf(state: Metadata): Generator<Read<typeof Entry>> {
     }
   }
   for (const [name, value] of state.settings.entries()) {
+    if (name === LAST_BACKUP) continue;
     yield { type: "setting", name, value: value as number | Read<typeof Bridges> };
   }
 }

@@ -394,6 +394,7 @@ const BACKUP: readonly ContractRow[] = [
     },
     status: 200,
   },
+  { route: "POST /v1/backup/complete", rights: OWNER, body: { elapsed_millis: 5 }, status: 204 },
   {
     route: "GET /v1/restore/plan",
     query: `?${new URLSearchParams(RESTORED)}`,

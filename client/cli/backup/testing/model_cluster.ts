@@ -94,6 +94,7 @@ export class ModelCluster {
       incarnation: number;
     },
   ): unknown {
+    if (path === "/v1/backup/complete") return null;
     const [route, query] = path.replace("/v1/restore/", "").split("?");
     if (route === "entries") {
       for (const entry of body.entries) this.entries.set(`${entry.type} ${entry.name}`, entry);
