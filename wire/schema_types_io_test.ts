@@ -81,7 +81,9 @@ function typeOf(shape: JsonShape): string {
         ? name
         : shape.words.map((word) => `"${word}"`).join(" | ");
     case "list":
-      return `readonly ${typeOf(shape.of)}[]`;
+      return shape.of.kind === "list"
+        ? `readonly (${typeOf(shape.of)})[]`
+        : `readonly ${typeOf(shape.of)}[]`;
     default:
       assert(name !== undefined, "a shape without a name");
       return name;

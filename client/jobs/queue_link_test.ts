@@ -5,8 +5,8 @@ import { TimeoutError } from "../errors/classes.ts";
 import { QueueLink } from "./queue_link.ts";
 
 function shardsWith(lookUp: () => Promise<number>, timeoutMs: number) {
-  const groups = { checkOpen() {}, context: { core: { settings: { requestTimeoutMs: 30_000 } } } };
-  const link = { jobs: { groups, currentShardCount: lookUp }, scope: {} };
+  const core = { settings: { requestTimeoutMs: 30_000 } };
+  const link = { core, jobs: { groups: { checkOpen() {} }, currentShardCount: lookUp }, scope: {} };
   return QueueLink.prototype.shards.call(link, { timeoutMs });
 }
 

@@ -139,7 +139,8 @@ Deno.test("narrowing never grants a permission that the caller lacks", () => {
       assertEquals(reach(left).isSubsetOf(reach(held)), true);
       const hinted = permissions?.flatMap((text) => parsePermission("t1", text) ?? []);
       if (hinted) assertEquals(reach(left).isSubsetOf(reach(hinted)), true);
-      assertEquals(narrow("t1", left, narrowing), left);
+      // Overlapping scopes can produce the same permissions in another order.
+      assertEquals(new Set(narrow("t1", left, narrowing)), new Set(left));
     }),
     { numRuns: 300 },
   );

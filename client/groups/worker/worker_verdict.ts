@@ -17,8 +17,8 @@ export type Settlement =
   | { readonly kind: "ack"; readonly outcome?: AckOutcome }
   | { readonly kind: "release" }
   | { readonly kind: "park"; send(claim: HeldClaim): Promise<unknown> }
-  | { readonly kind: "nack"; readonly delayMs: number; readonly failure?: ErrorText | undefined }
-  | { readonly kind: "deadLetter"; readonly failure?: ErrorText | undefined };
+  | { readonly kind: "nack"; readonly delayMs: number; readonly failure?: ErrorText }
+  | { readonly kind: "deadLetter"; readonly failure?: ErrorText };
 
 /** How a settlement has ended: the broker has taken it or refused it, or it was given up. */
 export type Settled = Settlement["kind"] | "stale" | "lapsed";
@@ -54,11 +54,11 @@ export function settlementOf(
   failure?: ErrorText,
 ): Settlement {
   if (verdict === "ack") return { kind: verdict };
-  if (verdict === "deadLetter") return { kind: verdict, failure };
+  if (verdict === "deadLetter") return { kind: verdict, ...failure && { failure } };
   const delayMs = verdict === "nack"
     ? redeliveryDelayMs(retry, attempts, random)
     : verdict.nack.delayMs;
-  return { kind: "nack", delayMs, failure };
+  return { kind: "nack", delayMs, ...failure && { failure } };
 }
 
 /** The default verdict for a record whose handler threw. */
