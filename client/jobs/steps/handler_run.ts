@@ -235,17 +235,21 @@ export class HandlerRun {
     if (this.#ending !== undefined) return void this.#refuse();
     this.#ending = ending;
     if (ending.kind === "failed") {
-      const unrecognized = this.failures.unrecognized(ending.error);
+      const unrecognized = this.failures.unrecognized(
+        ending.error,
+        this.#names,
+        this.job.claim.wasLost,
+      );
       if (unrecognized !== undefined) this.#ending = { kind: "failed", error: unrecognized };
       else this.#forget(() => this.failures.forgetWith(ending.error));
     }
     this.order.endHandler();
   }
 
-  /** Ends the run at once, without waiting for its steps. */
+  /** Ends the run at once, without waiting for its steps. A handler's result stands. */
   interrupt(error: unknown): void {
     this.store.stop(error);
-    this.#ending = { kind: "failed", error };
+    if (this.#ending?.kind !== "returned") this.#ending = { kind: "failed", error };
     void this.#conclude();
   }
 

@@ -55,11 +55,23 @@ export class StepFailures {
 
   /**
    * The error that ends a run whose handler rethrew a failure that it had gone past before, because
-   * it did not recognize the rebuilt error. To run the step again might repeat a side effect.
+   * it did not recognize the rebuilt error. To run the step again might repeat a side effect. That
+   * it went past shows in a later entry whose name is not among the `called`, or is assumed if its
+   * worker `wasLost`.
    */
-  unrecognized(error: unknown): InvalidArgumentError | undefined {
+  unrecognized(
+    error: unknown,
+    called: ReadonlySet<string>,
+    wasLost = false,
+  ): InvalidArgumentError | undefined {
+    const store = this.#store;
+    const wentPast = ({ entry }: Failure): boolean =>
+      wasLost ||
+      [...store.names].some((name) =>
+        !called.has(name) && store.entriesOf(name).some(({ position }) => position > entry.position)
+      );
     const failure = this.#causing(error).find((each) =>
-      each.replayed === "partial" && !this.#isPassed(each) && !isSpent(each.entry)
+      each.replayed === "partial" && !this.#isPassed(each) && !isSpent(each.entry) && wentPast(each)
     );
     if (failure === undefined) return undefined;
     const message = `the handler caught the error of the step "${failure.entry.name}" in an ` +

@@ -162,6 +162,9 @@ export const SCENARIOS: Scenarios = {
         Promise.race([job.step("slow", () => sleep(9000)), job.sleep("limit", 1000).then(() => 1)]),
     );
     assertEquals(result, 1);
+    const hung = (job: HandlerJob) =>
+      Promise.race([job.step("hung", () => sleep(DAY_MS)), job.sleep("limit", 100).then(() => 2)]);
+    assertEquals((await runOne(queue, hung, { timeoutMs: 5000 })).result, 2);
   }),
 
   "I/O outside of a step does not wait for another branch": withQueues(async ({ queue }) => {
@@ -171,6 +174,14 @@ export const SCENARIOS: Scenarios = {
       return await job.step("next", () => "done");
     });
     assertEquals(result, "done");
+    let runs = 0;
+    const flaky = () => ++runs > 1 || Promise.reject(Object.assign(new Error(), { socket: sleep }));
+    const rethrown = await runOne(queue, (job) =>
+      Promise.race([
+        job.sleep("deadline", DAY_MS),
+        job.step("flaky", flaky).catch((error) => sleep(700).then(() => Promise.reject(error))),
+      ]));
+    assertEquals(rethrown.result, true);
   }),
 
   "children from other items fail the attempt": withQueues(async ({ queue, parts }) => {
