@@ -15,8 +15,8 @@ export interface Child {
 
 /** A run of a handler or of a step's function. */
 export interface Run {
-  /** Its worker process, and when that was killed or stalled. */
-  readonly host: { readonly faults: readonly Period[] };
+  /** When its worker was killed or stalled, or could not store a result. */
+  readonly faults: () => readonly Period[];
   readonly startMs: number;
   /** When the handler received its result. */
   seenMs: number;
@@ -42,9 +42,9 @@ export function runProgram(
   job: HandlerJob<unknown>,
   children: QueueHandle<Child, string>,
   { effects, runs, problems }: Trace,
-  host: Run["host"],
+  faults: Run["faults"],
 ): Promise<unknown> {
-  runs.push({ host, startMs: performance.now(), seenMs: performance.now() + 5000 });
+  runs.push({ faults, startMs: performance.now(), seenMs: performance.now() + 5000 });
   const step = async (name: string, failures = 0, durationMs = 0, attempts?: number) => {
     const effect = async (): Promise<number> => {
       const startMs = performance.now();
@@ -52,7 +52,7 @@ export function runProgram(
       await sleep(0);
       const runs = effects.getOrInsert(name, []);
       const fails = runs.length < failures;
-      const count = runs.push({ fails, host, startMs, seenMs: Infinity });
+      const count = runs.push({ fails, faults, startMs, seenMs: Infinity });
       if (durationMs > 0) await sleep(durationMs);
       if (fails) throw new StepFailure(name);
       return count - 1;

@@ -102,7 +102,7 @@ function isOpen(values: readonly unknown[]): boolean {
 }
 
 /** Whether a run's worker crashed or stalled before its handler had the result. */
-export function wasInterrupted({ host, startMs, seenMs }: Run): boolean {
+export function wasInterrupted({ faults, startMs, seenMs }: Run): boolean {
   const endMs = Math.min(seenMs, startMs + UNSTORED_MS);
-  return host.faults.some((fault) => fault.endMs >= startMs && fault.startMs < endMs);
+  return faults().some((fault) => fault.endMs >= startMs && fault.startMs < endMs);
 }

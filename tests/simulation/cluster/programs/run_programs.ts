@@ -12,14 +12,24 @@ import { generatePrograms, type Program, walk } from "./program.ts";
 
 const [PARENTS, CHILDREN] = ["programs", "parts"];
 const CLAIM_MS = 6000;
+/** Longer than any step without inner ones, and shorter than many handlers. */
+const DRAIN_MS = 1800;
 /** Jobs are added, and faults begin, during this time. */
 const FAULTY_MS = 20_000;
+const WORKER = {
+  concurrency: 16,
+  visibilityMs: CLAIM_MS,
+  drainMs: DRAIN_MS,
+  retry: { baseMs: 100 },
+};
 const CALL = { timeoutMs: 400_000 };
 
 interface Host {
   readonly process: SimulatedProcess;
   /** When the process was killed or stalled. */
   readonly faults: Period[];
+  /** When it gave up waiting for its handlers. */
+  readonly drains: Period[];
   worker?: GroupWorker;
 }
 
@@ -38,17 +48,22 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
     return data.name;
   }, { concurrency: 50, onError: () => "deadLetter" });
 
+  // Without a leader, a claim may expire and a drain may end before a step is stored.
+  const outages: Period[] = [];
   let spawned = 0;
   const spawn = (): Host => {
     const [name, address] = [`worker${++spawned}`, `198.51.100.${spawned}`];
-    const host: Host = { process: new SimulatedProcess(scheduler, name, address), faults: [] };
+    const process = new SimulatedProcess(scheduler, name, address);
+    const host: Host = { process, faults: [], drains: [] };
     host.process.after(0, async () => {
       const own = await poll(() => cluster.connect(), { everyMs: 1000, deadlineMs: Infinity });
       const children = own.queue<Child, string>(CHILDREN);
-      host.worker = own.queue<number>(PARENTS).work(
-        (job) => runProgram(programs[job.data]!, job, children, traces[job.data]!, host),
-        { concurrency: 16, visibilityMs: CLAIM_MS, retry: { baseMs: 100 }, errors: [StepFailure] },
-      );
+      host.worker = own.queue<number>(PARENTS).work((job) => {
+        const program = programs[job.data]!;
+        const mayOutlastDrain = walk(program).some(([{ kind }]) => kind === "nested");
+        const faults = () => [...host.faults, ...outages, ...mayOutlastDrain ? host.drains : []];
+        return runProgram(program, job, children, traces[job.data]!, faults);
+      }, { ...WORKER, errors: [StepFailure] });
     });
     return host;
   };
@@ -56,11 +71,12 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   const endMs = performance.now() + FAULTY_MS;
   const disturb = async (at: number): Promise<void> => {
     while (await sleep(random.between(500, 5000)), performance.now() < endMs) {
-      const { process, faults, worker } = hosts[at]!;
+      const { process, faults, drains, worker } = hosts[at]!;
       const fault = random.pick(["stop", "stop", "crash", "stall"] as const);
       scheduler.trace(process.name, fault);
       const [startMs, stallMs] = [performance.now(), random.pick([1000, 1.5 * CLAIM_MS])];
       if (fault !== "stop") faults.push({ startMs, endMs: startMs + stallMs });
+      else drains.push({ startMs: startMs + DRAIN_MS, endMs: Infinity });
       if (fault === "stall") {
         process.pause();
         await sleep(stallMs).then(() => process.resume());
@@ -74,11 +90,10 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   const failOver = async (): Promise<void> => {
     await sleep(random.between(0, FAULTY_MS));
     const leader = await cluster.leaderOf(PARENTS);
-    // A claim may expire while its shard has no leader, which is a stall to its worker.
     const startMs = performance.now();
-    for (const { faults } of hosts) faults.push({ startMs, endMs: startMs });
     leader.kill();
     await nextLeader(cluster, PARENTS, leader);
+    outages.push({ startMs, endMs: performance.now() });
     leader.start();
   };
 
