@@ -1,4 +1,4 @@
-// Adding, inspecting, cancelling and retrying jobs (spec/http.md §6).
+// Adding, inspecting, cancelling and retrying jobs, and sending them values (spec/http.md §6).
 
 import type { JobCodec, JobInfo, QueueHandle } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
@@ -271,5 +271,32 @@ const retry = route({
   },
 });
 
-/** The routes that add, inspect, cancel and retry jobs. */
-export const JOB_ROUTES: readonly Route[] = [add, list, get, cancel, retry];
+const SENT = z.object({
+  outcome: z.enum(["stored", "duplicate", "late"]).meta({ title: "SendOutcome" }),
+}).meta({ title: "SentValue" });
+
+const send = route({
+  id: "sendValue",
+  method: "POST",
+  path: `${JOBS}/{id}/values/{name}`,
+  summary: "Set the value that a job's `waitFor` of this name returns, now or later",
+  query: query(GROUP),
+  body: z.strictObject(CONTENT).meta({ ...ONE_CONTENT, title: "NewValue" }),
+  responses: {
+    200: ["Not stored: the name has a value (`duplicate`), or the wait is over (`late`)", SENT],
+    201: ["Committed (`stored`)", SENT],
+  },
+  async handle(call) {
+    const { params, body } = call;
+    const job = queueOf(call).job(params["id"]!);
+    const outcome = await job.send(params["name"]!, payloadOf(body)).catch((error) => {
+      if (!(error instanceof JobError)) throw error;
+      if (error.detail?.["reason"] !== "delayed") unknownJob(job.id);
+      throw new Problem(409, "job_delayed", error.message);
+    });
+    return json(outcome === "stored" ? 201 : 200, { outcome });
+  },
+});
+
+/** The routes that add, inspect, cancel and retry jobs, and send them values. */
+export const JOB_ROUTES: readonly Route[] = [add, list, get, cancel, retry, send];

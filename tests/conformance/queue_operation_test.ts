@@ -209,7 +209,9 @@ testWithPermissions("felix shows steps and parked jobs, and cancels an active jo
     await job.step("load", () => ({ rows: 2 }));
     await job.progress({ done: 1 });
     await job.log("loaded");
-    await job.children("parts", parts, [1, 2]);
+    await job.step("mail", () => Promise.reject(new Error("bounced"))).catch(() => {});
+    const wait = { timeoutMs: 3_600_000 };
+    await Promise.all([job.children("parts", parts, [1, 2]), job.waitFor("approval", wait)]);
   });
 
   await done(felix, "job create events 1 --id a --job-name report");
@@ -219,12 +221,23 @@ testWithPermissions("felix shows steps and parked jobs, and cancels an active jo
   assertMatch(await done(felix, "job list events"), /^a +parked/m);
   const text = await done(felix, "job show events a");
   assertMatch(text, /^name +report$[^]*^progress +\{"done":1\}$/m);
-  assertMatch(text, /load +step +\{"rows":2\}\n.*parts +children +2 awaited in default\/wide/);
+  assertMatch(text, /load +step +\{"rows":2\}\n[^]*parts +children +2 awaited in default\/wide/);
   assertMatch(text, /Z +1 +loaded\n/);
   const { steps, logs, progress } = await json("job show events a");
   assertEquals([steps[0].result, logs[0].text, progress], ['{"rows":2}', "loaded", { done: 1 }]);
   const child = await done(felix, `job show wide ${steps[1].id_prefix}1`);
   assertMatch(child, /^parent +0@0 in default\/events \(workers\)$/m);
+  assertMatch(text, /mail +failed +no result; failed once with .*bounced\n/);
+  assertMatch(text, /approval +wait +no value; times out at 2/);
+  assertEquals(await done(felix, "job send events a approval [1]"), "stored\n");
+  assertEquals((await json("job send events a approval no --raw")).outcome, "duplicate");
+  await fails(felix, 2, "job send events a other no");
+  await fails(felix, 5, "job send events missing approval 1");
+  const { calls } = await json("job show events a");
+  const wait = calls.find(({ kind }: { kind: string }) => kind === "wait");
+  assertEquals(Object.keys(wait), ["kind", "name", "at", "run_at", "until", "ended_at", "value"]);
+  assertEquals([wait.value, calls.length, steps.length], ["[1]", 4, 2]);
+  await poll(async () => (await queue.counts()).parked === 1);
 
   const rule = "--every-ms 900000 --start-at 2090-01-01T00:00Z --end-at 2091-01-01T00:00Z";
   await done(felix, `schedule create events digest 7 ${rule} --count 3 --overlap skip`);

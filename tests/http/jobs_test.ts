@@ -118,6 +118,37 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals(await parent.result({ timeoutMs: 10_000 }), [6]);
   });
 
+  await test.step("a value resumes a waiting job, and the first value stands", async () => {
+    const send = async (id: string, name: string, body: unknown) => {
+      const answer = await api(`POST queues/sms/jobs/${id}/values/${name}`, body);
+      return answer.status < 300 ? `${answer.status} ${answer.json.outcome}` : codeOf(answer);
+    };
+    const queue = client.queue("sms");
+    const wait = { timeoutMs: 60_000 };
+    await using _worker = queue.work(async (job) => [
+      await job.waitFor("a/b", wait),
+      await job.waitFor("text", wait),
+      await job.waitFor("bytes", wait),
+    ]);
+    const job = await queue.add(null, { id: "asks" });
+    await queue.add(null, { id: "later", delayMs: 3_600_000 });
+    await poll(async () => (await job.info())?.state === "parked");
+    assertEquals(await send("asks", "a%2Fb", { data: { ok: true } }), "201 stored");
+    assertEquals(await send("asks", "a%2Fb", { data: { ok: false } }), "200 duplicate");
+    for (const body of [{}, { ok: true }, { data: 1, text: "1" }]) {
+      assertEquals(await send("asks", "text", body), "400 invalid_request");
+    }
+    for (const text of ["", "1".repeat(65_537)]) {
+      assertEquals(await send("asks", "text", { text }), "400 invalid_argument");
+    }
+    assertEquals(await send("asks", "text", { text: "null" }), "201 stored");
+    assertEquals(await send("asks", "bytes", { base64: btoa("7") }), "201 stored");
+    assertEquals(await job.result({ timeoutMs: 10_000 }), [{ ok: true }, null, 7]);
+    assertEquals(await send("asks", "other", { data: 1 }), "200 late");
+    assertEquals(await send("later", "text", { data: 1 }), "409 job_delayed");
+    assertEquals(await send("missing", "text", { data: 1 }), "404 job_unknown");
+  });
+
   await test.step("without a control plane, no queue or token can be created", async () => {
     assertEquals(codeOf(await api("PUT queues/mail")), "200");
     assertEquals(codeOf(await api("PUT queues/missing")), "501 unsupported");

@@ -1,12 +1,12 @@
-// `felix job`: add, inspect, cancel, retry and promote jobs. Data and results are printed as
-// stored, so the commands also work on queues with another codec than JSON.
+// `felix job`: add, inspect, cancel, retry and promote jobs, and send them values. Data and results
+// are printed as stored, so the commands also work on queues with another codec than JSON.
 
 import { fromUtf8 } from "../../internal/bytes.ts";
 import type { FelixClient } from "../../client_types.ts";
 import { NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { JOB_STATES } from "../../jobs/queue_handle.ts";
-import type { JobFields, JobInfo, JobState, JobStep, QueueHandle } from "../../jobs/queue_types.ts";
+import type { JobCall, JobFields, JobInfo, JobState, QueueHandle } from "../../jobs/queue_types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";
@@ -101,22 +101,42 @@ export function timeFlag({ flags }: Call, name: string): number | undefined {
   return ms;
 }
 
-function stepObject(step: JobStep): object {
-  if (step.kind === "sleep") return step;
-  if (step.kind === "step") {
-    const { result, ...rest } = step;
-    return { ...rest, ...result instanceof Uint8Array && bytesMember("result", result) };
-  }
-  const { idPrefix, ...rest } = step;
-  return { ...rest, id_prefix: idPrefix };
+/** A call with its members in snake case, and its result or value as other payloads are. */
+function callObject(call: JobCall): object {
+  return Object.assign(
+    {},
+    ...Object.entries(call).map(([name, value]) =>
+      value instanceof Uint8Array
+        ? bytesMember(name, value)
+        : { [name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)]: value }
+    ),
+  );
 }
 
-function stepDetail(step: JobStep): string {
-  if (step.kind === "step") return preview(step.result as Uint8Array | undefined);
-  if (step.kind === "sleep") return `until ${step.until.toISOString()}`;
-  const { count, namespace, queue, group, idPrefix, done } = step;
-  const state = done ? "completed" : "awaited";
-  return `${count} ${state} in ${namespace}/${queue} (${group}), ids ${idPrefix}N`;
+function outcomeOf(call: JobCall): string {
+  switch (call.kind) {
+    case "step":
+      return preview(call.result as Uint8Array | undefined);
+    case "failed":
+      return call.retryAt ? `runs again at ${call.retryAt.toISOString()}` : "no result";
+    case "sleep":
+      return `until ${call.until.toISOString()}`;
+    case "wait":
+      if (call.endedAt === undefined) return `no value; times out at ${call.until?.toISOString()}`;
+      return call.timedOut ? "timed out" : preview(call.value as Uint8Array | undefined);
+    case "children": {
+      const { count, namespace, queue, group, idPrefix, done } = call;
+      const state = done ? "completed" : "awaited";
+      return `${count} ${state} in ${namespace}/${queue} (${group}), ids ${idPrefix}N`;
+    }
+  }
+}
+
+function callDetail(call: JobCall): string {
+  const { failures = [] } = call;
+  if (failures.length === 0) return outcomeOf(call);
+  const times = failures.length === 1 ? "once" : `${failures.length} times, last`;
+  return `${outcomeOf(call)}; failed ${times} with ${failures.at(-1)!.message}`;
 }
 
 function unknownJob(call: Call, id: string): NotFoundError {
@@ -161,7 +181,8 @@ async function show(call: Call): Promise<void> {
   await using client = await call.connect();
   const job = await queueOf(client, call).job(call.args[1]!).info({ steps: true });
   if (job === null) throw unknownJob(call, call.args[1]!);
-  const { data, result, parent, progress = null, logs = [], steps = [], ...facts } = job;
+  const { data, result, parent, progress = null, logs = [], steps = [], calls = [], ...facts } =
+    job;
   const { errors, ...fields } = objectOf(facts);
   const lines = Object.entries({
     ...fields,
@@ -183,7 +204,7 @@ async function show(call: Call): Promise<void> {
   const sections = [
     section(
       ["STORED", "STEP", "KIND", "DETAIL"],
-      steps.map((step) => [step.at.toISOString(), step.name, step.kind, stepDetail(step)]),
+      calls.map((each) => [each.at.toISOString(), each.name, each.kind, callDetail(each)]),
     ),
     section(
       ["LOGGED", "ATTEMPT", "TEXT"],
@@ -191,7 +212,13 @@ async function show(call: Call): Promise<void> {
     ),
   ];
   call.print(
-    { ...objectOf(job), progress, steps: steps.map(stepObject), logs },
+    {
+      ...objectOf(job),
+      progress,
+      steps: steps.map(callObject),
+      calls: calls.map(callObject),
+      logs,
+    },
     [...lines, ...sections, ...failures].join(""),
   );
 }
@@ -201,6 +228,14 @@ async function result(call: Call): Promise<void> {
   await using client = await call.connect();
   const value = await queueOf(client, call).job(id).result(timeoutMs ? { timeoutMs } : {});
   call.printRecord({ id }, "result", value ?? new Uint8Array(), null);
+}
+
+async function send(call: Call): Promise<void> {
+  const [id, name] = [call.args[1]!, call.args[2]!];
+  const value = await jobData(call, call.args[3]);
+  await using client = await call.connect();
+  const outcome = await queueOf(client, call).job(id).send(name, value);
+  call.printLine({ id, name, outcome }, outcome);
 }
 
 async function change(
@@ -265,7 +300,7 @@ export const JOB_COMMANDS: readonly Command[] = [
   {
     name: "job show",
     takes: "QUEUE ID",
-    summary: "show a job with its data, times, result, progress, steps, log and recent errors",
+    summary: "show a job with its data, times, result, progress, steps, waits, log and errors",
     flags: GROUP,
     examples: ["job show events welcome-ada"],
     run: show,
@@ -277,6 +312,14 @@ export const JOB_COMMANDS: readonly Command[] = [
     flags: { "wait-ms": { takes: "MS", summary: "give up after this time" }, ...GROUP },
     examples: ["job result events welcome-ada --wait-ms 30000"],
     run: result,
+  },
+  {
+    name: "job send",
+    takes: "QUEUE ID NAME [DATA]",
+    summary: "send DATA, or all of stdin, to a job's `waitFor`; print stored, duplicate or late",
+    flags: { raw: JOB_FLAGS["raw"]!, ...GROUP },
+    examples: [`job send events welcome-ada approval '{"ok":true}'`],
+    run: send,
   },
   {
     name: "job cancel",

@@ -11,7 +11,14 @@ import { poll, sleep } from "../../support/poll.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { metricIn } from "../../support/servers.ts";
 import { type Login, type Outcome, outcomeOf, type Server, User } from "./user.ts";
-import { NOT_WRITES, type Protocol, WRITE_PATHS, type WritePath } from "./write_paths.ts";
+import {
+  NOT_WRITES,
+  type Protocol,
+  receiverOf,
+  RECEIVERS,
+  WRITE_PATHS,
+  type WritePath,
+} from "./write_paths.ts";
 
 /** A write path, and the name of its stream or cache. */
 type Row = WritePath & { readonly name: string };
@@ -61,7 +68,7 @@ async function startSite(stack: AsyncDisposableStack): Promise<Site> {
   };
 }
 
-/** Creates the row's stream or cache, and waits until the broker serves it. */
+/** Creates the row's stream or cache, waits until it is served, and adds the jobs for values. */
 async function create({ admin, felix }: Site, row: Row, retention = {}): Promise<void> {
   const { name } = row;
   await (isInCache(row)
@@ -71,6 +78,8 @@ async function create({ admin, felix }: Site, row: Row, retention = {}): Promise
     if (isInCache(row)) return await felix.cache(name).keys().then(({ keys }) => keys.length === 0);
     return (await felix.stream(name).read()).records.length === 0;
   }, { what: `an empty ${name}`, everyMs: 100 });
+  if (row.stores !== "value") return;
+  await felix.queue(name).addMany(RECEIVERS.map((id) => ({ id, data: 0 })));
 }
 
 async function userOf(site: Site, allow = WRITE, subject = "ada") {
@@ -83,6 +92,10 @@ async function timesStored({ felix }: Site, { name, stores }: Row, value: string
   if (stores === "entry") return Number(await felix.cache(name).get(value) !== null);
   if (stores === "schedule") {
     return (await felix.queue(name).schedules()).filter((each) => each.name === value).length;
+  }
+  if (stores === "value") {
+    const { calls = [] } = (await felix.queue(name).job(receiverOf(value)).info({ steps: true }))!;
+    return calls.filter((call) => call.kind === "wait" && call.value === value).length;
   }
   const { records } = await felix.stream(name).read({ maxRecords: 10_000 });
   return records.filter((record) => record.text() === JSON.stringify(value)).length;

@@ -2,6 +2,7 @@
 // request that a server accepts is either a row or listed in `NOT_WRITES` with the reason.
 
 import type { AddedJob } from "@felix/client";
+import { JobError } from "@felix/client/errors";
 import type { Answer } from "../../http/api.ts";
 import { batchOf } from "../../kafka/client.ts";
 import { accepted, type User } from "./user.ts";
@@ -26,8 +27,8 @@ export interface WritePath {
   readonly request: string;
   /** Tells the rows of one request apart. `json` is sent without the TypeScript client. */
   readonly form?: string;
-  readonly stores: "record" | "job" | "entry" | "counter" | "schedule";
-  /** Stores `value` as the JSON of a record or job, or as a key or a schedule's name. */
+  readonly stores: "record" | "job" | "entry" | "counter" | "schedule" | "value";
+  /** Stores `value` as the JSON of a record or job, or as a key or a schedule's or value's name. */
   write(writer: Writer, value: string): Promise<unknown>;
   /** HTTP: the route, for bodies that are out of bounds. */
   readonly route?: (name: string) => string;
@@ -43,6 +44,18 @@ const stream = async ({ user, name }: Writer) => (await user.felix()).stream(nam
 const queue = async ({ user, name }: Writer) => (await user.felix()).queue(name);
 const cache = async ({ user, name }: Writer) => (await user.felix()).cache(name);
 const counters = async ({ user, name }: Writer) => (await user.felix()).counters(name);
+
+/** The ids of the jobs that values are sent to. There are many, because each takes only 500. */
+export const RECEIVERS: readonly string[] = Array.from({ length: 64 }, (_, at) => `job-${at}`);
+
+/** The id of the job that gets `value`. */
+export function receiverOf(value: string): string {
+  const hash = [...value.slice(0, 64)].reduce(
+    (sum, each) => sum * 31 + each.charCodeAt(0) >>> 0,
+    0,
+  );
+  return RECEIVERS[hash % RECEIVERS.length]!;
+}
 
 /** The next offset of each stream, so that a conditional write needs no read before it. */
 const ends = new Map<string, number>();
@@ -65,6 +78,13 @@ const offsetFor = (method: "publish" | "commit"): Position => async (w) => {
 
 const POSITIONS = {
   job: (_, added) => Promise.resolve(() => (added as AddedJob).info()),
+  receiver: async (w) => {
+    const job = await (await queue(w)).add(0, { id: RECEIVERS[0]! });
+    return () =>
+      job.send("stale", 0).catch((error) =>
+        error instanceof JobError ? null : Promise.reject(error)
+      );
+  },
   version: async (w) => {
     const entries = await cache(w);
     const { version, logId } = (await entries.entry("KEY"))!;
@@ -141,6 +161,14 @@ export const WRITE_PATHS: readonly WritePath[] = [
   native("deno.job_add", "job", async (w, value) => (await queue(w)).add(value), {
     position: POSITIONS.job,
   }),
+  native("deno.job_send", "value", async (w, value) => {
+    await (await queue(w)).job(receiverOf(value)).send(value.slice(0, 128), value);
+  }, { position: POSITIONS.receiver }),
+  native("deno.job_send", "value", ({ user, name: stream }, value) => {
+    const job = { stream, shard: 0, group: "workers", id: receiverOf(value) };
+    const sent = { name: value.slice(0, 128), value: base64(value) };
+    return user.native({ type: "deno.job_send", ...job, ...sent });
+  }, { form: "json" }),
   native("deno.schedule_put", "schedule", async (w, value) => {
     await (await queue(w)).schedule(value, HOURLY, value);
   }),
@@ -170,6 +198,13 @@ export const WRITE_PATHS: readonly WritePath[] = [
   http("addJobs", "job", JOBS, (data) => [{ data }, { data: 0, delayMs: HOURLY.everyMs }], {
     form: "array",
     position: BARE_JOB_ID,
+  }),
+  http("sendValue", "value", `${JOBS}/${RECEIVERS[0]}/values/KEY`, (data) => ({ data }), {
+    position: BARE_JOB_ID,
+    write: ({ user, name }, data) => {
+      const path = `jobs/${receiverOf(data)}/values/${data.slice(0, 128)}`;
+      return user.http(`POST queues/${name}/${path}`, { data });
+    },
   }),
   http("putSchedule", "schedule", "PUT queues/NAME/schedules/KEY", (data) => ({ ...HOURLY, data })),
   http("putEntry", "entry", ENTRY, String),
@@ -224,7 +259,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
   "records a consumer's progress with records that are stored already": {
     native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek
       deno.job_ack deno.job_promote deno.job_save deno.job_park deno.job_wake deno.job_hold
-      deno.job_time_out deno.job_send`,
+      deno.job_time_out`,
     http: "claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs",
     kafka: "OffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat",
   },

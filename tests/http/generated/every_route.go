@@ -68,6 +68,8 @@ func main() {
 	jobs := []NewJob{{Id: to("a/1"), Data: "now"}, {Id: to("b"), Text: to("later"), At: &tomorrow}}
 	same((*ok(app.AddJobsWithResponse(c, "mail", nil, jobs)).JSON201)[1].Id, "b")
 	same(ok(app.CountJobsWithResponse(c, "mail", nil)).JSON200.Delayed, 1)
+	sent := ok(app.SendValueWithResponse(c, "mail", "a/1", "approval", nil, NewValue{Data: true}))
+	same(sent.JSON201.Outcome, Stored)
 	ok(app.CancelJobWithResponse(c, "mail", "b", &CancelJobParams{Force: to(true)}))
 	job := (*ok(app.ClaimJobsWithResponse(c, "mail", nil, NewClaim{})).JSON200)[0]
 	same(job.Data, "now")

@@ -9,6 +9,7 @@ from client.api.queues import add_jobs, cancel_job, claim_jobs, complete_job, co
 from client.api.queues import delete_schedule, extend_claim, fail_job, get_job, get_queue_settings
 from client.api.queues import list_jobs, list_schedules, pause_queue, put_queue, put_schedule
 from client.api.queues import report_progress, resume_queue, retry_dead_jobs, retry_job, run_schedule
+from client.api.queues import send_value
 from client.api.streams import follow_records, publish, read_records
 from client.api.tokens import create_token
 from client.types import File
@@ -47,6 +48,8 @@ tomorrow = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(day
 jobs = [m.NewJob(id="a/1", data={"n": 2**60}), m.NewJob(id="b", text="later", at=tomorrow)]
 assert [job.id for job in call(add_jobs, "mail", body=jobs)] == ["a/1", "b"]
 assert call(count_jobs, "mail").delayed == 1
+sent = call(send_value, "mail", "a/1", "approval", body=m.NewValue(data={"ok": True}))
+assert sent.outcome == m.SendOutcome.STORED
 call(cancel_job, "mail", "b", force=True)
 [job] = call(claim_jobs, "mail", body=m.NewClaim(max_=5))
 assert job.data == {"n": 2**60}
