@@ -21,7 +21,8 @@ import type { PlacedJob } from "./jobs.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
-import { cancelChildrenIn } from "./child_requests.ts";
+import { ChildCensus, type ParentJob } from "./child_census.ts";
+import { cancelChildrenIn, linkTo } from "./child_requests.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { decodeProgress, decodeSteps, logLinesOf } from "./step_format.ts";
 import { callsOf } from "./steps/step_info.ts";
@@ -119,7 +120,7 @@ function summaryOf(text: string): string {
   return text.split(/\n(?:\s+at |Caused by: )/, 1)[0]!;
 }
 
-export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
+export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob {
   readonly id: string;
   readonly duplicate: boolean;
   readonly #link: QueueLink;
@@ -259,6 +260,12 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     const why = isDelayed ? "is still delayed: let its handler sleep instead" : NO_RESULT.unknown;
     const detail = isDelayed ? { reason: "delayed" } : undefined;
     throw new JobError("unknown", { message: `job ${this.id} ${why}`, operation, detail });
+  }
+
+  async census(name: string): Promise<ChildCensus | null> {
+    const entries = decodeSteps((await this.#get({ with_steps: true, wait_ms: 0 }, {}))?.steps);
+    const set = entries.find((entry) => entry.name === name && entry.children)?.children;
+    return set ? new ChildCensus(linkTo(this.#link.jobs, set), set) : null;
   }
 
   async #change(

@@ -1,8 +1,8 @@
 // The console's pages for jobs, large values and brokers, and what a viewer sees, in real Chromium.
 
 import type { FelixClient } from "@felix/client";
-import { assert, assertEquals } from "@std/assert";
-import type { Browser } from "playwright-core";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import type { Browser, Locator } from "playwright-core";
 import { testWith } from "../deploy/program.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -26,6 +26,10 @@ const LONG_KEY = "tenant/".repeat(30);
 
 function numbered(first: number, length: number): string[] {
   return Array.from({ length }, (_, at) => `#${first + at}`);
+}
+
+function entries(tab: ConsoleTab, list: string): Locator {
+  return tab.page.getByRole("list", { name: list }).getByRole("listitem");
 }
 
 async function createStream(tab: ConsoleTab, name: string, shards = "1"): Promise<void> {
@@ -55,7 +59,8 @@ async function jobPage({ tab, client }: Setting): Promise<void> {
   for (const text of ['"month": 7', "the root cause", `logged ${MARKUP}`, "10,000 in wide"]) {
     await tab.sees(text);
   }
-  await tab.sees(/"rows": "<img/, tab.row("load"));
+  await tab.sees(/"rows": "<img/, entries(tab, "Timeline").filter({ hasText: "load" }));
+  await tab.sees("10,000 unfinished");
   assertEquals(await tab.page.getByRole("progressbar").getAttribute("value"), "40");
   const children = tab.table("Children of parts");
   await tab.lists(numbered(0, 25), children);
@@ -78,6 +83,62 @@ async function jobPage({ tab, client }: Setting): Promise<void> {
   await tab.go("queues/reports");
   await tab.enter("Job ID", "a/b");
   await tab.sees(/^parked$/);
+}
+
+async function timeline({ tab, client }: Setting): Promise<void> {
+  for (const name of ["checkout", "labels"]) await createStream(tab, name);
+  const [queue, labels] = [client.queue("checkout"), client.queue<number>("labels")];
+  await queue.configure({ retentionMs: 7 * 86_400_000 });
+  const fail = () => Promise.reject(new Error(MARKUP));
+  await using _labels = labels.work(({ data }) => data === 1 ? fail() : data, {
+    onError: () => "deadLetter",
+  });
+  await using _worker = queue.work(async (job) => {
+    await job.log("begun");
+    await job.step(MARKUP, fail).catch(() => {});
+    const twice = { attempts: 2, backoff: { baseMs: 200 } };
+    await job.step("charge", ({ attempt }) => attempt === 1 ? fail() : "paid", twice);
+    await job.children("print", labels, [0, 1, 2]).catch(() => {});
+    await job.progress(0.9);
+    const answer = await job.waitFor("approval", { timeoutMs: 3_600_000 });
+    await job.step("note", () => answer);
+    const later = { attempts: 2, backoff: { baseMs: 86_400_000, maxMs: 86_400_000 } };
+    await Promise.all([job.sleep("rest", 3_600_000), job.step("survey", fail, later)]);
+  });
+  await queue.add(1, { id: "order" });
+  await queue.add(1, { id: "undecided" });
+  await tab.go("queues/checkout/workers/job/order");
+  const waits = entries(tab, "Waiting for");
+  await tab.sees(/approval times out in [\d.]+ min/, waits);
+  assertEquals(await waits.count(), 1);
+  assertEquals(await tab.page.getByRole("progressbar").getAttribute("value"), "90");
+  const kinds = async () =>
+    (await entries(tab, "Timeline").locator("h3, .label").allTextContents()).join();
+  assertMatch(
+    await kinds(),
+    /^Added,Run 1,Log,Step failed,Step failed,(Run 2,)?Step,Children,(Run \d,)?Child failed,Wait$/,
+  );
+  await tab.sees(/^[\d.]+ m?s$/, entries(tab, "Timeline").filter({ hasText: "after 1 failure" }));
+  for (const text of ["2 completed", "1 dead"]) await tab.sees(text);
+  await tab.page.getByLabel("State of the children of print").selectOption("dead");
+  await tab.lists(["#1"], tab.table("Children of print"));
+  await tab.audit();
+
+  const fields = { Data: JSON.stringify(MARKUP) };
+  await tab.act("Send value", "felix job send checkout 0@0 approval", { fields });
+  await tab.sees("Stored the value approval");
+  await tab.sees(/rest ends in/, waits);
+  await tab.sees(/survey runs again in/, waits);
+  assertMatch(await kinds(), /Wait,Received,Run \d,Step,Sleep,Step failed$/);
+  await tab.act("Send value", "approval 2", { fields: { Name: "approval", Data: "2" } });
+  await tab.sees("Duplicate: approval already has a value");
+  await tab.audit();
+
+  await tab.go("streams/checkout");
+  await tab.sees("7 d (queue)");
+  await tab.go("streams");
+  await tab.sees("7 d (queue)", tab.row("checkout"));
+  await tab.sees("not set", tab.row("labels"));
 }
 
 async function activeJob({ tab, client }: Setting): Promise<void> {
@@ -209,6 +270,7 @@ async function viewer({ broker, browser, tab: { page } }: Setting): Promise<void
     "streams/orders": "order 29.",
     "queues/large": "small",
     "queues/reports/workers/job/0@0": "the root cause",
+    "queues/checkout/workers/job/undecided": "times out in",
     "queues/events/workers/schedules": "digest",
     "queues/events/workers/settings": "5 per 1 s",
     "caches": "sessions",
@@ -231,6 +293,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
   await tab.sees(HEALTHY);
   const steps = {
     "a job is added and found, and shows its attempts, log, steps and children": jobPage,
+    "a workflow has a timeline, shows what it waits for, and is sent a value": timeline,
     "workers and brokers are listed, and an active job is cancelled": activeJob,
     "queue settings are edited, a schedule is run, job rates are charted": settingsAndSchedules,
     "job lists show previews and cut long keys": largeJobs,

@@ -1,13 +1,22 @@
-// Actions on jobs: add, retry, promote and cancel.
+// Actions on jobs: add, retry, promote, cancel, and send a value.
 
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
-import { Action, flag, refuseInput } from "../ui/action.tsx";
+import { Action, type Field, flag, refuseInput } from "../ui/action.tsx";
 import { isJson, plural } from "../ui/format.ts";
 import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
 
 /** Batch size for discarding dead jobs. */
 const DISCARD_BATCH = 64;
+
+const ENCODING: Field = { label: "Encoding", kind: ["JSON", "raw text"], initial: "JSON" };
+
+function bytesOf(data: string, encoding: string): Uint8Array {
+  if (encoding === "JSON" && !isJson(data, false)) {
+    refuseInput('The data is not JSON. Write it like `{"to":"ada"}`, or choose raw text.');
+  }
+  return new TextEncoder().encode(data);
+}
 
 export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }): JSX.Element {
   const number = (text: string) => text === "" ? undefined : Number(text);
@@ -19,7 +28,7 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
       tone="primary"
       fields={{
         data: { label: "Data", kind: "lines", initial: "{}" },
-        encoding: { label: "Encoding", kind: ["JSON", "raw text"], initial: "JSON" },
+        encoding: ENCODING,
         name: { label: "Name", isOptional: true },
         id: { label: "ID", isOptional: true, hint: "Nothing is added if it is taken." },
         key: { label: "Key", isOptional: true, hint: "Jobs with one key go to one shard." },
@@ -40,16 +49,52 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
             .flatMap(([option, value]) => flag(option, value)),
         )}
       run={async ({ data, encoding, name, id, key, delay, priority, attempts }) => {
-        if (encoding === "JSON" && !isJson(data, false)) {
-          refuseInput(
-            'The data is not JSON. Write it like `{"to":"ada"}`, or choose raw text.',
-          );
-        }
-        const job = await (await queue.handle()).add(new TextEncoder().encode(data), {
+        const job = await (await queue.handle()).add(bytesOf(data, encoding), {
           ...{ name: name || undefined, id: id || undefined, key: key || undefined },
           ...{ delayMs: number(delay), priority: number(priority), attempts: number(attempts) },
         });
         return job.duplicate ? `Nothing was added: the ID ${job.id} is taken` : `Added ${job.id}`;
+      }}
+      onDone={onDone}
+    />
+  );
+}
+
+/** Sends a value to a job. `name` is that of the wait, if the job is at one. */
+export function SendValue(
+  { queue, job, name, onDone }: { queue: Queue; job: Job; name?: string; onDone: () => void },
+): JSX.Element {
+  return (
+    <Action
+      label="Send value"
+      title={`Send a value to ${nameOf(job)}`}
+      needs={queue.needs.add}
+      {...name !== undefined && { tone: "primary" }}
+      effect="The job's wait of this name returns it, now or later. It cannot be changed."
+      fields={{
+        name: { label: "Name", initial: name ?? null },
+        data: { label: "Data", kind: "lines" },
+        encoding: ENCODING,
+      }}
+      command={({ name, data, encoding }) =>
+        queue.command(
+          "job",
+          "send",
+          refOf(job),
+          name,
+          data,
+          ...encoding === "JSON" ? [] : ["--raw"],
+        )}
+      run={async ({ name, data, encoding }) => {
+        const outcome = await (await queue.handle()).job(refOf(job)).send(
+          name,
+          bytesOf(data, encoding),
+        );
+        return {
+          stored: `Stored the value ${name}`,
+          duplicate: `Duplicate: ${name} already has a value, which stands`,
+          late: `Late: the wait ${name} has timed out, or the job has finished`,
+        }[outcome];
       }}
       onDone={onDone}
     />

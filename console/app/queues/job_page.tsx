@@ -1,17 +1,17 @@
-// One job: its data, times, attempts, steps, children and log. It refreshes until the job ends.
+// One job: its data, what it waits for, its timeline and children. It refreshes until the job ends.
 
-import type { JobFailure, JobLogLine } from "@felix/client";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
-import { count, duration, time } from "../ui/format.ts";
-import { Card, Details, Heading } from "../ui/layout.tsx";
+import { count, duration, percentOf, time } from "../ui/format.ts";
+import { Badge, Card, Details, Heading } from "../ui/layout.tsx";
 import { Payload, useFormat } from "../ui/payload.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedTable } from "../ui/table.tsx";
-import { JobActions } from "./job_actions.tsx";
-import { hasEnded, StateBadge, Steps } from "./job_steps.tsx";
-import { type Job, nameOf, queueIn, refOf } from "./queue.ts";
+import { JobActions, SendValue } from "./job_actions.tsx";
+import { Children } from "./job_children.tsx";
+import { Timeline, Waits } from "./job_timeline.tsx";
+import { isFinal, type Job, nameOf, queueIn, refOf, TONES } from "./queue.ts";
+import { waitsOf } from "./timeline.ts";
 
 /** The page of one job. `id` is the job's id or `ref`. */
 export function JobPage(
@@ -22,15 +22,20 @@ export function JobPage(
     async () => (await queue.handle()).job(id).info({ steps: true }),
     [],
     3000,
-    hasEnded,
+    (job) => isFinal(job?.state),
   );
   const found = query.data;
+  const waits = found ? waitsOf(found, Date.now()) : [];
+  // A wait for a value has a button of its own.
+  const offersSend = found && !isFinal(found.state) && found.state !== "delayed" &&
+    !waits.some(({ kind }) => kind === "wait");
   return (
     <>
       <Heading
         title={`Job ${found ? nameOf(found) : id}`}
         parent={{ title: `${name} / ${group}`, href: queue.link(found?.state ?? "") }}
       >
+        {offersSend && <SendValue queue={queue} job={found} onDone={query.reload} />}
         {found && <JobActions key={refOf(found)} queue={queue} job={found} onDone={query.reload} />}
       </Heading>
       <Loaded query={query}>
@@ -44,13 +49,18 @@ export function JobPage(
             )
             : (
               <>
+                {waits.length > 0 && (
+                  <Waits queue={queue} job={job} waits={waits} onDone={query.reload} />
+                )}
                 <div class="columns">
                   <Summary job={job} />
                   <Contents job={job} />
                 </div>
-                {job.errors && <Failures failures={job.errors} />}
-                {job.logs && <Log lines={job.logs} />}
-                {Boolean(job.steps?.length) && <Steps steps={job.steps!} />}
+                <Timeline job={job} waits={waits} />
+                {job.calls?.map((call) =>
+                  call.kind === "children" && call.count > 0 &&
+                  <Children key={call.idPrefix} queue={queue} parent={refOf(job)} call={call} />
+                )}
               </>
             )}
       </Loaded>
@@ -65,7 +75,7 @@ function Summary({ job }: { job: Job }): JSX.Element {
     <Card title="Details">
       <Details
         of={{
-          State: <StateBadge state={job.state} />,
+          State: <Badge tone={TONES[job.state]}>{job.state}</Badge>,
           Progress: progress === undefined ? undefined : <Progress value={progress} />,
           Error: job.error ?? job.resultError,
           Name: job.name,
@@ -97,11 +107,12 @@ function Summary({ job }: { job: Job }): JSX.Element {
 
 /** Shows a job's progress. A number from 0 to 100 is drawn as a bar. */
 function Progress({ value }: { value: unknown }): JSX.Element {
-  if (typeof value === "number" && value >= 0 && value <= 100) {
+  const percent = percentOf(value);
+  if (percent !== undefined) {
     return (
       <>
-        <progress aria-label="Progress" max={100} value={value} />
-        {count(value)}
+        <progress aria-label="Progress" max={100} value={percent} />
+        {count(percent)}%
       </>
     );
   }
@@ -125,38 +136,5 @@ function Contents({ job: { data, result } }: { job: Job }): JSX.Element {
         </Card>
       )}
     </div>
-  );
-}
-
-function Failures({ failures }: { failures: readonly JobFailure[] }): JSX.Element {
-  return (
-    <Card title="Failed attempts">
-      {failures.toReversed().map(({ attempt, at, message, stack }, index) => (
-        <details key={`${attempt}/${+at}`} class="note" open={index === 0}>
-          <summary>
-            Attempt {attempt} at {time(at)}: <span class="muted">{message.slice(0, 200)}</span>
-          </summary>
-          <pre>{stack}</pre>
-        </details>
-      ))}
-    </Card>
-  );
-}
-
-function Log({ lines }: { lines: readonly JobLogLine[] }): JSX.Element {
-  return (
-    <Card title="Log, newest first">
-      <PagedTable
-        label="Log"
-        rows={lines.toReversed()}
-        rowKey={(line) => lines.indexOf(line)}
-        textOf={({ text }) => text}
-        columns={[
-          ["Time", ({ at }) => time(at)],
-          ["Attempt", ({ attempt }) => attempt, "number"],
-          ["Text", ({ text }) => <pre>{text}</pre>, "wide"],
-        ]}
-      />
-    </Card>
   );
 }

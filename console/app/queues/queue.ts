@@ -5,11 +5,24 @@ import type { GroupHandle, JobInfo, QueueHandle } from "@felix/client";
 import { href } from "../route.ts";
 import type { Scope } from "../scope.ts";
 import type { Need } from "../session/permissions.ts";
+import type { Tone } from "../ui/layout.tsx";
 
 const BYTES = { encode: (data: unknown) => data as Uint8Array, decode: (data: Uint8Array) => data };
 
 /** A job whose data and result are raw bytes. */
 export type Job = JobInfo<Uint8Array, Uint8Array>;
+
+/** The color of the job states that have one. */
+export const TONES: Readonly<Record<string, Tone>> = {
+  completed: "good",
+  retrying: "warn",
+  dead: "bad",
+};
+
+/** Whether a job in this state can no longer change. */
+export function isFinal(state: string | undefined): boolean {
+  return state === "completed" || state === "cancelled" || state === "expired";
+}
 
 /** A queue with the handles, links and permissions that its views need. */
 export interface Queue {
@@ -18,8 +31,8 @@ export interface Queue {
   readonly handle: () => Promise<QueueHandle<Uint8Array, Uint8Array>>;
   readonly groupHandle: () => Promise<GroupHandle>;
   /**
-   * The permissions needed to add jobs and schedules (`add`), to cancel or promote jobs (`change`),
-   * and for all other actions (`manage`).
+   * The permissions needed to add jobs, values and schedules (`add`), to cancel or promote jobs
+   * (`change`), and for all other actions (`manage`).
    */
   readonly needs: Readonly<Record<"add" | "change" | "manage", readonly Need[]>>;
   /** Builds the URL fragment of one of the queue's views. */

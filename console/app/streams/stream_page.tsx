@@ -1,6 +1,5 @@
 // One stream: its settings, records, shards and consumer groups.
 
-import type { StreamInfo } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { GroupTable } from "../queues/group_table.tsx";
@@ -9,27 +8,18 @@ import { KafkaGroups } from "../queues/kafka_groups.tsx";
 import { GroupRates } from "../queues/rates.ts";
 import { useScope } from "../scope.ts";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
-import { count, duration, size } from "../ui/format.ts";
+import { count } from "../ui/format.ts";
 import { Card, Facts, Heading, Tabs } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { LiveTail, Records } from "./records.tsx";
+import { Retention } from "./retention.tsx";
 import { readTotals, Shards, TOTALS_REFRESH_MS } from "./shards.tsx";
 import { DeleteStream, EditStream, Publish } from "./stream_actions.tsx";
 
 const TABS = { records: "Records", live: "Live tail", shards: "Shards", groups: "Groups" };
 /** The tabs of an in-memory stream, which has neither a log nor groups. */
 const IN_MEMORY_TABS = { live: TABS.live };
-
-/** A stream's retention in a few words. */
-export function retentionText({ durable, retention }: StreamInfo): string {
-  const { maxAgeSeconds, maxSizeBytes } = retention;
-  const bounds = [
-    maxAgeSeconds && duration(maxAgeSeconds * 1000),
-    maxSizeBytes && size(maxSizeBytes),
-  ];
-  return durable ? bounds.filter(Boolean).join(", ") || "not set" : "none";
-}
 
 /** The page of one stream. `tab` selects its view; by default the first. */
 export function StreamPage(
@@ -63,7 +53,7 @@ export function StreamPage(
             Shards: count(info.shards),
             Replicas: count(info.replicationFactor),
             Consistency: info.consistency,
-            Retention: retentionText(info),
+            Retention: <Retention stream={info} />,
           }}
         />
       )}

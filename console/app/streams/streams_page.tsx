@@ -9,9 +9,10 @@ import { MAX_SHARDS } from "../ui/page_size.ts";
 import { useQuery } from "../ui/query.ts";
 import { Empty } from "../ui/states.tsx";
 import { Table, usePage } from "../ui/table.tsx";
+import { Retention } from "./retention.tsx";
 import { readTotals, TOTALS_REFRESH_MS } from "./shards.tsx";
 import { CreateStream } from "./stream_actions.tsx";
-import { retentionText, StreamPage } from "./stream_page.tsx";
+import { StreamPage } from "./stream_page.tsx";
 
 /** Shows the list of streams, or the stream that the URL names. */
 export function StreamsPage({ rest: [name, tab] }: { rest: readonly string[] }): JSX.Element {
@@ -69,7 +70,10 @@ function StreamTable({ streams }: { streams: readonly StreamInfo[] }): JSX.Eleme
           ["Shards", ({ shards }) => shards, "number"],
           ["Replicas", ({ replicationFactor }) => replicationFactor, "number"],
           ["Consistency", ({ consistency }) => consistency],
-          ["Retention", retentionText],
+          [
+            "Retention",
+            (stream) => <Retention stream={stream} readsQueues={stream.shards <= MAX_SHARDS} />,
+          ],
         ]}
       />
       {pager}

@@ -29,6 +29,12 @@ export function size(bytes: number): string {
   return `${count(bytes / unitBytes)} ${unit}`;
 }
 
+/** A job's progress in percent: a number up to 1 is a fraction, and one up to 100 a percentage. */
+export function percentOf(progress: unknown): number | undefined {
+  if (typeof progress !== "number" || progress < 0 || progress > 100) return undefined;
+  return progress <= 1 ? progress * 100 : progress;
+}
+
 /** A local time, as `2026-12-31 18:00:00`. */
 export function time(date: Date | null | undefined): string {
   return date?.toLocaleString("sv-SE") ?? "–";

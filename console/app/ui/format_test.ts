@@ -1,7 +1,7 @@
 // Payloads are shown without loss, and commands are safe to paste.
 
 import { assertEquals } from "@std/assert";
-import { commandLine, payloadText } from "./format.ts";
+import { commandLine, payloadText, percentOf } from "./format.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
@@ -26,4 +26,9 @@ Deno.test("invalid UTF-8 is shown as hex, unless truncation split a character", 
 
 Deno.test("a displayed command line quotes characters that a shell would interpret", () => {
   assertEquals(commandLine(["pub", "a.b", "it's $(x)", ""]), `felix pub a.b 'it'\\''s $(x)' ''`);
+});
+
+Deno.test("progress is a fraction up to 1, and a percentage up to 100", () => {
+  assertEquals([0, 0.9, 1, 2, 100].map(percentOf), [0, 90, 100, 2, 100]);
+  assertEquals([-1, 101, "1", null].map(percentOf), Array(4).fill(undefined));
 });

@@ -70,7 +70,9 @@ export function Details({ of }: { of: Readonly<Record<string, ComponentChildren>
 }
 
 /** A list of labelled values. */
-export function Facts({ facts }: { facts: Readonly<Record<string, string>> }): JSX.Element {
+export function Facts(
+  { facts }: { facts: Readonly<Record<string, ComponentChildren>> },
+): JSX.Element {
   return (
     <dl class="facts">
       {Object.entries(facts).map(([name, value]) => (

@@ -22,7 +22,7 @@ const RETRY_MS = 5000;
 export function useQuery<Data>(
   load: () => Promise<Data>,
   inputs: readonly unknown[],
-  everyMs: number | null = 5000,
+  everyMs: number | null | ((data: Data) => number) = 5000,
   isFinal?: (data: Data) => boolean,
 ): Query<Data> {
   const subject = useMemo(() => ({}), inputs);
@@ -48,7 +48,12 @@ export function useQuery<Data>(
         ...outcome,
       }));
       if ("data" in outcome && isFinal?.(outcome.data)) return;
-      const againMs = "error" in outcome ? Math.min(everyMs ?? RETRY_MS, RETRY_MS) : everyMs;
+      const pauseMs = typeof everyMs !== "function"
+        ? everyMs
+        : "data" in outcome
+        ? everyMs(outcome.data)
+        : null;
+      const againMs = "error" in outcome ? Math.min(pauseMs ?? RETRY_MS, RETRY_MS) : pauseMs;
       if (againMs !== null) timer = setTimeout(run, againMs);
     };
     void run();

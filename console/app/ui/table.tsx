@@ -97,12 +97,13 @@ export function PagedTable<Row>(
 export function usePage<Row>(
   all: readonly Row[],
   noun = "",
+  pageRows = PAGE_ROWS,
 ): [readonly Row[], ComponentChildren, (index: number) => void] {
   const [wanted, setPage] = useState(0);
-  const last = Math.max(0, Math.ceil(all.length / PAGE_ROWS) - 1);
+  const last = Math.max(0, Math.ceil(all.length / pageRows) - 1);
   const page = Math.min(wanted, last);
-  const first = page * PAGE_ROWS;
-  const rows = all.slice(first, first + PAGE_ROWS);
+  const first = page * pageRows;
+  const rows = all.slice(first, first + pageRows);
   const pager = last > 0 && (
     <Pager
       text={`${count(first + 1)}–${count(first + rows.length)} of ${count(all.length)} ${noun}`}
@@ -110,7 +111,7 @@ export function usePage<Row>(
       next={page < last && (() => setPage(page + 1))}
     />
   );
-  return [rows, pager, (index) => setPage(Math.max(0, Math.floor(index / PAGE_ROWS)))];
+  return [rows, pager, (index) => setPage(Math.max(0, Math.floor(index / pageRows)))];
 }
 
 /** Buttons that turn pages; `false` disables one. */
