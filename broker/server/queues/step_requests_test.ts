@@ -1,4 +1,4 @@
-// The core and wire packages each define limits of jobs and their steps; this checks that they agree.
+// Checks that the core and wire packages agree on the limits of jobs and their steps.
 
 import * as wire from "@felix/wire";
 import { WORKER_RESERVE_MS, WORKER_START_MS } from "@felix/wire/internal";
