@@ -5,7 +5,7 @@ import type { Effect, Run } from "./handler.ts";
 import { partsOf, type Program } from "./program.ts";
 
 /** A fault this long after a step's function has started may still find its outcome unstored. */
-const UNSTORED_MS = 60_000;
+const UNSTORED_MS = 3000;
 /** The value of a part that has not finished: it failed, or it lost a race. */
 const UNFINISHED = Symbol("unfinished");
 
