@@ -134,6 +134,8 @@ export interface JobLogLine {
 export interface StepFailure {
   /** When it was stored. */
   readonly at: Date;
+  /** When the run of the handler that stored it made its first call. */
+  readonly runAt?: Date;
   /** The error as text. */
   readonly message: string;
 }

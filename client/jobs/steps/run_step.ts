@@ -97,11 +97,11 @@ async function attempt(
   const { store, worker: { link, errors } } = run;
   const { name, options: { attempts, backoff = DEFAULT_BACKOFF } = {} } = step;
   run.order.set(call, "running");
-  if (run.job.isStopping && call.outer === undefined) return run.handOver(call);
   store.reserve(name, "step");
   await store.commit();
   await store.load();
   if (!mayStart()) return run.halt(call);
+  if (run.job.isStopping && call.outer === undefined) return run.handOver(call);
   const since = store.nowMs;
   const outcome = await runFunction(run, call, step, number);
   if ("value" in outcome) {

@@ -20,8 +20,8 @@ function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undef
   const time = (name: string, ms: number | undefined): object =>
     ms === undefined ? {} : { [name]: new Date(ms) };
   const failed = entries.filter(({ kind }) => kind === "failed");
-  const failures = failed.map(({ at, reason, failure }) => (
-    { at: new Date(at), message: String(reason ?? failure?.message) }
+  const failures = failed.map(({ at, run, reason, failure }) => (
+    { at: new Date(at), ...time("runAt", run), message: String(reason ?? failure?.message) }
   ));
   const main = first("step") ?? first("sleep") ?? first("planned") ?? first("wait") ??
     first("received") ?? failed[0];

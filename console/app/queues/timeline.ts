@@ -48,9 +48,8 @@ function momentsOf(call: JobCall): Moment[] {
 
 /** The start of the run that a moment belongs to, if that is stored. */
 function runOf(moment: Moment): number | undefined {
-  const isOwn = moment.kind === "call" ||
-    moment.kind === "failure" && moment.call.kind === "failed" && moment.index === 0;
-  return isOwn ? moment.call.runAt?.getTime() : undefined;
+  if (moment.kind === "failure") return moment.call.failures![moment.index]!.runAt?.getTime();
+  return moment.kind === "call" ? moment.call.runAt?.getTime() : undefined;
 }
 
 /** Whether a run usually ends with this moment: it fails, waits, or backs off for a step. */
@@ -62,8 +61,8 @@ function endsRun(moment: Moment): boolean {
 }
 
 /**
- * Only calls name their run. Any other moment begins a run if the one before it ends a run, unless
- * the next call shows that the run has continued.
+ * Only calls and their failures name their run. Any other moment begins a run if the one before it
+ * ends a run, unless the next call shows that the run has continued.
  */
 function withRuns(moments: readonly Moment[]): Moment[] {
   const nextRuns = moments.map(runOf);

@@ -42,12 +42,13 @@ export function runProgram(
   job: HandlerJob<unknown>,
   children: QueueHandle<Child, string>,
   { effects, runs, problems }: Trace,
-  faults: Run["faults"],
+  { faults, mayStart }: Pick<Run, "faults"> & { mayStart(): boolean },
 ): Promise<unknown> {
   runs.push({ faults, startMs: performance.now(), seenMs: performance.now() + 5000 });
   const step = async (name: string, failures = 0, durationMs = 0, attempts?: number) => {
     const effect = async (): Promise<number> => {
       const startMs = performance.now();
+      if (!mayStart()) problems.push(`a stopping worker started ${name}`);
       // A process that is killed or stalled gets no further than this.
       await sleep(0);
       const runs = effects.getOrInsert(name, []);

@@ -31,6 +31,7 @@ interface Host {
   /** When it gave up waiting for its handlers. */
   readonly drains: Period[];
   worker?: GroupWorker;
+  isStopping?: true;
 }
 
 /** Runs `count` programs; resolves to the differences of the smallest one that has any. */
@@ -62,7 +63,8 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
         const program = programs[job.data]!;
         const mayOutlastDrain = walk(program).some(([{ kind }]) => kind === "nested");
         const faults = () => [...host.faults, ...outages, ...mayOutlastDrain ? host.drains : []];
-        return runProgram(program, job, children, traces[job.data]!, faults);
+        const mayStart = () => mayOutlastDrain || !host.isStopping;
+        return runProgram(program, job, children, traces[job.data]!, { faults, mayStart });
       }, { ...WORKER, errors: [StepFailure] });
     });
     return host;
@@ -71,7 +73,8 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   const endMs = performance.now() + FAULTY_MS;
   const disturb = async (at: number): Promise<void> => {
     while (await sleep(random.between(500, 5000)), performance.now() < endMs) {
-      const { process, faults, drains, worker } = hosts[at]!;
+      const host = hosts[at]!;
+      const { process, faults, drains, worker } = host;
       const fault = random.pick(["stop", "stop", "crash", "stall"] as const);
       scheduler.trace(process.name, fault);
       const [startMs, stallMs] = [performance.now(), random.pick([1000, 1.5 * CLAIM_MS])];
@@ -83,7 +86,12 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
         continue;
       }
       if (fault === "crash" || worker === undefined) process.kill();
-      else process.after(0, () => void worker.stop().then(() => process.kill()));
+      else {
+        process.after(0, () => {
+          host.isStopping = true;
+          void worker.stop().then(() => process.kill());
+        });
+      }
       hosts[at] = spawn();
     }
   };
