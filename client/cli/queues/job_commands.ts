@@ -6,7 +6,8 @@ import type { FelixClient } from "../../client_types.ts";
 import { NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { JOB_STATES } from "../../jobs/queue_handle.ts";
-import type { JobCall, JobFields, JobInfo, JobState, QueueHandle } from "../../jobs/queue_types.ts";
+import type { JobCall, JobFields, JobInfo, JobState } from "../../jobs/queue_types.ts";
+import type { QueueHandle, StepFailure } from "../../jobs/queue_types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";
@@ -102,12 +103,14 @@ export function timeFlag({ flags }: Call, name: string): number | undefined {
 }
 
 /** A call with its members in snake case, and its result or value as other payloads are. */
-function callObject(call: JobCall): object {
+function callObject(call: JobCall | StepFailure): object {
   return Object.assign(
     {},
     ...Object.entries(call).map(([name, value]) =>
       value instanceof Uint8Array
         ? bytesMember(name, value)
+        : name === "failures"
+        ? { failures: (value as readonly StepFailure[]).map(callObject) }
         : { [name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)]: value }
     ),
   );
