@@ -76,6 +76,12 @@ export function chosenContext({ current, named }: Contexts, name: string | null)
   if (values === undefined && name !== null) {
     return usageError(`there is no context ${name}${didYouMean(name, named.keys())}`);
   }
+  if (values === undefined && current !== null) {
+    const hint = didYouMean(current, named.keys());
+    return usageError(
+      `the current context ${current} does not exist: run felix context use${hint}`,
+    );
+  }
   return new FlagValues(values ?? new Map());
 }
 

@@ -41,3 +41,8 @@ Deno.test("a line of the contexts file may end with a comment", () => {
   const { named } = readContexts('[contexts.a] # ours\r\ntoken = "x # y"  # "new"\r\n');
   assertEquals(named, new Map([["a", new Map([["token", "x # y"]])]]));
 });
+
+Deno.test("a current context that does not exist is reported", () => {
+  const contexts = readContexts('current = "shpo"\n');
+  assertThrows(() => chosenContext(contexts, null), InvalidArgumentError, "context shpo");
+});

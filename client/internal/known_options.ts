@@ -115,7 +115,7 @@ export const JOB_FIELDS = {
   headers: true,
   name: true,
   attemptTimeoutMs: true,
-  backoff: { baseMs: true, maxMs: true },
+  backoff: { baseMs: true, maxMs: true, ...{ type: true, delay: true } },
 } as const;
 const JOB = {
   ...JOB_FIELDS,

@@ -49,10 +49,21 @@ export function metaText(
 }
 
 /** A back-off with its default filled in. @throws {InvalidArgumentError} */
-export function checkBackoff(backoff: JobBackoff, operation: string): Required<JobBackoff> {
+export function checkBackoff(given: JobBackoff, operation: string): Required<JobBackoff> {
+  const backoff = given?.baseMs === undefined && fromBullMq(given) || given;
   const baseMs = whole(backoff?.baseMs, "backoff.baseMs", 1, 2 ** 32 - 1, operation);
   const { maxMs = Math.max(baseMs, 300_000) } = backoff;
   return { baseMs, maxMs: whole(maxMs, "backoff.maxMs", 1, 2 ** 32 - 1, operation) };
+}
+
+/** Translates BullMQ's forms, which programs have passed: a delay, or `{ type, delay }`. */
+function fromBullMq(given: unknown): JobBackoff | undefined {
+  const { type, delay = 0 } = typeof given === "number"
+    ? { type: "fixed", delay: given }
+    : Object(given);
+  if (typeof type !== "string") return undefined;
+  const baseMs = Math.max(1, delay);
+  return type === "fixed" ? { baseMs, maxMs: baseMs } : { baseMs };
 }
 
 /** The valid members of a header's value. */

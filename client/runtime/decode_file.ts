@@ -3,7 +3,11 @@
 
 /** Decodes UTF-8, or UTF-16 that begins with a byte order mark. */
 export function decodeFile(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if (first === 0xFF && second === 0xFE) return new TextDecoder("utf-16le").decode(bytes);
-  return new TextDecoder(first === 0xFE && second === 0xFF ? "utf-16be" : "utf-8").decode(bytes);
+  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+}
+
+/** The encoding of text that begins with these bytes. */
+export function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xFF && second === 0xFE) return "utf-16le";
+  return first === 0xFE && second === 0xFF ? "utf-16be" : "utf-8";
 }

@@ -10,6 +10,19 @@ import { tryMutants } from "./mutation.ts";
 import { SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
 
+if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
+  console.log(`Usage: deno task sim [${Object.keys(SUBJECTS).join(" | ")}] [FLAG...]
+       deno task sim cluster [FLAG...]   (flags: tests/simulation/cluster/README.md)
+
+  --seed N        the first seed (default 1)
+  --seeds N       how many seeds to run (default 200)
+  --seconds N     simulated time of each seed
+  --profile NAME  run only this kind of faults
+  --twice         run each seed twice, and compare the traces
+  --mutants       remove one safeguard at a time; the simulation has to fail
+  --crashes       simulate two power losses at every point of every log`);
+  Deno.exit(0);
+}
 if (Deno.args[0] === "cluster") {
   const { main } = await import("./cluster/main.ts");
   Deno.exit(await main(Deno.args.slice(1)));

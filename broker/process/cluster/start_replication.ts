@@ -87,7 +87,7 @@ export function startReplication(options: ReplicationOptions): Replication {
     assignmentOf: (shard) => map.replicasOf(shard),
     server,
     pace: throttle,
-    usesReadLeases: internal.cacheReadMode === "lease",
+    usesReadLeases: internal.cacheReadMode !== "round",
   });
   const readings: ReplicationReadings = {
     ...driver.counters,

@@ -2,6 +2,7 @@
 // the same distance from the main port on every broker.
 
 import type { BrokerContext } from "../context.ts";
+import { replicasIn } from "../cluster_view.ts";
 
 /** Returns a copy of `context` that adds `distance` to the port of every broker address. */
 export function atDistance(context: BrokerContext, distance: number): BrokerContext {
@@ -28,9 +29,7 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
       serves: (shard) => cluster.serves(shard),
       brokers: () => cluster.brokers().map(shifted),
       ownerOf: (shard) => shifted(cluster.ownerOf(shard)),
-      ...(cluster.replicasOf === undefined
-        ? {}
-        : { replicasOf: (shard) => cluster.replicasOf!(shard) }),
+      replicasOf: (shard) => replicasIn(cluster, shard),
     },
   };
 }

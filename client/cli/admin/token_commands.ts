@@ -1,6 +1,7 @@
 // `felix token` and `felix dev-token`: getting a token. Rule: a token is read from a file or the
 // input, never from the command line, where other users see it; `--save` keeps it off the screen.
 
+import { decodeFile } from "../../runtime/decode_file.ts";
 import { devToken } from "../../admin/bootstrap.ts";
 import type { Audience, TokenPair } from "../../admin/tokens.ts";
 import type { Call } from "../call.ts";
@@ -20,7 +21,7 @@ const TOKEN_FLAGS: FlagTable = {
 };
 
 async function secretOf(call: Call): Promise<string> {
-  const text = new TextDecoder().decode(await whole(call.host.read(call.args[0]))).trim();
+  const text = decodeFile(await whole(call.host.read(call.args[0]))).trim();
   return text === "" ? usageError("there is no token in the input") : text;
 }
 

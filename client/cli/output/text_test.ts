@@ -2,7 +2,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError } from "../../errors/classes.ts";
-import { lineBatches, repeated } from "../streams/input.ts";
+import { asText, lineBatches, repeated, whole } from "../streams/input.ts";
 import { bytesMember, duration, jsonLine, printable, table } from "./text.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -58,4 +58,19 @@ Deno.test("JSON output escapes terminal controls and keeps its value", () => {
   const text = "é\u009b\u202e\u{e0041}";
   assertEquals(jsonLine(text), '"é\\u009b\\u202e\\udb40\\udc41"\n');
   assertEquals(JSON.parse(jsonLine(text)), text);
+});
+
+Deno.test("text becomes UTF-8 with plain line breaks, however it is cut into pieces", async () => {
+  const text = "\ufeffZoë\r\n\r😀\r\n\r";
+  const utf16 = Uint16Array.from({ length: text.length }, (_, at) => text.charCodeAt(at));
+  const littleEndian = new Uint8Array(utf16.buffer);
+  const bigEndian = littleEndian.map((_, at) => littleEndian[at ^ 1]!);
+  const read = (...pieces: Uint8Array[]) => whole(asText(ReadableStream.from(pieces)));
+  for (const bytes of [new TextEncoder().encode(text), littleEndian, bigEndian]) {
+    for (let cut = 0; cut <= bytes.length; cut++) {
+      const converted = await read(bytes.subarray(0, cut), bytes.subarray(cut));
+      assertEquals(converted, new TextEncoder().encode("Zoë\n\r😀\n\r"));
+    }
+  }
+  await assertRejects(() => read(Uint8Array.of(0x5a, 0x6f, 0xeb)), Error, "not text in UTF-8");
 });

@@ -11,7 +11,7 @@ import type { QueueHandle, StepFailure } from "../../jobs/queue_types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";
-import { whole } from "../streams/input.ts";
+import { asText, whole } from "../streams/input.ts";
 import { bytesMember, printable, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 
@@ -45,9 +45,11 @@ export function queueOf(client: FelixClient, { args, flags }: Call): RawQueue {
 
 /** Returns a job's data: `text`, or all of stdin. @throws {InvalidArgumentError} it is not JSON */
 export async function jobData(call: Call, text: string | undefined): Promise<Uint8Array> {
-  const data = text === undefined
-    ? await whole(call.host.read(undefined))
-    : new TextEncoder().encode(text);
+  const read = () => {
+    const input = call.host.read(undefined);
+    return whole(call.flags.has("raw") ? input : asText(input, ", or add --raw"));
+  };
+  const data = text === undefined ? await read() : new TextEncoder().encode(text);
   try {
     if (!call.flags.has("raw") && data.length > 0) JSON.parse(fromUtf8(data));
   } catch {

@@ -1,6 +1,7 @@
 // Splits chunked input into records: one per line, or one in total. Batches are bounded, so no
 // input produces a frame that a broker rejects.
 
+import { encodingOf } from "../../runtime/decode_file.ts";
 import { usageError } from "../flags.ts";
 import { joinBytes } from "../output/text.ts";
 
@@ -9,6 +10,39 @@ const BATCH_RECORDS = 1000;
 /** Maximum line length, which is the maximum frame size. */
 const LINE_BYTES = 16 * 1024 * 1024;
 const LINE_BREAK = 10;
+
+/**
+ * Converts text as editors save it to UTF-8 with `\n`: a byte order mark selects the encoding, as
+ * in a settings file. `hint` tells the user how to pass other bytes.
+ * @throws {InvalidArgumentError} the input is in another encoding
+ */
+export async function* asText(
+  pieces: AsyncIterable<Uint8Array>,
+  hint = "",
+): AsyncGenerator<Uint8Array> {
+  const encoder = new TextEncoder();
+  let decoder: TextDecoder | undefined;
+  let [start, held]: [Uint8Array, string] = [new Uint8Array(0), ""];
+  const convert = (bytes: Uint8Array, stream: boolean): Uint8Array => {
+    try {
+      decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });
+      const text = (held + decoder.decode(bytes, { stream })).replaceAll("\r\n", "\n");
+      // The next piece may begin with the rest of this line break.
+      held = stream && text.endsWith("\r") ? "\r" : "";
+      return encoder.encode(text.slice(0, text.length - held.length));
+    } catch {
+      return usageError(`the input is not text in UTF-8: save it in that encoding${hint}`);
+    }
+  };
+  for await (const piece of pieces) {
+    start = start.length === 0 ? piece : joinBytes(start, piece);
+    const mayBeHalfMark = decoder === undefined && start.length < 2 && (start[0] ?? 0xFF) >= 0xFE;
+    if (mayBeHalfMark) continue;
+    yield convert(start, true);
+    start = new Uint8Array(0);
+  }
+  yield convert(start, false);
+}
 
 /**
  * Splits input into lines, without line breaks. Lines that arrive together form one batch.

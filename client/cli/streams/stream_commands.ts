@@ -8,7 +8,7 @@ import { FROM, KEY_OR_SHARD, pairsOf, readPosition, SHARD, shardChoiceOf } from 
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
-import { lineBatches, repeated, whole } from "./input.ts";
+import { asText, lineBatches, repeated, whole } from "./input.ts";
 import { bytesMember } from "../output/text.ts";
 
 type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
@@ -24,7 +24,8 @@ function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
   }
   if (data === undefined && !isWhole) {
     if (times !== undefined) usageError("--count needs DATA or --whole");
-    return lineBatches(host.read(file));
+    const input = host.read(file);
+    return lineBatches(flags.has("raw") ? input : asText(input, ", or add --raw"));
   }
   return (async function* () {
     const one = data === undefined ? await whole(host.read(file)) : new TextEncoder().encode(data);
@@ -109,7 +110,8 @@ export const STREAM_COMMANDS: readonly Command[] = [
     summary: "publish DATA, or each line of stdin; prints offsets",
     flags: {
       file: { takes: "FILE", summary: "read this file instead of stdin" },
-      whole: { summary: "publish the whole input as one record" },
+      whole: { summary: "publish the whole input as one record, byte for byte" },
+      raw: { summary: "publish the lines byte for byte; otherwise they are text, stored as UTF-8" },
       ...KEY_OR_SHARD,
       header: { takes: "NAME=VALUE", summary: "a header of every record; may be repeated" },
       "record-key": { takes: "KEY", summary: "a key to store with every record" },
