@@ -118,11 +118,11 @@ export class LocalControlPlane implements AsyncDisposable {
     await this.#process.stop();
   }
 
-  /** Restarts the control plane with this checkout's code, stopping it first if necessary. */
-  async restart(): Promise<void> {
+  /** Restarts the control plane with the code in `root`, by default this checkout's. */
+  async restart(root?: string): Promise<void> {
     await this.stop();
     await Deno.remove(`${this.state}/controlplane.json`).catch(() => {});
-    this.#process = new ServerProcess(this.#options);
+    this.#process = new ServerProcess({ ...this.#options, root });
     this.#access = await this.#process.serving(`${this.state}/controlplane.json`);
   }
 

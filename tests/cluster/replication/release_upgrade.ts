@@ -1,7 +1,8 @@
-// `deno run -A tests/cluster/replication/release_upgrade.ts CHECKOUT [quic|tcp]`: starts a cluster
-// of the release in that folder and upgrades it to this one, broker by broker, under the load of
-// streams, queues and a cache. Upgraded brokers use the given transport between brokers. No call
-// may fail, and nothing that was acknowledged may be lost.
+// `deno run -A tests/cluster/replication/release_upgrade.ts CHECKOUT [quic|tcp] [back]`: starts a
+// cluster of the release in that folder and upgrades it to this one, broker by broker, under the
+// load of streams, queues and a cache. Upgraded brokers use the given transport between brokers.
+// With `back`, the cluster returns to that release and is upgraded again before it is finalized. No
+// call may fail, and nothing that was acknowledged may be lost.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
@@ -12,7 +13,7 @@ import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
 
-const [root, transport = "quic"] = Deno.args;
+const [root, transport = "quic", back] = Deno.args;
 if (root === undefined) throw new TypeError("name a checkout of the release to upgrade from");
 await using cluster = await ReplicatedCluster.start({
   root,
@@ -39,12 +40,26 @@ async function step(what: string, run: () => Promise<unknown>): Promise<void> {
   print(`${what}: ${quorum.acks.length + leader.acks.length} records, no failed call`);
 }
 
-await step("control planes upgraded", () => cluster.controlPlane.restart());
-for (const broker of cluster.brokers) {
-  await step(`${broker.id} upgraded`, async () => {
-    assertEquals(await broker.terminate(), 0);
-    broker.start({ env: { FELIX_INTERNAL_TRANSPORT: transport } });
-  });
+async function upgrade(): Promise<void> {
+  await step("control planes upgraded", () => cluster.controlPlane.restart());
+  for (const broker of cluster.brokers) {
+    await step(`${broker.id} upgraded`, async () => {
+      assertEquals(await broker.terminate(), 0);
+      broker.start({ env: { FELIX_INTERNAL_TRANSPORT: transport } });
+    });
+  }
+}
+
+await upgrade();
+if (back === "back") {
+  for (const broker of cluster.brokers) {
+    await step(`${broker.id} downgraded`, async () => {
+      assertEquals(await broker.terminate(), 0);
+      broker.start({ root });
+    });
+  }
+  await step("control planes downgraded", () => cluster.controlPlane.restart(root));
+  await upgrade();
 }
 await step("features finalized", async () => {
   for (const feature of (await cluster.ask("GET", "/v1/fleet/features")).supported) {
