@@ -12,8 +12,13 @@ export function removalOf(id: number): SettingCommand {
   return { op: "set_cluster_setting", name: `${PREFIX}${id}`, value: id };
 }
 
+/** Whether the settings row `name` records a removal. */
+export function isRemoval(name: string): boolean {
+  return name.startsWith(PREFIX);
+}
+
 /** The ids that may never join again, ascending. */
 export function removedMembers(state: Metadata): number[] {
-  return [...state.settings.entries()].filter(([name]) => name.startsWith(PREFIX))
+  return [...state.settings.entries()].filter(([name]) => isRemoval(name))
     .map(([, id]) => id as number).sort((a, b) => a - b);
 }

@@ -38,6 +38,8 @@ export interface Resource {
   readonly shards: number;
   readonly durable?: boolean;
   readonly routing?: string;
+  readonly retention?: { readonly max_age_seconds: number | null };
+  readonly cleanup_policy?: string;
   readonly incarnation?: number;
   readonly original_incarnation?: number;
   readonly restored_from?: string;

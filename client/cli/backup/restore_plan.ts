@@ -13,16 +13,11 @@ import {
   storedShards,
 } from "./manifest.ts";
 import type { Entry, Manifest, Resource } from "./manifest.ts";
+import { fitted, isAboutMachines, isCopy, notesOn, type Selected } from "./restore_fit.ts";
 import type { Site } from "./site.ts";
 
 /** Maximum number of names listed in a message. */
 const MAX_LISTED = 10;
-
-/** A stream or cache of the backup, and the names that it is restored under. */
-export interface Selected {
-  readonly source: Resource;
-  readonly target: Resource;
-}
 
 /** A stream or cache, and what becomes of it. */
 export interface Step extends Selected {
@@ -62,6 +57,7 @@ export async function planRestore(
   const existing = new Map(resourcesOf(metadata).map((each) => [labelOf(each), each]));
   const isAlone = site.controlPlane === null;
   const notes: string[] = [];
+  const nowMs = Date.now();
   const selected = wanted.filter(({ target }) => {
     const why = whyNoKafkaGroups(target, existing, manifest, isAlone);
     if (why !== null) {
@@ -75,7 +71,7 @@ export async function planRestore(
     ? "has to be in the broker's catalog first"
     : "exists already: delete it first, or restore single ones under other names with --as";
   const describe = ({ target }: Selected) => isAlone ? shapeOf(target) : labelOf(target);
-  for (const each of withKafkaOffsets(selected)) {
+  for (const each of fitted(selected, manifest, nowMs)) {
     const { source, target } = each;
     const held = existing.get(labelOf(target));
     const isServed = held !== undefined && !held.restoring;
@@ -103,10 +99,15 @@ export async function planRestore(
   if (conflicts.length > 0 && (conflicts.length === steps.length || conflicts.some(isOriginal))) {
     throw conflict(`nothing was restored: ${listed(conflicts.map(describe))} ${remedy}`);
   }
+  for (const step of steps.filter(({ isDone, problem }) => !isDone && problem === null)) {
+    notes.push(...notesOn(step, manifest, isWhole, nowMs));
+  }
   if (isAlone) return { steps, entries: [], question: null, notes };
 
   const present = new Set(metadata.entries.map(entryLabel));
-  const lacking = entries.filter((entry) => !present.has(entryLabel(entry)));
+  const lacking = entries.filter((entry) =>
+    !present.has(entryLabel(entry)) && !isAboutMachines(entry)
+  );
   const absent = steps.map(({ target }) => labelOf(target)).filter((label) => !existing.has(label));
   const added = [...lacking.map(entryLabel), ...absent];
   // Once a restore has come to its end, an operator probably deleted on purpose what is missing. It
@@ -133,7 +134,7 @@ export async function planRestore(
  * name, a hash of the original's name.
  */
 export function originOf({ id }: Manifest, { source, target }: Selected): string {
-  if (labelOf(source) === labelOf(target)) return id;
+  if (!isCopy({ source, target })) return id;
   return `${id}.${createHash("sha256").update(labelOf(source)).digest("hex").slice(0, 16)}`;
 }
 
@@ -172,21 +173,6 @@ function shapeOf(resource: Resource): string {
   return `${labelOf(resource)} (shards: ${resource.shards}` +
     `${resource.routing === "jump_hash" ? ", routing: jump_hash" : ""}` +
     `${resource.durable ? ", durable: true" : ""})`;
-}
-
-/**
- * Sets `original_incarnation` on each durable stream that is restored together with its tenant's
- * Kafka groups, because their committed offsets refer to that incarnation.
- */
-function withKafkaOffsets(selected: readonly Selected[]): Selected[] {
-  const tenants = new Set(
-    selected.map(({ target }) => target).filter(holdsKafkaGroups).map((each) => each.tenant_id),
-  );
-  return selected.map(({ source, target: { original_incarnation: earlier, ...target } }) => {
-    const isTopic = target.durable === true && tenants.has(target.tenant_id);
-    const original_incarnation = earlier ?? source.incarnation ?? 0;
-    return { source, target: isTopic ? { ...target, original_incarnation } : target };
-  });
 }
 
 /** Names an entry of the metadata, so that it can be recognized in another cluster. */

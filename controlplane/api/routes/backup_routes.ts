@@ -11,6 +11,7 @@ import type { Cache, Stream } from "../../model/records.ts";
 import { CacheBody, Name, NamespaceBody, StreamBody, TenantBody } from "../../model/schemas.ts";
 import { backupAt, LAST_BACKUP } from "../../state/last_backup.ts";
 import type { Metadata } from "../../state/metadata.ts";
+import { isRemoval } from "../../state/removed_members.ts";
 import { keyOf } from "../../state/table.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { GroupingBody, IssuerBody, PolicyBody, Text } from "../auth_schemas.ts";
@@ -167,7 +168,7 @@ function* entriesOf(state: Metadata): Generator<Read<typeof Entry>> {
     }
   }
   for (const [name, value] of state.settings.entries()) {
-    if (name === LAST_BACKUP) continue;
+    if (name === LAST_BACKUP || isRemoval(name)) continue;
     yield { type: "setting", name, value: value as number | Read<typeof Bridges> };
   }
 }
