@@ -67,7 +67,7 @@ export { type JobEnvironment, jobEnvironment } from "./queue/shared/job_environm
 export { NEVER_MS, type TickRule } from "./queue/journal/job_format.ts";
 export type { JobReference, JobView } from "./queue/jobs/job_queries.ts";
 export { isNamedIn, stampIn, StampKind, withoutStamp } from "./queue/journal/job_stamp.ts";
-export { CHILD_ID_PREFIX, STEP_LIMITS } from "./queue/journal/stored_steps.ts";
+export { CHILD_ID_PREFIX, parseStepOwner, STEP_LIMITS } from "./queue/journal/stored_steps.ts";
 export { checkpointIn, firstJobIn, floorIn } from "./queue/jobs/retention_floor.ts";
 export { GroupCensus } from "./quotas/group_census.ts";
 export { RateTable } from "./quotas/rate_table.ts";

@@ -11,7 +11,7 @@ import { JSON_CODEC } from "./job_content.ts";
 import type { ParentPlace } from "./job_meta.ts";
 import type { Jobs } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
-import { childId, type ChildSet, decodeSteps } from "./step_format.ts";
+import { childId, childrenIn, type ChildSet, decodeSteps, type QueueName } from "./step_format.ts";
 
 /** Maximum concurrent requests per call. */
 const IN_FLIGHT = 16;
@@ -69,16 +69,18 @@ export function holdChildren(link: QueueLink, set: ChildSet, holdMs: number | nu
   });
 }
 
-/** Cancels the unfinished children listed in the stored steps of a cancelled job. */
+/** Cancels the unfinished children listed in the stored steps of a cancelled job of `queue`. */
 export async function cancelChildrenIn(
   jobs: Jobs,
+  queue: QueueName,
   steps: readonly Uint8Array[] | undefined,
   options: CallOptions,
 ): Promise<void> {
   const entries = decodeSteps(steps);
   for (const { name, children } of entries) {
     const isReleased = entries.some((other) => other.name === name && other.kind === "released");
-    if (children !== undefined && !isReleased) await cancelChildren(jobs, children, options);
+    if (children === undefined || isReleased) continue;
+    await cancelChildren(jobs, childrenIn(queue, children), options);
   }
 }
 
@@ -105,19 +107,20 @@ async function cancelBatch(
   ids: readonly string[],
   options: CallOptions,
 ): Promise<void> {
+  const { jobs, scope: { route } } = link;
   while (ids.length > 0) {
     const body = { ids, markers: CHILD_MARKERS };
     const answer = await link.ask(shard, "deno.job_cancel_many", body, options).catch((error) => {
       if (!(error instanceof UnsupportedError)) throw error;
     });
     if (answer === undefined) break;
-    await inParallel(answer.steps, (steps) => cancelChildrenIn(link.jobs, steps, options));
+    await inParallel(answer.steps, (steps) => cancelChildrenIn(jobs, route, steps, options));
     ids = ids.slice(answer.handled);
   }
   // A broker of 0.3.0 cancels one job per request.
   await inParallel(ids, async (id) => {
     const { steps } = await link.ask(shard, "deno.job_cancel", { id, force: true }, options);
-    await cancelChildrenIn(link.jobs, steps, options);
+    await cancelChildrenIn(jobs, route, steps, options);
   });
 }
 
@@ -127,15 +130,19 @@ async function cancelBatch(
  */
 export async function cancelOrphans(
   jobs: Jobs,
+  queue: QueueName,
   parents: readonly (readonly Uint8Array[])[],
   options: CallOptions,
 ): Promise<void> {
   let refusal: AuthError | undefined;
-  await inParallel(parents, (steps) =>
-    cancelChildrenIn(jobs, steps, options).catch((error) => {
-      if (!(error instanceof AuthError)) throw error;
-      refusal = error;
-    }));
+  await inParallel(
+    parents,
+    (steps) =>
+      cancelChildrenIn(jobs, queue, steps, options).catch((error) => {
+        if (!(error instanceof AuthError)) throw error;
+        refusal = error;
+      }),
+  );
   if (refusal === undefined) return;
   const { hooks } = jobs.groups.context.core;
   hooks.warn(`the children of a removed job were not cancelled: ${refusal.message}`);
@@ -160,7 +167,7 @@ export async function cancelChildrenOfDiscarded(
     if (!(error instanceof UnsupportedError || error instanceof AuthError)) throw error;
   });
   const job = page?.answer.jobs[0];
-  if (job?.state === "cancelled") await cancelOrphans(jobs, [job.steps ?? []], options);
+  if (job?.state === "cancelled") await cancelOrphans(jobs, route, [job.steps ?? []], options);
 }
 
 /**

@@ -222,7 +222,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     jobs.groups.context.core.hooks.optionNames.check("job.cancel", options, known.CANCEL_JOB);
     const { force, ...call } = options;
     const answer = await this.#change("deno.job_cancel", force ? { force: true } : {}, call);
-    await cancelChildrenIn(jobs, answer?.steps, call);
+    await cancelChildrenIn(jobs, this.#link.scope.route, answer?.steps, call);
     return answer?.found ?? false;
   }
 

@@ -176,7 +176,7 @@ export class FelixQueue<Data, Result, Input = Data>
       for (let from: { before?: bigint } | null = {}; from !== null;) {
         const body: typeof fields = { ...fields, ...from };
         const { count, next, steps } = await link.ask(shard, "deno.queue_drain", body, options);
-        if (steps !== undefined) await cancelOrphans(link.jobs, steps, options);
+        if (steps !== undefined) await cancelOrphans(link.jobs, link.scope.route, steps, options);
         total += count;
         from = next === undefined ? null : { before: next };
       }

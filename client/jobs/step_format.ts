@@ -11,13 +11,21 @@ export interface ChildSet {
   readonly namespace: string;
   readonly queue: string;
   readonly group: string;
-  /** A random string that, with a child's index, forms the child's id. */
+  /** A string that, with a child's index, forms the child's id. */
   readonly nonce: string;
   readonly count: number;
   /** The shard of each child job, by index; absent if all are on shard 0. */
   readonly shards?: readonly number[];
   /** A hash of the children's data, in order; absent in entries of 0.3.0. */
   readonly digest?: string;
+  /** `NAMESPACE/QUEUE` of the parent that planned them; absent in entries of 0.3.0. */
+  readonly owner?: string;
+}
+
+/** The stream of a queue. */
+export interface QueueName {
+  readonly namespace: string;
+  readonly name: string;
 }
 
 /** One stored event in the history of the call `name`; spec/jobs.md §8 describes each kind. */
@@ -86,6 +94,43 @@ const encoder = new TextEncoder();
 
 export function childId({ nonce }: ChildSet, index: number): string {
   return `${CHILD_ID_PREFIX}${nonce}.${index}`;
+}
+
+/** Names a parent's queue, for `ChildSet.owner`. */
+export function ownerOf({ namespace, name }: QueueName): string {
+  return `${namespace}/${name}`;
+}
+
+/**
+ * The children of a job in `queue` whose entry has `set`. In a copy of the queue that planned them,
+ * they get other ids, so that the copy never cancels or releases the original's children.
+ */
+export function childrenIn(queue: QueueName, set: ChildSet): ChildSet {
+  const owner = ownerOf(queue);
+  if ((set.owner ?? owner) === owner) return set;
+  return { ...set, owner, nonce: `${set.nonce}-${digestOf([owner])}` };
+}
+
+/**
+ * A 64-bit hash of the items as JSON. Their encoded form would not do: a codec that encrypts gives
+ * other bytes each time.
+ */
+export function digestOf(items: readonly unknown[]): string {
+  let [low, high] = [0x811c9dc5, 0x9e3779b9];
+  const digits = (_: string, each: unknown): unknown => typeof each === "bigint" ? `${each}` : each;
+  for (const item of items) {
+    let text = "\n";
+    try {
+      text += JSON.stringify(item, digits);
+    } catch {
+      // Only a custom codec accepts a circular item. It then counts as equal to any other.
+    }
+    for (let at = 0; at < text.length; at++) {
+      low = Math.imul(low ^ text.charCodeAt(at), 0x01000193);
+      high = Math.imul(high ^ (high >>> 15) ^ low, 0x85ebca6b);
+    }
+  }
+  return [low, high].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
 }
 
 /**

@@ -1,5 +1,6 @@
 // `felix backup` against a standalone broker (spec/backup.md).
 
+import type { FelixClient } from "@felix/client";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, fails, felixIn, MANIFEST } from "../support/felix_command.ts";
@@ -284,4 +285,51 @@ Deno.test("a standalone broker gets every stream but the damaged one", async () 
   const { err } = await old.felix(`backup create ${folder.path} --recheck`);
   assertMatch(err, /fails its checksum: copying its records again/);
   await done(next.felix, `backup restore ${folder.path} mail`);
+});
+
+Deno.test("workflows finish although their queues were copied at different moments", async (t) => {
+  await using folder = await temporaryFolder();
+  const parents = (client: FelixClient, queue = "orders") =>
+    client.queue(queue).work((job) => job.children("send", client.queue("mail"), [1, 2, 3]));
+  const waiting = async (client: FelixClient) =>
+    (await Array.fromAsync(client.queue("mail").jobs("waiting"))).map(({ id }) => id).sort();
+  const parked = (client: FelixClient) =>
+    poll(async () => (await client.queue("orders").job("order").info())?.state === "parked");
+  const old = await start();
+  await using _old = old.broker;
+  await using original = await connectTo(old.broker);
+  await original.queue("orders").add(null, { id: "order" });
+  await done(old.felix, `backup create ${folder.path}`);
+  const worker = parents(original);
+  await parked(original);
+  await worker.stop();
+  await done(old.felix, `backup create ${folder.path}`);
+  const ids = await waiting(original);
+
+  for (const [orders, mail] of [[1, 2], [2, 1]]) {
+    await t.step(`parents of backup ${orders}, children of backup ${mail}`, async () => {
+      const { broker, felix } = await start();
+      await using _ = broker;
+      await done(felix, `backup restore ${folder.path} orders --backup ${orders}`);
+      await done(felix, `backup restore ${folder.path} mail --backup ${mail}`);
+      await using client = await connectTo(broker);
+      parents(client);
+      await parked(client);
+      await poll(async () => (await waiting(client)).length > 0, { deadlineMs: 60_000 });
+      const ran: string[] = [];
+      client.queue("mail").work(({ id, data }) => (ran.push(id), data));
+      const result = await client.queue("orders").job("order").result({ timeoutMs: 60_000 });
+      assertEquals([result, ran.sort()], [[1, 2, 3], ids]);
+    });
+  }
+  await t.step("cancelling a parent's copy leaves the original's children alone", async () => {
+    await done(old.felix, `backup restore ${folder.path} orders --as spare`);
+    assertEquals(await original.queue("spare").job("order").cancel(), true);
+    assertEquals(await waiting(original), ids);
+  });
+  await t.step("a seek gives the parent new children", async () => {
+    await original.stream("orders").group("workers").seek("earliest");
+    parents(original);
+    await poll(async () => (await waiting(original)).length === 6);
+  });
 });

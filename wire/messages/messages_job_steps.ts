@@ -47,6 +47,8 @@ export interface JobSavedMessage extends WithRequestId {
   readonly steps?: readonly Uint8Array[];
   /** With `steps`: the progress entry. */
   readonly progress?: Uint8Array;
+  /** With `steps`: the group's epoch, which changes whenever its jobs' steps are voided. */
+  readonly epoch?: bigint;
   /** Whether `renews` has left the job a further attempt. */
   readonly renewed?: boolean;
 }

@@ -36,6 +36,7 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     optional("steps", list(BYTES)),
     optional("progress", BYTES),
     optional("renewed", BOOL),
+    optional("epoch", U64),
   ),
   message(
     "deno.job_send",

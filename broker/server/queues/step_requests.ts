@@ -2,7 +2,7 @@
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import type * as wire from "@felix/wire";
-import { deliveryOf, GroupRefused } from "../../core/mod.ts";
+import { deliveryOf, GroupRefused, parseStepOwner } from "../../core/mod.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite } from "../streams/write_steps.ts";
 import { check, referenceOf } from "./job_requests.ts";
@@ -32,7 +32,7 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
     type: "deno.job_saved",
     request_id,
     now_ms: BigInt(Math.floor(context.wallMs())),
-    ...stored && { steps: stored.steps },
+    ...stored && { steps: stored.steps, epoch: BigInt(parseStepOwner(owner).epoch) },
     ...stored?.progress && { progress: stored.progress },
     ...renewed && { renewed },
   };

@@ -1,6 +1,7 @@
 // One `job.children` call (spec/jobs.md §8). Each run of the parent continues from the entries that
 // earlier runs have stored. Rules: the children's ids are stored before any is added, and stay
-// reserved until their results are stored, so each child is added once.
+// reserved until their results are stored, so each child is added once. The ids follow from what
+// every backup of the parent has, so a restored parent finds its children, and adds missing ones.
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { JobError, NotFoundError, StaleClaimError } from "../../errors/classes.ts";
@@ -10,7 +11,7 @@ import { refuse } from "../job_content.ts";
 import { randomName } from "../job_producer.ts";
 import type { Jobs, RoutedJob } from "../jobs.ts";
 import type { QueueLink } from "../queue_link.ts";
-import { childId, joinResults } from "../step_format.ts";
+import { childId, digestOf, joinResults, ownerOf } from "../step_format.ts";
 import type { ChildFailure, ChildSet } from "../step_format.ts";
 import type { Wait } from "./call_order.ts";
 import { type NewEntry, stepLimit, type StepStore } from "./step_store.ts";
@@ -89,11 +90,26 @@ export function waitForChildren({ name, store }: ChildrenCall, wakes: number): W
   return { untilMs: store.nowMs + delayMs, wakes };
 }
 
-/** Reads the outcome of children that were added; while there is none, how long to wait. */
-export async function checkChildren(call: ChildrenCall): Promise<ChildrenOutcome | Wait> {
+/**
+ * Reads the outcome of children that were added; while there is none, how long to wait. `jobsOf`
+ * encodes the children, in case some have to be added again.
+ */
+export async function checkChildren(
+  call: ChildrenCall,
+  jobsOf: () => Promise<readonly RoutedJob[]>,
+): Promise<ChildrenOutcome | Wait> {
   const { name, store, link } = call;
   const set = store.first(name, "planned")!.children!;
-  const { results, failed, endedMs } = await store.retrying(() => readOutcomes(call, set));
+  const held = store.entriesOf(name).findLast(({ kind }) => kind === "planned" || kind === "held")!;
+  let outcomes = await store.retrying(() => readOutcomes(call, set));
+  const missing = [...outcomes.failed].filter(([, job]) => !job || job.state === "expired");
+  // Within the hold nothing expires, so their queue is from another moment than the parent's.
+  if (missing.length > 0 && store.nowMs - held.at < HOLD.forMs) {
+    const indexes = missing.map(([index]) => index).sort((one, other) => one - other);
+    await cancellingIfLost(call, set, async () => send(call, set, await jobsOf(), indexes));
+    outcomes = await store.retrying(() => readOutcomes(call, set));
+  }
+  const { results, failed, endedMs } = outcomes;
   if (failed.size > 0) {
     const index = [...failed.keys()].reduce((one, other) => Math.min(one, other));
     const job = failed.get(index);
@@ -105,7 +121,6 @@ export async function checkChildren(call: ChildrenCall): Promise<ChildrenOutcome
     const data = joinResults(Array.from({ length: set.count }, (_, index) => results.get(index)!));
     return { entry: { kind: "results", name, data }, endedMs };
   }
-  const held = store.entriesOf(name).findLast(({ kind }) => kind === "planned" || kind === "held")!;
   if (store.nowMs - held.at > HOLD.renewAfterMs) {
     await store.retrying(() => holdChildren(link, set, HOLD.forMs));
     await store.save({ kind: "held", name });
@@ -140,81 +155,108 @@ export async function retryChildren(jobs: Jobs, set: ChildSet): Promise<void> {
   });
 }
 
-/** Adds the child jobs; `planned` is what an earlier run has stored about them. */
+/**
+ * Adds the child jobs; `planned` is what an earlier run has stored about them. Resolves to whether
+ * all are new, so that none has sent its wake-up yet.
+ */
 export async function addChildren(
   call: ChildrenCall,
   jobs: readonly RoutedJob[],
   planned: ChildSet | undefined,
-): Promise<void> {
-  const { name, store, link, link: { scope }, parent } = call;
+): Promise<boolean> {
+  const { name, store, link } = call;
   const set = planned ?? await store.retrying(() => plan(call, jobs));
   if (planned === undefined) await store.save({ kind: "planned", name, children: set });
-  const dedupe_ms = BigInt(HOLD.forMs);
-  try {
-    for (let index = 0; index < jobs.length;) {
-      const batch: RoutedJob[] = [];
-      for (let bytes = 0; index < jobs.length && bytes < ADD_BYTES; index++) {
-        const job = { ...jobs[index]!.job, id: childId(set, index), dedupe_ms };
-        batch.push({ job, to: set.shards?.[index] ?? 0 });
-        bytes += 256 + job.payload.length;
-      }
-      await store.retrying(async () => {
-        // Confirm the parent's claim first: a stalled worker must not add children after their ids
-        // were released.
-        await store.load();
-        await link.jobs.add(scope, batch, OPERATION, {});
-      });
-    }
+  return await cancellingIfLost(call, set, async () => {
+    const areNew = await send(call, set, jobs, [...jobs.keys()]);
+    // After a restore, they may have been released by a run of which the parent has no entries.
+    if (!areNew) await store.retrying(() => holdChildren(link, set, HOLD.forMs));
     await store.save({ kind: "added", name });
+    return areNew && planned === undefined;
+  });
+}
+
+/** Adds the children with these indexes. Resolves to whether none of them existed. */
+async function send(
+  { store, link }: ChildrenCall,
+  set: ChildSet,
+  jobs: readonly RoutedJob[],
+  indexes: readonly number[],
+): Promise<boolean> {
+  const dedupe_ms = BigInt(HOLD.forMs);
+  let areNew = true;
+  for (let at = 0; at < indexes.length;) {
+    const batch: RoutedJob[] = [];
+    for (let bytes = 0; at < indexes.length && bytes < ADD_BYTES; at++) {
+      const index = indexes[at]!;
+      const job = { ...jobs[index]!.job, id: childId(set, index), dedupe_ms };
+      batch.push({ job, to: set.shards?.[index] ?? 0 });
+      bytes += 256 + job.payload.length;
+    }
+    const placed = await store.retrying(async () => {
+      // Confirm the parent's claim first: a stalled worker must not add children after their ids
+      // were released.
+      await store.load();
+      return await link.jobs.add(link.scope, batch, OPERATION, {});
+    });
+    areNew &&= !placed.some(({ receipt }) => receipt.duplicate);
+  }
+  return areNew;
+}
+
+/**
+ * Runs `add`. If the parent is cancelled meanwhile, cancels its children: that cancellation missed
+ * the ones added after it.
+ */
+async function cancellingIfLost<Result>(
+  { link, parent }: ChildrenCall,
+  set: ChildSet,
+  add: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await add();
   } catch (error) {
-    // If the parent was cancelled meanwhile, cancel its children here: that cancellation missed the
-    // ones added after it.
     const isLost = error instanceof StaleClaimError || error instanceof JobError;
-    if (isLost && await isCancelled(parent)) await cancelChildren(link.jobs, set, {});
+    const isCancelled = isLost && (await entryOf(parent))?.state === "cancelled";
+    if (isCancelled) await cancelChildren(link.jobs, set, {});
     throw error;
   }
 }
 
-async function plan({ link, items }: ChildrenCall, jobs: readonly RoutedJob[]): Promise<ChildSet> {
+async function plan(call: ChildrenCall, jobs: readonly RoutedJob[]): Promise<ChildSet> {
+  const { link, items, parent } = call;
   const { jobs: all, scope: { route } } = link;
-  const shardCount = await all.currentShardCount(route);
-  const first = Math.floor(all.groups.context.core.random() * shardCount);
+  const [owner, digest] = [ownerOf(parent.link.scope.route), digestOf(items)];
+  const [shardCount, nonce] = await Promise.all([
+    all.currentShardCount(route),
+    nonceOf(call, owner, digest),
+  ]);
+  const first = parseInt(digestOf([nonce]).slice(8), 16);
   const shards = jobs.map(({ to }, index) =>
     to instanceof Uint8Array ? route.shardOf(to) ?? 0 : (first + index) % shardCount
   );
-  const set = { ...placeOf(link), nonce: randomName(), count: jobs.length };
-  return { ...set, ...shardCount > 1 && { shards }, digest: digestOf(items) };
+  const set = { ...placeOf(link), nonce, count: jobs.length };
+  return { ...set, ...shardCount > 1 && { shards }, digest, owner };
+}
+
+/**
+ * A nonce that a restored parent arrives at again. The time of adding tells apart the jobs at one
+ * offset of a recreated queue, and the epoch the runs before and after a seek.
+ */
+async function nonceOf({ name, parent, store }: ChildrenCall, owner: string, digest: string) {
+  const { shard, offset } = parent.job.claim;
+  const addedMs = store.epoch === undefined ? undefined : (await entryOf(parent))?.added_ms;
+  if (addedMs === undefined) return randomName();
+  const place = [owner, parent.link.scope.group, store.epoch, shard, offset];
+  return digestOf([...place, name, digest]) + addedMs.toString(36);
 }
 
 function placeOf({ scope: { route, group } }: QueueLink) {
   return { namespace: route.namespace, queue: route.name, group };
 }
 
-/**
- * A 64-bit hash of the items as JSON. Their encoded form would not do: a codec that encrypts gives
- * other bytes each time.
- */
-function digestOf(items: readonly unknown[]): string {
-  let [low, high] = [0x811c9dc5, 0x9e3779b9];
-  const digits = (_: string, each: unknown): unknown => typeof each === "bigint" ? `${each}` : each;
-  for (const item of items) {
-    let text = "\n";
-    try {
-      text += JSON.stringify(item, digits);
-    } catch {
-      // Only a custom codec accepts a circular item. It then counts as equal to any other.
-    }
-    for (let at = 0; at < text.length; at++) {
-      low = Math.imul(low ^ text.charCodeAt(at), 0x01000193);
-      high = Math.imul(high ^ (high >>> 15) ^ low, 0x85ebca6b);
-    }
-  }
-  return [low, high].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("");
-}
-
-async function isCancelled({ link, job: { claim } }: ChildrenCall["parent"]): Promise<boolean> {
-  const body = { offset: claim.offset, wait_ms: 0 };
-  return (await link.ask(claim.shard, "deno.job_get", body, {})).jobs[0]?.state === "cancelled";
+async function entryOf({ link, job: { claim } }: ChildrenCall["parent"]) {
+  return (await link.ask(claim.shard, "deno.job_get", { offset: claim.offset }, {})).jobs[0];
 }
 
 /** Reads the results and failures of children, by index, and when the last one ended. */

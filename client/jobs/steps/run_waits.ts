@@ -76,28 +76,27 @@ export async function runChildren<Input, Result>(
       await wake(run, call, name, store.first(name, "planned")!.at);
       return { value: [] };
     }
+    const jobsOf = () => queue.childJobs(items, options, placeOf(own, job.claim as FelixClaim));
     if (store.first(name, "added") === undefined) {
       if (items.length > children.MAX_CHILDREN) {
         throw stepLimit(`a call has at most ${children.MAX_CHILDREN} children`);
       }
       let jobs: RoutedJob[];
       try {
-        jobs = await queue.childJobs(items, options, placeOf(own, job.claim as FelixClaim));
+        jobs = await jobsOf();
       } catch (error) {
         await order.due(call, store.nowMs);
         return { error };
       }
       store.reserve(name, "planned");
       order.set(call, "running");
-      await children.addChildren(made, jobs, planned);
-      // Children that an earlier run has added may have sent their wake-ups already.
-      if (planned === undefined) {
+      if (await children.addChildren(made, jobs, planned)) {
         await order.wait(call, children.waitForChildren(made, jobs.length));
       }
     }
     for (;;) {
       order.set(call, "checking");
-      const state = await children.checkChildren(made);
+      const state = await children.checkChildren(made, jobsOf);
       if ("entry" in state) {
         await order.due(call, state.endedMs);
         return settle(run, call, store.note(state.entry), Promise.resolve(made), false);

@@ -16,7 +16,7 @@ import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
 import type { QueueLink } from "../queue_link.ts";
 import { tooOld } from "../queue_settings.ts";
 import { decodeProgress, decodeSteps, encodeProgress, encodeStep } from "../step_format.ts";
-import { identityOf, type ProgressEntry, type StepEntry } from "../step_format.ts";
+import { childrenIn, identityOf, type ProgressEntry, type StepEntry } from "../step_format.ts";
 
 const OPERATION = "job.step";
 /** The pause before a failed request is repeated. */
@@ -61,6 +61,8 @@ export class StepStore {
   overtaken: StaleClaimError | undefined;
   /** Whether the broker has renewed the job's attempts, so that this one is not the last. */
   isRenewed = false;
+  /** The group's epoch, unless the broker is of 0.3.0. Needs `load`. */
+  epoch: bigint | undefined;
   /** How many entries mark an advance of the handler. */
   advances = 0;
   /** How many of those were stored before this run. Needs `load`. */
@@ -325,6 +327,7 @@ export class StepStore {
     const bytes = saved.steps!.reduce((sum, { length }) => sum + length, 0);
     this.#used.bytes = Math.max(this.#used.bytes, bytes);
     this.#used.entries = Math.max(this.#used.entries, saved.steps!.length);
+    this.epoch = saved.epoch;
     this.#progress ??= decodeProgress(saved.progress);
     this.#loaded = { by: claim, atMs: this.#loaded?.atMs ?? this.nowMs };
   }
@@ -343,6 +346,7 @@ export class StepStore {
   #add(stored: StepEntry): Entry {
     const { kind, name } = stored;
     const entry = { ...stored, position: this.#identities.add(identityOf(stored)).size };
+    if (entry.children) entry.children = childrenIn(this.#link.scope.route, entry.children);
     this.#entries.set(name, [...this.entriesOf(name), entry]);
     const weight = stored.children?.count === 0 ? undefined : WEIGHTS[kind];
     if (weight !== undefined) this.#weigh(name, weight);
