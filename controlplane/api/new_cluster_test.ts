@@ -6,6 +6,7 @@ import { createSigningKey } from "../auth/signing_keys.ts";
 import { parseSeed } from "../process/seed_file.ts";
 import { levelOf } from "../state/command_level.ts";
 import { CommandRefused } from "../state/command_refused.ts";
+import { removalOf } from "../state/removed_members.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { specOf } from "../state/testing/machine_fixture.ts";
 import { ask, TestApi } from "./testing/api_fixture.ts";
@@ -58,7 +59,7 @@ Deno.test("the first stream waits for initial brokers and gets default replicati
   assertEquals(await create("c"), "1 Leader");
 });
 
-Deno.test("the workers of one machine count as one initial broker", async () => {
+Deno.test("the workers of one machine count as one initial broker, a removed one as none", async () => {
   const api = await TestApi.open();
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await api.store.write({ op: "create_namespace", namespace });
@@ -71,5 +72,10 @@ Deno.test("the workers of one machine count as one initial broker", async () => 
   const fixed = { kind: "Stream", shards: 1, consistency: "Leader", delivery: "AtLeastOnce" };
   const request = "POST /v1/tenants/t1/namespaces/ns/streams";
   const asked = { stream: "a", ...fixed, durable: true };
-  assertEquals((await ask(app, request, { authorization }, asked)).body.code, "not_ready");
+  const create = async () => (await ask(app, request, { authorization }, asked)).body.code;
+  assertEquals(await create(), "not_ready");
+  await api.store.write(removalOf(3));
+  assertEquals(await create(), "not_ready", "a machine that was added later never counted");
+  await api.store.write(removalOf(2));
+  assertEquals(await create(), undefined);
 });

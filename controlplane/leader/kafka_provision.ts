@@ -2,11 +2,12 @@
 // (spec/controlplane.md §7.10). It reconciles the actual state with the desired one, so it does not
 // matter how a tenant or a broker was created.
 
-import { KAFKA_FEATURE, machineOf } from "@felix/service";
+import { KAFKA_FEATURE } from "@felix/service";
 import { randomIncarnation } from "../model/incarnation.ts";
 import { needsKafkaProvision } from "../state/commands/kafka_commands.ts";
 import { hasOrWillHave } from "../state/commands/node_commands.ts";
 import { storedNumber } from "../state/commands/setting_commands.ts";
+import { awaitedBrokers } from "../state/initial_brokers.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 
 /** The settings that decide when and how the internal Kafka group caches are created. */
@@ -24,8 +25,7 @@ export async function provisionKafka(options: KafkaProvisionOptions): Promise<vo
   if (!store.leads) return;
   const factor = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
   if (!needsKafkaProvision(state, factor) || !hasOrWillHave(state, KAFKA_FEATURE)) return;
-  const machines = new Set([...state.nodes.values()].map(({ node_id }) => machineOf(node_id)));
-  if (state.generations.size === 0 && machines.size < initialBrokers) return;
+  if (awaitedBrokers(state, initialBrokers) > 0) return;
   if (!state.features.has(KAFKA_FEATURE)) {
     await store.write({ op: "finalize_fleet_feature", feature: KAFKA_FEATURE });
   }

@@ -1,7 +1,7 @@
 // Stream and cache routes, single and batch (spec/controlplane.md §4.2, §4.3). Callers see and
 // create only resources that their permissions cover, and learn nothing about other namespaces.
 
-import { isHiddenNamespace, KAFKA_FEATURE, machineOf } from "@felix/service";
+import { isHiddenNamespace, KAFKA_FEATURE } from "@felix/service";
 import type { Context } from "@hono/hono";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -15,6 +15,7 @@ import { hasOrWillHave } from "../../state/commands/node_commands.ts";
 import { storedNumber } from "../../state/commands/setting_commands.ts";
 import { keyOf } from "../../state/table.ts";
 import type { Table } from "../../state/table.ts";
+import { awaitedBrokers } from "../../state/initial_brokers.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found, missing } from "../errors.ts";
 import { demand, overPath, SEEN_WITH, withinNamespace } from "../guards.ts";
@@ -252,13 +253,13 @@ export async function awaitInitialBrokers(
   { store, closing, initialBrokers }: ApiContext,
   request: Context<ApiVariables>,
 ): Promise<void> {
-  const machines = () =>
-    new Set([...store.state.nodes.values()].map(({ node_id }) => machineOf(node_id))).size;
-  const isComplete = () => machines() >= initialBrokers || store.state.generations.size > 0;
+  const awaited = () => awaitedBrokers(store.state, initialBrokers);
+  const isComplete = () => awaited() === 0;
   const { signal } = request.req.raw;
   await new StateWaiters(store, closing).until(isComplete, INITIAL_BROKERS_MS, signal);
   if (isComplete()) return;
-  const message = `only ${machines()} of the first ${initialBrokers} brokers have ` +
+  const message =
+    `only ${initialBrokers - awaited()} of the first ${initialBrokers} brokers have ` +
     "registered: try again when `felix cluster status` shows them all";
   throw new ApiError(503, "not_ready", message);
 }
