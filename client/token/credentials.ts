@@ -136,6 +136,7 @@ export function credentialTokens(
       return undefined;
     }
   };
+  const firstUrls = current()?.controlPlanes.join();
   return {
     token(options) {
       if (held !== undefined && performance.now() - held.checkedMs >= CHECK_FILE_MS) {
@@ -146,6 +147,8 @@ export function credentialTokens(
     },
     invalidate: (token) => provider.invalidate!(token),
     currentCa: () => current()?.ca,
+    // URLs that did not come from the file override it.
+    currentUrls: (urls) => urls.join() === firstUrls ? current()?.controlPlanes ?? urls : urls,
   };
 }
 

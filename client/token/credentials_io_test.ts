@@ -13,8 +13,8 @@ const URLS = ["http://127.0.0.1:1"];
 async function rotatable() {
   const folder = await temporaryFolder();
   const path = `${folder.path}/shop.json`;
-  const rotate = (digit: string) => {
-    const names = { name: "shop", tenant: "t1", controlPlanes: URLS, brokers: [] };
+  const rotate = (digit: string, controlPlanes = URLS) => {
+    const names = { name: "shop", tenant: "t1", controlPlanes, brokers: [] };
     Deno.writeTextFileSync(
       path,
       credentialsText({ ...names, secret: `felix_${digit.repeat(64)}` }),
@@ -52,4 +52,19 @@ Deno.test("credentials: a write with a revoked token is sent again with a new on
   await assertRejects(() => rest.change("POST", "/v1/x"), AdminError);
   await rest.change("POST", "/v1/x");
   assertEquals(sent, ["a", "a", "b"]);
+});
+
+Deno.test("credentials: requests follow the file to other machines, unless given others", async () => {
+  await using file = await rotatable();
+  const moved = "http://127.0.0.1:2";
+  file.rotate("b", [moved]);
+  const restAt = (urls: string[]) =>
+    new Rest({
+      ...{ urls, token: file.tokens, tenant: "t1", timeoutMs: 10_000, retries: 0 },
+      pause: () => Promise.resolve(),
+      fetch: (url) =>
+        Promise.resolve(Response.json({}, { status: `${url}`.startsWith(moved) ? 200 : 503 })),
+    });
+  assertEquals(await restAt(URLS).change("POST", "/v1/streams"), {});
+  await assertRejects(() => restAt(["http://127.0.0.1:3"]).get("/v1/streams"), AdminError);
 });

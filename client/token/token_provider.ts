@@ -9,6 +9,8 @@ export interface TokenProvider {
   invalidate?(rejected: string): void;
   /** A CA to trust for a new connection, in PEM, such as that of a credentials file. */
   currentCa?(): string | undefined;
+  /** The control plane URLs to use in place of `configured`, such as a credentials file's. */
+  currentUrls?(configured: readonly string[]): readonly string[];
 }
 
 /**

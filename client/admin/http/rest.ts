@@ -56,12 +56,13 @@ export class Rest {
   readonly #options: RestOptions;
   /** Warns about unknown option names. */
   readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
-  /** Index in `urls` of the member that receives the next request. */
+  #urls: readonly string[];
+  /** Index in `#urls` of the member that receives the next request. */
   #at = 0;
 
   /** Checks the control plane's URLs. @throws {InvalidArgumentError} they are missing or invalid */
   constructor(options: RestOptions) {
-    const urls = options.urls.map((url) => url.replace(/\/+$/, ""));
+    const urls = options.urls.map(trimmed);
     const wrong = urls.find((url) => !/^https?:$/.test(URL.parse(url)?.protocol ?? ""));
     if (wrong !== undefined || urls.length === 0) {
       const message = `the control plane's address must be an http or https URL, not "${
@@ -69,7 +70,8 @@ export class Rest {
       }"`;
       throw new InvalidArgumentError({ message, operation: "admin" });
     }
-    this.#options = { ...options, urls };
+    this.#options = options;
+    this.#urls = urls;
   }
 
   /** The tenant of all requests. @throws {InvalidArgumentError} no option or token names one */
@@ -92,18 +94,28 @@ export class Rest {
 
   /** Sends a read-only request to each member in turn until one responds. */
   async repeatable<Answer>(method: "GET" | "POST", path: string, ask: Ask): Promise<Answer> {
-    const { urls, retries, pause } = this.#options;
-    const attempts = Math.max(retries + 1, urls.length);
+    const { retries, pause } = this.#options;
     for (let attempt = 1;; attempt++) {
       try {
         return await this.#send<Answer>(method, path, ask, true);
       } catch (error) {
         const mayHelp = error instanceof Error && "retryable" in error && error.retryable;
-        if (!mayHelp || attempt >= attempts) throw error;
+        if (!mayHelp) throw error;
+        if (this.#followMove()) attempt = 0;
+        if (attempt >= Math.max(retries + 1, this.#urls.length)) throw error;
       }
-      this.#at = (this.#at + 1) % urls.length;
-      if (attempt % urls.length === 0) await pause(PAUSE_MS * attempt);
+      this.#at = (this.#at + 1) % this.#urls.length;
+      if (attempt % this.#urls.length === 0) await pause(PAUSE_MS * attempt);
     }
+  }
+
+  /** Switches to the members that the token provider names now; returns whether they differ. */
+  #followMove(): boolean {
+    const { token, urls: configured } = this.#options;
+    const urls = token.currentUrls?.(configured).map(trimmed) ?? this.#urls;
+    if (urls.join() === this.#urls.join()) return false;
+    [this.#urls, this.#at] = [urls, 0];
+    return true;
   }
 
   /** Sends a write; it is sent again only if its token was refused. */
@@ -165,10 +177,10 @@ export class Rest {
     ask: Ask,
     isRepeatable: boolean,
   ): Promise<Answer> {
-    const { urls, timeoutMs, fetch, warn } = this.#options;
+    const { timeoutMs, fetch, warn } = this.#options;
     const { query = {}, body, headers = {}, waitMs = 0, signal, isVerbatim } = ask;
     const tenant = path.includes("{tenant}") ? encodeURIComponent(await this.tenant()) : "";
-    const url = new URL(urls[this.#at]! + path.replace("{tenant}", () => tenant));
+    const url = new URL(this.#urls[this.#at]! + path.replace("{tenant}", () => tenant));
     for (const [name, value] of Object.entries(query)) {
       if (value !== undefined) url.searchParams.set(name, String(value));
     }
@@ -210,6 +222,10 @@ export function pathOf(base: string, ...names: readonly (string | number)[]): st
     });
   }
   return [base, ...names.map((name) => encodeURIComponent(name))].join("/");
+}
+
+function trimmed(url: string): string {
+  return url.replace(/\/+$/, "");
 }
 
 /** The token's `tid` claim, unverified; `null` if absent. */

@@ -5,12 +5,14 @@ import { AdminClient } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
 import type { Finding } from "../../admin/findings.ts";
 import { AdminError } from "../../admin/http/admin_error.ts";
-import { ConnectionError, TimeoutError } from "../../errors/classes.ts";
+import { ConnectionError, InvalidArgumentError, TimeoutError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
+import { formatAddress } from "../../internal/address.ts";
 import { adminOptions } from "../admin/access.ts";
 import type { Call } from "../call.ts";
 import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
+import { currentCluster, openAdminDirectory } from "./admin_directory.ts";
 import { machineOf } from "./directories.ts";
 import { countsOf, verdictOf } from "./status_verdict.ts";
 import type { ClusterState, MachineState } from "./status_verdict.ts";
@@ -53,11 +55,29 @@ function findingsAt(admin: AdminClient): Promise<readonly Finding[] | null> {
   });
 }
 
-async function observe(options: AdminOptions): Promise<ClusterState> {
-  const members = await Promise.all([options.url].flat().map((url) => memberAt(options, url)));
-  const serving = members.filter(({ reason }) => reason === undefined);
+/** The hosts of the administrator's directory that the cluster has removed, as a recovery does. */
+async function removedHosts(call: Call, admin: AdminClient): Promise<string[]> {
+  try {
+    const { cluster } = await openAdminDirectory(call);
+    const { machines } = (await currentCluster(admin, cluster)).cluster;
+    return cluster.machines.filter((one) => !machines.includes(one))
+      .map(({ host }) => hostOf(formatAddress(host, cluster.ports.api)));
+  } catch (error) {
+    // Other contexts have no list of machines.
+    if (error instanceof InvalidArgumentError || isOutage(error)) return [];
+    throw error;
+  }
+}
+
+async function observe(call: Call, options: AdminOptions): Promise<ClusterState> {
+  const listed = await Promise.all([options.url].flat().map((url) => memberAt(options, url)));
+  const serving = listed.filter(({ reason }) => reason === undefined);
   const best = serving.find(({ member }) => member === "leader") ?? serving[0];
   using admin = best && new AdminClient({ ...options, url: best.url });
+  // A removed host that serves has been added again, with another copy of the directory.
+  const removed = (admin === undefined ? [] : await removedHosts(call, admin))
+    .filter((host) => !serving.some(({ url }) => hostOf(url) === host));
+  const members = listed.filter(({ url }) => !removed.includes(hostOf(url)));
   const [nodes, report, findings] = await Promise.all([
     admin && Array.fromAsync(admin.nodes.list()),
     admin?.placement.replication(),
@@ -80,6 +100,7 @@ async function observe(options: AdminOptions): Promise<ClusterState> {
     machines: [...machines, ...alone],
     shards: report?.items ?? null,
     findings: findings ?? null,
+    removed,
   };
 }
 
@@ -96,7 +117,7 @@ function findingJson({ nodeId, ...finding }: Finding): object {
 /** Prints the state of the cluster. @throws {FelixError} `unhealthy`, after printing */
 export async function showStatus(call: Call): Promise<void> {
   const options = { ...await adminOptions(call, false), timeoutMs: TIMEOUT_MS, retries: 0 };
-  const state = await observe(options);
+  const state = await observe(call, options);
   const { machines, shards } = state;
   const context = call.flags.text("context");
   const { summary, problems, notices, canStopMachine } = verdictOf(

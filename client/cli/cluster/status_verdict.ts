@@ -26,6 +26,8 @@ export interface ClusterState {
   readonly shards: readonly ShardCopies[] | null;
   /** The control plane's findings; `null` if no member could list them. */
   readonly findings: readonly Finding[] | null;
+  /** Hosts that the administrator's directory lists, although they were removed. */
+  readonly removed?: readonly string[];
 }
 
 /** The result of the health check. The `advice` of each finding includes its command. */
@@ -48,7 +50,8 @@ export function verdictOf(state: ClusterState, felix: string): Verdict {
     code.startsWith("member_") &&
     seen.some((own) => own.code.startsWith("member_") && own.host === host);
   const reported = state.findings?.filter((finding) => !isRepeated(finding));
-  const withContext = (text: string) => text.replace(/\bfelix(?= (?!server))/g, () => felix);
+  const withContext = (text: string) =>
+    text.replace(/\bfelix(?= (?!server|cluster recover))/g, () => felix);
   const all = [...seen, ...reported ?? fallbackFindings(state)].map((finding): Finding => {
     const { advice, command } = finding;
     if (command === undefined) return { ...finding, advice: withContext(advice) };
@@ -89,14 +92,21 @@ function warning(code: string, problem: string, advice: string): Finding {
 }
 
 /** Problems found by querying each control plane member directly, such as a missing leader. */
-function* ownFindings({ machines, shards }: ClusterState): Generator<Finding> {
+function* ownFindings({ machines, shards, removed = [] }: ClusterState): Generator<Finding> {
   if (shards === null || !machines.some(({ member }) => /^(leader|follower)$/.test(`${member}`))) {
     yield {
       code: "no_leader",
       severity: "critical",
       problem: "the control plane has no leader, so nothing can be created and no shard fails over",
-      advice: "start a majority of the servers; at a cluster's first start, all of them",
+      advice: "start a majority of the servers; at a cluster's first start, all of them. If a " +
+        "majority is lost permanently, stop a surviving server and run felix cluster recover DIR",
     };
+  }
+  for (const host of removed) {
+    const problem = `${host} was removed from the cluster, but credentials files still list it`;
+    const advice = "keep its server off. felix cluster add updates the administrator's file, " +
+      "and then felix credential rotate each of the others";
+    yield { code: "machine_removed", severity: "notice", problem, advice, host };
   }
   for (const { host, member, reason, broker } of machines) {
     const wait = `wait a moment, then read the log on ${host}`;

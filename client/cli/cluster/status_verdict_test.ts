@@ -43,3 +43,12 @@ Deno.test("with no control plane up, status lists unreachable machines and how t
   assertEquals(problems.map(({ code }) => code), ["no_leader", "member_unreachable"]);
   assertEquals(problems[1]!.advice.endsWith("felix cluster renew"), true);
 });
+
+Deno.test("status names the recovery, and afterwards says to keep removed machines off", () => {
+  const machines = [{ host: "h", member: "not ready", reason: "no leader", broker: null }];
+  const lost = verdictOf({ machines, shards: null, findings: null }, "felix --context c");
+  assertEquals(lost.problems[0]!.advice.endsWith("run felix cluster recover DIR"), true);
+  const left = [{ host: "h", member: "leader", broker: { id: "n", state: "live" } }];
+  const after = verdictOf({ machines: left, shards: [], findings: [], removed: ["g"] }, "felix");
+  assertEquals([after.problems, after.notices.map(({ code }) => code)], [[], ["machine_removed"]]);
+});
