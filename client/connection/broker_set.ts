@@ -134,8 +134,10 @@ export class BrokerSet {
   }
 
   #othersInOrder(): Broker[] {
-    return [...new Set(this.endpoints().map((address) => this.broker(address)))]
-      .filter((broker) => broker !== this.#entry);
+    const listed = this.endpoints().map((address) => this.broker(address));
+    // A broker that joined after the last discovery may be the only one left.
+    const connected = [...this.#brokers.values()].filter((broker) => broker.connected);
+    return [...new Set([...listed, ...connected])].filter((broker) => broker !== this.#entry);
   }
 
   /** Every known broker except the entry, in random order. */

@@ -43,6 +43,17 @@ Deno.test(
   },
 );
 
+Deno.test("a broker known only from a redirect becomes the entry when the seed is gone", async () => {
+  const memory = new MemoryBroker();
+  await using added = await ScriptedBroker.start({}, { memory });
+  const seed = await ScriptedBroker.start(redirecting(added.address, 1n), { memory });
+  await using client = await connectTo(seed, { dialTimeoutMs: 2000 });
+  await using _ = await client.stream("orders").subscribe();
+  await seed.stop();
+  await until(() => client.connections().every(({ broker }) => broker === added.address));
+  assertEquals(await client.cache("sessions").get("k"), null);
+});
+
 Deno.test("transport failures are retried on another broker first", async () => {
   const memory = new MemoryBroker();
   const unanswered = on("cache_get", (stream) => stream.finish());
