@@ -43,7 +43,7 @@ Deno.test(
   },
 );
 
-Deno.test("a broker known only from a redirect becomes the entry when the seed is gone", async () => {
+Deno.test("a broker known only from a redirect replaces a seed that is gone", async () => {
   const memory = new MemoryBroker();
   await using added = await ScriptedBroker.start({}, { memory });
   const seed = await ScriptedBroker.start(redirecting(added.address, 1n), { memory });

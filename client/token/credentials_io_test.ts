@@ -54,7 +54,7 @@ Deno.test("credentials: a write with a revoked token is sent again with a new on
   assertEquals(sent, ["a", "a", "b"]);
 });
 
-Deno.test("credentials: requests follow the file to other machines, unless given others", async () => {
+Deno.test("credentials: requests follow the file's URLs, unless given others", async () => {
   await using file = await rotatable();
   const moved = "http://127.0.0.1:2";
   file.rotate("b", [moved]);

@@ -59,7 +59,7 @@ Deno.test("the first stream waits for initial brokers and gets default replicati
   assertEquals(await create("c"), "1 Leader");
 });
 
-Deno.test("the workers of one machine count as one initial broker, a removed one as none", async () => {
+Deno.test("a machine counts as one initial broker, unless it was removed", async () => {
   const api = await TestApi.open();
   const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
   await api.store.write({ op: "create_namespace", namespace });

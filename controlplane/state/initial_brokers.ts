@@ -1,5 +1,5 @@
-// When a new cluster may place its first shard (spec/controlplane.md §4.2). Until its initial brokers
-// have registered, the first of them would get every shard.
+// When a new cluster may place its first shard (spec/controlplane.md §4.2). Until its initial
+// brokers have registered, the first of them would get every shard.
 
 import { machineOf } from "@felix/service";
 import type { Metadata } from "./metadata.ts";

@@ -1,5 +1,5 @@
-// Adapts what a backup refers to, such as machines, Kafka groups and the time, to the place where it
-// is restored (spec/backup.md §5). Pure. Rule: what cannot be adapted is named in a note.
+// Adapts what a backup refers to, such as machines, Kafka groups and the time, to the place where
+// it is restored (spec/backup.md §5). Pure. Rule: what cannot be adapted is named in a note.
 
 import { holdsKafkaGroups, labelOf, piecesIn } from "./manifest.ts";
 import type { Entry, Manifest, Resource } from "./manifest.ts";

@@ -30,7 +30,7 @@ function plan(source: Resource, name: string, caches: Resource[] = [], entries =
   });
 }
 
-Deno.test("the machines that the old cluster removed are not removed from the new one", async () => {
+Deno.test("machines that the old cluster removed are not removed from the new one", async () => {
   const { entries } = await plan(ORDERS, "orders", [], ["removed_member.2", "region_bridges"]);
   assertEquals(entries.map(({ name }) => name), ["region_bridges"]);
 });
