@@ -35,8 +35,8 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     required("now_ms", U64),
     optional("steps", list(BYTES)),
     optional("progress", BYTES),
-    optional("renewed", BOOL),
     optional("epoch", U64),
+    optional("renewed", BOOL),
   ),
   message(
     "deno.job_send",
