@@ -263,13 +263,13 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
 
   #report(change: (entry: ProgressEntry) => void): Promise<void> {
     if (this.#end !== undefined) return Promise.resolve();
-    const { isOpen, place, reports, order } = this.#useCalls();
+    const { isOpen, place, reports, order, step } = this.#useCalls();
     if (!isOpen) return Promise.resolve();
     const report = reports.report(place, change).catch((error) => {
       const fields = { queue: this.#link.scope.route.name, id: this.id, reason: String(error) };
       this.#link.core.hooks.log("warn", "progress was not stored", fields);
     });
-    return place === undefined ? report : order.aside(report);
+    return order.aside(report, step);
   }
 
   /**

@@ -74,7 +74,8 @@ export class CallOrder {
 
   open(outer: Call | undefined): Call {
     const call: Call = { outer, state: { is: "loading" }, inner: 0 };
-    if (outer !== undefined) outer.inner++;
+    // A step's function starts outside of any turn, so its first call begins one.
+    if (outer !== undefined && outer.inner++ === 0 && !this.#isInTurn) this.#beginTurn();
     this.#calls.add(call);
     return call;
   }
@@ -117,9 +118,13 @@ export class CallOrder {
 
   /**
    * Settles like `request`, before any call does. So a handler may await a request that takes
-   * longer in one run than in another.
+   * longer in one run than in another. In the function of `step`, that matters only beside calls.
    */
-  async aside<Value>(request: Promise<Value>): Promise<Value> {
+  async aside<Value>(request: Promise<Value>, step?: Call): Promise<Value> {
+    if (step !== undefined) {
+      await Promise.resolve();
+      if (step.inner === 0) return await request;
+    }
     // A request from a timer or after other I/O is in no order, and must not hold up the calls.
     if (!this.#isInTurn) return await request;
     const asides = this.#asides ??= { pending: 0, resumes: [] };

@@ -104,7 +104,8 @@ export async function checkChildren(
   let outcomes = await store.retrying(() => readOutcomes(call, set));
   const missing = [...outcomes.failed].filter(([, job]) => !job || job.state === "expired");
   // Within the hold nothing expires, so their queue is from another moment than the parent's.
-  if (missing.length > 0 && store.nowMs - held.at < HOLD.forMs) {
+  const isHeld = store.nowMs - held.at < HOLD.forMs && !store.first(name, "released");
+  if (missing.length > 0 && isHeld) {
     const indexes = missing.map(([index]) => index).sort((one, other) => one - other);
     await cancellingIfLost(call, set, async () => send(call, set, await jobsOf(), indexes));
     outcomes = await store.retrying(() => readOutcomes(call, set));

@@ -105,6 +105,11 @@ export class HandlerRun {
     return this.#scope === undefined ? this.#returned : undefined;
   }
 
+  /** The step whose function is the caller. */
+  get step(): Call | undefined {
+    return this.#scope?.call;
+  }
+
   /** Whether the caller may still make calls. */
   get isOpen(): boolean {
     return this.#mayStart(this.#scope);
@@ -347,19 +352,21 @@ export class HandlerRun {
     this.order.stop();
     for (const span of this.#spans) span.end({ "felix.step.outcome": "unfinished" });
     await this.reports.stored;
+    let unneeded: ReturnType<typeof openChildren> = [];
     try {
+      // If the ack is lost, the next run must not take released children for missing ones.
+      const open = this.#ending!.kind === "returned" ? openChildren(store) : [];
+      for (const [name] of open) store.note({ kind: "released", name });
       if (store.interruption === undefined) await store.commit();
+      unneeded = open;
     } catch (error) {
       if (this.#ending!.kind === "parked" && error !== store.overtaken) {
         this.#ending = { kind: "failed", error };
       }
     }
-    if (this.#ending!.kind === "returned" && store.interruption === undefined) {
-      const open = openChildren(store);
-      await Promise.allSettled(
-        open.map(([, set]) => holdChildren(linkTo(link.jobs, set), set, null)),
-      );
-    }
+    await Promise.allSettled(
+      unneeded.map(([, set]) => holdChildren(linkTo(link.jobs, set), set, null)),
+    );
     await store.idle;
     this.#onEnded(this.#ending!);
   }

@@ -86,11 +86,8 @@ export class StepFailures {
     const causing = this.#causing(error);
     for (const failure of this.#all) {
       if (scope !== undefined && !isInside(failure.call, scope)) continue;
-      const isCause = causing.includes(failure);
-      const isOpen = failure.replayed === undefined && !this.#isPassed(failure);
-      const isChild = failure.entry.failure !== undefined;
-      // A child's failure that is forgotten is only read again, so it gives no further attempt.
-      if (isSpent(failure.entry) ? isChild && isOpen : isCause || isOpen) this.#forget(failure);
+      const isCause = causing.includes(failure) && !isSpent(failure.entry);
+      if (isCause || this.#isOpen(failure)) this.#forget(failure);
     }
   }
 
@@ -101,7 +98,7 @@ export class StepFailures {
   forgetForRetry(hasOnlyReplayed: boolean): void {
     const latest = this.#latest?.isAnswered ? undefined : this.#latest;
     for (const failure of this.#all) {
-      const isOpen = failure.replayed === undefined && !this.#isPassed(failure);
+      const isOpen = this.#isOpen(failure);
       const isStuck = hasOnlyReplayed && latest === undefined && !failure.isAnswered;
       if (failure === latest || isOpen || isStuck) this.#forget(failure);
     }
@@ -117,6 +114,12 @@ export class StepFailures {
 
   #forget(failure: Failure): void {
     this.#store.forget(failure.entry);
+  }
+
+  /** Whether a failure is this run's, has led to no call, and is not a step's last attempt. */
+  #isOpen(failure: Failure): boolean {
+    // A child's failure that is forgotten is only read again, so it gives no further attempt.
+    return !failure.replayed && !this.#isPassed(failure) && failure.entry.attempt === undefined;
   }
 
   #isPassed({ callsBefore = Infinity }: Failure): boolean {
