@@ -16,6 +16,8 @@ import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
 import type { StepContext, StepOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
+import { JobError, TimeoutError } from "@felix/client/errors";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { Buffer } from "node:buffer";
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -25,6 +27,7 @@ import { tmpdir } from "node:os";
 // Use `node:path`, because Node loads this file without an import map.
 import { join } from "node:path";
 import process from "node:process";
+import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import { fileURLToPath } from "node:url";
 
 /** Options of {@link startFelix}. */
@@ -130,7 +133,7 @@ export interface TestJobOptions
   readonly headers?: Readonly<Record<string, string>>;
   /** By name, functions that run in place of steps' own. */
   readonly steps?: Readonly<Record<string, () => unknown>>;
-  /** By name, the values that `waitFor` returns. Any other wait times out at once. */
+  /** By name, the values that `waitFor` returns. Any other wait times out. */
   readonly values?: Readonly<Record<string, unknown>>;
   /** By the name of a `children` call, the handler of one child; by default results are empty. */
   readonly children?: Readonly<Record<string, (data: never, index: number) => unknown>>;
@@ -154,7 +157,7 @@ export interface TestJob<Data> extends HandlerJob<Data> {
   readonly calls: readonly TestCall[];
 }
 
-/** A {@link TestJob} has ended its handler, which called `retryAfter` or used a name twice. */
+/** A {@link TestJob} has ended its handler, which called `retryAfter` or made an invalid call. */
 export class TestJobError extends Error {
   /** Name of the class. */
   override readonly name = "TestJobError";
@@ -164,15 +167,85 @@ export class TestJobError extends Error {
   }
 }
 
+/** Ends a test job's waits without delay, but in their order, and only while no step is running. */
+class TestClock {
+  readonly #inStep = new AsyncLocalStorage<{ inner: number }>();
+  readonly #steps = new Set<{ inner: number }>();
+  readonly #waits: { readonly atMs: number; readonly end: () => void }[] = [];
+  #nowMs = 0;
+  #isTicking = false;
+
+  async run<Value>(work: () => Value | Promise<Value>): Promise<Value> {
+    const step = { inner: 0 };
+    this.#steps.add(step);
+    try {
+      return await this.#inside(() => this.#inStep.run(step, work));
+    } finally {
+      this.#steps.delete(step);
+    }
+  }
+
+  async wait(delayMs: number): Promise<void> {
+    if (!Number.isFinite(delayMs)) {
+      throw new TestJobError("invalid_argument", `a delay is milliseconds, not ${delayMs}`);
+    }
+    const atMs = this.#nowMs + Math.max(0, delayMs);
+    await this.#inside(() => new Promise<void>((end) => this.#waits.push({ atMs, end })));
+  }
+
+  /** Runs a call, during which the step that has made it counts as waiting. */
+  async #inside<Value>(call: () => Value | Promise<Value>): Promise<Value> {
+    const outer = this.#inStep.getStore() ?? { inner: 0 };
+    outer.inner++;
+    this.#tick();
+    try {
+      return await call();
+    } finally {
+      outer.inner--;
+      this.#tick();
+    }
+  }
+
+  #tick(): void {
+    if (this.#isTicking) return;
+    this.#isTicking = true;
+    setImmediate(() => {
+      this.#isTicking = false;
+      if ([...this.#steps].some(({ inner }) => inner === 0)) return;
+      const first = this.#waits.sort((one, other) => one.atMs - other.atMs).shift();
+      this.#nowMs = first?.atMs ?? this.#nowMs;
+      first?.end();
+    });
+  }
+}
+
+/** Runs a step's function once, within its timeout. */
+function limited(run: (context: StepContext) => unknown, context: StepContext, timeoutMs?: number) {
+  if (timeoutMs === undefined) return run(context);
+  const abort = new AbortController();
+  let timer: ReturnType<typeof setTimeout>;
+  return new Promise((resolve, reject) => {
+    timer = setTimeout(() => {
+      const message = `the step timed out after ${timeoutMs} ms`;
+      const error = new TimeoutError(timeoutMs, { message, operation: "job.step" });
+      reject(error);
+      abort.abort(error);
+    }, Math.min(timeoutMs, 2 ** 31 - 1));
+    context.signal.addEventListener("abort", () => abort.abort(context.signal.reason));
+    Promise.resolve(run({ ...context, signal: abort.signal })).then(resolve, reject);
+  }).finally(() => clearTimeout(timer));
+}
+
 /**
- * Makes a job for a unit test of a handler. Steps run at once, a step's own attempts have no delay
- * or timeout, and nothing waits.
+ * Makes a job for a unit test of a handler. Steps run at once, and a step's own attempts have no
+ * delay. Waits take no time, but end in their order and lose a race against a step.
  */
 export function testJob<Data>(data: Data, options: TestJobOptions = {}): TestJob<Data> {
   const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule, codec } = options;
   const { signal = new AbortController().signal } = options;
   const calls: TestCall[] = [];
   const names = new Set<string>();
+  const clock = new TestClock();
   const own = <Value>(all: Readonly<Record<string, Value>> | undefined, name: string) =>
     all !== undefined && Object.hasOwn(all, name) ? all[name] : undefined;
   const stored = (value: unknown): never => {
@@ -196,7 +269,8 @@ export function testJob<Data>(data: Data, options: TestJobOptions = {}): TestJob
       for (let attempt = 1;; attempt++) {
         const before = new Set(names);
         try {
-          return stored(await (limits === undefined ? call() : call({ attempt, signal })));
+          const once = () => limits ? limited(call, { attempt, signal }, limits.timeoutMs) : call();
+          return stored(await clock.run(once));
         } catch (error) {
           // The function may run again, and with it the calls that it makes.
           for (const each of names) if (!before.has(each)) names.delete(each);
@@ -206,17 +280,25 @@ export function testJob<Data>(data: Data, options: TestJobOptions = {}): TestJob
         }
       }
     },
-    sleep: (name, value) => record({ kind: "sleep", name, value }),
+    sleep: (name, value) => record({ kind: "sleep", name, value }).then(() => clock.wait(value)),
     async waitFor(name, { timeoutMs }) {
       await record({ kind: "waitFor", name, value: timeoutMs });
-      return stored(own(options.values, name));
+      const value = own(options.values, name);
+      await clock.wait(value === undefined ? timeoutMs : Math.min(0, timeoutMs));
+      return stored(value);
     },
     async children(name, _queue, items) {
       await record({ kind: "children", name, value: items });
       const handler = own(options.children, name);
-      return await Promise.all(
-        items.map(async (item, at) => stored(await handler?.(item as never, at))),
-      );
+      const child = async (item: unknown, at: number) => {
+        try {
+          return stored(await handler?.(item as never, at));
+        } catch (cause) {
+          const message = `child ${at} of "${name}" failed: ${cause}`;
+          throw new JobError("dead", { message, operation: "job.children", cause });
+        }
+      };
+      return await clock.run(() => Promise.all(items.map(child)));
     },
     async retryAfter(value) {
       await record({ kind: "retryAfter", value });

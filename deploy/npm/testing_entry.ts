@@ -13,11 +13,11 @@ export declare class TestBrokerError extends Error {
 }
 /** Starts a broker and connects to it. It also stops when this process ends. */
 export declare function startFelix(options?: TestBrokerOptions): Promise<TestBroker>;
-/** A test job has ended its handler, which called retryAfter or used a name twice. */
+/** A test job has ended its handler, which called retryAfter or made an invalid call. */
 export declare class TestJobError extends Error {
   readonly code: "retry_after" | "invalid_argument";
 }
-/** Makes a job for a unit test of a handler. Steps run at once, and nothing waits. */
+/** Makes a job for a unit test of a handler. Steps run at once, and waits take no time. */
 export declare function testJob<Data>(data: Data, options?: TestJobOptions): TestJob<Data>;
 `;
 
@@ -35,7 +35,8 @@ export async function writeTestingEntry(root: string, folder: string): Promise<v
 }
 
 function linked(text: string, client: string): string {
-  return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`);
+  return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`)
+    .replace('"@felix/client/errors"', `"./${client}/client/errors.js"`);
 }
 
 /** Converts the module to CommonJS for Jest, which does not load ES modules by default. */

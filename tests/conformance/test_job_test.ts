@@ -1,6 +1,7 @@
 // The job of the testing entry, which runs a handler without a broker.
 
 import type { HandlerJob, QueueHandle } from "@felix/client";
+import { JobError, TimeoutError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import { testJob, TestJobError } from "../../testing.ts";
 
@@ -38,4 +39,26 @@ Deno.test("a test job refuses a name twice, and ends at `retryAfter`", async () 
   await job.step("a", () => 1);
   await assertRejects(() => job.sleep("a", 1), TestJobError, "used twice");
   await assertRejects(() => job.retryAfter(50), TestJobError, "after 50 ms");
+});
+
+Deno.test("a test job takes the branches that a worker would", async () => {
+  const children = { labels: () => Promise.reject(new RangeError("no")) };
+  const job = testJob(null, { values: { approved: 1 }, children });
+  const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+  const waits = ["rejected", "approved"].map((name) =>
+    job.waitFor(name, { timeoutMs: 1000 }).then(() => name)
+  );
+  assertEquals(await Promise.race(waits), "approved");
+  const slow = job.step(
+    "slow",
+    () => pause(5).then(() => job.sleep("inner", 1)).then(() => "step"),
+  );
+  assertEquals(await Promise.race([job.sleep("day", 86_400_000), slow]), "step");
+  await assertRejects(
+    () => job.step("hung", () => new Promise(() => {}), { timeoutMs: 5 }),
+    TimeoutError,
+  );
+  await assertRejects(() => job.children("labels", shipping, ["a"]), JobError, "RangeError: no");
+  await assertRejects(() => job.sleep("text", "3d" as never), TestJobError, "milliseconds");
+  await job.sleep("last", 86_400_000);
 });

@@ -72,6 +72,10 @@ export class CallOrder {
     return this.#calls.size === 1;
   }
 
+  get hasCalls(): boolean {
+    return this.#calls.size > 0;
+  }
+
   open(outer: Call | undefined): Call {
     const call: Call = { outer, state: { is: "loading" }, inner: 0 };
     // A step's function starts outside of any turn, so its first call begins one.

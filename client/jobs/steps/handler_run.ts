@@ -131,7 +131,7 @@ export class HandlerRun {
     refuse(this.#names.has(name) ? `the step name "${name}" is used twice` : null, OPERATION);
     this.#names.add(name);
     for (let each = scope; each !== undefined; each = each.outer) each.names.push(name);
-    failures.called();
+    failures.called(name, kind === "step" || kind === "planned");
     [this.#idleMs, this.#lastName] = [undefined, name];
     const call = order.open(scope?.call);
     let settled: Settled<Value>;
@@ -155,6 +155,7 @@ export class HandlerRun {
       return settled.value;
     }
     if (kind === "step") this.#names.delete(name);
+    if (order.hasCalls) nextTurn(() => this.#storeFailure());
     throw settled.error;
   }
 
@@ -309,6 +310,13 @@ export class HandlerRun {
       this.#ending = { kind: "failed", error };
     }
     this.order.endHandler();
+  }
+
+  /** Stores a failure that the handler has outlived, while it waits for its other calls. */
+  #storeFailure(): void {
+    if (this.#ending !== undefined || this.store.interruption !== undefined) return;
+    // The next call that stores something reports an error.
+    this.store.commit()?.catch(() => {});
   }
 
   /** Runs `forget` unless it is too late to store anything. */

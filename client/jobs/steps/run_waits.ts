@@ -3,7 +3,7 @@
 // can act on it.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { JobError } from "../../errors/classes.ts";
+import { InvalidArgumentError, JobError } from "../../errors/classes.ts";
 import type { FelixClaim } from "../../groups/claim.ts";
 import { milliseconds, refuse } from "../job_content.ts";
 import type { RoutedJob } from "../jobs.ts";
@@ -44,7 +44,13 @@ export async function runWaitFor<Value>(
     }
     const { at, timedOut, data } = store.first(name, "received")!;
     await wake(run, call, name, timedOut ? untilMs : at);
-    return { value: timedOut ? undefined : link.codec.decode(data!) as Value };
+    try {
+      return { value: timedOut ? undefined : link.codec.decode(data!) as Value };
+    } catch (cause) {
+      // The value stands, so let the handler decide how to continue.
+      const message = `the value "${name}" cannot be decoded: ${cause}`;
+      return { error: new InvalidArgumentError({ message, operation: "job.waitFor", cause }) };
+    }
   });
 }
 

@@ -19,6 +19,8 @@ export interface Failure {
   callsBefore?: number;
   /** Whether the handler made a call before anything else had settled. */
   isAnswered?: boolean;
+  /** Whether it was answered, and another step or children have been called since. */
+  isCompensated?: boolean;
 }
 
 export class StepFailures {
@@ -37,10 +39,14 @@ export class StepFailures {
     return failure;
   }
 
-  /** Notes that the handler has made a call. */
-  called(): void {
+  /** Notes that the handler has made a call; `hasEffect` unless it only waits. */
+  called(name: string, hasEffect: boolean): void {
     this.#calls++;
     if (this.#latest !== undefined) this.#latest.isAnswered = true;
+    if (!hasEffect) return;
+    for (const failure of this.#all) {
+      if (failure.isAnswered && failure.entry.name !== name) failure.isCompensated = true;
+    }
   }
 
   /** Notes that a call has settled, with `failure` if it threw. */
@@ -48,9 +54,9 @@ export class StepFailures {
     if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;
   }
 
-  /** Whether `error` comes from a child or a step that has had its own attempts. */
+  /** Whether `error` is a failure that no further attempt of the job may undo. */
   isFinal(error: unknown): boolean {
-    return this.#causing(error).some(({ entry }) => isSpent(entry));
+    return this.#causing(error).some(isSpent);
   }
 
   /**
@@ -71,12 +77,12 @@ export class StepFailures {
         !called.has(name) && store.entriesOf(name).some(({ position }) => position > entry.position)
       );
     const failure = this.#causing(error).find((each) =>
-      each.replayed === "partial" && !this.#isPassed(each) && !isSpent(each.entry) && wentPast(each)
+      each.replayed === "partial" && !this.#isPassed(each) && !isSpent(each) && wentPast(each)
     );
     if (failure === undefined) return undefined;
     const message = `the handler caught the error of the step "${failure.entry.name}" in an ` +
       "earlier run, but not its stored copy: list its class in the worker's `errors`, or test " +
-      "its `name` or `code`; then retry the job";
+      "only a short member such as `code`; then retry the job";
     const detail = { reason: "step_error" };
     return new InvalidArgumentError({ message, operation: "job.step", detail, cause: error });
   }
@@ -86,7 +92,7 @@ export class StepFailures {
     const causing = this.#causing(error);
     for (const failure of this.#all) {
       if (scope !== undefined && !isInside(failure.call, scope)) continue;
-      const isCause = causing.includes(failure) && !isSpent(failure.entry);
+      const isCause = causing.includes(failure) && !isSpent(failure);
       if (isCause || this.#isOpen(failure)) this.#forget(failure);
     }
   }
@@ -108,7 +114,7 @@ export class StepFailures {
   namesToRetry(error: unknown): string[] {
     const causing = this.#causing(error);
     return [...this.#all]
-      .filter((each) => isSpent(each.entry) && (causing.includes(each) || !this.#isPassed(each)))
+      .filter((each) => isSpent(each) && (causing.includes(each) || !this.#isPassed(each)))
       .map(({ entry }) => entry.name);
   }
 
@@ -142,7 +148,10 @@ function causesOf(error: Error): unknown[] {
   return error.cause === undefined ? errors : [error.cause, ...errors];
 }
 
-/** Whether a failure is that of a child, or the last of a step with its own attempts. */
-function isSpent({ failure, attempt }: Entry): boolean {
-  return (failure ?? attempt) !== undefined;
+/**
+ * Whether a failure is that of a child, the last of a step with its own attempts, or one that the
+ * handler may have compensated for.
+ */
+function isSpent({ entry: { failure, attempt }, isCompensated = false }: Failure): boolean {
+  return isCompensated || (failure ?? attempt) !== undefined;
 }

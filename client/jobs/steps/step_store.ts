@@ -94,6 +94,7 @@ export class StepStore {
   #next: Promise<void> | null = null;
   #last: Promise<unknown> = Promise.resolve();
   #durable: Promise<void> | undefined;
+  #lost: { readonly error: unknown } | undefined;
   #stopReason: unknown;
 
   /** With `mayRenew`, an advance renews the job's attempts, unless the broker has a set number. */
@@ -218,9 +219,13 @@ export class StepStore {
   commit(): Promise<void> | undefined {
     if (this.#noted.size === 0) return this.#durable;
     this.#check();
+    if (this.#lost !== undefined) return Promise.reject(this.#lost.error);
     this.#unsent.push(...this.#noted.values());
     this.#noted.clear();
-    return this.#durable = this.#flush();
+    // After a request with entries has failed, later ones must not be stored without them.
+    const flushing = this.#flush();
+    flushing.catch((error) => this.#lost ??= { error });
+    return this.#durable = flushing;
   }
 
   /** Stores an entry. @throws {FelixError} */

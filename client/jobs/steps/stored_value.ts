@@ -7,7 +7,7 @@ import { fromUtf8 } from "../../internal/bytes.ts";
 import type { ErrorClass } from "../queue_types.ts";
 
 /** Limits for one error: levels of causes and of members, and characters of one member as JSON. */
-const ERROR = { causes: 3, members: 32, depth: 2, length: 1000 };
+const ERROR = { causes: 3, members: 32, depth: 2, length: 1000, messageLength: 4096 };
 const BUILT_IN = [Error, AggregateError, DOMException, RangeError, ReferenceError, SyntaxError];
 const TAG = "felix:type";
 const encoder = new TextEncoder();
@@ -17,6 +17,8 @@ interface StoredError {
   readonly classes?: string[];
   readonly members: Record<string, unknown>;
   readonly cause?: StoredError;
+  /** Those of an `AggregateError`. */
+  readonly errors?: StoredError[];
   readonly isPartial?: true;
 }
 
@@ -82,7 +84,9 @@ export class StoredErrors {
   /** Rebuilds an error. `isExact` is false if a handler might tell it from the original. */
   decode(bytes: Uint8Array): { error: unknown; isExact: boolean } {
     let isExact = true;
-    const rebuild = ({ classes: names, members, cause, isPartial }: StoredError): unknown => {
+    const rebuild = (
+      { classes: names, members, cause, errors, isPartial }: StoredError,
+    ): unknown => {
       isExact &&= !isPartial && (names === undefined || this.#prototypes.has(names[0]!));
       if (names === undefined) return members["value"];
       const { name, message, stack, ...rest } = members as Record<string, string>;
@@ -90,7 +94,12 @@ export class StoredErrors {
       const error = known === "DOMException"
         ? new DOMException(message, name)
         : Object.setPrototypeOf(new Error(message), this.#prototypes.get(known)!);
-      const hidden = { name, stack, ...cause && { cause: rebuild(cause) } };
+      const hidden = {
+        name,
+        stack,
+        ...cause && { cause: rebuild(cause) },
+        ...errors && { errors: errors.map(rebuild) },
+      };
       for (const [key, value] of Object.entries({ ...hidden, ...rest })) {
         const enumerable = !(key in hidden);
         Object.defineProperty(error, key, {
@@ -107,26 +116,37 @@ export class StoredErrors {
 
   #describe(thrown: unknown, causes: number): StoredError {
     const copier = new Copier();
-    const member = (value: unknown): unknown => {
+    const member = (value: unknown, maxLength = ERROR.length): unknown => {
       const copy = copier.copy(value, ERROR.depth);
-      if ((JSON.stringify(copy)?.length ?? 0) <= ERROR.length) return copy;
+      if ((JSON.stringify(copy)?.length ?? 0) <= maxLength) return copy;
       copier.isPartial = true;
-      return typeof copy === "string" ? copy.slice(0, ERROR.length) : undefined;
+      if (typeof copy === "string") return copy.slice(0, maxLength);
+      if (Array.isArray(copy)) return undefined;
+      // Keep the short members of a large one, such as the status of a response.
+      const isShort = ([name, each]: [string, unknown]) =>
+        JSON.stringify([name, each]).length < 100;
+      return Object.fromEntries(Object.entries(copy!).filter(isShort).slice(0, ERROR.members));
     };
     if (!(thrown instanceof Error)) {
       return { members: { value: member(thrown) }, ...copier.isPartial && { isPartial: true } };
     }
     const { name, message, stack, cause, ...rest } = thrown;
-    const all = Object.entries({ name, message, ...rest });
-    const members = Object.fromEntries(
-      all.slice(0, ERROR.members).map(([key, value]) => [key, member(value)]),
-    );
-    const isCut = all.length > ERROR.members || (cause !== undefined && causes === 0);
+    const all = Object.entries({ name, ...gettersOf(thrown), ...rest });
+    const members = Object.fromEntries([
+      ...all.slice(0, ERROR.members).map(([key, value]) => [key, member(value)]),
+      ["message", member(message, ERROR.messageLength)],
+    ]);
+    const errors: unknown[] = thrown instanceof AggregateError ? thrown.errors : [];
+    const kept = errors.slice(0, causes === ERROR.causes ? ERROR.members : 0);
+    const isCut = all.length > ERROR.members || kept.length < errors.length ||
+      (cause !== undefined && causes === 0);
     return {
       classes: this.#classesOf(thrown),
       members: { ...members, stack: stack?.slice(0, ERROR.length) },
       ...cause !== undefined && causes > 0 && { cause: this.#describe(cause, causes - 1) },
-      ...(copier.isPartial || isCut || thrown instanceof AggregateError) && { isPartial: true },
+      ...thrown instanceof AggregateError &&
+        { errors: kept.map((each) => this.#describe(each, 0)) },
+      ...(copier.isPartial || isCut) && { isPartial: true },
     };
   }
 
@@ -143,4 +163,20 @@ export class StoredErrors {
     }
     return [...names, "Error"];
   }
+}
+
+/** The values of the getters of an error's classes, which may read private fields. */
+function gettersOf(error: Error): Record<string, unknown> {
+  const values: Record<string, unknown> = {};
+  for (let each = Object.getPrototypeOf(error); each instanceof Error;) {
+    for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(each))) {
+      try {
+        if (get !== undefined) values[name] ??= get.call(error);
+      } catch {
+        // The copy's getter throws too.
+      }
+    }
+    each = Object.getPrototypeOf(each);
+  }
+  return values;
 }

@@ -24,6 +24,8 @@ const STARTED_SHARE = 0.9;
 const VALUES = { count: 500, bytes: STEP_LIMITS.stepBytes / 2 };
 /** The start of the entry of a value or a timeout. Clients read it as a step (spec/jobs.md §8). */
 const RECEIVED = '{"kind":"received","name":"","of":';
+/** The start of the entry in which a worker stores a wait's deadline. */
+const WAIT = '{"kind":"wait",';
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /** What has become of a value that was sent to a job. */
@@ -94,10 +96,15 @@ export class JobSteps {
   async send(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
     const owner = await group.storedStepOwner();
     return await this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
-      const { outcome, others } = await this.#received(owner, offset, name);
+      const { outcome, others, untilMs } = await this.#received(owner, offset, name);
       if (outcome === "late") return outcome;
       if (outcome === undefined && group.refreshJobs().stateOf(offset) === "finished") {
         return await group.committed().then(() => "late");
+      }
+      if (outcome === undefined && untilMs <= this.#on.environment.wallMs()) {
+        // No worker has had the job since its deadline. Store the timeout, so that it stands.
+        await this.#write(owner, offset, this.#entryOf(name, null), "value_limit");
+        return "late";
       }
       const bytes = others.reduce((sum, { length }) => sum + length, value.length);
       if (outcome === undefined && (others.length >= VALUES.count || bytes > VALUES.bytes)) {
@@ -225,20 +232,21 @@ export class JobSteps {
     }
   }
 
-  /** What a further value for the wait `name` would be, and the entries of all ended waits. */
+  /** What a further value for the wait `name` would be, its deadline, and all ended waits. */
   async #received(owner: string, offset: number, name: string) {
     const starts = (step: Uint8Array, text: string): boolean =>
       decoder.decode(step.subarray(0, encoder.encode(text).length)) === text;
-    const others = (await this.read(owner, offset, true)).steps.filter((step) =>
-      starts(step, RECEIVED)
-    );
+    const { steps } = await this.read(owner, offset, true);
+    const others = steps.filter((step) => starts(step, RECEIVED));
+    const waits = steps.filter((step) => starts(step, WAIT));
+    const untilMs = Math.min(...waits.map((step) => deadlineIn(step, name)));
     const head = `${RECEIVED}${JSON.stringify(name)},`;
     const own = others.find((step) => starts(step, head));
     const outcome: Sent | undefined = own &&
       (starts(own, `${head}"timedOut"`) ? "late" : "duplicate");
     // The request that wrote the entry may have failed before it was durable.
     if (own !== undefined && this.#on.log.isSynced) await this.#on.journal.durableAsPublish();
-    return { outcome, others };
+    return { outcome, others, untilMs };
   }
 
   /** The broker writes the first line, so that a sender cannot forge another entry. */
@@ -284,6 +292,16 @@ export class JobSteps {
     const bytes = jobCount * CHARGE.job + slotCount * CHARGE.slot;
     this.#ledger.charge(bytes - this.#chargedBytes);
     this.#chargedBytes = bytes;
+  }
+}
+
+/** The deadline in a wait's entry, which has no bytes after its line, if that wait is `name`. */
+function deadlineIn(entry: Uint8Array, name: string): number {
+  try {
+    const { of, until } = JSON.parse(decoder.decode(entry));
+    return of === name && typeof until === "number" ? until : Infinity;
+  } catch {
+    return Infinity;
   }
 }
 

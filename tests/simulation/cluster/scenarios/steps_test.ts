@@ -124,8 +124,7 @@ export const SCENARIOS: Scenarios = {
   "a failure that is rethrown or retried later does not stand": withQueues(async ({ queue }) => {
     const responses: ((job: HandlerJob, error: unknown) => unknown)[] = [
       () => fail("reworded"),
-      (job, cause) =>
-        job.step("alert", () => 1).then(() => Promise.reject(new Error("", { cause }))),
+      (job, cause) => job.log("alert").then(() => Promise.reject(new Error("", { cause }))),
       (job) => job.retryAfter(100),
       (job) => sleep(500).then(() => job.retryAfter(100)),
     ];
@@ -138,6 +137,61 @@ export const SCENARIOS: Scenarios = {
         ]));
       assertEquals(result, [3, "c"]);
     }
+  }),
+
+  "a failure that was compensated and rethrown is final": withQueues(async ({ queue, parts }) => {
+    const did: string[] = [];
+    await using _ = queue.work(async (job) => {
+      try {
+        await job.step("charge", () => did.push("charge") === 1 && fail());
+      } catch (error) {
+        await job.sleep("grace", 100);
+        await job.step("release", () => did.push("release"));
+        throw error;
+      }
+    }, QUICK);
+    const job = await queue.add(null);
+    await until(job, "dead");
+    assertEquals([did, (await job.info())!.attempts], [["charge", "release"], 1]);
+    await job.retry();
+    await job.result(SOON);
+    let runs = 0;
+    const loop = await runOne(parts, async (job) => {
+      let last;
+      for (const tries of [0, 1]) {
+        last = await job.step("a", () => ++runs <= 2 && fail()).catch((error) => error);
+        if (last === false) return;
+        await job.sleep(`pause ${tries}`, 100);
+      }
+      throw last;
+    });
+    assertEquals([loop.state, runs], ["completed", 3]);
+  }),
+
+  "a failure is stored while other steps still run": withQueues(async ({ queue }) => {
+    queue.work((job) =>
+      Promise.any([job.step("primary", fail), job.step("backup", () => sleep(DAY_MS))])
+    );
+    const job = await queue.add(null);
+    await poll(async () => (await job.info({ steps: true }))!.calls?.[0]?.kind === "failed");
+  }),
+
+  "a value is late after its deadline, also without a worker": withQueues(async (scene) => {
+    const { client, queue } = scene;
+    const handler = (job: HandlerJob) =>
+      job.waitFor("ok", { timeoutMs: 3000 }).catch(({ code }) => code);
+    const [late, garbled] = await queue.addMany([{ data: 0 }, { data: 1 }]);
+    const codec = { encode: String, decode: String };
+    await client.queue("orders", { codec }).job(garbled!.id).send("ok", "not JSON");
+    {
+      await using _ = queue.work(handler);
+      await until(late!, "parked");
+      assertEquals(await garbled!.result(SOON), "invalid_argument");
+    }
+    await sleep(5000);
+    assertEquals(await late!.send("ok", 1), "late");
+    queue.work(handler);
+    assertEquals(await late!.result(SOON), undefined);
   }),
 
   "a race is won by what ended first, also unobserved": withQueues(async ({ queue, parts }) => {
