@@ -3,6 +3,7 @@
 
 import { CHILD_ID_PREFIX, JOB_LIMITS } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
+import { ValueSlab } from "../internal/value_slab.ts";
 import { refuse } from "./job_content.ts";
 import type { JobLogLine } from "./queue_types.ts";
 
@@ -91,6 +92,7 @@ const MAX_LINE_LENGTH = 1000;
 const MAX_LOG_LINES = 100;
 const NEWLINE = 10;
 const encoder = new TextEncoder();
+const slab = new ValueSlab();
 
 export function childId({ nonce }: ChildSet, index: number): string {
   return `${CHILD_ID_PREFIX}${nonce}.${index}`;
@@ -140,10 +142,14 @@ export function digestOf(items: readonly unknown[]): string {
 export function encodeStep(entry: StepEntry, hidesName = false): Uint8Array {
   const { data = new Uint8Array(0), ...fields } = entry;
   const head = hidesName ? { ...fields, name: "", of: entry.name } : fields;
-  const line = encoder.encode(`${JSON.stringify(head)}\n`);
-  const bytes = new Uint8Array(line.length + data.length);
-  bytes.set(line);
-  bytes.set(data, line.length);
+  const text = `${JSON.stringify(head)}\n`;
+  // Most names are ASCII, so try one byte per character first.
+  let bytes = slab.take(text.length + data.length);
+  if (encoder.encodeInto(text, bytes.subarray(0, text.length)).read < text.length) {
+    const line = encoder.encode(text);
+    (bytes = new Uint8Array(line.length + data.length)).set(line);
+  }
+  bytes.set(data, bytes.length - data.length);
   return bytes;
 }
 

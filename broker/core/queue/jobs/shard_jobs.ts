@@ -216,8 +216,8 @@ export class ShardJobs {
   /** Stores a value for a job; see `JobSteps.send`. */
   sendValue(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
     return this.#bounded(JOB_BYTES + value.length, async () => {
-      // Make the stream durable first: a value must not outlive its job, for another one to get.
-      await this.#on.secureStream();
+      // Make the stream durable first: a first entry must not outlive its job, for another to get.
+      if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
       return await this.steps.send(group, offset, name, value);
     });
   }
