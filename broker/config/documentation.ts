@@ -72,7 +72,9 @@ ignored are logged once at startup.
 |---|---|
 | the broker refuses to start | ${namesOfEffect("refused")} |
 | ignored: not tunable in this runtime | ${namesOfEffect("accepted")} |
-| ignored: its feature is not in this build | ${namesOfEffect("absent")} |
+| ignored: this build lacks the feature, or configures it in another way | ${
+      namesOfEffect("absent")
+    } |
 `,
     `## For tests only\n\nSetting one of these logs a warning: ${tests}.\n`,
   ].join("\n");
