@@ -141,7 +141,7 @@ testsOnOneBroker("job control", { durable: true }, {
     assertEquals(await isLong({}, { baseMs: 1 }), "no");
     assertEquals(await isLong({ backoff: YEAR }, { baseMs: 1 }), "yes");
     assertEquals(await isLong({ backoff: { baseMs: 1 } }), "no");
-    await assertRejects(() => queue.add(0, { backoff: 5 as never }), InvalidArgumentError);
+    await assertRejects(() => queue.add(0, { backoff: "5" as never }), InvalidArgumentError);
   }),
 
   "when one job of a workBatch() call fails, only it is retried": onQueue(async (queue) => {

@@ -29,7 +29,8 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
       serves: (shard) => cluster.serves(shard),
       brokers: () => cluster.brokers().map(shifted),
       ownerOf: (shard) => shifted(cluster.ownerOf(shard)),
-      replicasOf: (shard) => replicasIn(cluster, shard),
+      ...(cluster.replicasOf ?? cluster.copiesOf) &&
+        { replicasOf: (shard) => replicasIn(cluster, shard) },
     },
   };
 }

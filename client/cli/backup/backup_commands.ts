@@ -272,7 +272,10 @@ async function restore(call: Call, world: World): Promise<void> {
   }
   if (plan.question !== null) call.confirm(plan.question);
   for (const { target } of plan.steps.filter(({ isDone }) => isDone)) {
-    progress.note(`${labelOf(target)} was restored from this backup earlier`);
+    progress.note(
+      `${labelOf(target)} was restored from this backup earlier, and is left as it is; ` +
+        "delete it first to restore it again",
+    );
   }
   if (isWhole || !plan.steps[0]?.problem) await run.run(plan);
   const missing = [...await missingAfter(folder, manifest, plan.steps), ...run.refused];

@@ -1,5 +1,6 @@
-// Deletes old backups (spec/backup.md §2). Rules: a backup stays while a command reads it, or while
-// it has the last good copy of a stream or cache; data goes only when no manifest references it.
+// Deletes old backups (spec/backup.md §2). Rules: a backup stays while a command reads it, while it
+// has the last good copy of a stream or cache, or one that a new cluster has not restored; data
+// goes only when no manifest references it.
 
 import type { BackupFolder } from "./folder.ts";
 import { labelOf, outdatedShards, piecesIn, piecesOf, resourcesOf, shardId } from "./manifest.ts";
@@ -37,12 +38,15 @@ export async function prune(folder: BackupFolder, keep: number): Promise<Pruned>
       reason = "has a damaged manifest: no data is deleted until you repair or delete it";
     } else {
       const last = manifest && await lastGoodCopy(manifest, kept, areIntact);
-      if (last === undefined && await folder.remove(backup)) {
+      const left = manifest && leftBehind(manifest, kept);
+      if ((last ?? left) === undefined && await folder.remove(backup)) {
         deleted.unshift(backup);
         continue;
       }
       reason = last
         ? `stays: it has the last good copy of ${labelOf(last)}`
+        : left
+        ? `stays: ${labelOf(left)} was not restored from it; restore that, or delete its manifest`
         : "stays: it is in use";
     }
     retained.unshift({ backup, reason });
@@ -78,6 +82,22 @@ async function lastGoodCopy(
     }
     if (!isReplaced && await areIntact(own)) return resource;
   }
+}
+
+/**
+ * If `old` is the last backup before the directory passed to a restored cluster: a stream or cache
+ * with records that is restored in none of `kept` (oldest first).
+ */
+function leftBehind(old: Manifest, kept: readonly Manifest[]): Resource | undefined {
+  const identityOf = (each: Resource): string => `${shardId(each, 0)} ${each.restored_from}`;
+  const next = resourcesOf(kept[0]!.metadata);
+  const continued = new Set(next.map(identityOf));
+  const written = resourcesOf(old.metadata).filter((each) => piecesIn(old, each).length > 0);
+  if (!next.some((each) => each.restored_from !== undefined)) return undefined;
+  if (written.some((each) => continued.has(identityOf(each)))) return undefined;
+  const restored = kept.flatMap(({ metadata }) => resourcesOf(metadata));
+  const labels = new Set(restored.filter((each) => each.restored_from).map(labelOf));
+  return written.find((each) => !labels.has(labelOf(each)));
 }
 
 function keyOf({ file, bytes, crc32 }: Piece): string {

@@ -254,7 +254,7 @@ class Sequence {
     if (!wasAlone) return;
     if (error === null) return this.#checkPruned(keep);
     if (!/is full/.test(error.message) || this.#mayRetainMore) return;
-    if (this.#backups().length > keep) throw new Violation("full volume stays full", error.message);
+    if (this.#hasSurplus(keep)) throw new Violation("full volume stays full", error.message);
   }
 
   async #prune(): Promise<void> {
@@ -388,9 +388,19 @@ class Sequence {
     }
   }
 
+  /** Whether a backup beyond `keep` stays, other than for a stream that a restore has left out. */
+  #hasSurplus(keep: number): boolean {
+    const streams = this.#backups().map(({ manifest }) => manifest.metadata.streams);
+    return streams.slice(0, -keep).some((own, at) => {
+      const restored = streams.slice(at + 1).flat().filter((each) => each.restored_from);
+      return restored.length === 0 ||
+        own.every(({ stream }) => restored.some((each) => each.stream === stream));
+    });
+  }
+
   #checkPruned(keep: number): void {
     const backups = this.#backups();
-    if (!this.#mayRetainMore && backups.length > keep) {
+    if (!this.#mayRetainMore && this.#hasSurplus(keep)) {
       throw new Violation("too many backups stay", `${backups.length} of ${keep}`);
     }
     const paths = [...this.#volume.files.keys()];
