@@ -21,6 +21,8 @@ const CLI = "./cli";
 /** Doc comments are stripped from the scripts, because the declaration files already have them. */
 const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
 const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
+/** One level of indentation in a declaration file. */
+const INDENT = /(?<=^(?: {4})*) {4}/gm;
 const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
 /** Matches `import(name)` of an optional package, which bundlers must not try to resolve. */
 const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
@@ -81,6 +83,8 @@ export async function writeClient(root: string, folder: string): Promise<void> {
         `import(${BUNDLER_HINTS} `,
       ),
   );
+  await rewrite(folder, scripts, indentWithTabs);
+  await bundleCli(folder, scripts);
   const { exports } = JSON.parse(await Deno.readTextFile(join(root, "client", "deno.json")));
   const entries = Object.entries<string>(exports)
     .filter(([name]) => name !== "./internal")
@@ -95,7 +99,7 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await rewrite(
     folder,
     declarations,
-    (text) => /\bJsonWebKey\b/.test(text) ? text + WEB_KEY : text,
+    (text) => text.replace(INDENT, "\t") + (/\bJsonWebKey\b/.test(text) ? WEB_KEY : ""),
   );
   // Move the declarations to `cjs/`: ES modules can use CommonJS ones, but not the reverse.
   for (const file of declarations) {
@@ -103,6 +107,42 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     await Deno.rename(join(folder, file), join(folder, "cjs", file));
   }
   await write(join(folder, "package.json"), JSON.stringify(manifestOf(entries, browser), null, 2));
+}
+
+/** Halves a script's indentation in bytes, unless it may have a template that spans lines. */
+function indentWithTabs(text: string): string {
+  const hasOpenTemplate = text.split("\n").some((line) => line.split("`").length % 2 === 0);
+  return hasOpenTemplate ? text : text.replace(/(?<=^(?: {2})*) {2}/gm, "\t");
+}
+
+/**
+ * Replaces the CLI's scripts with one minified file that still imports the rest of the client. No
+ * application's stack trace passes through them.
+ */
+async function bundleCli(folder: string, scripts: readonly string[]): Promise<void> {
+  const [cli, outside] = [join("client", "cli"), "@felix/outside"];
+  const own = scripts.filter((file) => file.startsWith(`${cli}/`));
+  for (const file of own) {
+    await rewrite(folder, [file], (text) =>
+      text.replace(RELATIVE_MODULE, (all, path) => {
+        const target = join(dirname(file), path);
+        return target.startsWith(`${cli}/`) ? all : `"${outside}/${target}.js"`;
+      }));
+  }
+  const flags = [
+    "--quiet",
+    "--no-config",
+    "--minify",
+    "--external",
+    "@felix/*",
+    "--output",
+    "cli.js",
+  ];
+  const main = join(cli, "main.js");
+  await run(Deno.execPath(), ["bundle", ...flags, main], folder);
+  for (const file of own) await Deno.remove(join(folder, file));
+  await Deno.rename(join(folder, "cli.js"), join(folder, main));
+  await rewrite(folder, [main], (text) => text.replaceAll(`"${outside}/`, '"../../'));
 }
 
 /** Returns the declaration files `entries` and all files that they import, transitively. */

@@ -8,7 +8,6 @@ import type { ErrorClass } from "../queue_types.ts";
 
 /** Limits for one error: levels of causes and of members, and characters of one member as JSON. */
 const ERROR = { causes: 3, members: 32, depth: 2, length: 1000, messageLength: 4096 };
-const BUILT_IN = [Error, AggregateError, DOMException, RangeError, ReferenceError, SyntaxError];
 const TAG = "felix:type";
 const encoder = new TextEncoder();
 
@@ -66,8 +65,9 @@ export class StoredErrors {
 
   /** `onUnlisted` is called once for each stored class that another process could not rebuild. */
   constructor(listed: readonly ErrorClass[], onUnlisted: (name: string) => void) {
+    const builtIn = [Error, AggregateError, DOMException, RangeError, ReferenceError, SyntaxError];
     const own = [FelixError, ...Object.values(classes)];
-    for (const { name, prototype } of [...BUILT_IN, TypeError, URIError, ...own, ...listed]) {
+    for (const { name, prototype } of [...builtIn, TypeError, URIError, ...own, ...listed]) {
       this.#prototypes.set(name, prototype);
     }
     this.#onUnlisted = onUnlisted;
