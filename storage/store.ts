@@ -2,7 +2,7 @@
 // at a time holds a root, each directory has at most one open log, and logs that would fail to open
 // are found before the process serves (spec/storage.md §2, §15).
 
-import { INCOMING, IncomingLog } from "./backup/incoming_log.ts";
+import { IncomingLog } from "./backup/incoming_log.ts";
 import { RestingFiles } from "./disk/resting_files.ts";
 import type { Disk, DiskLock } from "./disk/disk.ts";
 import { DiskReserve } from "./disk_reserve.ts";
@@ -11,7 +11,7 @@ import { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 import type { ShardKey } from "./format/shard_directory.ts";
 import { EncodeBuffer } from "./log/encode_buffer.ts";
 import { OpenSegments } from "./log/open_segments.ts";
-import { finishRemovals, removeLog } from "./log/remove_log.ts";
+import { finishRemovals, INCOMING, removeLog } from "./log/remove_log.ts";
 import { partBytes } from "./log/retention.ts";
 import type { RetentionGuard, RetentionPolicy } from "./log/retention.ts";
 import { SegmentLog } from "./log/segment_log.ts";
@@ -19,12 +19,15 @@ import { checkLogSettings, DEFAULT_LOG_SETTINGS } from "./log/settings.ts";
 import type { FsyncMode, LogEnvironment, LogSettings } from "./log/settings.ts";
 import { StorageCounters } from "./log/storage_counters.ts";
 import { InlineSyncPolicy } from "./log/inline_sync_policy.ts";
+import { WriteLoop } from "./log/write_loop.ts";
 import { readBallotAndCommit } from "./log/metadata/generations.ts";
 import { segmentIds } from "./recovery/directory_view.ts";
 import { planDirectory } from "./recovery/recover.ts";
 import { ReplicaInventory } from "./replica_inventory.ts";
 import { Scrubber } from "./scrubber.ts";
 import type { ScrubLimits } from "./scrubber.ts";
+import { recoverSharedFiles, removeGuard } from "./shared_fsync/replay.ts";
+import { SharedFsync, type SharedFsyncOptions } from "./shared_fsync/shared_fsync.ts";
 import { StorageError } from "./storage_error.ts";
 
 /** The kind of data in a log. Each kind except `streams` has its own subdirectory of the root. */
@@ -40,6 +43,8 @@ export interface StoreOptions {
   readonly settings?: Partial<LogSettings>;
   /** Per-kind overrides of the fsync mode in `settings`. */
   readonly fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
+  /** If present, logs in mode `on_commit` share one fsync for their small appends. */
+  readonly sharedFsync?: SharedFsyncOptions | undefined;
   /** Free disk space that new data may not use. If absent, there is no reserve. */
   readonly reserve?: ReserveSettings;
   /** Selects more shards whose logs may use the disk reserve; consumer group logs always may. */
@@ -133,16 +138,29 @@ export class LogStore {
     disk.keepPrivate?.(root);
     const lastOwner = disk.fileSize(`${root}/LOCK`) ? disk.holder(`${root}/LOCK`) : OWNER_SUFFIX;
     const lock = owner === null ? null : lockRoot(disk, root, owner + OWNER_SUFFIX);
-    if (lock !== null) await finishRemovals(disk, KINDS.map((kind) => rootOf(root, kind)));
+    try {
+      if (lock !== null) await finishRemovals(disk, KINDS.map((kind) => rootOf(root, kind)));
+      if (lock !== null) await recoverSharedFiles(disk, root);
+    } catch (error) {
+      lock?.release();
+      throw error;
+    }
     const files = new RestingFiles(disk);
-    const environment: LogEnvironment = {
+    const common = {
       disk: files,
-      settings,
       nowMicros,
+      counters: new StorageCounters(),
+      loop: new WriteLoop(),
+    };
+    const environment: LogEnvironment = {
+      ...common,
+      settings,
       encodeBuffer: new EncodeBuffer(),
       openSegments: new OpenSegments(files, () => files.limit >> 1),
-      counters: new StorageCounters(),
       syncPolicy: new InlineSyncPolicy(),
+      sharedFsync: options.sharedFsync &&
+        new SharedFsync({ ...options.sharedFsync, ...common, root, warn }),
+      commitSaves: { lastMicros: 0 },
       plans: new Map(),
       ...(warn === undefined ? {} : { warn }),
     };
@@ -234,8 +252,11 @@ export class LogStore {
     const held = this.#slots.get(directory);
     if (held !== undefined) return held.opening;
     const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
+    const open = () =>
+      SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
     const slot: Slot = {
-      opening: SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams"),
+      // A log that failed may have acknowledged records that only the shared file has.
+      opening: this.#environment.sharedFsync?.release(directory).then(open) ?? open(),
       key,
       log: null,
       retention,
@@ -262,7 +283,7 @@ export class LogStore {
     const directory = `${this.#root}/${INCOMING}/${name}`;
     const label = `${kind}/${shardLabel(key)}`;
     const log = await SegmentLog.open(
-      this.#of(kind, key),
+      { ...this.#of(kind, key), sharedFsync: undefined },
       directory,
       label,
       base,
@@ -328,6 +349,7 @@ export class LogStore {
     // Ignore flush errors: the log is being discarded.
     await this.closeLog(kind, key).catch(() => {});
     const directory = this.directoryOf(kind, key);
+    await this.#environment.sharedFsync?.release(directory, true);
     this.#environment.plans!.delete(directory);
     this.#damaged.delete(directory);
     return directory;
@@ -374,6 +396,13 @@ export class LogStore {
     };
     await Promise.all(Array.from({ length: CLOSED_AT_ONCE }, closeSome));
     this.#slots.clear();
+    const { disk, sharedFsync } = this.#environment;
+    try {
+      await sharedFsync?.close();
+      if (sharedFsync && this.#lock !== null) await removeGuard(disk, this.#root);
+    } catch (error) {
+      failures.push(error);
+    }
     this.#lock?.release();
     if (failures.length > 0) throw new AggregateError(failures, "some logs did not close cleanly");
   }
@@ -385,7 +414,8 @@ export class LogStore {
     // retention free space.
     const isExempt = kind === "groups" || kind === "dead-letters" || this.#mayUseReserve(key);
     const reserve = isExempt ? {} : { reserve: this.reserve };
-    return { ...this.#environment, ...reserve, settings: { ...settings, fsync } };
+    const sharedFsync = fsync === "on_commit" ? this.#environment.sharedFsync : undefined;
+    return { ...this.#environment, ...reserve, sharedFsync, settings: { ...settings, fsync } };
   }
 
   #rootOf(kind: LogKind): string {

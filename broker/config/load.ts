@@ -117,11 +117,13 @@ function toBrokerSettings(
     INTERNAL_SETTINGS,
     resolved,
   );
+  const { fsyncMode, ...storage } = valuesOf(STORAGE_SETTINGS, resolved);
   return {
     ...valuesOf(LISTENER_SETTINGS, resolved),
     ...valuesOf(IDENTITY_SETTINGS, resolved),
     ...valuesOf(CLUSTER_SETTINGS, resolved),
-    ...valuesOf(STORAGE_SETTINGS, resolved),
+    ...storage,
+    ...fsyncMode === "shared" ? { fsyncMode: "on_commit", sharesFsync: true } : { fsyncMode },
     ...valuesOf(GROUP_SETTINGS, resolved),
     ...valuesOf(PUBLISH_SETTINGS, resolved),
     ...valuesOf(LIMIT_SETTINGS, resolved),

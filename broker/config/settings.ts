@@ -38,13 +38,17 @@ export interface BrokerSettings
     Values<typeof LISTENER_SETTINGS>,
     Values<typeof IDENTITY_SETTINGS>,
     Values<typeof CLUSTER_SETTINGS>,
-    Values<typeof STORAGE_SETTINGS>,
+    Omit<Values<typeof STORAGE_SETTINGS>, "fsyncMode">,
     Values<typeof GROUP_SETTINGS>,
     Values<typeof PUBLISH_SETTINGS>,
     Values<typeof LIMIT_SETTINGS>,
     Values<typeof QUOTA_SETTINGS>,
     Values<typeof DELIVERY_SETTINGS>,
     Values<typeof LIFECYCLE_SETTINGS> {
+  /** When records are fsynced. The setting's value `shared` is `on_commit` with `sharesFsync`. */
+  readonly fsyncMode: "none" | "periodic" | "on_commit";
+  /** Whether the small appends of many shards share one fsync in mode `on_commit`. */
+  readonly sharesFsync?: boolean;
   readonly kafka: KafkaSettings;
   /** Connections to the other brokers. */
   readonly internal: InternalSettings;

@@ -32,12 +32,13 @@ export const STORAGE_SETTINGS = {
   }),
   fsyncMode: setting(
     "FELIX_DURABLE_FSYNC_MODE",
-    choice("none", "periodic", "on_commit"),
+    choice("none", "periodic", "on_commit", "shared"),
     "on_commit",
     {
       key: "storage.fsync_mode",
-      summary: "When records are fsynced: before the ack (`on_commit`), within the interval " +
-        "(`periodic`), or when the operating system decides (`none`).",
+      summary: "When records are fsynced: before the ack (`on_commit`; `shared` does it for many " +
+        "shards at once), within the interval (`periodic`), or when the operating system " +
+        "decides (`none`).",
     },
   ),
   fsyncIntervalMs: setting("FELIX_DURABLE_FSYNC_INTERVAL_MS", MILLISECONDS, "250", {

@@ -2,15 +2,13 @@
 // itself if it is the only replica, otherwise the shard's leader. Rule: acks, duplicate checks,
 // readers and groups all wait for the same committer.
 
-import type { StagedAppend, StorageError } from "@felix/storage";
+import type { StorageError } from "@felix/storage";
+import type { Done } from "@felix/storage/internal";
 
 /** Commits the records of one log. A `SegmentLog` is its own committer. */
 export interface Committer {
-  /**
-   * Resolves once every offset below `next` is committed.
-   * @throws {StorageError | CommitUnknownError}
-   */
-  commit(staged: Pick<StagedAppend, "next">): Promise<void>;
+  /** Calls `done` once every offset below `next` is committed, never before it returns. */
+  whenCommitted(next: number, done: Done<CommitFailure>): void;
   /** Every offset below this is committed. */
   readonly durable: number;
 }

@@ -32,6 +32,10 @@ class TestCommitter implements QuorumCommitter {
     await promise;
   }
 
+  whenCommitted(next: number, done: (failure: CommitUnknownError | null) => void): void {
+    this.commit({ next }).then(() => done(null), done);
+  }
+
   keep(next: number): void {
     this.durable = next;
     for (const waiter of this.#waiting) if (waiter.next <= next) waiter.resolve();

@@ -5,7 +5,7 @@ import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
 import { ByteWriter } from "@felix/wire";
 import { encodeFrame, PeerFrameReader } from "./protocol/mod.ts";
-import type { PeerMessage, RawFrame } from "./protocol/mod.ts";
+import type { PeerMessage } from "./protocol/mod.ts";
 
 /** Buffered bytes at which frames are refused; the last accepted frame may exceed it. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
@@ -15,6 +15,7 @@ const WRITE_BYTES = 64 * 1024;
 export class FrameStream {
   readonly reader: PeerFrameReader;
   readonly #stream: Promise<ByteStream>;
+  #opened: ByteStream | null = null;
   /** The buffer that new frames are encoded into. */
   #out: ByteWriter | null = null;
   /** Filled buffers that precede `#out`, waiting to be written. */
@@ -30,7 +31,7 @@ export class FrameStream {
   constructor(stream: Promise<ByteStream>, isTcp = false, maxBodyBytes?: number) {
     this.#stream = stream;
     this.reader = new PeerFrameReader(maxBodyBytes, isTcp);
-    stream.catch(() => this.#hasEnded = true);
+    stream.then((opened) => this.#opened = opened, () => this.#hasEnded = true);
   }
 
   /**
@@ -46,32 +47,27 @@ export class FrameStream {
     return true;
   }
 
-  /** Resolves when the send buffer is at most half full, or the stream has ended. */
-  async capacity(): Promise<void> {
-    while (!this.#hasEnded && this.#waitingBytes > MAX_WAITING_BYTES / 2) {
-      await new Promise<void>((resolve) => this.#drained = resolve);
-    }
+  /** Whether the send buffer is more than half full, on a stream that has not ended. */
+  get isBacklogged(): boolean {
+    return !this.#hasEnded && this.#waitingBytes > MAX_WAITING_BYTES / 2;
   }
 
-  /**
-   * The next frame; `null` once the stream has ended. One call at a time.
-   * @throws {ProtocolError} `not_a_frame`, `too_large`
-   */
-  async next(): Promise<RawFrame | null> {
-    for (;;) {
-      const frame = this.reader.next();
-      if (frame !== null) return frame;
-      try {
-        const stream = await this.#stream;
-        const view = await stream.read(this.reader.space());
-        if (view === null) return null;
-        this.reader.filled(view);
-      } catch (error) {
-        if (error instanceof TransportError) return null;
-        throw error;
-      }
-    }
+  /** Resolves when `isBacklogged` is false. */
+  async capacity(): Promise<void> {
+    while (this.isBacklogged) await new Promise<void>((resolve) => this.#drained = resolve);
   }
+
+  /** Reads more bytes into `reader`; `false` once the stream has ended. One call at a time. */
+  fill(): Promise<boolean> {
+    const read = this.#opened?.read(this.reader.space()) ??
+      this.#stream.then((stream) => stream.read(this.reader.space()));
+    return read.then(this.#filled, isOpenAfter);
+  }
+
+  readonly #filled = (view: Uint8Array<ArrayBuffer> | null): boolean => {
+    if (view !== null) this.reader.filled(view);
+    return view !== null;
+  };
 
   /** Flushes buffered frames and closes both directions. */
   async end(): Promise<void> {
@@ -130,4 +126,9 @@ export class FrameStream {
     this.#drained?.();
     this.#drained = null;
   }
+}
+
+function isOpenAfter(error: unknown): false {
+  if (error instanceof TransportError) return false;
+  throw error;
 }

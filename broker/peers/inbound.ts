@@ -22,12 +22,27 @@ import { isProof, newChallenge, proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
 
 /** Handles a request from a shard's leader or candidate. A rejection is sent back as an error. */
-export type AnswerReplica = (
+export interface AnswerReplica {
+  (from: Leadership, shard: ShardKey, log: LogName, request: LogRequest): Promise<LogAnswer>;
+  /** Used instead of the function itself if present. It calls either `done` or `fail`, once. */
+  readonly respond?: Respond;
+}
+
+type Respond = (
   from: Leadership,
   shard: ShardKey,
   log: LogName,
   request: LogRequest,
-) => Promise<LogAnswer>;
+  done: (answer: LogAnswer) => void,
+  fail: (error: unknown) => void,
+) => void;
+
+/** The `AnswerReplica` that responds with `respond`. */
+export function answeringWith(respond: Respond): AnswerReplica {
+  const answer: AnswerReplica = (...request) =>
+    new Promise((done, fail) => respond(...request, done, fail));
+  return Object.assign(answer, { respond });
+}
 
 /** Dependencies of inbound connections, in addition to `PeerSetup`. */
 export interface InboundSetup extends PeerSetup {
@@ -84,10 +99,11 @@ export class Inbound {
     this.#streams.add(stream);
     const work = new Work();
     try {
-      for (let frame = await stream.next(); frame !== null; frame = await stream.next()) {
-        if (!this.#take(stream, frame, work)) break;
-        await work.below(MAX_WORK_BYTES);
-        await stream.capacity();
+      for (;;) {
+        const frame = stream.reader.next();
+        if (!(frame === null ? await stream.fill() : this.#take(stream, frame, work))) break;
+        if (work.bytes >= MAX_WORK_BYTES) await work.below(MAX_WORK_BYTES);
+        if (stream.isBacklogged) await stream.capacity();
       }
       await work.below(1);
       await stream.end();
@@ -130,7 +146,7 @@ export class Inbound {
     }
     if (this.#node === null) this.#meet(stream, correlation, message);
     else if (this.#setup.isCutOff(this.#node)) this.#connection.close(CloseCode.normal, "cut off");
-    else work.add(raw.body.length, this.#serve(this.#node, stream, raw, frame));
+    else this.#serve(this.#node, stream, raw, frame, work);
     return true;
   }
 
@@ -202,8 +218,8 @@ export class Inbound {
     );
   }
 
-  async #serve(node: string, stream: FrameStream, raw: RawFrame, frame: PeerFrame): Promise<void> {
-    const { counters, peerOf } = this.#setup;
+  #serve(node: string, stream: FrameStream, raw: RawFrame, frame: PeerFrame, work: Work): void {
+    const { counters, peerOf, answer, answerForward } = this.#setup;
     const { correlation, message } = frame;
     peerOf(node).heard();
     switch (message.kind) {
@@ -225,40 +241,38 @@ export class Inbound {
         );
       }
     }
-    if (isForward(message)) return await this.#serveForward(stream, raw, frame, message);
-    const request = readRequest(frame);
-    if (request === null) {
+    const request = isForward(message) ? null : readRequest(frame);
+    if (request === null && !isForward(message)) {
       counters.served.unsupported_kind++;
       return void stream.send(correlation, refusalOf(raw, "unsupported_kind", "not served"));
     }
-    const { ref, shard, log } = request;
-    try {
-      const from = { node, generation: ref.generation };
-      const answer = await this.#setup.answer(from, shard, log, request.request);
-      counters.served[answer.kind === "refused" ? "refused" : "ok"]++;
-      stream.send(correlation, answerMessage(request, answer));
-    } catch (error) {
+    const bytes = raw.body.length;
+    const fail = (error: unknown): void => {
       counters.served.error++;
       const detail = error instanceof Error ? error.message : String(error);
       stream.send(correlation, refusalOf(raw, "storage_failed", detail));
-    }
-  }
-
-  async #serveForward(
-    stream: FrameStream,
-    raw: RawFrame,
-    { correlation, incarnation }: PeerFrame,
-    message: ForwardMessage,
-  ): Promise<void> {
-    const { counters, answerForward } = this.#setup;
+      work.end(bytes);
+    };
+    const reply = (response: PeerMessage): void => {
+      try {
+        stream.send(correlation, response);
+      } catch (error) {
+        return fail(error);
+      }
+      counters.served["code" in response || response.kind === Kind.notLeader ? "refused" : "ok"]++;
+      work.end(bytes);
+    };
+    work.bytes += bytes;
     try {
-      const answer = await answerForward(message, incarnation);
-      counters.served["code" in answer || answer.kind === Kind.notLeader ? "refused" : "ok"]++;
-      stream.send(correlation, answer);
+      if (request === null) {
+        return void answerForward(message as ForwardMessage, frame.incarnation).then(reply, fail);
+      }
+      const { ref: { generation }, shard, log, request: asked } = request;
+      const done = (answer: LogAnswer): void => reply(answerMessage(request, answer));
+      if (answer.respond) answer.respond({ node, generation }, shard, log, asked, done, fail);
+      else answer({ node, generation }, shard, log, asked).then(done, fail);
     } catch (error) {
-      counters.served.error++;
-      const detail = error instanceof Error ? error.message : String(error);
-      stream.send(correlation, refusalOf(raw, "storage_failed", detail));
+      fail(error);
     }
   }
 }
@@ -275,20 +289,19 @@ function isFor(certificate: Uint8Array | null, node: string): boolean {
 
 /** Tracks the bytes of requests in progress. */
 class Work {
-  #bytes = 0;
+  bytes = 0;
   #wake: (() => void) | null = null;
 
-  add(bytes: number, done: Promise<void>): void {
-    this.#bytes += bytes;
-    void done.finally(() => {
-      this.#bytes -= bytes;
-      this.#wake?.();
-    });
+  /** Subtracts a request that has been answered. */
+  end(bytes: number): void {
+    this.bytes -= bytes;
+    this.#wake?.();
+    this.#wake = null;
   }
 
   /** Resolves when the requests in progress total fewer than `bytes` bytes. */
   async below(bytes: number): Promise<void> {
-    while (this.#bytes >= bytes) {
+    while (this.bytes >= bytes) {
       await new Promise<void>((resolve) => this.#wake = resolve);
     }
   }

@@ -18,12 +18,15 @@ export const CAPABILITIES: bigint = 0x20ffn | READ_LEASE;
 /** A response, or the reason for its absence. */
 export type PeerOutcome = PeerMessage | PeerFailure;
 
+/** Receives the outcome of a request. */
+export type OnOutcome = (outcome: PeerOutcome) => void;
+
 /** Interval between checks for timed-out requests. */
 const SWEEP_MS = 100;
 
 interface Waiter {
   readonly untilMs: number;
-  readonly resolve: (outcome: PeerOutcome) => void;
+  readonly done: OnOutcome;
 }
 
 /** A connection that this broker dialled. */
@@ -80,22 +83,27 @@ export class Link {
 
   /** Sends a request; never rejects. */
   ask(message: PeerMessage, incarnation: number | null, timeoutMs: number): Promise<PeerOutcome> {
+    return new Promise((done) => this.send(message, incarnation, timeoutMs, done));
+  }
+
+  /** Like `ask`, without a promise. If nothing can be sent, `done` is called at once. */
+  send(message: PeerMessage, incarnation: number | null, timeoutMs: number, done: OnOutcome): void {
     const { nowMs, settings } = this.#setup;
-    if (this.#hasEnded) return Promise.resolve("unreachable");
+    if (this.#hasEnded) return done("unreachable");
     message = readableBy(this.#peerBits, message);
     const correlation = ++this.#correlation;
+    let isSent: boolean;
     try {
       const lane = this.#lane(laneOf(message, settings.streamsPerConnection));
-      if (!lane.send(correlation, message, incarnation)) return Promise.resolve("shed");
+      isSent = lane.send(correlation, message, incarnation);
     } catch (error) {
-      if (error instanceof ProtocolError) return Promise.resolve("not_sendable");
+      if (error instanceof ProtocolError) return done("not_sendable");
       throw error;
     }
+    if (!isSent) return done("shed");
     this.usedMs = nowMs();
-    const { promise, resolve } = Promise.withResolvers<PeerOutcome>();
-    this.#waiting.set(correlation, { untilMs: this.usedMs + timeoutMs, resolve });
+    this.#waiting.set(correlation, { untilMs: this.usedMs + timeoutMs, done });
     this.#sweepLater();
-    return promise;
   }
 
   close(reason = ""): void {
@@ -111,7 +119,7 @@ export class Link {
     const waiting = [...this.#waiting.values()];
     this.#waiting.clear();
     this.#onEnd(wasReady);
-    for (const { resolve } of waiting) resolve("disconnected");
+    for (const { done } of waiting) done("disconnected");
   }
 
   async #open(tickets: Tickets, address: string): Promise<boolean> {
@@ -191,12 +199,14 @@ export class Link {
   /** Dispatches responses. The end of any stream closes the whole connection. */
   async #read(lane: FrameStream): Promise<void> {
     try {
-      for (let frame = await lane.next(); frame !== null; frame = await lane.next()) {
-        const { correlation, message } = decodeFrame(frame);
-        const waiter = this.#waiting.get(correlation);
-        this.#waiting.delete(correlation);
-        waiter?.resolve(message);
-      }
+      do {
+        for (let frame = lane.reader.next(); frame !== null; frame = lane.reader.next()) {
+          const { correlation, message } = decodeFrame(frame);
+          const waiter = this.#waiting.get(correlation);
+          this.#waiting.delete(correlation);
+          waiter?.done(message);
+        }
+      } while (await lane.fill());
       this.close("the peer ended a request stream");
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -209,10 +219,10 @@ export class Link {
     this.#cancelSweep = this.#setup.later(SWEEP_MS, () => {
       this.#cancelSweep = null;
       const now = this.#setup.nowMs();
-      for (const [correlation, { untilMs, resolve }] of this.#waiting) {
+      for (const [correlation, { untilMs, done }] of this.#waiting) {
         if (untilMs > now) continue;
         this.#waiting.delete(correlation);
-        resolve("timed_out");
+        done("timed_out");
       }
       this.#sweepLater();
     });

@@ -3,10 +3,9 @@
 // next connection attempt is due.
 
 import { backoffMs } from "../replication/mod.ts";
-import type { PeerFailure } from "./counters.ts";
 import { probeTcp } from "./dial.ts";
 import { Link } from "./link.ts";
-import type { PeerOutcome } from "./link.ts";
+import type { OnOutcome, PeerOutcome } from "./link.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 import type { PeerSetup } from "./setup.ts";
@@ -51,21 +50,37 @@ export class Peer {
   }
 
   /** Sends a request; never rejects. `timeoutMs` starts when it is sent. */
-  async ask(
+  ask(
     message: PeerMessage,
     incarnation: number | null = null,
-    timeoutMs: number = this.#setup.settings.requestTimeoutMs,
+    timeoutMs?: number,
   ): Promise<PeerOutcome> {
+    return new Promise((done) => this.send(message, incarnation, done, timeoutMs));
+  }
+
+  /** Like `ask`, without a promise. If nothing can be sent, `done` is called at once. */
+  send(
+    message: PeerMessage,
+    incarnation: number | null,
+    done: OnOutcome,
+    timeoutMs: number = this.#setup.settings.requestTimeoutMs,
+  ): void {
     const { counters, settings } = this.#setup;
     if (this.#inFlight >= settings.maxInFlight) {
       counters.requests.shed++;
-      return "shed";
+      return done("shed");
     }
     this.#inFlight++;
-    const outcome = await this.#ask(message, incarnation, timeoutMs);
-    this.#inFlight--;
-    counters.requests[typeof outcome === "string" ? outcome : "answered"]++;
-    return outcome;
+    const counted: OnOutcome = (outcome) => {
+      this.#inFlight--;
+      counters.requests[typeof outcome === "string" ? outcome : "answered"]++;
+      done(outcome);
+    };
+    const link = this.#readyLink();
+    const sendOn = (link: Link | null): void =>
+      link === null ? counted("unreachable") : link.send(message, incarnation, timeoutMs, counted);
+    if (link instanceof Promise) void link.then(sendOn);
+    else sendOn(link);
   }
 
   /**
@@ -100,17 +115,17 @@ export class Peer {
     this.#link?.close();
   }
 
-  async #ask(
-    message: PeerMessage,
-    incarnation: number | null,
-    timeoutMs: number,
-  ): Promise<PeerOutcome | PeerFailure> {
-    if (this.#draining !== null) await this.#draining;
-    if (this.#setup.isCutOff(this.#node)) return "unreachable";
+  /** The authenticated connection, dialled if necessary; `null` if the peer is unreachable. */
+  #readyLink(): Link | null | Promise<Link | null> {
+    if (this.#draining !== null) return this.#draining.then(() => this.#dialledLink());
+    return this.#dialledLink();
+  }
+
+  #dialledLink(): Link | null | Promise<Link | null> {
+    if (this.#setup.isCutOff(this.#node)) return null;
     const link = this.#link ?? this.#dial();
-    if (link === null) return "unreachable";
-    if (!link.isReady && (this.#isGone || !await link.ready)) return "unreachable";
-    return await link.ask(message, incarnation, timeoutMs);
+    if (link === null || link.isReady) return link;
+    return this.#isGone ? null : link.ready.then((isReady) => isReady ? link : null);
   }
 
   #dial(): Link | null {

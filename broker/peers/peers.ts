@@ -94,16 +94,30 @@ export class Peers {
    * Sends a leader's request about one of a shard's logs to the replica on `node`. Resolves to
    * `null` if the outcome is unknown. Never rejects.
    */
-  async ask(
+  ask(
     node: string,
     shard: ShardKey,
     log: LogName,
     leadership: Leadership,
     request: LogRequest,
   ): Promise<LogAnswer | null> {
-    const message = requestMessage(shard, log, leadership.generation, request);
-    const outcome = await this.#peerOf(node).ask(message, shard.incarnation ?? null);
-    return typeof outcome === "string" ? null : readAnswer(outcome);
+    return new Promise((done) => this.send(node, shard, log, leadership, request, done));
+  }
+
+  /** Like `ask`, without a promise. If nothing can be sent, `done` is called at once. */
+  send(
+    node: string,
+    shard: ShardKey,
+    log: LogName,
+    { generation }: Leadership,
+    request: LogRequest,
+    done: (answer: LogAnswer | null) => void,
+  ): void {
+    this.#peerOf(node).send(
+      requestMessage(shard, log, generation, request),
+      shard.incarnation ?? null,
+      (outcome) => done(typeof outcome === "string" ? null : readAnswer(outcome)),
+    );
   }
 
   /**

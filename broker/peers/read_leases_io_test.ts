@@ -8,6 +8,7 @@ import { FrameStream } from "./frame_stream.ts";
 import { decodeFrame, Kind } from "./protocol/mod.ts";
 import { ALPN } from "./setup.ts";
 import { authority, clusterTest, SHARD } from "./testing/peers_fixture.ts";
+import { nextFrame } from "./testing/raw_broker_fixture.ts";
 
 const LEADER = { node: "broker-a", generation: 7 };
 const END = { end: 3, commit: 2, lastGeneration: 1 };
@@ -36,7 +37,7 @@ clusterTest("read lease fields are omitted for a peer that lacks them", async (c
   );
   const connection = await (await listener.accept())!.accept();
   const stream = new FrameStream(Promise.resolve((await connection.acceptBidirectional())!));
-  const next = async () => decodeFrame((await stream.next())!);
+  const next = async () => decodeFrame((await nextFrame(stream))!);
 
   const { message: introduction } = await next();
   if (introduction.kind !== Kind.introduce) throw new TypeError("no introduction");

@@ -9,6 +9,9 @@ import { resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 
+/** The fleet feature that lets the brokers of a cluster write shared fsync files. */
+export const SHARED_FSYNC = "deno_shared_fsync";
+
 /** Interval between free space checks. */
 const DISK_WATCH_MS = 1000;
 /** Interval between retention passes while the disk is full. */
@@ -22,7 +25,8 @@ export interface OpenStorage {
 
 /**
  * Opens the configured storage; `null` if the broker must not start. Worker 0, the main thread,
- * locks and verifies the directory before the other workers start.
+ * locks and verifies the directory before the other workers start. `mayShareFsync` is asked in mode
+ * `shared`, once records are written.
  */
 export async function openStorage(
   settings: BrokerSettings,
@@ -31,6 +35,7 @@ export async function openStorage(
   log: Logger,
   worker = 0,
   clock: BrokerClock = SYSTEM_CLOCK,
+  mayShareFsync: () => boolean = () => true,
 ): Promise<OpenStorage | null> {
   const root = resolve(directory);
   let store: LogStore;
@@ -47,6 +52,7 @@ export async function openStorage(
         repairChecksumTail: settings.repairChecksumTail,
       },
       fsyncOf: flushesAcksLater(settings) ? { groups: "periodic" } : {},
+      sharedFsync: settings.sharesFsync ? { isEnabled: mayShareFsync } : undefined,
       reserve: { bytes: settings.diskReserveBytes, writers: settings.workers },
       // Kafka's group cache may use the disk reserve, or consumers could not join or commit.
       mayUseReserve: ({ namespace }) => isHiddenNamespace(namespace),
@@ -71,7 +77,7 @@ export async function openStorage(
   }
   log.info("storage opened", {
     directory: root,
-    fsync: settings.fsyncMode,
+    fsync: settings.sharesFsync ? "shared" : settings.fsyncMode,
     verified_ms: Math.round(performance.now() - started),
   });
   const stopTimers = startTimers(store, settings, clock, log);
@@ -87,6 +93,24 @@ export async function openStorage(
         return false;
       }
     },
+  };
+}
+
+/** Returns a check of whether a cluster's `features` allow shared fsyncs; it warns once if not. */
+export function sharedFsyncCheck(
+  features: () => ReadonlySet<string> | undefined,
+  log: Logger,
+): () => boolean {
+  let hasWarned = false;
+  return () => {
+    const enabled = features();
+    if (enabled === undefined || enabled.has(SHARED_FSYNC)) return enabled !== undefined;
+    if (!hasWarned) {
+      const hint = `run \`felix feature finalize ${SHARED_FSYNC}\` once every broker has it`;
+      log.warn("fsync mode `shared` is not enabled yet, so each log fsyncs alone", { hint });
+    }
+    hasWarned = true;
+    return false;
   };
 }
 

@@ -4,14 +4,22 @@
 
 import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
+import { askingWith, senderOf } from "./environment.ts";
 import { ReplicationCounters } from "./replication_counters.ts";
 import type { Leader } from "./leading/leader.ts";
 import { LeaseGrants } from "./lease_grants.ts";
 import { refusal } from "./messages.ts";
-import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";
+import type {
+  Leadership,
+  LogAnswer,
+  LogRequest,
+  OnAnswer,
+  OnError,
+  ShardLogName,
+} from "./messages.ts";
 import { Replica } from "./replica.ts";
 import type { LeadPhase, ReplicaStatus } from "./replica.ts";
-import { labelOf } from "./replica_setup.ts";
+import { labelAs, labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 import { LOGS_OF } from "./shard_logs.ts";
 import type { ReportedShard } from "./shard_report.ts";
@@ -74,13 +82,14 @@ export class ReplicationDriver {
 
   constructor(setup: DriverSetup) {
     const askAbout: DriverSetup["askAbout"] = (...about) => {
-      const ask = setup.askAbout(...about);
-      return async (node, request) => {
-        const answer = await ask(node, request);
-        this.counters.countShipped(request, answer);
-        if (answer !== null) this.#lapse?.heardMs.set(node, this.#lapse.nowMs);
-        return answer;
-      };
+      const send = senderOf(setup.askAbout(...about));
+      return askingWith((node, request, done) =>
+        send(node, request, (answer) => {
+          this.counters.countShipped(request, answer);
+          if (answer !== null) this.#lapse?.heardMs.set(node, this.#lapse.nowMs);
+          done(answer);
+        })
+      );
     };
     this.#setup = { ...setup, askAbout };
     this.#grants = setup.clocks ? new LeaseGrants(setup.clocks.nowMs, setup.later) : null;
@@ -117,23 +126,37 @@ export class ReplicationDriver {
   }
 
   /** Handles a request from a shard's leader or a candidate. */
-  async answer(
+  answer(
     sender: Leadership,
     shard: ShardKey,
     request: LogRequest,
     log: ShardLogName = "stream",
   ): Promise<LogAnswer> {
+    return new Promise((done, fail) => this.respond(sender, shard, log, request, done, fail));
+  }
+
+  /** Like `answer`, without a promise. */
+  respond(
+    sender: Leadership,
+    shard: ShardKey,
+    log: ShardLogName,
+    request: LogRequest,
+    done: OnAnswer,
+    fail: OnError,
+  ): void {
     const kind = LOGS_OF.stream.includes(log) ? "stream" : "cache";
-    const replica = this.replicaOf({ ...shard, kind });
-    const answer = replica === null || this.#isStopped
-      ? refusal("unavailable", "this broker has no replica of the shard")
-      : replica.shard.incarnation !== shard.incarnation
-      ? refusal("stale_route", `this broker has a different incarnation of the ${kind}`)
-      : this.#isDiskStalled
-      ? refusal("storage_failed", "fsync is stalled on this broker")
-      : await replica.answer(sender, log, request);
-    this.counters.countReplicated(request, answer);
-    return answer;
+    const replica = this.#replicas.get(labelAs(kind, shard));
+    const counted: OnAnswer = (answer) => {
+      this.counters.countReplicated(request, answer);
+      done(answer);
+    };
+    if (replica === undefined || this.#isStopped) {
+      counted(refusal("unavailable", "this broker has no replica of the shard"));
+    } else if (replica.shard.incarnation !== shard.incarnation) {
+      counted(refusal("stale_route", `this broker has a different incarnation of the ${kind}`));
+    } else if (this.#isDiskStalled) {
+      counted(refusal("storage_failed", "fsync is stalled on this broker"));
+    } else replica.respond(sender, log, request, counted, fail);
   }
 
   /** The replica of a shard; `null`: this process has had none. */

@@ -4,7 +4,29 @@
 import type { LogAnswer, LogRequest } from "./messages.ts";
 
 /** Sends a request to a replica. Never rejects; `null`: no response, though it may have arrived. */
-export type AskReplica = (node: string, request: LogRequest) => Promise<LogAnswer | null>;
+export interface AskReplica {
+  (node: string, request: LogRequest): Promise<LogAnswer | null>;
+  /** The same request without a promise, which the write path prefers. */
+  readonly send?: SendToReplica;
+}
+
+/** Sends a request to a replica, and calls `done` once with the response or `null`. */
+export type SendToReplica = (
+  node: string,
+  request: LogRequest,
+  done: (answer: LogAnswer | null) => void,
+) => void;
+
+/** The `AskReplica` that sends with `send`. */
+export function askingWith(send: SendToReplica): AskReplica {
+  const ask: AskReplica = (node, request) => new Promise((done) => send(node, request, done));
+  return Object.assign(ask, { send });
+}
+
+/** The callback form of `ask`. */
+export function senderOf(ask: AskReplica): SendToReplica {
+  return ask.send ?? ((node, request, done) => void ask(node, request).then(done));
+}
 
 /** Runs `run` after a delay; returns a function that cancels it. */
 export type Later = (delayMs: number, run: () => void) => () => void;

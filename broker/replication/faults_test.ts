@@ -115,14 +115,17 @@ Deno.test("faults: after any change of leader, earlier leaders are refused [FE4]
 
 Deno.test("faults: a vote reports a log end that includes every acked batch [FE8]", async () => {
   const seen = new Set<string>();
-  for (let turns = 0; !seen.has("stored 2"); turns++) {
+  // At -1 the vote arrives before the batch.
+  for (let turns = -1; !seen.has("stored 2"); turns++) {
     assert(turns < 500);
     const { a, c } = await three();
     await logOf(a).append(recordOf("y"));
     const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
+    const vote = () => c.driver.answer({ node: "b", generation: 2 }, SHARD, FENCE);
+    const early = turns < 0 ? vote() : null;
     const storing = c.driver.answer({ node: "a", generation: 1 }, SHARD, request);
     for (let turn = 0; turn < turns; turn++) await null;
-    const promise = await c.driver.answer({ node: "b", generation: 2 }, SHARD, FENCE);
+    const promise = await (early ?? vote());
     seen.add(`${(await storing).kind} ${promise.kind === "fenced" && promise.end}`);
   }
   assertEquals([...seen], ["refused 1", "refused 2", "stored 2"]);

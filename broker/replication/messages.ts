@@ -87,6 +87,12 @@ export type LogAnswer =
   | { readonly kind: "fetched"; readonly batch: ReplicationBatch }
   | ReplicationRefusal;
 
+/** Receives a replica's response. */
+export type OnAnswer = (answer: LogAnswer) => void;
+
+/** Receives the error of a request that could not be answered because of a defect. */
+export type OnError = (error: unknown) => void;
+
 /** The vote that a replica with an empty log returns in an election. */
 export const EMPTY_LOG = { kind: "fenced", end: 0, commit: 0, lastGeneration: 0 } as const;
 

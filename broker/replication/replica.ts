@@ -17,9 +17,12 @@ import type {
   Leadership,
   LogAnswer,
   LogRequest,
+  OnAnswer,
+  OnError,
   ReplicationRefusal,
   ShardLogName,
 } from "./messages.ts";
+import type { ReplicaLog } from "./replica_log.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 import { checkSender, votingFollowers } from "./rules/check_sender.ts";
@@ -218,14 +221,25 @@ export class Replica {
   }
 
   /** Handles a request from the shard's leader or a candidate. */
-  async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
+  answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
+    return new Promise((done, fail) => this.respond(sender, name, request, done, fail));
+  }
+
+  /** Like `answer`, without a promise. */
+  respond(
+    sender: Leadership,
+    name: ShardLogName,
+    request: LogRequest,
+    done: OnAnswer,
+    fail: OnError,
+  ): void {
     const lease = request.kind === "fence" && name === "cache" ? request.lease : undefined;
     // Accept a read lease's release even from a deposed leader: its successor may be waiting.
     if (lease === "release") this.#grants?.release(this.shard, sender);
     const logs = this.#logs;
-    if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
+    if (logs === null || !this.isMember) return done(this.#refuseClosed(sender, request));
     const refused = checkSender(this.set, this.#setup.self, sender, request.kind);
-    if (refused !== null) return refused;
+    if (refused !== null) return done(refused);
     // Step down first, so that local writers stop before the newer leader writes to the logs.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
     // Record the read lease in the same turn as the check that the sender leads, so that any later
@@ -233,29 +247,35 @@ export class Replica {
     const isLeaseGranted = lease === "request" && this.#grants !== null &&
       logs.main.log.generations.accepts(sender.generation, sender.node);
     if (isLeaseGranted) this.#grants.grant(this.shard, sender);
-    try {
-      const answer = name === this.shard.kind
-        ? await logs.main.answer(sender, request)
-        : await answerUnderMainBallot(logs, sender, name, request);
-      if (request.kind === "in_sync" && answer.kind === "stored") await logs.verify();
-      if (answer.kind === "refused" && answer.code === "storage_failed") {
-        this.#noteFault(answer.detail);
-      }
-      if (answer.kind === "refused" && this.#logs === logs && this.#checkLogs(logs)) {
-        return this.#refuseClosed(sender, request);
-      }
-      if (answer.kind !== "fenced") return answer;
-      const fenced = logs.isUnverified ? { ...answer, isUnverified: true } : answer;
-      if (isLeaseGranted) return { ...fenced, isLeaseGranted };
-      // P8: delay the vote until the read lease granted to an earlier leader has ended. That leader
-      // can no longer renew it.
-      if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;
-      const hasEnded = await this.#grants.waitOut(this.shard, sender.node);
-      return hasEnded ? fenced : refusal("unavailable", "this broker is shutting down");
-    } catch (error) {
-      if (!(error instanceof StorageError)) throw error;
-      return refusal(error.code === "closed" ? "unavailable" : "storage_failed", error.message);
-    }
+    const failed = (error: unknown): void => {
+      if (!(error instanceof StorageError)) return fail(error);
+      done(refusal(error.code === "closed" ? "unavailable" : "storage_failed", error.message));
+    };
+    const answered = (answer: LogAnswer): void => {
+      if (answer.kind === "fenced") {
+        const fenced = logs.isUnverified ? { ...answer, isUnverified: true } : answer;
+        if (isLeaseGranted) done({ ...fenced, isLeaseGranted });
+        else this.#vote(sender, fenced, done);
+      } else if (answer.kind === "refused") {
+        if (answer.code === "storage_failed") this.#noteFault(answer.detail);
+        const hasFailed = this.#logs === logs && this.#checkLogs(logs);
+        done(hasFailed ? this.#refuseClosed(sender, request) : answer);
+      } else if (request.kind === "in_sync") logs.verify().then(() => done(answer), failed);
+      else done(answer);
+    };
+    if (name === this.shard.kind) logs.main.respond(sender, request, answered, failed);
+    else respondUnderMainBallot(logs, sender, name, request, answered, failed);
+  }
+
+  /**
+   * P8: delays a vote until the read lease granted to an earlier leader has ended. That leader can
+   * no longer renew it.
+   */
+  #vote(sender: Leadership, fenced: LogAnswer, done: OnAnswer): void {
+    if (!this.#grants?.blocks(this.shard, sender.node)) return done(fenced);
+    void this.#grants.waitOut(this.shard, sender.node).then((hasEnded) =>
+      done(hasEnded ? fenced : refusal("unavailable", "this broker is shutting down"))
+    );
   }
 
   /** Checks the replica's health; called once a second. `isDiskStalled`: no fsync completes. */
@@ -574,26 +594,37 @@ export class Replica {
  * Answers a request about a shard's counter or consumer group log. The sender must be the leader
  * that this replica voted for in the stream's or cache's own log. A missing log counts as empty.
  */
-async function answerUnderMainBallot(
+function respondUnderMainBallot(
   logs: ShardLogs,
   sender: Leadership,
   name: ShardLogName,
   request: LogRequest,
-): Promise<LogAnswer> {
-  const isObeyed = (): boolean => logs.main.log.generations.accepts(sender.generation, sender.node);
-  if (request.kind === "fence" && !logs.all.has(name)) {
-    const promise = await logs.main.answer(sender, request);
-    if (promise.kind !== "fenced") return promise;
-    if (!logs.all.has(name)) return EMPTY_LOG;
-  }
-  const replica = logs.all.get(name) ?? await logs.open(name);
-  const answer = isObeyed() ? await replica.answer(sender, request) : null;
-  if (answer !== null && isObeyed()) return answer;
+  done: OnAnswer,
+  fail: OnError,
+): void {
+  const { generations } = logs.main.log;
+  const isObeyed = (): boolean => generations.accepts(sender.generation, sender.node);
   // Tell an outdated request of the current leader (retryable) from one of a deposed leader
   // (final).
-  return logs.main.log.generations.leader === sender.node
-    ? refusal("stale_route", "the sender leads at a newer generation")
-    : refusal("fenced_epoch", "another leader was accepted");
+  const refuse = (): void =>
+    done(
+      generations.leader === sender.node
+        ? refusal("stale_route", "the sender leads at a newer generation")
+        : refusal("fenced_epoch", "another leader was accepted"),
+    );
+  const ask = (replica: ReplicaLog): void => {
+    if (!isObeyed()) return refuse();
+    replica.respond(sender, request, (answer) => isObeyed() ? done(answer) : refuse(), fail);
+  };
+  const open = logs.all.get(name);
+  if (open !== undefined) return ask(open);
+  if (request.kind !== "fence") return void logs.open(name).then(ask).catch(fail);
+  logs.main.respond(sender, request, (promise) => {
+    const opened = logs.all.get(name);
+    if (promise.kind !== "fenced") done(promise);
+    else if (opened === undefined) done(EMPTY_LOG);
+    else ask(opened);
+  }, fail);
 }
 
 /** Prevents retention from removing records that a `Quorum` shard has not committed. */

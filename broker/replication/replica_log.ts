@@ -10,6 +10,8 @@ import type {
   Leadership,
   LogAnswer,
   LogRequest,
+  OnAnswer,
+  OnError,
   ReplicationBatch,
   ReplicationRefusal,
 } from "./messages.ts";
@@ -34,7 +36,9 @@ export class ReplicaLog {
   #compared: Compared | null = null;
   /** The generation of the last leader that contradicted a committed record, and the offset. */
   #contradicted: { readonly generation: number; readonly offset: number } | null = null;
-  #working: Promise<unknown> = Promise.resolve();
+  #isWorking = false;
+  /** The requests that wait for the one in progress. */
+  readonly #queued: (() => void)[] = [];
   readonly #isCompacted: boolean;
 
   /** `isCompacted`: whether records below the leader's base have been rewritten above it. */
@@ -67,12 +71,51 @@ export class ReplicaLog {
   }
 
   /** Executes a leader's request, or refuses it. */
-  async answer(from: Leadership, request: LogRequest): Promise<LogAnswer> {
+  answer(from: Leadership, request: LogRequest): Promise<LogAnswer> {
+    return new Promise((done, fail) => this.respond(from, request, done, fail));
+  }
+
+  /** Like `answer`, without a promise. */
+  respond(from: Leadership, request: LogRequest, done: OnAnswer, fail: OnError): void {
+    // Stop this broker's own appends first, or they would count as records of the new generation.
+    if (request.kind !== "fetch" && this.#accepts(from)) this.log.isFollowing = true;
+    if (request.kind !== "records" || !this.#continues(from, request.batch)) {
+      return void this.#prepareAndAnswer(from, request).then(done, fail);
+    }
+    const answered: OnAnswer = (answer) => {
+      this.#nextRequest();
+      done(answer);
+    };
+    const failed: OnError = (error) => {
+      if (error instanceof StorageError) return answered(refusalOf(error));
+      this.#nextRequest();
+      fail(error);
+    };
+    this.#isWorking = true;
+    try {
+      this.#checkSpace(request.batch);
+    } catch (error) {
+      return failed(error);
+    }
+    this.#append(from, request.batch, 0, answered, failed);
+  }
+
+  /**
+   * Whether a batch directly follows records that match its sender's, and has nothing to wait for:
+   * no ballot or generation to save, and no earlier request.
+   */
+  #continues({ generation, node }: Leadership, batch: ReplicationBatch): boolean {
+    const { tail, generations, isSettled } = this.log;
+    const compared = this.#compared;
+    return !this.#isWorking && isSettled && batch.first === tail && batch.records.length > 0 &&
+      compared?.generation === generation && compared.end === tail &&
+      generations.hasAccepted(generation, node) && generations.isLabelled(tail, batch.epochs);
+  }
+
+  async #prepareAndAnswer(from: Leadership, request: LogRequest): Promise<LogAnswer> {
     const { generations } = this.log;
     try {
       if (request.kind === "fetch") return await this.#send(from, request.from, request.maxBytes);
-      // Stop this broker's own appends first, or they would count as records of the new generation.
-      if (this.#accepts(from)) this.log.isFollowing = true;
       await generations.accept(from.generation, from.node);
       return await this.#serially(async () => {
         if (!this.#accepts(from)) return this.#fenced();
@@ -113,10 +156,13 @@ export class ReplicaLog {
   batchOf(from: number, records: RecordRun, isWhole: boolean): ReplicationBatch {
     const { history, commit } = this.log.generations;
     const next = from + records.length;
-    const covering = history.findLastIndex(({ start }) => start <= from);
-    const epochs = isWhole
-      ? history
-      : history.slice(Math.max(0, covering)).filter(({ start }) => start < next);
+    const newest = history.at(-1);
+    let epochs = history;
+    if (!isWhole && newest !== undefined && newest.start <= from) epochs = [newest];
+    else if (!isWhole) {
+      const covering = history.findLastIndex(({ start }) => start <= from);
+      epochs = history.slice(Math.max(0, covering)).filter(({ start }) => start < next);
+    }
     return { first: from, records, commit, epochs };
   }
 
@@ -162,35 +208,58 @@ export class ReplicaLog {
       if (difference !== "cut") return refusal("log_conflict", `offset ${differs} differs`);
       await log.truncate(differs);
     }
-    if (end > log.tail) await this.#append(batch);
-    // Fsync even if nothing is new: records that this replica wrote as leader may be unsynced.
-    else await log.commit({ next: end });
-    if (!this.#accepts(from)) return this.#fenced();
-    const compared = Math.max(end, held.verified);
-    this.#compared = { generation: from.generation, end: compared };
-    // Do not wait for the commit offset to be persisted.
-    log.generations.advance(Math.min(batch.commit, end)).catch(() => undefined);
-    return { kind: "stored", durable: end };
+    if (end > log.tail) {
+      // Record the generations of the new records first.
+      this.#checkSpace(batch);
+      await log.generations.label(log.tail, batch.epochs.filter(({ start }) => start < end));
+    }
+    return await new Promise((done, fail) => this.#append(from, batch, held.verified, done, fail));
   }
 
-  /** Appends the records that are new here. Their generations are recorded first. */
-  async #append({ first, records, epochs }: ReplicationBatch): Promise<void> {
+  /**
+   * Appends the records that are new here, and responds once the whole batch is durable. Its other
+   * records, and those below `verified`, match the leader's.
+   */
+  #append(
+    from: Leadership,
+    batch: ReplicationBatch,
+    verified: number,
+    done: OnAnswer,
+    fail: OnError,
+  ): void {
     const { log } = this;
+    const { first, records } = batch;
     const at = log.tail;
     const end = first + records.length;
-    // Skip the free-space check for generation-start and trim records, because elections and trims
-    // must succeed on a full disk.
-    const isControl = records.kinds?.slice(at - first).every((kind) =>
+    const failed = (error: unknown): void => {
+      if (end > at) log.generations.forget();
+      fail(error);
+    };
+    const committed = (failure: StorageError | null): void => {
+      if (failure !== null) return failed(failure);
+      if (!this.#accepts(from)) return done(this.#fenced());
+      this.#compared = { generation: from.generation, end: Math.max(end, verified) };
+      log.generations.noteCommit(Math.min(batch.commit, end));
+      done({ kind: "stored", durable: end });
+    };
+    try {
+      const staged = end > at ? log.stage(records.without(at - first), at) : null;
+      if (staged instanceof Promise) staged.then(() => log.whenCommitted(end, committed), failed);
+      // Fsync even if nothing is new: records that this replica wrote as leader may be unsynced.
+      else log.whenCommitted(end, committed);
+    } catch (error) {
+      failed(error);
+    }
+  }
+
+  /** @throws {StorageError} `full` */
+  #checkSpace({ first, records }: ReplicationBatch): void {
+    // Skip the check for generation-start and trim records, because elections and trims must
+    // succeed on a full disk.
+    const isControl = records.kinds?.slice(this.log.tail - first).every((kind) =>
       kind === RecordKind.generationStart || kind === RecordKind.trim
     );
-    if (!isControl) log.checkSpace(records.bodyBytes, true);
-    await log.generations.label(at, epochs.filter(({ start }) => start < end));
-    try {
-      await log.append(records.without(at - first), at);
-    } catch (error) {
-      log.generations.forget();
-      throw error;
-    }
+    if (!isControl) this.log.checkSpace(records.bodyBytes, true);
   }
 
   async #firstDifference(
@@ -267,10 +336,21 @@ export class ReplicaLog {
     };
   }
 
-  #serially<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#working.then(() => this.log.settled()).then(work);
-    this.#working = result.catch(() => undefined);
-    return result;
+  async #serially<Result>(work: () => Promise<Result>): Promise<Result> {
+    if (this.#isWorking) await new Promise<void>((resolve) => this.#queued.push(resolve));
+    this.#isWorking = true;
+    try {
+      if (!this.log.isSettled) await this.log.settled();
+      return await work();
+    } finally {
+      this.#nextRequest();
+    }
+  }
+
+  #nextRequest(): void {
+    const next = this.#queued.shift();
+    this.#isWorking = next !== undefined;
+    next?.();
   }
 }
 

@@ -1,6 +1,7 @@
 // The interfaces through which a broker's replicas use the rest of the process.
 
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
+import type { Done } from "@felix/storage/internal";
 import type { ReplicationThrottle } from "./replication_throttle.ts";
 import type { AskReplica, Clocks, Later } from "./environment.ts";
 import type { Leadership, ShardLogName } from "./messages.ts";
@@ -11,7 +12,12 @@ export interface ReplicatedShard extends ShardKey {
 }
 
 /** A shard's name in log lines. */
-export function labelOf({ kind, tenant, namespace, name, shard }: ReplicatedShard): string {
+export function labelOf(shard: ReplicatedShard): string {
+  return labelAs(shard.kind, shard);
+}
+
+/** Like `labelOf`, for a key without its kind. */
+export function labelAs(kind: string, { tenant, namespace, name, shard }: ShardKey): string {
   return `${kind} ${tenant}/${namespace}/${name}/${shard}`;
 }
 
@@ -40,6 +46,8 @@ export interface ShardLeader {
   committed(name: ShardLogName): number;
   /** Resolves when the records below `next`, which are in the log, may be acknowledged. */
   commit(name: ShardLogName, next: number): Promise<void>;
+  /** Used instead of `commit` if present. It calls `done` later, never before it returns. */
+  whenCommitted?(name: ShardLogName, next: number, done: Done<Error>): void;
   /** One past the last record of a log that a majority holds, whatever the consistency. */
   replicated?(name: ShardLogName): number;
   /** Resolves when a majority holds the records below `next`, whatever the consistency. */

@@ -46,6 +46,7 @@ const FROM_THE_START = [
   "deno_job_records",
   "deno_counter_expiry",
   "deno_http_log_ids",
+  "deno_shared_fsync",
   KAFKA_FEATURE,
 ];
 /** Maximum assignments per command. */

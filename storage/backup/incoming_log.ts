@@ -8,9 +8,6 @@ import type { SegmentLog } from "../log/segment_log.ts";
 import { StoredBatch } from "../log/stored_records.ts";
 import { StorageError } from "../storage_error.ts";
 
-/** Directory under a store's root for logs being restored. Emptied at every start. */
-export const INCOMING = "restoring";
-
 /** Fsync in the background this often, so that sealing a segment does not stall the transfer. */
 const SYNC_BYTES = 16 * 1024 * 1024;
 

@@ -27,6 +27,8 @@ export interface DiskFile {
   truncate(length: number): void;
   /** Flushes the data and the metadata needed to read it back (`fdatasync`). */
   syncData(): Promise<void>;
+  /** `syncData` without a promise: later calls `done` with the error or `null`, or throws. */
+  startSync?(done: (error: unknown) => void): void;
   /** Blocking `syncData`. If absent or returning `false`, nothing was synced. */
   syncDataNow?(): boolean;
   /** Flushes the data and all metadata (`fsync`). */

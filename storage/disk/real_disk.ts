@@ -139,6 +139,11 @@ class RealFile implements DiskFile {
     return this.#sync(fdatasync);
   }
 
+  startSync(done: (error: unknown) => void): void {
+    this.#inode ??= this.#use("syncing", inodeOf);
+    fdatasync(this.descriptor, (error) => done(error && diskFailure("syncing", this.path, error)));
+  }
+
   syncDataNow(): boolean {
     try {
       fdatasyncSync(this.descriptor);

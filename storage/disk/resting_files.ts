@@ -4,7 +4,7 @@
 
 import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, DiskSpace, OpenMode } from "./disk.ts";
-import { writeInBackground } from "./write_all.ts";
+import { startSync, writeInBackground } from "./write_all.ts";
 
 /** Default limit on idle open files. */
 const OPEN_FILES = 512;
@@ -235,6 +235,15 @@ class RestingFile implements DiskFile {
     return this.#sync((file) => file.syncData());
   }
 
+  startSync(done: (error: unknown) => void): void {
+    const changes = this.#changes;
+    startSync(this.#use(), (error) => {
+      this.#syncEnded(error === null ? changes : 0);
+      done(error);
+    });
+    this.#syncBegan();
+  }
+
   syncDataNow(): boolean {
     const isSynced = this.#use().syncDataNow?.() ?? false;
     if (isSynced) this.#synced = this.#changes;
@@ -261,16 +270,26 @@ class RestingFile implements DiskFile {
   async #sync(call: (file: DiskFile) => Promise<void>): Promise<void> {
     const file = this.#use();
     const changes = this.#changes;
-    const { syncs } = this.files;
-    this.#busy++;
-    syncs.pending++;
+    let synced = 0;
+    this.#syncBegan();
     try {
       await call(file);
-      this.#synced = Math.max(this.#synced, changes);
+      synced = changes;
     } finally {
-      syncs.pending--;
-      syncs.completed++;
-      this.#busy--;
+      this.#syncEnded(synced);
     }
+  }
+
+  #syncBegan(): void {
+    this.#busy++;
+    this.files.syncs.pending++;
+  }
+
+  /** `changes`: how many of the file's changes the fsync has covered. */
+  #syncEnded(changes: number): void {
+    this.#synced = Math.max(this.#synced, changes);
+    this.#busy--;
+    this.files.syncs.pending--;
+    this.files.syncs.completed++;
   }
 }

@@ -1,4 +1,5 @@
-// Writes that continue after a partial write, until all bytes are written or the disk fails.
+// Writes that continue after a partial write, until all bytes are written or the disk fails, and
+// the fallbacks for the optional calls of a file.
 
 import type { DiskFile } from "./disk.ts";
 
@@ -22,4 +23,10 @@ export async function writeInBackground(
 ): Promise<void> {
   if (file.writeInBackground === undefined) writeAll(file, bytes, bytes.length, position);
   else await file.writeInBackground(bytes, position);
+}
+
+/** Starts an `fdatasync`, and later calls `done` with its error or `null`. May throw instead. */
+export function startSync(file: DiskFile, done: (error: unknown) => void): void {
+  if (file.startSync === undefined) file.syncData().then(() => done(null), done);
+  else file.startSync(done);
 }

@@ -24,9 +24,8 @@ export function logDirectories(disk: Disk, root: string): string[] {
   });
 }
 
-/** Path of the lock file of the storage root that contains this log. */
-export function lockFileOf(directory: string): string {
+/** The storage root that contains this log. */
+export function rootOf(directory: string): string {
   const parent = dirname(directory);
-  const root = SUBROOTS.includes(basename(parent)) ? dirname(parent) : parent;
-  return `${root}/LOCK`;
+  return SUBROOTS.includes(basename(parent)) ? dirname(parent) : parent;
 }

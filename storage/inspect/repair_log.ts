@@ -11,10 +11,11 @@ import type { LogEnvironment, LogSettings } from "../log/settings.ts";
 import { StorageCounters } from "../log/storage_counters.ts";
 import { DirectoryView } from "../recovery/directory_view.ts";
 import { applyPlan, planDirectory } from "../recovery/recover.ts";
+import { recoverSharedFiles } from "../shared_fsync/replay.ts";
 import { StorageError } from "../storage_error.ts";
 import { inspectLog, missingBytes, repairsOf } from "./inspect_log.ts";
 import type { LogInspection, MissingBytes, Repair } from "./inspect_log.ts";
-import { lockFileOf } from "./log_directories.ts";
+import { rootOf } from "./log_directories.ts";
 import { salvageLog } from "./salvage_log.ts";
 import { planSalvage } from "./salvage_plan.ts";
 import type { LostRecords, SalvagePlan } from "./salvage_plan.ts";
@@ -64,7 +65,8 @@ export async function salvageOf(
  */
 export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
   const { disk, directory, settings, owner } = request;
-  const path = lockFileOf(directory);
+  const root = rootOf(directory);
+  const path = `${root}/LOCK`;
   const lock = disk.lock(path, owner);
   if (lock === null) {
     const holder = disk.holder(path).split("\n")[0];
@@ -72,6 +74,7 @@ export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
     throw new StorageError("locked", held);
   }
   try {
+    await recoverSharedFiles(disk, root);
     const salvage = await salvageOf(disk, await inspectLog(disk, directory, settings));
     if (salvage !== null) {
       if (!request.isLastReplica && disk.fileSize(`${directory}/${REPLICA_FILE}`) !== null) {

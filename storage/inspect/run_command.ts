@@ -5,6 +5,7 @@ import type { Disk } from "../disk/disk.ts";
 import type { LogRecord } from "../format/record.ts";
 import { DEFAULT_LOG_SETTINGS } from "../log/settings.ts";
 import type { LogSettings } from "../log/settings.ts";
+import { sharedFiles } from "../shared_fsync/replay.ts";
 import { StorageError } from "../storage_error.ts";
 import { parseCommand, USAGE } from "./command_line.ts";
 import type { Command } from "./command_line.ts";
@@ -18,7 +19,7 @@ import {
   missingLines,
   repairedLine,
 } from "./inspection_text.ts";
-import { isLogDirectory, logDirectories } from "./log_directories.ts";
+import { isLogDirectory, logDirectories, rootOf } from "./log_directories.ts";
 import { recordJson, recordLine } from "./record_text.ts";
 import { repairLog, salvageOf } from "./repair_log.ts";
 import { visible } from "./visible_text.ts";
@@ -51,6 +52,9 @@ export async function runCommand(host: CommandHost, args: readonly string[]): Pr
     return 2;
   }
   try {
+    if (command.verb !== "help" && !("apply" in command && command.apply)) {
+      noteSharedFiles(host, command.directory);
+    }
     switch (command.verb) {
       case "help":
         host.out(USAGE);
@@ -148,6 +152,15 @@ async function repair(
     host.out(linesText([title!, ...done, ...rest]));
   }
   return inspection.sound ? 0 : 1;
+}
+
+/** Warns that the segments, which are all that is read, may lack acknowledged records. */
+function noteSharedFiles({ disk, err }: CommandHost, directory: string): void {
+  const root = isLogDirectory(disk, directory) ? rootOf(directory) : directory;
+  const [path] = sharedFiles(disk, root);
+  if (path === undefined) return;
+  const remedy = "starting the broker, or `felix log repair --yes`, writes them back";
+  err(`felix: after a power loss, the newest records may be only in ${visible(path)}; ${remedy}\n`);
 }
 
 /** Throws unless `directory` is the directory of a single log. */

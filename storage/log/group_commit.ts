@@ -4,13 +4,21 @@
 
 import { StorageError } from "../storage_error.ts";
 import type { InlineSyncPolicy } from "./inline_sync_policy.ts";
+import { type Done, promised, type WriteLoop } from "./write_loop.ts";
 
 interface Waiter {
   readonly target: number;
   readonly isUrgent: boolean;
-  readonly resolve: () => void;
-  readonly reject: (error: StorageError) => void;
+  /** The number of flushes that had begun when it was registered. */
+  readonly flushes: number;
+  readonly done: Done;
 }
+
+/**
+ * Makes all earlier writes durable, and calls `done` with the new durable offset or the failure.
+ * `isForOne` means that it serves a single urgent waiter.
+ */
+type Flush = (isForOne: boolean, done: (outcome: number | StorageError) => void) => void;
 
 /** Tracks the callers that are waiting for offsets to become durable. */
 export class GroupCommit {
@@ -19,94 +27,90 @@ export class GroupCommit {
   /** The error that permanently failed the log, if any. */
   failure: StorageError | null = null;
 
-  readonly #flush: (isForOne: boolean) => Promise<number>;
+  readonly #flush: Flush;
+  readonly #loop: WriteLoop;
   readonly #inlineSync: InlineSyncPolicy | undefined;
-  #waiters: Waiter[] = [];
-  #running: Promise<void> | null = null;
+  readonly #waiters: Waiter[] = [];
+  #flushes = 0;
+  #isRunning = false;
 
-  /**
-   * `flush` makes all earlier writes durable and resolves to the new durable offset. `isForOne`
-   * means that it serves a single urgent waiter. It may reject only with a `StorageError`.
-   */
-  constructor(
-    durable: number,
-    flush: (isForOne: boolean) => Promise<number>,
-    inlineSync?: InlineSyncPolicy,
-  ) {
+  constructor(durable: number, flush: Flush, loop: WriteLoop, inlineSync?: InlineSyncPolicy) {
     this.durable = durable;
     this.#flush = flush;
+    this.#loop = loop;
     this.#inlineSync = inlineSync;
   }
 
   /**
-   * Resolves when all records below `target` are durable. `isUrgent`: a client is waiting. Rejects
-   * with `stale_generation` if a truncation has removed some of those records.
+   * Calls `done` when all records below `target` are durable. `isUrgent`: a client is waiting.
+   * Fails with `stale_generation` if a truncation has removed some of those records.
    */
+  whenDurable(target: number, done: Done, isUrgent = false): void {
+    if (this.failure !== null || this.durable >= target) return this.#loop.call(done, this.failure);
+    this.#waiters.push({ target, isUrgent, flushes: this.#flushes, done });
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    this.#inlineSync?.begin();
+    // Start in the loop's next pass, so that appends made in the same turn share this flush.
+    this.#loop.call(this.#start);
+  }
+
+  /** Like `whenDurable`, as a promise. */
   wait(target: number, isUrgent = false): Promise<void> {
-    if (this.failure !== null) return Promise.reject(this.failure);
-    if (this.durable >= target) return Promise.resolve();
-    return new Promise((resolve, reject) => {
-      this.#waiters.push({ target, isUrgent, resolve, reject });
-      this.#running ??= this.#run();
-    });
+    return promised((done: Done) => this.whenDurable(target, done, isUrgent));
   }
 
   /** Sets the durable offset after an fsync made elsewhere, such as when sealing a segment. */
   move(durable: number): void {
     this.durable = durable;
-    this.#settle();
+    this.#settle(0);
   }
 
-  /** Rejects the waiters for records from `offset` on, which are being truncated. */
+  /** Fails the waiters for records from `offset` on, which are being truncated. */
   cut(offset: number): void {
-    this.#rejectBeyond(offset, this.#waiters);
+    this.#settle(Infinity, offset);
   }
 
-  /** Rejects all current and future waiters with `failure`. */
+  /** Fails all current and future waiters with `failure`. */
   fail(failure: StorageError): void {
     this.failure ??= failure;
+    for (const { done } of this.#waiters.splice(0)) this.#loop.call(done, this.failure);
+  }
+
+  readonly #start = (): void => {
     const waiters = this.#waiters;
-    this.#waiters = [];
-    for (const { reject } of waiters) reject(this.failure);
-  }
-
-  async #run(): Promise<void> {
-    this.#inlineSync?.begin();
-    try {
-      // Yield once, so that appends made in the same tick share this flush.
-      await null;
-      while (this.#waiters.length > 0 && this.failure === null) {
-        const covered = [...this.#waiters];
-        const durable = await this.#flush(covered.length === 1 && covered[0]!.isUrgent);
-        if (durable > this.durable) this.durable = durable;
-        this.#settle();
-        // The flush covered the whole log, so a waiter that it did not satisfy is waiting for
-        // truncated records. Reject it.
-        if (this.#waiters.length > 0) this.#rejectBeyond(this.durable, covered);
-      }
-    } catch (error) {
-      this.fail(error as StorageError);
-    } finally {
-      this.#running = null;
-      this.#inlineSync?.end();
+    if (waiters.length > 0) {
+      this.#flushes++;
+      return this.#flush(waiters.length === 1 && waiters[0]!.isUrgent, this.#flushed);
     }
-  }
+    this.#isRunning = false;
+    this.#inlineSync?.end();
+  };
 
-  #rejectBeyond(offset: number, among: readonly Waiter[]): void {
-    const lost = new Set(among.filter(({ target }) => target > offset));
-    if (lost.size === 0) return;
-    this.#waiters = this.#waiters.filter((waiter) => !lost.has(waiter));
-    const message = `the log was truncated at offset ${offset} before the write was committed`;
-    for (const { reject } of lost) reject(new StorageError("stale_generation", message));
-  }
+  readonly #flushed = (outcome: number | StorageError): void => {
+    if (typeof outcome === "number") {
+      if (outcome > this.durable) this.durable = outcome;
+      // The flush covered the whole log, so an earlier waiter that it did not satisfy is waiting
+      // for truncated records.
+      this.#settle(this.#flushes);
+    } else this.fail(outcome);
+    this.#start();
+  };
 
-  #settle(): void {
-    const waiting = this.#waiters;
-    if (waiting.length === 0) return;
-    this.#waiters = [];
-    for (const waiter of waiting) {
-      if (waiter.target <= this.durable) waiter.resolve();
-      else this.#waiters.push(waiter);
+  /**
+   * Completes the waiters whose records are durable. Fails those that wait for records beyond `end`
+   * and were registered before flush number `flush` began.
+   */
+  #settle(flush: number, end = this.durable): void {
+    const waiters = this.#waiters;
+    let left = 0;
+    for (const waiter of waiters) {
+      if (waiter.target > end && waiter.flushes < flush) {
+        const message = `the log was truncated at offset ${end} before the write was committed`;
+        this.#loop.call(waiter.done, new StorageError("stale_generation", message));
+      } else if (waiter.target <= this.durable) this.#loop.call(waiter.done);
+      else waiters[left++] = waiter;
     }
+    waiters.length = left;
   }
 }

@@ -16,9 +16,14 @@ export class InlineSyncPolicy {
   #quick = 0;
   #needed = QUICK_FLUSHES.least;
 
+  /** Whether only one log is flushing. */
+  get isAlone(): boolean {
+    return this.#logs === 1;
+  }
+
   /** Whether an fsync may block the main thread: only one log is flushing, and fsyncs are fast. */
   get isQuick(): boolean {
-    return this.#logs === 1 && this.#quick >= this.#needed;
+    return this.isAlone && this.#quick >= this.#needed;
   }
 
   /** Registers a log that starts flushing. */

@@ -1,14 +1,17 @@
 // The state of an open log, shared by the files in this folder. Together, `sealed` and `active`
 // cover every offset in [base, tail) exactly once, in order (README S1).
 
+import { startSync } from "../disk/write_all.ts";
 import { StorageError, TrimmedError } from "../storage_error.ts";
 import type { Generations } from "./metadata/generations.ts";
 import { GroupCommit } from "./group_commit.ts";
 import { Landmarks } from "./metadata/landmarks.ts";
 import type { MarkFile } from "./metadata/mark_file.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
+import { MAX_SHARED_BYTES } from "../shared_fsync/shared_fsync.ts";
 import type { ActiveSegment, Segment } from "./segment.ts";
 import type { LogEnvironment } from "./settings.ts";
+import { type Done, promised, WriteLoop } from "./write_loop.ts";
 
 export class LogState {
   /** The sealed (read-only) segments, oldest first. Each holds at least one record. */
@@ -27,13 +30,20 @@ export class LogState {
   nextId: number;
   /** Changes with each truncation or reset, so that a concurrent read can detect it. */
   cuts = 0;
-  /** The fsync in progress on the active file. */
-  syncing: Promise<void> | null = null;
+  /** Whether a flush or `syncSegment` is running (I13), and what waits for it to end. */
+  #isSyncing = false;
+  #afterSync: (() => void)[] = [];
+  /** Copies of the bytes written since the last flush began; `null` if they will not be shared. */
+  #copies: Uint8Array[] | null = [];
+  #copiedBytes = 0;
+  /** Whether only the shared fsync file may have made some of the active segment durable. */
+  #isShared = false;
   /** The roll or truncation in progress; no sync may start during it. */
   restructuring: Promise<void> | null = null;
   /** Open backup snapshots. No record at or after a snapshot's position may be removed. */
   readonly readers: Set<{ readonly position: number }> = new Set();
   readonly commits: GroupCommit;
+  readonly loop: WriteLoop;
   /** Idempotent-producer state; `null` if the log was opened without tracking it. */
   producers: ProducerTable | null = null;
   /** The log's newest trim record and newest atomic commit (an event with state changes). */
@@ -53,9 +63,11 @@ export class LogState {
     this.sealed = sealed;
     this.active = active;
     this.nextId = active.id + 1;
+    this.loop = environment.loop ?? new WriteLoop();
     this.commits = new GroupCommit(
       active.next,
-      (isForOne) => this.sync(isForOne),
+      (isForOne, done) => this.#flush(isForOne, done),
+      this.loop,
       environment.syncPolicy ?? environment.pace,
     );
   }
@@ -164,49 +176,125 @@ export class LogState {
     if (offset < this.base) throw new TrimmedError(this.label, offset, this.base);
   }
 
-  /**
-   * Fsyncs all writes so far and resolves to the durable offset. A failure poisons the log.
-   * `isForOne`: the flush serves a single waiter, so it may run inline.
-   */
-  async sync(isForOne = false): Promise<number> {
-    while (this.restructuring !== null) await this.restructuring;
-    this.check();
-    this.invariant(this.syncing === null, "I13: one sync runs at a time");
-    const { active, environment } = this;
-    const { id, next, bytes } = active;
-    if (next <= this.commits.durable) return next;
-    const appends = next - this.commits.durable;
-    const { syncPolicy = environment.pace, nowMicros } = environment;
-    const began = nowMicros();
-    try {
-      const heldUp = isForOne && syncPolicy?.isQuick === true &&
-        active.file.syncDataNow?.() === true;
-      if (!heldUp) await (this.syncing = active.file.syncData());
-      syncPolicy?.took(nowMicros() - began, heldUp);
-    } catch (error) {
-      environment.counters.syncFailures++;
-      throw this.poison("an fsync failed", error);
-    } finally {
-      this.syncing = null;
-    }
-    environment.counters.syncs++;
-    environment.counters.syncedRecords += appends;
-    this.mark.advance({ segment: id, syncedBytes: bytes });
-    return next;
+  /** Keeps a copy of `size` bytes that were appended, if the next flush may share an fsync. */
+  noteWritten(bytes: Uint8Array, size: number): void {
+    if (this.environment.sharedFsync === undefined) return;
+    this.#copiedBytes += size;
+    if (this.#copiedBytes > MAX_SHARED_BYTES) this.#copies = null;
+    else this.#copies?.push(bytes.slice(0, size));
   }
 
-  /** Runs a roll or truncation, mutually exclusive with syncs. */
+  /** Fsyncs the bytes that only the shared file has made durable. @throws {StorageError} */
+  async syncSegment(): Promise<void> {
+    while (this.#isShared && this.#isSyncing) await this.#syncEnded();
+    if (!this.#isShared) return;
+    this.check();
+    await promised((done: Done) => this.#syncFile(false, done));
+  }
+
+  /**
+   * Runs a roll, truncation or close, mutually exclusive with flushes. The shared fsync file has
+   * nothing of the log by then, which its replay could write over later changes.
+   */
   async restructure<Result>(work: () => Promise<Result>): Promise<Result> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.restructuring = promise;
     try {
-      // A sync failure is reported to that sync's caller.
-      await this.syncing?.catch(() => {});
+      while (this.#isSyncing) await this.#syncEnded();
+      if (this.#isShared) await this.syncSegment();
       this.check();
+      try {
+        await this.environment.sharedFsync?.release(this.directory);
+      } catch (error) {
+        throw this.poison("the shared fsync file could not be updated", error);
+      }
+      this.#copies = null;
       return await work();
     } finally {
       this.restructuring = null;
       resolve();
     }
+  }
+
+  /**
+   * Makes all writes so far durable, and calls `done` with the durable offset. A failure poisons
+   * the log. `isForOne`: the flush serves a single waiter, so it may run inline.
+   */
+  #flush(isForOne: boolean, done: (outcome: number | StorageError) => void): void {
+    if (this.restructuring !== null || this.#isSyncing) {
+      const again = (): void => this.#flush(isForOne, done);
+      return void (this.restructuring?.then(again) ?? this.#afterSync.push(again));
+    }
+    try {
+      this.check();
+    } catch (error) {
+      return done(error as StorageError);
+    }
+    const { active: { id, next, bytes }, environment: { sharedFsync, syncPolicy, counters } } =
+      this;
+    const records = next - this.commits.durable;
+    if (records <= 0) return done(next);
+    const ended: Done = (failure) => {
+      if (failure === null) counters.syncedRecords += records;
+      done(failure ?? next);
+    };
+    if (sharedFsync === undefined) return this.#syncFile(isForOne, ended);
+    const copies = this.#copies;
+    const size = this.#copiedBytes;
+    this.#copies = [];
+    this.#copiedBytes = 0;
+    const shared = (isDurable: boolean): void => {
+      if (!isDurable) return this.#syncFile(false, ended);
+      this.#endSync();
+      ended(null);
+    };
+    // A log that flushes alone has nothing to gain from writing its bytes twice.
+    const isShared = copies !== null && syncPolicy?.isAlone !== true &&
+      sharedFsync.copy(this, id, bytes - size, copies, size, shared);
+    if (isShared) this.#isSyncing = this.#isShared = true;
+    else this.#syncFile(isForOne, ended);
+  }
+
+  /** Fsyncs the active segment, and records that in the mark. */
+  #syncFile(mayBlock: boolean, done: Done): void {
+    const { active: { id, bytes, file }, environment } = this;
+    const { syncPolicy = environment.pace, nowMicros, counters } = environment;
+    const began = nowMicros();
+    let isInline = false;
+    const ended = (error: unknown): void => {
+      this.#endSync();
+      if (error !== null) {
+        counters.syncFailures++;
+        return done(this.poison("an fsync failed", error));
+      }
+      this.#isShared = false;
+      syncPolicy?.took(nowMicros() - began, isInline);
+      counters.syncs++;
+      try {
+        this.mark.advance({ segment: id, syncedBytes: bytes });
+      } catch (error) {
+        return done(error as StorageError);
+      }
+      done(null);
+    };
+    this.#isSyncing = true;
+    try {
+      // An fsync after a failed one may succeed without having written anything.
+      if (this.failure !== null) throw this.failure;
+      isInline = mayBlock && syncPolicy?.isQuick === true && file.syncDataNow?.() === true;
+      if (!isInline) return startSync(file, ended);
+    } catch (error) {
+      return ended(error);
+    }
+    ended(null);
+  }
+
+  #syncEnded(): Promise<void> {
+    return new Promise((resolve) => this.#afterSync.push(resolve));
+  }
+
+  #endSync(): void {
+    this.#isSyncing = false;
+    while (this.#afterSync.length > 0) this.loop.call(this.#afterSync.shift()!);
   }
 }

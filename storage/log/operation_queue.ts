@@ -5,6 +5,10 @@
 export class OperationQueue {
   #last: Promise<void> | null = null;
 
+  get isIdle(): boolean {
+    return this.#last === null;
+  }
+
   /** Runs `operation` after all earlier ones; synchronously if the queue is idle. */
   run<Result>(operation: () => Result | Promise<Result>): Result | Promise<Result> {
     if (this.#last !== null) return this.#track(this.#last.then(operation));

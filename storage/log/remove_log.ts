@@ -3,6 +3,9 @@
 
 import type { Disk } from "../disk/disk.ts";
 
+/** Directory under a store's root for logs being restored. Emptied at every start. */
+export const INCOMING = "restoring";
+
 const MARK = "removed";
 
 /** Removes the directory of a closed log, if it exists. */

@@ -37,6 +37,7 @@ import { SnapshotFile } from "./metadata/snapshot_file.ts";
 import { StoredBatch } from "./stored_records.ts";
 import { verifyMetadata } from "./metadata/verify_metadata.ts";
 import { EXTENDED_VERSION } from "../format/record.ts";
+import { type Done, promised, type WriteLoop } from "./write_loop.ts";
 
 /** Records that are written and may not be durable yet. */
 export interface StagedAppend {
@@ -268,9 +269,24 @@ export class SegmentLog {
    * `isAlone`, the fsync may block the main thread if the disk is fast.
    */
   commit({ next }: Pick<StagedAppend, "next">, isAlone = true): Promise<void> {
-    const { environment, commits, failure } = this.#state;
-    if (environment.settings.fsync === "on_commit") return commits.wait(next, isAlone);
-    return failure === null ? Promise.resolve() : Promise.reject(failure);
+    return promised((done: Done) => this.whenCommitted(next, done, isAlone));
+  }
+
+  /** Like `commit`, without a promise: `done` is called from the store's `loop`. */
+  whenCommitted(next: number, done: Done, isAlone = true): void {
+    const { commits, failure, loop } = this.#state;
+    if (this.isSynced) commits.whenDurable(next, done, isAlone);
+    else loop.call(done, failure);
+  }
+
+  /** The loop that completes the writes of this log and of the others in its store. */
+  get loop(): WriteLoop {
+    return this.#state.loop;
+  }
+
+  /** Whether no append, roll or truncation is in progress, so that `settled` would not wait. */
+  get isSettled(): boolean {
+    return this.#operations.isIdle;
   }
 
   /** Resolves when all earlier appends and truncations have been applied. */
@@ -432,7 +448,7 @@ export class SegmentLog {
       try {
         if (state.failure === null) {
           await state.commits.wait(state.tail);
-          await state.generations.close();
+          await state.restructure(() => state.generations.close());
         }
       } finally {
         state.closed = true;
@@ -485,6 +501,7 @@ export class SegmentLog {
       state.takeBack(error);
       throw error;
     }
+    state.noteWritten(space.bytes, size);
     return this.#advance(batch, now, newest);
   }
 
@@ -497,6 +514,7 @@ export class SegmentLog {
       state.takeBack(error);
       throw error;
     }
+    state.noteWritten(batch.bytes, batch.size);
     return this.#advance(batch, state.environment.nowMicros(), batch.newestMicros);
   }
 

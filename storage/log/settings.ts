@@ -4,11 +4,13 @@
 import type { Disk } from "../disk/disk.ts";
 import type { DiskReserve } from "../disk_reserve.ts";
 import type { DirectoryPlan } from "../recovery/recovery_plan.ts";
+import type { SharedFsync } from "../shared_fsync/shared_fsync.ts";
 import { StorageError } from "../storage_error.ts";
 import type { EncodeBuffer } from "./encode_buffer.ts";
 import type { OpenSegments } from "./open_segments.ts";
 import type { StorageCounters } from "./storage_counters.ts";
 import type { InlineSyncPolicy } from "./inline_sync_policy.ts";
+import type { WriteLoop } from "./write_loop.ts";
 
 /** When writes are fsynced (spec/storage.md §8.1). */
 export type FsyncMode = "none" | "periodic" | "on_commit";
@@ -64,6 +66,12 @@ export interface LogEnvironment {
   readonly syncPolicy?: InlineSyncPolicy;
   /** @deprecated Use `syncPolicy`. */
   readonly pace?: InlineSyncPolicy;
+  /** Starts the fsyncs and completes the waiters of all logs. If absent, each has its own. */
+  readonly loop?: WriteLoop;
+  /** Makes the small appends of many logs durable together. If absent, each log fsyncs alone. */
+  readonly sharedFsync?: SharedFsync | undefined;
+  /** The latest time for which a log has planned to save its commit offset. */
+  readonly commitSaves?: { lastMicros: number };
   /** Used by `checkSpace`. If absent, the log may use the reserved space. */
   readonly reserve?: DiskReserve;
   /** Recovery plans of directories unchanged since planning, by path; each is used once. */

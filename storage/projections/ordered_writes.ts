@@ -4,6 +4,7 @@
 
 import type { NewRecord } from "../format/record.ts";
 import type { SegmentLog, StagedAppend } from "../log/segment_log.ts";
+import type { Done } from "../log/write_loop.ts";
 import { StorageError } from "../storage_error.ts";
 
 /** Maximum records that are appended in one batch. */
@@ -18,6 +19,8 @@ export interface LogCommitter {
    * @throws {StorageError} outcome unknown
    */
   commit(staged: Pick<StagedAppend, "next">): Promise<void>;
+  /** Used instead of `commit` if present. It calls `done` later, never before it returns. */
+  whenCommitted?(next: number, done: Done): void;
   /**
    * Resolves when all records below `next` would survive a crash or failover, so that the records
    * they supersede can be removed.
@@ -30,6 +33,7 @@ export interface LogCommitter {
 export function localCommitter(log: SegmentLog): LogCommitter {
   return {
     commit: (staged) => log.commit(staged),
+    whenCommitted: (next, done) => log.whenCommitted(next, done),
     secure: async () => void await log.flush(),
   };
 }
@@ -119,7 +123,9 @@ export class OrderedWrites {
   /** Queues a write; it is appended in a microtask, batched with others. */
   submit(write: Write): void {
     this.#gathered.push(write);
-    if (this.#gathered.length === 1 && this.#busy === null) queueMicrotask(this.#stageGathered);
+    if (this.#gathered.length === 1 && this.#busy === null) {
+      this.#log.loop.call(this.#stageGathered);
+    }
   }
 
   /** Calls `done` as soon as all records below `target` are applied, or never will be. */
@@ -193,10 +199,15 @@ export class OrderedWrites {
 
   #commit(batch: Batch): void {
     this.#batches.push(batch);
-    this.#committer.commit({ next: batch.first + batch.writes.length }).then(() => {
+    const committer = this.#committer;
+    const next = batch.first + batch.writes.length;
+    const done: Done<unknown> = (failure) => {
+      if (failure !== null) return this.#lost(failure);
       batch.kept = true;
       this.#apply();
-    }, (error) => this.#lost(error));
+    };
+    if (committer.whenCommitted !== undefined) committer.whenCommitted(next, done);
+    else committer.commit({ next }).then(() => done(null), done);
   }
 
   #apply(): void {

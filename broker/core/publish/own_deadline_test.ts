@@ -32,8 +32,11 @@ async function start(settings: Partial<PipelineSettings> = {}) {
 
 /** Makes every commit of `shard` end with a quorum timeout, whose late result is `verdict`. */
 function timeOutCommits({ log }: StreamShard, verdict: Promise<void>): void {
-  const commit = () => Promise.reject(new CommitUnknownError("quorum_timeout", verdict));
-  log!.setCommitter({ durable: 0, commit });
+  const failure = new CommitUnknownError("quorum_timeout", verdict);
+  log!.setCommitter({
+    durable: 0,
+    whenCommitted: (_, done) => queueMicrotask(() => done(failure)),
+  });
 }
 
 Deno.test("a publish waits for admission and its shard until its own deadline", async () => {

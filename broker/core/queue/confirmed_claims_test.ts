@@ -10,7 +10,7 @@ async function replicatedShard() {
   const world = await GroupWorld.open(1, { maxAttempts: 2 });
   const asked: PromiseWithResolvers<void>[] = [];
   world.shard.log!.setCommitter({
-    commit: (staged) => world.log.commit(staged),
+    whenCommitted: (next, done) => world.log.whenCommitted(next, done),
     durable: 1,
     isStalled: false,
     onStalled: null,

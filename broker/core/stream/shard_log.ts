@@ -293,7 +293,7 @@ export class ShardLog {
   /** Calls `done` once everything below `next` is committed, or that has failed. */
   whenCommitted(next: number, done: AppendDone): void {
     if (next <= this.#committer.durable) return done(null);
-    this.#committer.commit({ next }).then(() => done(null), (error) => done(commitFailure(error)));
+    this.#committer.whenCommitted(next, done);
   }
 
   /** Makes committed appends visible to readers, as far as subscribers have capacity. */
@@ -361,25 +361,23 @@ export class ShardLog {
     if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
     const append: Append = { content: envelope ?? this.landmarks.trim!, done, committed: false };
     this.#appends.push(append);
-    this.#await(append, this.#committer.commit(staged));
+    this.#committer.whenCommitted(staged.next, (failure) => this.#ended(append, failure));
   }
 
-  #await(append: Append, committed: Promise<void>): void {
-    committed.then(
-      () => {
-        append.committed = true;
-        this.resume();
-      },
-      (error) => {
-        const failure = commitFailure(error);
-        const verdict = failure instanceof CommitUnknownError ? failure.verdict : null;
-        if (verdict === null) return this.#lost(failure);
-        const { done } = append;
-        append.done = null;
-        this.#await(append, verdict);
-        done?.(failure);
-      },
+  #ended(append: Append, failure: CommitFailure | null): void {
+    if (failure === null) {
+      append.committed = true;
+      return this.resume();
+    }
+    const verdict = failure instanceof CommitUnknownError ? failure.verdict : null;
+    if (verdict === null) return this.#lost(failure);
+    const { done } = append;
+    append.done = null;
+    verdict.then(
+      () => this.#ended(append, null),
+      (late) => this.#ended(append, commitFailure(late)),
     );
+    done?.(failure);
   }
 
   /** Fails the pending appends, whose outcome this broker can no longer learn. */

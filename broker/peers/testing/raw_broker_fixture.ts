@@ -8,7 +8,7 @@ import { FrameStream } from "../frame_stream.ts";
 import { authority } from "./peers_fixture.ts";
 import type { TestCluster } from "./peers_fixture.ts";
 import { decodeFrame, encodeFrame, Kind } from "../protocol/mod.ts";
-import type { PeerMessage } from "../protocol/mod.ts";
+import type { PeerMessage, RawFrame } from "../protocol/mod.ts";
 import { proofOf } from "../tickets.ts";
 
 const ALPN = ["felix-internal/1"];
@@ -51,7 +51,7 @@ export class RawBroker implements AsyncDisposable {
     const back = await (await incoming!.accept()).acceptBidirectional();
     const asked = new FrameStream(Promise.resolve(back!));
     for (;;) {
-      const { correlation, message } = decodeFrame((await asked.next())!);
+      const { correlation, message } = decodeFrame((await nextFrame(asked))!);
       if (message.kind !== Kind.challenge) continue;
       asked.send(correlation, { kind: Kind.proven });
       return await stream.ask({ kind: Kind.proof, proof: proofOf(message.challenge, listener) });
@@ -80,7 +80,7 @@ export class RawStream {
 
   /** The next message; `null` at the end of the stream. */
   async next(): Promise<PeerMessage | null> {
-    const frame = await this.#frames.next();
+    const frame = await nextFrame(this.#frames);
     return frame === null ? null : decodeFrame(frame).message;
   }
 
@@ -100,5 +100,13 @@ export class RawStream {
     change(frame);
     await (await this.#opened).write(frame);
     return await this.next();
+  }
+}
+
+/** The next frame of a stream; `null` once it has ended. */
+export async function nextFrame(stream: FrameStream): Promise<RawFrame | null> {
+  for (;;) {
+    const frame = stream.reader.next();
+    if (frame !== null || !await stream.fill()) return frame;
   }
 }

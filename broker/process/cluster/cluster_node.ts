@@ -29,6 +29,7 @@ import type {
 } from "../../cluster/control_plane/node_credential.ts";
 import { healthReport, type HealthSources, watchHealth } from "../../cluster/node_health.ts";
 import { HTTP_LOG_IDS } from "../../server/log_identity.ts";
+import { SHARED_FSYNC } from "../storage.ts";
 import { RECORD_FORMS } from "../../server/record_forms.ts";
 import { applyCatalog } from "../catalog_reload.ts";
 import type { PeerIdentity } from "../certificates.ts";
@@ -289,6 +290,7 @@ export class ClusterNode {
           "group_journal",
           KAFKA_FEATURE,
           HTTP_LOG_IDS,
+          SHARED_FSYNC,
           ...RECORD_FORMS,
           ...this.map.replicas === null ? [] : REPLICATION_FEATURES,
         ],

@@ -9,7 +9,9 @@ import type { ListedCatalog } from "../../catalog/catalog.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { ReplicationReadings } from "../../metrics/peer_families.ts";
 import { LeaderWatch, partitionFile, Peers } from "../../peers/mod.ts";
-import type { AnswerReplica, PeerCounters } from "../../peers/mod.ts";
+import type { PeerCounters } from "../../peers/mod.ts";
+import { answeringWith } from "../../peers/inbound.ts";
+import { askingWith } from "../../replication/environment.ts";
 import { refusal, reportOfLost } from "../../replication/mod.ts";
 import type { KnownLease, ReplicationDriver, ReportedShard } from "../../replication/mod.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
@@ -57,6 +59,7 @@ export class PeerService {
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
   readonly replication: ReplicationReadings | null;
+  readonly #timers: Replication["timers"] | null;
   readonly #reporter: ReplicaReporter | null;
   /** Client requests forwarded to and from other brokers. */
   readonly forwarding: Forwarding;
@@ -71,6 +74,7 @@ export class PeerService {
     const replication = storage && this.#startReplication(storage);
     this.replicas = map.replicas = replication?.driver ?? null;
     this.replication = replication?.readings ?? null;
+    this.#timers = replication?.timers ?? null;
     this.forwarding = new Forwarding({
       map,
       peers: () => this.#peers!,
@@ -169,6 +173,7 @@ export class PeerService {
     await this.forwarding.rest();
     this.replicas?.stop();
     await this.#peers!.close();
+    this.#timers?.rest();
   }
 
   #startReplication(storage: ReplicaStorage): Replication {
@@ -179,8 +184,11 @@ export class PeerService {
       map,
       shards: catalog.shards,
       log,
-      askAbout: (shard, leader, log) => async (node, request) =>
-        await this.#peers?.ask(node, shard, log, leader, request) ?? null,
+      askAbout: (shard, leader, log) =>
+        askingWith((node, request, done) => {
+          if (this.#peers === null) done(null);
+          else this.#peers.send(node, shard, log, leader, request, done);
+        }),
       later,
       clocks: { nowMs: () => performance.now(), wallMs: () => Date.now() },
       onChange: () => this.#reporter?.wake(),
@@ -228,10 +236,10 @@ export class PeerService {
     }
   }
 
-  readonly #answer: AnswerReplica = async (from, shard, log, request) => {
-    if (this.replicas !== null) return await this.replicas.answer(from, shard, request, log);
-    return refusal("unavailable", "this broker holds no replicas");
-  };
+  readonly #answer = answeringWith((from, shard, log, request, done, fail) => {
+    if (this.replicas === null) done(refusal("unavailable", "this broker holds no replicas"));
+    else this.replicas.respond(from, shard, log, request, done, fail);
+  });
 }
 
 function later(delayMs: number, run: () => void): () => void {

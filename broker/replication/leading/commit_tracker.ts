@@ -3,8 +3,9 @@
 
 import { StorageError } from "@felix/storage";
 import type { LogCommitter } from "@felix/storage";
+import { type Done, promised } from "@felix/storage/internal";
 import { CommitUnknownError } from "../../core/mod.ts";
-import type { JournalLeader, QuorumCommitter } from "../../core/mod.ts";
+import type { CommitFailure, JournalLeader, QuorumCommitter } from "../../core/mod.ts";
 import type { Later } from "../environment.ts";
 import type { ShardLogName } from "../messages.ts";
 import { NotLeadingError } from "../replica_setup.ts";
@@ -15,7 +16,7 @@ const STALL_MS = 1000;
 
 type Committing =
   & Pick<ShardLeader, "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum">
-  & Partial<Pick<ShardLeader, "replicated" | "replicate">>;
+  & Partial<Pick<ShardLeader, "replicated" | "replicate" | "whenCommitted">>;
 
 /** Counts of `Quorum` cache reads, by how leadership was confirmed: read lease or round trip. */
 export interface ConfirmedReads {
@@ -33,6 +34,8 @@ export interface CommitFailures {
 export function logCommitter(leader: ShardLeader, name: ShardLogName): LogCommitter {
   return {
     commit: ({ next }) => leader.commit(name, next).catch(throwAsStorageError),
+    whenCommitted: (next, done) =>
+      whenCommitted(leader, name, next, (error) => done(error && asStorageError(error))),
     secure: (next) => leader.replicate(name, next).catch(throwAsStorageError),
   };
 }
@@ -45,10 +48,25 @@ export function journalLeader(leader: ShardLeader): JournalLeader {
   };
 }
 
-function throwAsStorageError(error: unknown): never {
-  throw error instanceof NotLeadingError
+function whenCommitted(
+  leader: Committing,
+  name: ShardLogName,
+  next: number,
+  done: Done<Error>,
+): void {
+  if (leader.whenCommitted !== undefined) leader.whenCommitted(name, next, done);
+  else leader.commit(name, next).then(() => done(null), done);
+}
+
+/** A leader fails a write only with a `NotLeadingError` or a `StorageError`. */
+function asStorageError(error: unknown): StorageError {
+  return error instanceof NotLeadingError
     ? new StorageError("stale_generation", error.message)
-    : error;
+    : error as StorageError;
+}
+
+function throwAsStorageError(error: unknown): never {
+  throw asStorageError(error);
 }
 
 /** Tracks the commits of one log for the requests that wait for them. */
@@ -101,7 +119,16 @@ export class CommitTracker implements QuorumCommitter {
   }
 
   commit({ next }: { readonly next: number }): Promise<void> {
-    return this.within(this.#commit(next));
+    return promised((done: Done<CommitFailure>) => this.whenCommitted(next, done));
+  }
+
+  whenCommitted(next: number, done: Done<CommitFailure>): void {
+    const ended = this.#timed(done);
+    whenCommitted(this.#leader, this.#name, next, (error) => {
+      if (!(error instanceof NotLeadingError)) return ended(error as StorageError | null);
+      this.#failed.not_leading++;
+      ended(new CommitUnknownError("leadership_lost"));
+    });
   }
 
   async replicate(next: number): Promise<void> {
@@ -113,28 +140,35 @@ export class CommitTracker implements QuorumCommitter {
   }
 
   within<Result>(work: Promise<Result>): Promise<Result> {
-    const { promise, resolve, reject } = Promise.withResolvers<Result>();
+    return new Promise((resolve, reject) => {
+      let result: Result;
+      const ended = this.#timed((failure) => failure === null ? resolve(result) : reject(failure));
+      work.then((value) => {
+        result = value;
+        ended(null);
+      }, ended);
+    });
+  }
+
+  /** Starts the timeout of a wait. Returns the callback that ends the wait, in place of `done`. */
+  #timed(done: Done<CommitFailure>): Done<CommitFailure> {
     const stallMs = Math.min(STALL_MS, this.#timeoutMs);
     let cancel = this.#later(stallMs, () => {
       this.#stall(true);
       cancel = this.#later(this.#timeoutMs - stallMs, () => {
         this.#failed.timed_out++;
-        const verdict = work.then(() => {});
+        const timedOut = done;
+        const verdict = promised<CommitFailure>((late) => done = late);
         // Callers may ignore the write's late outcome, so prevent an unhandled rejection.
         verdict.catch(() => {});
-        reject(new CommitUnknownError("quorum_timeout", verdict));
+        timedOut(new CommitUnknownError("quorum_timeout", verdict));
       });
     });
-    work.then((result) => {
+    return (failure) => {
       cancel();
       this.#stall(false);
-      resolve(result);
-    }, (error) => {
-      cancel();
-      this.#stall(false);
-      reject(error);
-    });
-    return promise;
+      done(failure);
+    };
   }
 
   tryConfirm(): boolean {
@@ -151,7 +185,7 @@ export class CommitTracker implements QuorumCommitter {
     this.#reads.round++;
     const round = this.#leader.confirm();
     if (this.#last?.round !== round || this.#last.work !== work) {
-      this.#last = { round, work, done: this.#confirm(round, work) };
+      this.#last = { round, work, done: this.#confirmRound(round, work) };
     }
     return this.#last.done;
   }
@@ -161,35 +195,35 @@ export class CommitTracker implements QuorumCommitter {
     isProof: (result: Result) => boolean,
   ): Promise<void> {
     if (!this.#leader.isQuorum) return Promise.resolve();
-    const ask = () => this.#leader.confirm();
-    return this.#confirm(work.then((result) => isProof(result) ? undefined : ask(), ask));
+    return this.#confirm((confirmed, failed) => {
+      const ask = () => void this.#leader.confirm().then(confirmed, failed);
+      work.then((result) => isProof(result) ? confirmed() : ask(), ask);
+    });
   }
 
-  async #confirm(round: Promise<void>, work?: Promise<unknown>): Promise<void> {
-    const { promise, reject } = Promise.withResolvers<void>();
-    const cancel = this.#later(
-      this.#timeoutMs,
-      () => reject(new CommitUnknownError("leadership_lost")),
-    );
-    try {
-      await Promise.race([promise, Promise.all([round, work?.catch(() => {})])]);
-    } catch (error) {
-      if (!(error instanceof NotLeadingError)) throw error;
-      throw new CommitUnknownError("leadership_lost");
-    } finally {
-      cancel();
-      if (this.#last?.round === round) this.#last = null;
-    }
+  #confirmRound(round: Promise<void>, work?: Promise<unknown>): Promise<void> {
+    return this.#confirm((confirmed, failed) => {
+      round.then(() => work === undefined ? confirmed() : work.then(confirmed, confirmed), failed);
+    }, round);
   }
 
-  async #commit(next: number): Promise<void> {
-    try {
-      await this.#leader.commit(this.#name, next);
-    } catch (error) {
-      if (!(error instanceof NotLeadingError)) throw error;
-      this.#failed.not_leading++;
-      throw new CommitUnknownError("leadership_lost");
-    }
+  /** Applies the quorum timeout to a confirmation of leadership, which `begin` starts. */
+  #confirm(
+    begin: (confirmed: () => void, failed: (error: unknown) => void) => void,
+    round?: Promise<void>,
+  ): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const end = (error: unknown): void => {
+        cancel();
+        if (round !== undefined && this.#last?.round === round) this.#last = null;
+        if (error === null) return resolve();
+        reject(
+          error instanceof NotLeadingError ? new CommitUnknownError("leadership_lost") : error,
+        );
+      };
+      const cancel = this.#later(this.#timeoutMs, () => end(new NotLeadingError(false)));
+      begin(() => end(null), end);
+    });
   }
 
   #stall(isStalled: boolean): void {

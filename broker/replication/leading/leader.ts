@@ -4,6 +4,7 @@
 // leadership ends.
 
 import type { SegmentLog } from "@felix/storage";
+import { type Done, promised } from "@felix/storage/internal";
 import { invariant } from "../../core/mod.ts";
 import type { ReplicaLog } from "../replica_log.ts";
 import type { AskReplica } from "../environment.ts";
@@ -57,7 +58,7 @@ export interface LapsedLease {
 export interface LeaderEvents {
   /** `isServing` has changed. */
   onServing(): void;
-  /** A follower's position may have changed. */
+  /** A follower's state may have changed, other than by keeping up. */
   onProgress(): void;
   /** A follower has accepted a newer leader. */
   onDeposed(): void;
@@ -225,14 +226,24 @@ export class Leader implements ShardLeader {
     return this.#logs.get(name)?.waiters.watermark ?? 0;
   }
 
-  async commit(name: ShardLogName, next: number): Promise<void> {
-    const { replica, shipper, waiters } = this.#logs.get(name) ?? await this.#started(name);
+  commit(name: ShardLogName, next: number): Promise<void> {
+    return promised((done: Done<Error>) => this.whenCommitted(name, next, done));
+  }
+
+  whenCommitted(name: ShardLogName, next: number, done: Done<Error>): void {
+    const led = this.#logs.get(name);
+    if (led === undefined) {
+      return void this.#started(name).then(() => this.whenCommitted(name, next, done), done);
+    }
     // Ship before the local commit, so that followers fsync in parallel with this broker.
-    shipper.wake();
-    await replica.log.commit({ next }, false);
-    if (this.#phase === "ended") throw new NotLeadingError(true);
-    this.#logs.get(name)!.shipper.wake();
-    if (this.isQuorum) await waiters.wait(next);
+    led.shipper.wake();
+    led.replica.log.whenCommitted(next, (failure) => {
+      if (failure !== null) return done(failure);
+      if (this.#phase === "ended") return done(new NotLeadingError(true));
+      this.#logs.get(name)!.shipper.wake();
+      if (this.isQuorum) led.waiters.add(next, done);
+      else done(null);
+    }, false);
   }
 
   async replicate(name: ShardLogName, next: number): Promise<void> {
@@ -342,7 +353,7 @@ export class Leader implements ShardLeader {
     invariant(accepted === generation && leader === self, "P1: a leader holds its own ballot");
     const before = this.#logs.get(name);
     before?.shipper.end();
-    const waiters = before?.waiters ?? new CommitWaiters();
+    const waiters = before?.waiters ?? new CommitWaiters(log.loop);
     const shipper: LogShipper = new LogShipper({
       copy,
       start,
@@ -361,14 +372,14 @@ export class Leader implements ShardLeader {
         invariant(watermark <= log.tail, "P2: the leader holds every committed record");
         // Persist the high watermark as the log's commit offset. Skip consumer group logs: a leader
         // running the previous release overwrites those, committed or not.
-        if (!isGroupLog(name)) log.generations.advance(watermark).catch(() => {});
+        if (!isGroupLog(name)) log.generations.noteCommit(watermark);
         waiters.raise(watermark);
         this.#settle();
       },
-      onAnswer: () => {
+      onAnswer: (isRoutine) => {
         if (name === "group_dead_letters") this.#logs.get("group_cursors")?.shipper.wake();
         this.#probeUnverified();
-        this.#events.onProgress();
+        if (!isRoutine) this.#events.onProgress();
       },
       onFull: () => {
         // Refuse writes up front if too few replicas have disk space for a majority; they would

@@ -5,7 +5,8 @@
 import { type RecordRun, StorageError } from "@felix/storage";
 import { backoffMs } from "../backoff.ts";
 import type { ReplicaLog } from "../replica_log.ts";
-import type { AskReplica, Later } from "../environment.ts";
+import { senderOf } from "../environment.ts";
+import type { AskReplica, Later, SendToReplica } from "../environment.ts";
 import { isFullRefusal } from "../messages.ts";
 import type { LogAnswer, LogRequest, ReplicationBatch } from "../messages.ts";
 import type { ReplicationThrottle } from "../replication_throttle.ts";
@@ -46,8 +47,11 @@ export interface ShipperSetup {
   readonly pace: ReplicationThrottle;
   /** Whether a shard move is waiting for this replication, which is then not throttled. */
   readonly isUrgent?: boolean;
-  /** Called after each response or failure: a follower's position may have changed. */
-  readonly onAnswer: () => void;
+  /**
+   * Called after each response or failure. `isRoutine`: a follower that was keeping up has stored
+   * more records, and nothing else about it has changed.
+   */
+  readonly onAnswer: (isRoutine: boolean) => void;
   /** Called when a follower's `isFull` changes. */
   readonly onFull?: () => void;
   /** Called when a follower has accepted a newer leader. */
@@ -95,12 +99,15 @@ export class LogShipper {
   /** The log's end offset when this generation began: the records that the leader inherited. */
   readonly inherited: number;
   readonly #setup: ShipperSetup;
+  readonly #send: SendToReplica;
   readonly #followers: readonly Follower[];
   readonly #recent: RecentRecords;
   #watermark = 0;
   /** The log's tail at each of the last two ticks, the earlier first. */
   #tails: readonly [number, number];
   #ended = false;
+  /** Whether `#step` will run in the next pass of the write loop. */
+  #isReady = false;
   /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
   /**
@@ -112,6 +119,7 @@ export class LogShipper {
   /** Creates the shipper, which sends nothing until the first `wake`. */
   constructor(setup: ShipperSetup) {
     this.#setup = setup;
+    this.#send = senderOf(setup.ask);
     this.inherited = setup.copy.log.tail;
     this.#tails = [this.inherited, this.inherited];
     this.#followers = setup.followers.map((name) => ({
@@ -224,21 +232,28 @@ export class LogShipper {
       }
       this.wake();
     }
-    onAnswer();
+    onAnswer(false);
     // Count the follower as caught up only if its last record is of the current generation: a log
     // restored from a backup may be long enough and still hold different records.
     const isCurrent = needed <= log.base || end?.lastGeneration === log.generations.accepted;
     return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
   }
 
-  /** Recomputes the high watermark, and ships new records. */
+  /** Recomputes the high watermark, and ships the records that are appended in this turn. */
   wake(): void {
     if (this.#ended) return;
     this.#updateHighWatermark();
     for (const follower of this.#followers) {
-      if (!follower.isShipping && follower.cancel === null) void this.#ship(follower);
+      if (this.#isReady || follower.isShipping || !this.#hasMore(follower)) continue;
+      this.#isReady = true;
+      this.#setup.copy.log.loop.call(this.#step);
     }
   }
+
+  readonly #step = (): void => {
+    this.#isReady = false;
+    for (const follower of this.#followers) if (!follower.isShipping) this.#ship(follower);
+  };
 
   end(): void {
     const { log } = this.#setup.copy;
@@ -267,25 +282,37 @@ export class LogShipper {
     this.#recent.dropBelow(needed);
   }
 
-  async #ship(follower: Follower): Promise<void> {
+  /** Sends a follower its next request, if there is one. Only a read from disk waits. */
+  #ship(follower: Follower): void {
+    if (!this.#hasMore(follower)) return this.#rest(follower);
     follower.isShipping = true;
-    while (this.#hasMore(follower)) {
-      const request = await this.#next(follower);
-      if (this.#ended) break;
-      if (request === null) {
-        this.#retry(follower);
-        break;
-      }
-      const answer = await this.#setup.ask(follower.node, request);
-      if (this.#ended) break;
+    const request = this.#next(follower);
+    if (request instanceof Promise) void request.then((read) => this.#ask(follower, read));
+    else this.#ask(follower, request);
+  }
+
+  #ask(follower: Follower, request: LogRequest | null): void {
+    if (this.#ended) return this.#rest(follower);
+    if (request === null) {
+      this.#retry(follower);
+      return this.#rest(follower);
+    }
+    this.#send(follower.node, request, (answer) => {
+      if (this.#ended) return this.#rest(follower);
+      const wasKeepingUp = follower.isReached && follower.endRebuild === null;
       const continues = this.#applyAnswer(follower, request, answer);
       this.#dropShipped();
-      this.#setup.onAnswer();
-      if (!continues || this.#throttle(follower, request)) break;
-    }
+      this.#setup.onAnswer(wasKeepingUp && follower.isReached && !this.#setup.isUrgent);
+      if (continues && !this.#throttle(follower, request)) this.#ship(follower);
+      else this.#rest(follower);
+    });
+  }
+
+  #rest(follower: Follower): void {
     follower.isShipping = false;
+    for (const { isShipping } of this.#followers) if (isShipping) return;
     // Release the shared batch, so that an idle shard holds no records in memory.
-    if (this.#followers.every(({ isShipping }) => !isShipping)) this.#read = null;
+    this.#read = null;
   }
 
   #hasMore(follower: Follower): boolean {
@@ -317,7 +344,7 @@ export class LogShipper {
   }
 
   /** The next request; `null` if the log cannot be read, or the follower must wait. */
-  async #next(follower: Follower): Promise<LogRequest | null> {
+  #next(follower: Follower): LogRequest | null | Promise<LogRequest | null> {
     const { next, confirmed, halted } = follower.cursor;
     const { copy } = this.#setup;
     const { base, generations } = copy.log;
@@ -333,19 +360,19 @@ export class LogShipper {
       if (base > Math.max(this.#watermark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
-    const [until, isWhole] = [copy.log.tail, confirmed === 0];
+    const until = copy.log.tail;
+    const isWhole = confirmed === 0;
     const known = this.#read;
     const isKnown = known?.from === next && known.until === until && known.isWhole === isWhole;
     const batch = isKnown ? known.batch : this.#batchAt(next, until, isWhole);
     this.#read = { from: next, until, isWhole, batch };
-    try {
-      return { kind: "records", batch: await batch };
-    } catch (error) {
+    if (!(batch instanceof Promise)) return { kind: "records", batch };
+    return batch.then((batch) => ({ kind: "records", batch }), (error) => {
       // Forget the failed read, or other followers at this offset would reuse it and fail too.
       this.#read = null;
       if (error instanceof StorageError) return null;
       throw error;
-    }
+    });
   }
 
   #batchAt(from: number, until: number, isWhole: boolean): Reading["batch"] {
@@ -417,15 +444,16 @@ export class LogShipper {
 
   #updateHighWatermark(): void {
     const { copy: { log }, start, onHighWatermark } = this.#setup;
-    const own = this.durableEnd;
-    const voters = this.#followers.filter(({ isVoter }) => isVoter);
-    const confirmed = voters.filter(({ cursor }) => cursor.halted === null)
-      .map(({ cursor }) => Math.min(cursor.confirmed, log.tail));
-    const watermark = highWatermark({
-      confirmed: [own, ...confirmed],
-      voters: voters.length + 1,
-      start,
-    });
+    const { tail } = log;
+    if (this.#watermark >= tail) return;
+    const confirmed = [this.durableEnd];
+    let voters = 1;
+    for (const { isVoter, cursor } of this.#followers) {
+      if (!isVoter) continue;
+      voters++;
+      if (cursor.halted === null) confirmed.push(Math.min(cursor.confirmed, tail));
+    }
+    const watermark = highWatermark({ confirmed, voters, start });
     if (watermark <= this.#watermark) return;
     this.#watermark = watermark;
     onHighWatermark(watermark);

@@ -20,7 +20,12 @@ export function majorityOf(voters: number): number {
 /** The offset below which every future leader will have all records; 0 if none is committed. */
 export function highWatermark({ confirmed, voters, start }: HeldByVoters): number {
   const needed = majorityOf(voters);
-  if (confirmed.length < needed) return 0;
-  const held = confirmed.toSorted((a, b) => b - a)[needed - 1]!;
+  // The highest offset that enough voters have reached. Counting is cheaper than sorting so few.
+  let held = 0;
+  for (const offset of confirmed) {
+    let reached = 0;
+    for (const other of confirmed) if (other >= offset) reached++;
+    if (reached >= needed && offset > held) held = offset;
+  }
   return held <= start ? 0 : held;
 }

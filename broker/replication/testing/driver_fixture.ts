@@ -9,6 +9,7 @@ import type { AssignedShard, ShardAssignment } from "../assigned_shard.ts";
 import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
 import { ReplicationDriver } from "../driver.ts";
 import type { Clocks } from "../environment.ts";
+import { askingWith } from "../environment.ts";
 import type { Leader } from "../leading/leader.ts";
 import type { LogAnswer, LogRequest, ShardLogName } from "../messages.ts";
 import type { ReplicatedShard } from "../replica_setup.ts";
@@ -81,11 +82,14 @@ export class TestDrivers {
       log: { info: () => {}, warn: note, error: note },
       retentionOf: () => ({}),
       assignmentOf: () => assigned,
-      askAbout: (shard, leader, log) => async (node, request) => {
-        const played = this.intercept?.(node, log, request);
-        if (played !== undefined) return played;
-        return await this.#reach(self, node)?.answer(leader, shard, request, log) ?? null;
-      },
+      askAbout: (shard, leader, log) =>
+        askingWith((node, request, done) => {
+          const deliver = (answer: LogAnswer | null) => queueMicrotask(() => done(answer));
+          const played = this.intercept?.(node, log, request);
+          const driver = this.#reach(self, node);
+          if (played !== undefined || driver === undefined) deliver(played ?? null);
+          else driver.respond(leader, shard, log, request, deliver, reportError);
+        }),
       later: (_, run) => {
         this.#later.push(run);
         return () => this.#later = this.#later.filter((other) => other !== run);

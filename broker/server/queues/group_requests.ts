@@ -235,29 +235,40 @@ export class GroupRequests {
     return shard.active ? shard : notServed(this.#context, namesOf(shard));
   }
 
-  async #run(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
-    target.call ??= {
-      context: this.#context,
-      client: this.#client,
-      shard,
-      groups: await this.#context.catalog.groups!.of(shard),
-      source: {
-        budget: this.#connection.budgetOf(this.#client),
-        submit: (job) => submitWrite(this.#context, job),
-      },
-      connection: this.#connection.number,
-      stopWaiting: this.#stopWaiting.signal,
-      gone: this.#gone.signal,
-    };
-    const quota = this.#context.quotas?.of(this.#client.grants);
-    if (quota && request.group !== undefined && !row.createsNoGroup) {
-      const refusal = quota.useGroup(shard, target.call.groups, request.group);
-      if (refusal !== null) return refusal;
+  #run(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
+    if (target.call !== null) return this.#handle(request, row, target.call);
+    return Promise.resolve(this.#context.catalog.groups!.of(shard)).then((groups) => {
+      target.call ??= {
+        context: this.#context,
+        client: this.#client,
+        shard,
+        groups,
+        source: {
+          budget: this.#connection.budgetOf(this.#client),
+          submit: (job) => submitWrite(this.#context, job),
+        },
+        connection: this.#connection.number,
+        stopWaiting: this.#stopWaiting.signal,
+        gone: this.#gone.signal,
+      };
+      return this.#handle(request, row, target.call);
+    });
+  }
+
+  #handle(request: GroupRequest, row: Row, call: JournalCall): Reply {
+    try {
+      const quota = this.#context.quotas?.of(this.#client.grants);
+      if (quota && request.group !== undefined && !row.createsNoGroup) {
+        const refusal = quota.useGroup(call.shard, call.groups, request.group);
+        if (refusal !== null) return Promise.resolve(refusal);
+      }
+      if (request.type === "group_poll") {
+        this.#connection.activity.polled(request, this.#context.nowMs());
+      }
+      return row.handle(request, call);
+    } catch (error) {
+      return Promise.reject(error);
     }
-    if (request.type === "group_poll") {
-      this.#connection.activity.polled(request, this.#context.nowMs());
-    }
-    return await row.handle(request, target.call);
   }
 
   #refuse(request: GroupRequest, refusal: Refusal): void {

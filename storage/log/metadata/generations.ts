@@ -30,6 +30,8 @@ export const BALLOT_FILE = "ballot";
 
 /** Minimum interval between writes of the commit offset; each costs a rename and two fsyncs. */
 const SAVE_MICROS = 5_000_000;
+/** Interval between those writes across a store, so that many busy logs save less often. */
+const STORE_SAVE_MICROS = 100_000;
 
 /** A replica's ballot for its highest accepted generation, and its commit offset. */
 export interface BallotAndCommit extends Ballot {
@@ -83,6 +85,8 @@ export interface GenerationsLog {
   readonly base: number;
   /** Offset of the next record. */
   readonly tail: number;
+  readonly failure: StorageError | null;
+  readonly closed: boolean;
   /** Throws if the log is closed or has failed. */
   check(): void;
   /** Permanently fails the log. */
@@ -101,7 +105,8 @@ export class Generations {
   #promises: BallotAndCommit;
   /** The state as last written to disk. */
   #saved: BallotAndCommit;
-  #savedMicros = -Infinity;
+  /** When the commit offset may be saved again. */
+  #saveMicros = -Infinity;
   /** Serializes the file writes. */
   #writing: Promise<void> = Promise.resolve();
 
@@ -206,6 +211,13 @@ export class Generations {
     return leader === null || this.leader === null || this.leader === leader;
   }
 
+  /** Whether this ballot is the newest one and is saved, so that `accept` has nothing to do. */
+  hasAccepted(generation: number, leader: string | null): boolean {
+    const saved = this.#saved;
+    return generation === saved.generation && generation === this.accepted &&
+      (leader === null || leader === saved.leader);
+  }
+
   /**
    * Durably and irrevocably promises to reject older generations, and other leaders of this one.
    * Throws `stale_generation` if that conflicts with an earlier promise.
@@ -217,11 +229,7 @@ export class Generations {
       const accepted = `generation ${this.accepted}${whose} was accepted`;
       throw new StorageError("stale_generation", `${this.state.label}: ${accepted}`);
     }
-    const saved = this.#saved;
-    // Return at once if this ballot is already saved: a follower calls this for every batch.
-    const isKept = generation === saved.generation && generation === this.accepted &&
-      (leader === null || leader === saved.leader);
-    if (isKept) return;
+    if (this.hasAccepted(generation, leader)) return;
     const known = generation === this.accepted ? this.leader : null;
     this.#promises = { ...this.#promises, generation, leader: leader ?? known };
     await this.#serially(() => this.#save());
@@ -240,15 +248,33 @@ export class Generations {
    * periodically and on close, since losing an update in a crash merely weakens a safety check.
    */
   async advance(commit: number): Promise<void> {
-    const { tail, environment: { nowMicros } } = this.state;
     this.state.check();
-    const raised = Math.min(commit, tail);
-    if (raised <= this.commit) return;
+    await this.#raise(commit);
+  }
+
+  /** Like `advance`, for the write path: it neither waits for a save nor reports a failed one. */
+  noteCommit(commit: number): void {
+    if (this.state.failure === null && !this.state.closed) this.#raise(commit)?.catch(() => {});
+  }
+
+  #raise(commit: number): Promise<void> | null {
+    const raised = Math.min(commit, this.state.tail);
+    if (raised <= this.commit) return null;
     this.#promises = { ...this.#promises, commit: raised };
+    const { nowMicros, commitSaves = { lastMicros: 0 } } = this.state.environment;
     const now = nowMicros();
-    if (now - this.#savedMicros < SAVE_MICROS) return;
-    this.#savedMicros = now;
-    await this.#serially(() => this.#save());
+    if (now < this.#saveMicros) return null;
+    this.#saveMicros = Math.max(now + SAVE_MICROS, commitSaves.lastMicros + STORE_SAVE_MICROS);
+    commitSaves.lastMicros = this.#saveMicros;
+    return this.#serially(() => this.#save());
+  }
+
+  /** Whether the history already has `epochs`, so that `label` has nothing to do. */
+  isLabelled(from: number, epochs: readonly Epoch[]): boolean {
+    const newest = this.#history.at(-1);
+    if (newest === undefined || newest.start >= from) return false;
+    for (const { generation } of epochs) if (generation > newest.generation) return false;
+    return !this.#isStale && !this.#isLost && this.#historyWrites === 0;
   }
 
   /**
@@ -257,12 +283,8 @@ export class Generations {
    */
   async label(from: number, epochs: readonly Epoch[]): Promise<void> {
     this.state.check();
-    // Return early if the history already has these generations. A follower calls this for every
-    // batch and must not queue behind a write of the commit offset.
-    const newest = this.#history.at(-1);
-    const isKnown = newest !== undefined && newest.start < from &&
-      epochs.every(({ generation }) => generation <= newest.generation);
-    if (isKnown && !this.#isStale && !this.#isLost && this.#historyWrites === 0) return;
+    // Return early, so as not to queue behind a write of the commit offset.
+    if (this.isLabelled(from, epochs)) return;
     await this.#changeHistory(async () => {
       const retained = cutEpochs(this.history, from);
       const history = epochs.reduce(addEpoch, retained);

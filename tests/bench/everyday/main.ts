@@ -2,6 +2,7 @@
 // caller awaits one call at a time. Felix uses TLS and fsync. It is compared with one Redis (fsync
 // on every write, no TLS) and, for three servers, JetStream with three replicas, TLS and fsync.
 // "Bare" does the same writes and fsyncs with `node:tls` alone, to show the runtime's upper bound.
+// `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
 
 import { connect, type FelixClient } from "@felix/client";
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
@@ -38,7 +39,12 @@ interface Load extends AsyncDisposable {
   drained?(): Promise<unknown>;
 }
 
-type System = readonly [name: string, prepare: (row: Row) => Promise<Load>];
+type System = readonly [
+  name: string,
+  prepare: (row: Row) => Promise<Load>,
+  /** Resolves to the promises that the brokers have created since the first call. */
+  promises?: () => Promise<number>,
+];
 
 const ROWS: readonly Row[] = ([
   [1, "add", 1, 1],
@@ -50,6 +56,7 @@ const ROWS: readonly Row[] = ([
   [1, "get", 32, 0],
   [3, "add", 64, 1],
   [3, "add", 64, 16],
+  [3, "add", 64, 64],
   [3, "work", 64, 1],
   [3, "work", 64, 16],
   [3, "get", 1, 0],
@@ -62,6 +69,7 @@ const ROWS: readonly Row[] = ([
 const DATA = { text: "x".repeat(230) };
 const VALUE = "x".repeat(256);
 const CONCURRENCY = 64;
+const MODE = { FELIX_DURABLE_FSYNC_MODE: Deno.env.get("FELIX_DURABLE_FSYNC_MODE") ?? "on_commit" };
 const nothing = () => Promise.resolve();
 /** Names a workload's queues after its kind, so that workers get no backlog left by `add` runs. */
 const queueNames = ({ kind, queues }: Row) =>
@@ -173,15 +181,39 @@ async function oneBroker(resources: AsyncDisposableStack): Promise<System[]> {
   const names = new Set(ROWS.flatMap(queueNames));
   const streams = [...names].map((name) => ({ name, durable: true }));
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
-  const broker = resources.use(await DevBroker.start({ durable: true, catalog }));
+  const broker = resources.use(await DevBroker.start({ durable: true, catalog, env: MODE }));
   return [felix(resources.use(await connectTo(broker, { transport: "tcp" })), false)];
 }
 
 async function threeServers(resources: AsyncDisposableStack): Promise<System[]> {
-  const machines = resources.use(await Machines.create({}));
+  const NODE_OPTIONS = `--require ${import.meta.dirname}/count_promises.cjs`;
+  const machines = resources.use(await Machines.create({ ...MODE, NODE_OPTIONS }));
   await found(machines);
   const client = resources.use(await connect({ ...machines.admin, transport: "tcp" }));
-  return [felix(client, true), ...await nats(resources)];
+  const [name, prepare] = felix(client, true);
+  return [[name, prepare, () => promisesOf(machines)], ...await nats(resources)];
+}
+
+async function promisesOf(machines: Machines): Promise<number> {
+  let sum = 0;
+  for (const id of [1, 2, 3]) {
+    const counts = () => [...machines.log(id).matchAll(/^promises so far: (\d+)$/gm)];
+    const before = counts().length;
+    Deno.kill(Number(/started the broker, pid (\d+)/.exec(machines.log(id))![1]), "SIGURG");
+    await poll(() => counts().length > before, { everyMs: 5 });
+    sum += Number(counts()[before]![1]);
+  }
+  return sum;
+}
+
+/** Prints the promises that the brokers create for each call, background work included. */
+async function countPromises(row: Row, [, prepare, promises]: System, ms: number): Promise<void> {
+  await using load = await prepare(row);
+  let calls = 0;
+  const before = await promises!();
+  await rateOf({ ...load, call: (caller) => (calls++, load.call(caller)) }, row.callers, ms);
+  const each = (await promises!() - before) / calls;
+  print(`${row.name.padEnd(18)}${each.toFixed(1)} promises for each call, in all brokers`);
 }
 
 async function rateOf({ call, drained }: Load, callers: number, ms: number): Promise<number> {
@@ -234,4 +266,7 @@ for (const [servers, start] of [[1, oneBroker], [3, threeServers]] as const) {
   for (const row of own) {
     await measure(row, row.kind === "work" ? systems : withBare, trials, smoke ? 100 : 1000);
   }
+  // Count last, because counting slows the brokers down for good.
+  const counted = own.find(({ name }) => name === "three-add-64x64");
+  if (counted !== undefined) await countPromises(counted, ours!, smoke ? 100 : 5000);
 }

@@ -38,8 +38,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a follower votes for another leader before its lease grant expires",
     file: "replication/replica.ts",
-    from: "if (!this.#grants?.blocks(this.shard, sender.node)) return fenced;",
-    to: "if (true) return fenced;",
+    from: "if (!this.#grants?.blocks(this.shard, sender.node)) return done(fenced);",
+    to: "if (true) return done(fenced);",
     profile: "no stale read",
   },
   {
@@ -89,8 +89,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a consumer group update is acknowledged before a majority has it",
     file: "replication/leading/leader.ts",
-    from: "if (this.isQuorum) await waiters.wait(next);",
-    to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
+    from: "if (this.isQuorum) led.waiters.add(next, done);",
+    to: 'if (this.isQuorum && name !== "group_cursors") led.waiters.add(next, done);',
     profile: "an answered seek",
   },
   // Mutants that make an election or a leader trust a damaged or restored replica.

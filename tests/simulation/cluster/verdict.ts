@@ -22,7 +22,8 @@ const DURABLE_GROUP_RULES = ["Q4", "Q6", "Q7"];
 export function lossPeriods(profile: Profile, rounds: readonly Round[]): Period[] {
   const { consistency, replicas, fsync } = profile;
   return rounds.flatMap(({ faults, startMs, endMs }) => {
-    const losesUnsynced = fsync !== "on_commit" && faults.some((name) => FAULTS[name].cutsPower);
+    const losesUnsynced = (fsync === "periodic" || fsync === "none") &&
+      faults.some((name) => FAULTS[name].cutsPower);
     if (losesUnsynced && fsync === "none") return { startMs: 0, endMs };
     const isGraceful = faults.length === 1 && FAULTS[faults[0]!].isGraceful;
     const losesUnreplicated = consistency === "Leader" && replicas > 1 && !isGraceful;

@@ -50,7 +50,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "a follower labels all records of a batch with the newest generation",
     file: "replica_log.ts",
     from: "epochs.filter(({ start }) => start < end)",
-    to: "epochs.slice(-1).map((epoch) => ({ ...epoch, start: at }))",
+    to: "epochs.slice(-1).map((epoch) => ({ ...epoch, start: log.tail }))",
     profile: null,
   },
   {
@@ -77,8 +77,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a follower acknowledges records that it has not matched with the leader",
     file: "replica_log.ts",
-    from: `return { kind: "stored", durable: end };`,
-    to: `return { kind: "stored", durable: log.tail };`,
+    from: `done({ kind: "stored", durable: end });`,
+    to: `done({ kind: "stored", durable: log.tail });`,
     profile: null,
   },
   {

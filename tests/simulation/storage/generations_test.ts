@@ -407,3 +407,24 @@ Deno.test("a replicated record keeps the leader's timestamp and producer sequenc
   await log.retain({ maxAgeMicros: 500 }, 2_600);
   assertEquals([log.base, log.tail], [2, 2]);
 });
+
+Deno.test("many busy logs together save their commit offsets ten times a second", async () => {
+  const disk = new SimulatedDisk();
+  let micros = 0;
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => micros, owner: null });
+  const logs = await Promise.all(
+    Array.from({ length: 100 }, (_, shard) => store.openLog("streams", { ...KEY, shard })),
+  );
+  const saves = new Map<string, number>();
+  const rename = disk.rename.bind(disk);
+  disk.rename = (from, to) => {
+    if (micros > 0) saves.set(to, (saves.get(to) ?? 0) + 1);
+    rename(from, to);
+  };
+  for (; micros <= 25_000_000; micros += 1_000_000) {
+    for (const log of logs) {
+      await log.generations.advance((await log.append([{ payload: new Uint8Array(1) }])).next);
+    }
+  }
+  assertEquals([saves.size, Math.max(...saves.values())], [100, 3]);
+});

@@ -1,14 +1,21 @@
 // Serializes operations that share a key, first come first served. An operation queues for all its
 // keys at once, so there is no deadlock.
 
+/** An operation that holds its keys or waits for them. */
+interface Holder {
+  readonly keys: readonly string[];
+  /** Resolves when the operation has ended; created once another one waits for it. */
+  ended: PromiseWithResolvers<void> | null;
+}
+
 export class KeyLocks {
-  /** For each key, a promise that resolves when the last operation in its queue has ended. */
-  readonly #last = new Map<string, Promise<void>>();
+  /** For each key, the last operation in its queue. */
+  readonly #last = new Map<string, Holder>();
   /**
    * The running operation, if it is the only one. Its keys, often a thousand, are added to `#last`
    * only if another caller needs to check them.
    */
-  #alone: { readonly keys: readonly string[]; readonly promise: Promise<void> } | null = null;
+  #alone: Holder | null = null;
 
   /** Whether an operation holds the key or waits for it. */
   has(key: string): boolean {
@@ -17,34 +24,47 @@ export class KeyLocks {
   }
 
   /** Runs `work` while holding the locks on `keys`. It starts synchronously if all are free. */
-  async run<Result>(
+  run<Result>(
     keys: readonly string[],
     work: (hasWaited: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const earlier = new Set<Promise<void>>();
-    this.#register();
-    if (this.#last.size === 0) this.#alone = { keys, promise };
-    else {
-      for (const key of keys) {
-        const last = this.#last.get(key);
-        if (last !== undefined && last !== promise) earlier.add(last);
-        this.#last.set(key, promise);
-      }
-    }
+    const holder: Holder = { keys, ended: null };
+    const earlier = this.#queue(holder);
+    let result: Promise<Result>;
     try {
-      if (earlier.size > 0) await Promise.all(earlier);
-      return await work(earlier.size > 0);
-    } finally {
-      if (this.#alone?.promise === promise) this.#alone = null;
-      else for (const key of keys) if (this.#last.get(key) === promise) this.#last.delete(key);
-      resolve();
+      result = earlier === null ? work(false) : Promise.all(earlier).then(() => work(true));
+    } catch (error) {
+      result = Promise.reject(error);
     }
+    const release = (): void => {
+      if (this.#alone === holder) this.#alone = null;
+      else for (const key of keys) if (this.#last.get(key) === holder) this.#last.delete(key);
+      holder.ended?.resolve();
+    };
+    result.then(release, release);
+    return result;
+  }
+
+  /** Queues an operation for its keys. Returns the ends of those before it; `null` if none. */
+  #queue(holder: Holder): Set<Promise<void>> | null {
+    this.#register();
+    if (this.#last.size === 0) {
+      this.#alone = holder;
+      return null;
+    }
+    let earlier: Set<Promise<void>> | null = null;
+    for (const key of holder.keys) {
+      const last = this.#last.get(key);
+      this.#last.set(key, holder);
+      if (last === undefined || last === holder) continue;
+      (earlier ??= new Set()).add((last.ended ??= Promise.withResolvers()).promise);
+    }
+    return earlier;
   }
 
   #register(): void {
     if (this.#alone === null) return;
-    for (const key of this.#alone.keys) this.#last.set(key, this.#alone.promise);
+    for (const key of this.#alone.keys) this.#last.set(key, this.#alone);
     this.#alone = null;
   }
 }

@@ -137,14 +137,13 @@ export class ShardJobs {
   /** Adds jobs. @throws {GroupRefused | StorageError | CommitUnknownError | NotReadyError} */
   add(request: AddRequest, group: string | null): Promise<AddedJob[]> {
     const bytes = request.jobs.reduce((sum, job) => sum + JOB_BYTES + bodyBytes(job), 0);
-    return this.#bounded(bytes, async () => {
-      if (!this.isEnabled || this.lacksKeep) await this.enable(group);
-      try {
-        return await addJobs(this.#on, this.ledger, request);
-      } finally {
-        if (request.jobs.some(({ dueMs }) => dueMs !== null)) this.#clock.wake();
-      }
-    });
+    const add = (): Promise<AddedJob[]> => {
+      const added = addJobs(this.#on, this.ledger, request);
+      const isDelayed = request.jobs.some(({ dueMs }) => dueMs !== null);
+      return isDelayed ? added.finally(() => this.#clock.wake()) : added;
+    };
+    const isReady = this.isEnabled && !this.lacksKeep;
+    return this.#bounded(bytes, isReady ? add : () => this.enable(group).then(add));
   }
 
   /**
@@ -210,7 +209,7 @@ export class ShardJobs {
   /** Stores steps and progress; see `JobSteps.save`. */
   saveSteps(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const bytes = entries.steps.reduce((sum, step) => sum + step.length, JOB_BYTES);
-    return this.#bounded(bytes, () => this.steps.save(group, claim, entries));
+    return this.#bounded(bytes, async () => await this.steps.save(group, claim, entries));
   }
 
   /** Stores a value for a job; see `JobSteps.send`. */
@@ -392,17 +391,18 @@ export class ShardJobs {
       }));
   }
 
-  async #bounded<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
-    if (this.#on.shard.log!.isStalled) throw new NotReadyError();
+  /** Counts `bytes` as pending until `work` has ended. `work` must reject instead of throwing. */
+  #bounded<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
+    if (this.#on.shard.log!.isStalled) return Promise.reject(new NotReadyError());
     if (this.#pendingBytes > MAX_PENDING_BYTES) {
-      throw new GroupRefused("overloaded", "retry", "too many jobs are waiting to be committed");
+      const message = "too many jobs are waiting to be committed";
+      return Promise.reject(new GroupRefused("overloaded", "retry", message));
     }
+    const result = work();
     this.#pendingBytes += bytes;
-    try {
-      return await work();
-    } finally {
-      this.#pendingBytes -= bytes;
-    }
+    const release = () => this.#pendingBytes -= bytes;
+    result.then(release, release);
+    return result;
   }
 
   #planUpkeep(): void {

@@ -1,0 +1,142 @@
+// The format of a shared fsync file (spec/storage.md §8.5): a header, then one frame for each
+// fsync. A frame's entries are copies of bytes that were appended to segments.
+
+import { StorageError } from "../storage_error.ts";
+import { crc32 } from "./crc32.ts";
+import { getU64, setU64 } from "./integers.ts";
+
+/** ASCII `FLSW`. */
+const MAGIC = 0x464C_5357;
+const VERSION = 1;
+export const SHARED_HEADER_BYTES = 16;
+const FRAME_HEADER_BYTES = 16;
+/** An entry's fields other than its name and bytes. */
+const ENTRY_BYTES = 22;
+const FIRST_BYTES = 64 * 1024;
+const RETAINED_BYTES = 1024 * 1024;
+
+/** Bytes that were written to a segment. Without any, it voids the log's earlier entries. */
+export interface SharedEntry {
+  /** The log's directory, relative to the storage root. */
+  readonly name: string;
+  readonly segment: number;
+  readonly position: number;
+  readonly bytes: Uint8Array;
+}
+
+/** The header of a file. `salt` seeds the checksums, so that no record can pose as a frame. */
+export function encodeSharedHeader(salt: number): Uint8Array {
+  const bytes = new Uint8Array(SHARED_HEADER_BYTES);
+  const view = new DataView(bytes.buffer);
+  view.setUint32(0, MAGIC);
+  view.setUint16(4, VERSION);
+  view.setUint32(8, salt);
+  view.setUint32(12, crc32(bytes, 0, 12));
+  return bytes;
+}
+
+/** Collects the entries of the next frame. */
+export class FrameWriter {
+  #bytes = new Uint8Array(FIRST_BYTES);
+  #view = new DataView(this.#bytes.buffer);
+  #length = FRAME_HEADER_BYTES;
+
+  /** The size of the frame so far. */
+  get length(): number {
+    return this.#length;
+  }
+
+  /** Adds an entry whose bytes are `chunks`, `size` in total. */
+  add(
+    name: Uint8Array,
+    segment: number,
+    position: number,
+    chunks: readonly Uint8Array[],
+    size: number,
+  ): void {
+    const start = this.#length;
+    this.#length += ENTRY_BYTES + name.length + size;
+    if (this.#length > this.#bytes.length) this.#resize(2 * this.#length, start);
+    this.#view.setUint16(start, name.length);
+    setU64(this.#view, start + 2, segment);
+    setU64(this.#view, start + 10, position);
+    this.#view.setUint32(start + 18, size);
+    this.#bytes.set(name, start + ENTRY_BYTES);
+    let at = start + ENTRY_BYTES + name.length;
+    for (const chunk of chunks) {
+      this.#bytes.set(chunk, at);
+      at += chunk.length;
+    }
+  }
+
+  /** Ends the frame, for byte `position` of a file. The result is valid until the next `add`. */
+  take(position: number, salt: number): Uint8Array {
+    const frame = this.#bytes.subarray(0, this.#length);
+    this.#view.setUint32(0, position);
+    this.#view.setUint32(4, frame.length);
+    this.#view.setUint32(8, crc32(frame, FRAME_HEADER_BYTES, frame.length));
+    this.#view.setUint32(12, crc32(frame, 0, 12, salt));
+    this.#length = FRAME_HEADER_BYTES;
+    if (this.#bytes.length > RETAINED_BYTES) this.#resize(FIRST_BYTES, 0);
+    return frame;
+  }
+
+  #resize(size: number, used: number): void {
+    const bytes = new Uint8Array(size);
+    bytes.set(this.#bytes.subarray(0, used));
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer);
+  }
+}
+
+/**
+ * The entries of a file's whole frames, as views of `bytes`. A damaged last frame counts as a torn
+ * write. @throws {StorageError} `corruption` if a damaged frame or header had been fsynced
+ */
+export function decodeSharedFile(bytes: Uint8Array, path: string): SharedEntry[] {
+  const corrupt = (what: string): StorageError => {
+    const remedy = "remove it to start without the last writes before the power loss";
+    return new StorageError("corruption", `${path} ${what}; ${remedy}`);
+  };
+  // The header is fsynced before a frame is written.
+  if (bytes.length <= SHARED_HEADER_BYTES) return [];
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (view.getUint32(0) !== MAGIC || view.getUint32(12) !== crc32(bytes, 0, 12)) {
+    throw corrupt("has a corrupt header");
+  }
+  if (view.getUint16(4) !== VERSION) {
+    throw new StorageError("corruption", `${path} is from a newer release; start that one once`);
+  }
+  const salt = view.getUint32(8);
+  const isFrameAt = (at: number): boolean =>
+    at + FRAME_HEADER_BYTES <= bytes.length && view.getUint32(at) === at &&
+    view.getUint32(at + 12) === crc32(bytes, at, at + 12, salt);
+  const decoder = new TextDecoder();
+  const entries: SharedEntry[] = [];
+  let frame = SHARED_HEADER_BYTES;
+  while (isFrameAt(frame)) {
+    const end = frame + view.getUint32(frame + 4);
+    let at = frame + FRAME_HEADER_BYTES;
+    if (end < at || end > bytes.length || view.getUint32(frame + 8) !== crc32(bytes, at, end)) {
+      break;
+    }
+    while (at < end) {
+      const start = at + ENTRY_BYTES > end ? Infinity : at + ENTRY_BYTES + view.getUint16(at);
+      const next = start > end ? Infinity : start + view.getUint32(at + 18);
+      if (next > end) throw corrupt(`has an invalid entry at byte ${at}`);
+      const name = decoder.decode(bytes.subarray(at + ENTRY_BYTES, start));
+      const [segment, position] = [getU64(view, at + 2), getU64(view, at + 10)];
+      if (name.split("/").includes("..") || segment < 0 || position < 0) {
+        throw corrupt(`has an invalid entry at byte ${at}`);
+      }
+      entries.push({ name, segment, position, bytes: bytes.subarray(start, next) });
+      at = next;
+    }
+    frame = end;
+  }
+  // A frame is written only once the one before it is fsynced.
+  for (let at = frame + 1; at < bytes.length; at++) {
+    if (isFrameAt(at)) throw corrupt(`is corrupt at byte ${frame}`);
+  }
+  return entries;
+}

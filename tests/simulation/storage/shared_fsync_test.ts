@@ -1,0 +1,247 @@
+// Logs that share an fsync (spec/storage.md §8.5): power losses at every point of seeded programs,
+// and failures of the disk. Nothing acknowledged is lost, and nothing removed returns.
+
+import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { LogStore, type SegmentLog, SimulatedDisk, StorageError } from "@felix/storage";
+import { runCommand } from "@felix/storage/inspect";
+import { everyCrash, everyWay } from "../crash_points.ts";
+import { Random } from "../random.ts";
+import { History, readAll } from "./history.ts";
+import { KEY, untilPowerLoss } from "./simulated_log.ts";
+
+const FILE = "/data/shared-fsync/0";
+const SHARDS = [0, 1, 2];
+const LOST = { names: "lost", data: "lost" } as const;
+
+const keyOf = (shard: number) => ({ ...KEY, shard });
+const recordOf = (text: string) => [{ payload: new TextEncoder().encode(text) }];
+const textsOf = async (log: SegmentLog) =>
+  (await readAll(log)).map(({ payload }) => new TextDecoder().decode(payload));
+
+interface Opening {
+  readonly sharedFsync?: { fileBytes?: number; isEnabled?(): boolean } | undefined;
+  readonly segmentBytes?: number;
+}
+
+async function open(disk: SimulatedDisk, opening: Opening = { sharedFsync: {} }) {
+  const clock = { micros: 1 };
+  const { sharedFsync, segmentBytes = 2 ** 20 } = opening;
+  const store = await LogStore.open({
+    disk,
+    root: "/data",
+    settings: { segmentBytes },
+    sharedFsync,
+    nowMicros: () => clock.micros++,
+    owner: "test",
+  });
+  const logs: SegmentLog[] = [];
+  for (const shard of SHARDS) logs.push(await store.openLog("streams", keyOf(shard)));
+  const appendToAll = (text: string) => Promise.all(logs.map((log) => log.append(recordOf(text))));
+  return { store, logs, clock, appendToAll };
+}
+
+/** Opens the logs, and appends to each "first", and "second" with one shared fsync. */
+async function sharing(opening?: Opening) {
+  const disk = new SimulatedDisk();
+  const opened = await open(disk, opening);
+  await opened.appendToAll("first");
+  await new Promise((resolve) => setTimeout(resolve));
+  const { syncs } = opened.store.counters;
+  await opened.appendToAll("second");
+  assertEquals(opened.store.counters.syncs - syncs, 1);
+  return { disk, ...opened };
+}
+
+/** What each log holds after a power loss that loses everything unsynced, in mode `on_commit`. */
+async function afterPowerLoss(disk: SimulatedDisk): Promise<string[][]> {
+  return await Promise.all((await open(disk.afterCrash(LOST), {})).logs.map(textsOf));
+}
+
+/** Runs a seeded program in rounds; in each, every log does something at the same time. */
+async function live(disk: SimulatedDisk, seed: number): Promise<History[]> {
+  const random = new Random(seed);
+  const histories = SHARDS.map(() => new History());
+  await untilPowerLoss(disk, async () => {
+    const sharedFsync = { fileBytes: random.pick([300, 1000, 100_000]) };
+    const { store, logs } = await open(disk, {
+      sharedFsync,
+      segmentBytes: random.pick([200, 2 ** 20]),
+    });
+    const step = async (shard: number, round: number, choice: number): Promise<void> => {
+      const history = histories[shard]!;
+      const append = async (text: string) => {
+        history.attempt([text]);
+        history.acknowledge((await logs[shard]!.append(recordOf(text))).next);
+      };
+      if (choice === 0) {
+        const offset = Math.max(0, logs[shard]!.tail - 2);
+        history.cut(offset);
+        await logs[shard]!.truncate(offset);
+        history.cutDone();
+      } else if (choice === 1) {
+        history.cut(0);
+        await store.removeLog("streams", keyOf(shard));
+        history.cutDone();
+      } else if (choice === 2) await store.closeLog("streams", keyOf(shard));
+      else if (choice === 3) await append(`${round}`.repeat(33_000));
+      logs[shard] = await store.openLog("streams", keyOf(shard));
+      await Promise.all([append(`${round} a`), choice > 9 && append(`${round} b`)]);
+    };
+    for (let round = 0; round < 7; round++) {
+      const steps = SHARDS.map((shard) => step(shard, round, round < 2 ? 9 : random.below(14)));
+      await Promise.allSettled(steps);
+      await Promise.all(steps);
+    }
+    await store.close().catch((error) => assert(disk.crashed, error));
+  });
+  return histories;
+}
+
+for (let seed = 1; seed <= (everyWay ? 6 : 2); seed++) {
+  Deno.test(`shared fsync: crash points of seed ${seed}`, async () => {
+    await everyCrash({
+      live: (disk) => live(disk, seed),
+      recover: (disk) => open(disk),
+      async check(disk, histories) {
+        const { logs } = await open(disk);
+        const records = await Promise.all(logs.map(readAll));
+        for (const at of SHARDS) histories[at]!.check(logs[at]!.base, records[at]!);
+        const again = await open(disk.afterCrash(LOST));
+        assertEquals(await Promise.all(again.logs.map(readAll)), records, "recovery is durable");
+      },
+    });
+  });
+}
+
+Deno.test("shared fsync: records survive a power loss and a change of mode", async () => {
+  const { disk } = await sharing();
+  assertEquals(await afterPowerLoss(disk), SHARDS.map(() => ["first", "second"]));
+});
+
+Deno.test("shared fsync: a replayed file does not return", async () => {
+  const disk = (await sharing()).disk.afterCrash(LOST);
+  await open(disk, {});
+  assertEquals(disk.afterCrash(LOST).fileSize(FILE), null);
+});
+
+Deno.test("shared fsync: bytes from before a roll are not copied to the new segment", async () => {
+  const { disk, logs, appendToAll } = await sharing();
+  logs[0]!.stage(recordOf("sealed"));
+  await logs[0]!.roll();
+  await appendToAll("last");
+  assertEquals((await afterPowerLoss(disk))[0], ["first", "second", "sealed", "last"]);
+});
+
+Deno.test("shared fsync: the replay undoes no truncation and no removal", async () => {
+  const { disk, store, logs } = await sharing();
+  await logs[0]!.truncate(1);
+  await logs[0]!.append(recordOf("other"));
+  await store.removeLog("streams", keyOf(1));
+  await (await store.openLog("streams", keyOf(1))).append(recordOf("again"));
+  assertEquals(await afterPowerLoss(disk), [["first", "other"], ["again"], ["first", "second"]]);
+});
+
+Deno.test("shared fsync: a clean stop leaves nothing, and the file is bounded", async () => {
+  const { disk, store, appendToAll } = await sharing({ sharedFsync: { fileBytes: 2000 } });
+  let largest = 0;
+  for (let round = 0; round < 100; round++) {
+    await appendToAll("x".repeat(50));
+    largest = Math.max(largest, disk.fileSize(FILE) ?? 0);
+  }
+  assert(largest > 1500 && largest < 2500, `${largest} bytes`);
+  await store.close();
+  assertEquals([disk.list("/data/shared-fsync"), disk.list("/data/restoring")], [null, []]);
+});
+
+Deno.test("shared fsync: no copy for a lone log, a large batch, or while it is off", async () => {
+  const { disk, logs, appendToAll } = await sharing();
+  const size = disk.fileSize(FILE);
+  await logs[0]!.append(recordOf("alone"));
+  await appendToAll("x".repeat(40_000));
+  assertEquals(disk.fileSize(FILE), size);
+
+  const other = new SimulatedDisk();
+  const disabled = await open(other, { sharedFsync: { isEnabled: () => false } });
+  for (const text of ["first", "second", "third"]) await disabled.appendToAll(text);
+  assertEquals([other.list("/data/shared-fsync"), other.list("/data/restoring")], [null, null]);
+});
+
+Deno.test("shared fsync: if the file fails, logs fsync alone until it is replaced", async () => {
+  for (const operation of ["sync", "write"] as const) {
+    const { disk, store, logs, clock, appendToAll } = await sharing();
+    const appending = appendToAll("third");
+    disk.fail({ operation, code: "io" });
+    await appending;
+    await logs[0]!.truncate(1);
+    await logs[0]!.append(recordOf("other"));
+    const three = ["first", "second", "third"];
+    assertEquals(await afterPowerLoss(disk), [["first", "other"], three, three]);
+    clock.micros += 2_000_000;
+    await appendToAll("fourth");
+    await new Promise((resolve) => setTimeout(resolve));
+    const { syncs } = store.counters;
+    await appendToAll("fifth");
+    assertEquals(store.counters.syncs - syncs, 1);
+  }
+});
+
+Deno.test("shared fsync: a segment whose fsync fails gets its records back", async () => {
+  const { disk, store, logs } = await sharing();
+  disk.fail({ operation: "sync", code: "io" });
+  await assertRejects(() => logs[0]!.append(recordOf("alone")), StorageError, "an fsync failed");
+  await store.closeLog("streams", keyOf(0));
+  // The kernel drops the pages that it could not write.
+  const segment = `${store.directoryOf("streams", keyOf(0))}/${"0".repeat(20)}.log`;
+  disk.setBytes(segment, disk.afterCrash(LOST).bytes(segment));
+  assertEquals(await textsOf(await store.openLog("streams", keyOf(0))), ["first", "second"]);
+  assertEquals((await afterPowerLoss(disk))[0], ["first", "second"]);
+});
+
+Deno.test("shared fsync: a hung segment delays no other log", async () => {
+  const { disk, logs } = await sharing({ sharedFsync: { fileBytes: 1000 } });
+  disk.beforeSync = () => {
+    disk.beforeSync = null;
+    return new Promise(() => {});
+  };
+  void logs[0]!.append(recordOf("x".repeat(40_000)));
+  await new Promise((resolve) => setTimeout(resolve));
+  const others = logs.slice(1);
+  for (let round = 0; round < 20; round++) {
+    await Promise.all(others.map((log) => log.append(recordOf("y".repeat(100)))));
+  }
+  await logs[1]!.truncate(3);
+  const lengths = (await afterPowerLoss(disk)).map(({ length }) => length);
+  assertEquals(lengths, [2, 3, 22]);
+});
+
+Deno.test("shared fsync: a flipped bit before the last frame is reported", async () => {
+  const { disk, appendToAll } = await sharing();
+  const fsynced = disk.fileSize(FILE)!;
+  await appendToAll("third");
+  for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+    const left = disk.afterCrash(LOST);
+    left.setBytes(FILE, left.bytes(FILE).map((byte, index) => index === at ? byte ^ 4 : byte));
+    if (at >= fsynced) assertEquals((await afterPowerLoss(left))[0], ["first", "second"]);
+    else {assertEquals(
+        (await assertRejects(() => open(left), StorageError, FILE)).code,
+        "corruption",
+      );}
+  }
+});
+
+Deno.test("shared fsync: `felix log` names the file, and a repair replays it", async () => {
+  const { disk: before, store } = await sharing();
+  const disk = before.afterCrash(LOST);
+  const run = async (...args: string[]) => {
+    let text = "";
+    const write = (more: string) => void (text += more);
+    const host = { disk, nowMicros: () => 1, here: "/", owner: "test", out: write, err: write };
+    assertEquals(await runCommand(host, ["log", ...args]), 0);
+    return text;
+  };
+  const directory = store.directoryOf("streams", keyOf(0));
+  assertStringIncludes(await run("verify", "/data"), `may be only in ${FILE}`);
+  await run("repair", directory, "--yes");
+  const dump = await run("dump", directory);
+  assert(dump.includes("second") && !dump.includes(FILE), dump);
+});
