@@ -10,4 +10,4 @@ export type {
   SocketListenOptions,
   SocketReceiver,
 } from "./tcp/socket_listener.ts";
-export type { PeerRequirements } from "./tcp/tls_options.ts";
+export type { PeerRequirements } from "./tcp/tls_acceptor.ts";

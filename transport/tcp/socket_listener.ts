@@ -2,15 +2,9 @@
 // 5 s to complete its TLS handshake (T8).
 
 import { Buffer } from "node:buffer";
-import { type AddressInfo, createServer, type Socket } from "node:net";
-import { createServer as createTlsServer, type Server, type TLSSocket } from "node:tls";
-import { formatAddress } from "../address.ts";
-import { DEFAULT_HANDSHAKE_TIMEOUT_MS } from "../defaults.ts";
-import { messageOf } from "../ended.ts";
-import { TransportError } from "../transport.ts";
+import type { Socket } from "node:net";
 import { reuseCiphertextBuffer, tcpHandleOf } from "./ciphertext_buffer.ts";
-import { checkCertificate, connectionKey, MIN_TLS_VERSION, refusalOfPeer } from "./tls_options.ts";
-import type { PeerRequirements } from "./tls_options.ts";
+import { type PeerRequirements, TlsAcceptor } from "./tls_acceptor.ts";
 
 /** Chunks smaller than this are joined, since each write costs a TLS record and a system call. */
 const JOINED_BYTES = 64 * 1024;
@@ -67,97 +61,35 @@ export interface SocketListener {
   close(): void;
 }
 
-/** A connection whose handshake is in progress. */
-interface Arrival {
-  establish(socket: TLSSocket): void;
-  fail(reason: string): void;
-}
-
 /** Binds and listens. @throws {TransportError} `bad_certificate`, `bind_failed` */
 export async function listenToSockets(options: SocketListenOptions): Promise<SocketListener> {
-  const { hostname: host, port, tls } = options;
-  const arrivals = new Map<string, Arrival>();
-  let secure = tls && tlsServer(tls, arrivals);
-  const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
-    socket.on("error", () => socket.destroy());
-    const release = options.admit(hostOf(socket.remoteAddress));
-    if (release === null) return void socket.destroy();
-    socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    if (secure === null) return serve(socket, options, release);
-    awaitHandshake(socket, arrivals, options, release);
-    secure.emit("connection", socket);
-  });
-  try {
-    // Leave the error handler installed: a failed `accept` (no descriptors left) must not crash the
-    // process.
-    await new Promise<void>((resolve, reject) => {
-      server.on("error", reject).listen({ host, port }, resolve);
-    });
-  } catch (cause) {
-    const message = `TCP ${formatAddress(host, port)}: ${messageOf(cause)}`;
-    throw new TransportError("bind_failed", message, 0, { cause });
-  }
-  return {
-    port: (server.address() as AddressInfo).port,
-    renewCertificate(cert, key): void {
-      secure = tls && tlsServer({ ...tls, cert, key }, arrivals);
-    },
-    close(): void {
-      if (server.listening) server.close();
-      for (const arrival of arrivals.values()) arrival.fail("the listener is closed");
-    },
-  };
-}
-
-/** Creates a TLS server that does not listen itself; admitted sockets are handed to it. */
-function tlsServer(
-  tls: NonNullable<SocketListenOptions["tls"]>,
-  arrivals: ReadonlyMap<string, Arrival>,
-): Server {
-  const { cert, key, clientCa: ca } = tls;
-  checkCertificate(cert, key);
-  const clients = ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: true };
-  return createTlsServer({ cert, key, minVersion: MIN_TLS_VERSION, ...clients }, (socket) => {
-    socket.on("error", () => socket.destroy());
-    const arrival = arrivals.get(connectionKey(socket));
-    const refusal = refusalOfPeer(socket, tls);
-    if (arrival !== undefined && refusal === null) return arrival.establish(socket);
-    arrival?.fail(refusal!);
-    socket.destroy();
-  }).on("tlsClientError", (error, socket) => {
-    arrivals.get(connectionKey(socket))?.fail(error.message);
-    socket.destroy();
-  });
-}
-
-function awaitHandshake(
-  socket: Socket,
-  arrivals: Map<string, Arrival>,
-  options: SocketListenOptions,
-  release: () => void,
-): void {
-  const [key, remoteHost] = [connectionKey(socket), hostOf(socket.remoteAddress)];
-  const finish = (): boolean => {
-    clearTimeout(deadline);
-    return arrivals.get(key) === arrival && arrivals.delete(key);
-  };
-  const arrival: Arrival = {
-    establish(secured): void {
-      finish();
-      reuseCiphertextBuffer(secured);
-      serve(secured, options, release);
-    },
-    fail(reason): void {
-      if (!finish()) return;
-      socket.destroy();
+  const { hostname, port, tls } = options;
+  const acceptor: TlsAcceptor = new TlsAcceptor((arrival) => {
+    const { socket } = arrival;
+    const remoteHost = hostOf(socket.remoteAddress);
+    const release = options.admit(remoteHost);
+    if (release === null) return acceptor.fail(arrival, "refused");
+    socket.on("error", () => socket.destroy()).setKeepAlive(true, KEEP_ALIVE_MS);
+    const establish = (): void => {
+      acceptor.finish(arrival);
+      serve(arrival.socket, options, release);
+    };
+    if (tls === null) return establish();
+    arrival.onFailed = (reason) => {
       release();
       options.onHandshakeFailed(remoteHost, reason);
-    },
+    };
+    acceptor.secure(arrival, (secured) => {
+      reuseCiphertextBuffer(secured);
+      establish();
+    });
+  });
+  const renewCertificate = (cert: string, key: string): void => {
+    if (tls !== null) acceptor.configure(cert, key, tls);
   };
-  const deadline = setTimeout(() => arrival.fail("timed out"), DEFAULT_HANDSHAKE_TIMEOUT_MS);
-  arrivals.get(key)?.fail("the connection was replaced");
-  arrivals.set(key, arrival);
-  socket.on("close", () => arrival.fail("the connection closed"));
+  if (tls !== null) renewCertificate(tls.cert, tls.key);
+  const close = () => acceptor.close();
+  return { port: await acceptor.listen(hostname, port), renewCertificate, close };
 }
 
 function serve(socket: Socket, options: SocketListenOptions, release: () => void): void {
