@@ -5,6 +5,9 @@ import type { Kind } from "@felix/service";
 
 const SUITES = ["TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"];
 
+/** The suite that two brokers negotiate; the runtime offers no way to choose another. */
+export const SUITE_OF_BROKERS = "TLS_AES_256_GCM_SHA384";
+
 /** IANA names, separated by commas or, as OpenSSL lists them, by colons. */
 export const CIPHER_SUITES: Kind<string> = {
   takes: "suite, ...",

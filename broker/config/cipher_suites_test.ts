@@ -24,5 +24,8 @@ Deno.test("a suite list that a listener cannot enforce prevents startup", () => 
     assertEquals(code, "conflict");
     load(`${OTHERS}:${ONE}`, more);
   }
+  const overTcp = { ...conflicts.at(-1), FELIX_INTERNAL_TRANSPORT: "tcp" };
+  load(ONE, overTcp);
+  assertThrows(() => load(OTHERS, overTcp), ConfigError, `connect to each other with ${ONE}`);
   assertEquals(assertThrows(() => load("RC4-MD5"), ConfigError, ONE).code, "bad_value");
 });

@@ -4,7 +4,7 @@
 
 import { ConfigError, formatAddress } from "@felix/service";
 import type { ResolvedSettings } from "@felix/service";
-import { suitesToEnforce } from "./cipher_suites.ts";
+import { SUITE_OF_BROKERS, suitesToEnforce } from "./cipher_suites.ts";
 
 /** No source of token verification keys is configured. */
 export class NoKeySource extends ConfigError {
@@ -178,11 +178,22 @@ function checkCipherSuites(settings: ResolvedSettings): void {
     "FELIX_TCP_LISTENER=off": settings.textOrNull("FELIX_TCP_LISTENER") === "off",
     "FELIX_QUIC_ENGINE=quiche": settings.textOrNull("FELIX_QUIC_ENGINE") === "quiche",
     FELIX_QUIC_ALPN_BIND: settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null,
-    FELIX_INTERNAL_TLS_CERT: settings.textOrNull("FELIX_INTERNAL_TLS_CERT") !== null,
   };
   for (const [name, isSet] of Object.entries(needsQuic)) {
     if (!isSet) continue;
     throw conflict(`${QUIC_CANNOT_ENFORCE}, and ${name} needs a QUIC listener: unset one of them`);
+  }
+  if (settings.textOrNull("FELIX_INTERNAL_TLS_CERT") === null) return;
+  if (settings.textOrNull("FELIX_INTERNAL_TRANSPORT") !== "tcp") {
+    throw conflict(
+      `${QUIC_CANNOT_ENFORCE}, and FELIX_INTERNAL_TLS_CERT opens a QUIC listener for brokers: ` +
+        "set FELIX_INTERNAL_TRANSPORT=tcp on every broker first",
+    );
+  }
+  if (!settings.textOrNull("FELIX_TLS_CIPHER_SUITES")!.includes(SUITE_OF_BROKERS)) {
+    throw conflict(
+      `brokers connect to each other with ${SUITE_OF_BROKERS}: add it to FELIX_TLS_CIPHER_SUITES`,
+    );
   }
 }
 

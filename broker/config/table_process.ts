@@ -105,7 +105,8 @@ export const LISTENER_SETTINGS = {
     key: "tls.cipher_suites",
     summary: "TLS 1.3 cipher suites that clients may use, by IANA name. A client that prefers " +
       "another one is disconnected. Only TCP can enforce it: with a suite excluded the broker " +
-      "listens on TCP only, and refuses to start if it needs QUIC, as replicating brokers do.",
+      "listens on TCP only, and refuses to start if it needs QUIC. In a cluster, every broker " +
+      "needs `FELIX_INTERNAL_TRANSPORT=tcp`, and the list needs `TLS_AES_256_GCM_SHA384`.",
   }),
   tlsCert: setting("FELIX_TLS_CERT", PATH, null, {
     key: "tls.cert",

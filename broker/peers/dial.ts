@@ -19,7 +19,11 @@ export function dial(
 ): Promise<Connection | null> {
   const options = connectOptions(setup, node, address, signal);
   if (setup.tcp === undefined) return new Attempt(setup.transport, options).done;
-  return dialTcpFirst(setup, setup.tcp, node, options, signal);
+  if (setup.tcp.cipherSuites === undefined) {
+    return dialTcpFirst(setup, setup.tcp, node, options, signal);
+  }
+  const clientCertificate = setup.clientCertificate();
+  return new Attempt(setup.tcp.transport, { ...options, clientCertificate }).done;
 }
 
 /**

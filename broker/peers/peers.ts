@@ -231,6 +231,8 @@ async function openListeners(
   options: ListenOptions,
 ): Promise<readonly Listener[]> {
   if (tcp === undefined) return [await transport.listen(options)];
+  const { cipherSuites } = tcp;
+  if (cipherSuites) return [await tcp.transport.listen({ ...options, clientCa: ca, cipherSuites })];
   for (let attempt = 1;; attempt++) {
     // TCP first: the native QUIC engine does not release its port promptly when it is closed.
     const overTcp = await tcp.transport.listen({ ...options, clientCa: ca });

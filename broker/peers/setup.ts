@@ -55,6 +55,8 @@ export interface PeerCertificate {
 /** Connections over TCP with mutual TLS (spec/replication.md §4.4). */
 export interface TcpSetup {
   readonly transport: Transport;
+  /** The allowed cipher suites. If set, QUIC is not used at all, because it cannot enforce them. */
+  readonly cipherSuites?: readonly string[] | undefined;
   /** Called when `node` was reached over QUIC instead; `reason` is why TCP failed. */
   readonly onFallback: (node: string, reason: string) => void;
   /** Called when a connection to `node` broke and its host refuses a new one. */

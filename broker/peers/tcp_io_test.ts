@@ -7,6 +7,7 @@ import { RecordRun } from "@felix/storage";
 import { nativeTransport, tcpTransport, TransportError } from "@felix/transport";
 import type { Connection, Transport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { SUITE_OF_BROKERS } from "../config/cipher_suites.ts";
 import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
@@ -59,6 +60,19 @@ clusterTest(
     await poll(() => a.peers.counters.overTcp + b.peers.counters.overTcp === 0);
   },
 );
+
+clusterTest("tcp: a list of cipher suites is enforced, and QUIC is not used", async (cluster) => {
+  const unused = () => Promise.reject(new TransportError("unsupported", "QUIC was used"));
+  const allowing = (suite: string): BrokerOptions => ({
+    transport: { ...nativeTransport, listen: unused, connect: unused },
+    tcp: { ...overTcp().tcp!, cipherSuites: [suite] },
+  });
+  const a = await cluster.start("broker-a", allowing(SUITE_OF_BROKERS));
+  await cluster.start("broker-b", allowing(SUITE_OF_BROKERS));
+  await cluster.start("broker-c", allowing("TLS_CHACHA20_POLY1305_SHA256"));
+  assertEquals(await fence(a, "broker-b"), STORED);
+  assertEquals(await fence(a, "broker-c"), null);
+});
 
 for (const [name, connect] of Object.entries({ refused: tcpTransport.connect, blocked })) {
   for (const first of ["TCP", "QUIC"]) {

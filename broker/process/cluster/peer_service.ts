@@ -5,6 +5,7 @@ import type { CertifiedListener, Logger } from "@felix/service";
 import { nativeTransport, TransportError } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import type { LogStore } from "@felix/storage";
+import { suitesToEnforce } from "../../config/cipher_suites.ts";
 import type { ListedCatalog } from "../../catalog/catalog.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { ReplicationReadings } from "../../metrics/peer_families.ts";
@@ -201,8 +202,10 @@ export class PeerService {
       const hint = "set FELIX_INTERNAL_TRANSPORT=tcp on that broker and open its TCP port";
       log.info("broker reached over QUIC instead of TCP", { node, reason, hint });
     };
+    const onGone = (node: string) => this.#onGone?.(node);
+    const cipherSuites = suitesToEnforce(settings.tlsCipherSuites) ?? undefined;
     const tcp = settings.internalTransport === "tcp" && tcpTransport !== undefined
-      ? { transport: tcpTransport, onFallback, onGone: (node: string) => this.#onGone?.(node) }
+      ? { transport: tcpTransport, cipherSuites, onFallback, onGone }
       : undefined;
     const { internal: { bind, peers, partitionFile: cutOff, dialBind } } = settings;
     const open = (port: number) =>
