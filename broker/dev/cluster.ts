@@ -173,6 +173,7 @@ export async function planBrokers(
       FELIX_QUIC_BIND: `127.0.0.1:${own}`,
       FELIX_BROKER_METRICS_BIND: `127.0.0.1:${portOf(metricsPort ?? 8080, at)}`,
       FELIX_INTERNAL_BIND: "127.0.0.1:0",
+      FELIX_INTERNAL_TRANSPORT: Deno.env.get("FELIX_INTERNAL_TRANSPORT") || "tcp",
       FELIX_DURABLE_STORAGE_DIR: memory ? "" : join(directory, id),
       FELIX_TLS_CERT: certFile,
       FELIX_TLS_KEY: keyFile,

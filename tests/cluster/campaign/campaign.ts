@@ -18,6 +18,8 @@ export interface CampaignOptions {
   readonly seed: number;
   /** How long to inject faults; `null` runs until each fault has been injected once. */
   readonly seconds: number | null;
+  /** The transport between brokers; TCP by default. */
+  readonly transport?: "tcp" | "quic";
   /** Called after each injected fault. */
   readonly onStrike?: (strike: Strike) => void;
 }
@@ -32,11 +34,13 @@ export interface Campaign {
 }
 
 export async function runCampaign(options: CampaignOptions): Promise<Campaign> {
-  const { nemesis: name, seed, seconds, onStrike } = options;
+  const { nemesis: name, seed, seconds, transport = "tcp", onStrike } = options;
   const strikes: Strike[] = [];
   const recorder = new Recorder(() => performance.now());
   const { brokers: ids, canBeSlow, hasControlGroup } = NEMESES[name];
-  const settings = { brokers: { FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}` } };
+  const settings = {
+    brokers: { FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`, FELIX_INTERNAL_TRANSPORT: transport },
+  };
   await using cluster = await ReplicatedCluster.start({
     ids,
     canBeSlow,

@@ -4,6 +4,7 @@
 import { poll, sleep } from "../../support/poll.ts";
 import type { Random } from "../../simulation/random.ts";
 import type { ClusterBroker } from "../replication/cluster_broker.ts";
+import type { CuttableLink } from "../replication/cuttable_link.ts";
 import type { ReplicatedCluster } from "../replication/replicated_cluster.ts";
 import { LISTS, OBJECTS } from "./ground.ts";
 
@@ -20,7 +21,7 @@ export interface Fault {
   end?(scene: Scene): Promise<void>;
   /** Whether the targeted broker must lead one of the workload's append-only streams (`LISTS`). */
   readonly needsLeader?: boolean;
-  /** The fault affects no broker and ignores the target. */
+  /** The fault affects no single broker and ignores the target. */
   readonly sparesBrokers?: boolean;
 }
 
@@ -81,15 +82,30 @@ async function partition(scene: Scene): Promise<void> {
   await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `${target.id} rejects its peers` });
 }
 
+const disturbancesAt = (brokers: readonly ClusterBroker[]): number =>
+  brokers.reduce((sum, { disturbances }) => sum + disturbances, 0);
+
+/** Breaks the TCP connections to every broker, three times and while requests are in flight. */
+async function breakLinks({ cluster }: Scene, strike: (link: CuttableLink) => void): Promise<void> {
+  const before = disturbancesAt(cluster.brokers);
+  for (let round = 0; round < 3; round++) {
+    for (const { inboundLink } of cluster.brokers) strike(inboundLink);
+    await sleep(500);
+  }
+  if (disturbancesAt(cluster.brokers) === before) throw new TypeError("no TCP connection is open");
+}
+
+const halfOpenLinks = (scene: Scene): Promise<void> =>
+  breakLinks(scene, (link) => link.halfOpen(scene.random.pick(["caller", "target"] as const)));
+
 /** Delays or drops the target's traffic to its peers. */
 async function delayOutbound(scene: Scene, delayMs: number): Promise<void> {
   const others = othersOf(scene);
-  const disturbed = () =>
-    others.reduce((sum, { disturbedDatagrams }) => sum + disturbedDatagrams, 0);
+  const disturbed = () => disturbancesAt(others);
   const before = disturbed();
   for (const other of others) other.slowDown(delayMs, scene.target);
   const hasEffect = () => disturbed() > before;
-  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `datagrams of ${scene.target.id}` });
+  await poll(hasEffect, { deadlineMs: EFFECT_MS, what: `traffic of ${scene.target.id}` });
 }
 
 async function dropControlPlaneReplies({ target }: Scene): Promise<void> {
@@ -167,6 +183,8 @@ export const FAULTS = {
   Partition: { begin: partition },
   DropOutbound: { begin: (scene) => delayOutbound(scene, Infinity) },
   DelayOutbound: { begin: (scene) => delayOutbound(scene, SLOW_MS) },
+  ResetLinks: { begin: (scene) => breakLinks(scene, (link) => link.reset()), sparesBrokers: true },
+  HalfOpenLinks: { begin: halfOpenLinks, sparesBrokers: true },
   DropControlPlaneReplies: { begin: dropControlPlaneReplies },
   SlowFsync: { begin: ({ target }) => target.failOnDisk(`fsync_delay_ms=${SLOW_SYNC_MS}`) },
   FsyncFailOnce: {

@@ -19,9 +19,11 @@ function readOptions(): CampaignOptions | null {
       nemesis: { type: "string", default: variable("NEMESIS") ?? "process" },
       seconds: { type: "string", default: variable("DURATION_SECS") ?? "" },
       seed: { type: "string", default: variable("SEED") ?? "random" },
+      transport: { type: "string", default: "tcp" },
     },
   });
-  const { nemesis } = values;
+  const { nemesis, transport } = values;
+  if (transport !== "tcp" && transport !== "quic") return null;
   const seconds = values.seconds === "" ? null : Number(values.seconds);
   const seed = values.seed === "random" ? Date.now() % 1_000_000 : Number(values.seed);
   const isKnown = Object.hasOwn(NEMESES, nemesis) && Number.isInteger(seed);
@@ -30,6 +32,7 @@ function readOptions(): CampaignOptions | null {
     nemesis: nemesis as NemesisName,
     seconds,
     seed,
+    transport,
     onStrike: (strike) => print(describeStrike(strike)),
   };
 }
@@ -39,7 +42,7 @@ if (import.meta.main) {
   if (options === null) {
     print(
       `Usage: deno task history [--nemesis ${Object.keys(NEMESES).join("|")}] [--seconds N] ` +
-        "[--seed N|random]",
+        "[--seed N|random] [--transport tcp|quic]",
     );
     process.exitCode = 2;
   } else {

@@ -38,6 +38,8 @@ export const NEMESES = {
       ...PROCESS,
       "DropOutbound",
       "DelayOutbound",
+      "ResetLinks",
+      "HalfOpenLinks",
       "DropControlPlaneReplies",
       "SlowFsync",
       "FsyncFailOnce",

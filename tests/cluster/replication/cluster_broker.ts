@@ -13,8 +13,8 @@ const SILENCE_MS = 400;
 export interface BrokerPlan {
   /** The broker's node id, which is also the DNS name on its certificate. */
   readonly id: string;
-  /** Ports for clients, for other brokers, and for metrics. */
-  readonly ports: readonly [clients: number, peers: number, metrics: number];
+  /** Ports for clients, for other brokers, for metrics, and for the proxy in front of `peers`. */
+  readonly ports: readonly [clients: number, peers: number, metrics: number, proxy: number];
   readonly directory: string;
   /** File that lists the peers from which the broker is partitioned. */
   readonly partitionFile: string;
@@ -48,7 +48,7 @@ export class ClusterBroker implements AsyncDisposable {
   constructor(plan: BrokerPlan) {
     this.#plan = plan;
     this.#links = plan.controlPlanePorts.map((port) => new CuttableLink(port));
-    this.#slowLink = plan.canBeSlow ? new SlowLink(plan.ports[1]) : null;
+    this.#slowLink = plan.canBeSlow ? new SlowLink(plan.ports[1], plan.ports[3]) : null;
   }
 
   get id(): string {
@@ -84,7 +84,7 @@ export class ClusterBroker implements AsyncDisposable {
   start(
     { isCertified = true, root, env }: StartOptions = {},
   ): void {
-    const { id, ports: [clients, peers, metrics], directory, partitionFile } = this.#plan;
+    const { id, ports: [clients, peers, metrics, proxy], directory, partitionFile } = this.#plan;
     this.#process = new ServerProcess({
       module: "broker/main.ts",
       root,
@@ -101,7 +101,7 @@ export class ClusterBroker implements AsyncDisposable {
         FELIX_NODE_ID: id,
         FELIX_QUIC_BIND: `127.0.0.1:${clients}`,
         FELIX_INTERNAL_BIND: `127.0.0.1:${peers}`,
-        FELIX_NODE_ADVERTISE_ADDR: `127.0.0.1:${this.#slowLink?.port ?? peers}`,
+        FELIX_NODE_ADVERTISE_ADDR: `127.0.0.1:${this.#plan.canBeSlow ? proxy : peers}`,
         FELIX_BROKER_METRICS_BIND: `127.0.0.1:${metrics}`,
         FELIX_DURABLE_STORAGE_DIR: directory,
         FELIX_CONTROLPLANE_URL: this.#links.map(({ port }) => `http://127.0.0.1:${port}`).join(","),
@@ -171,8 +171,13 @@ export class ClusterBroker implements AsyncDisposable {
     this.#slowLink!.lostShare = share;
   }
 
-  /** Number of peer datagrams that were delayed or dropped. */
-  get disturbedDatagrams(): number {
+  /** The TCP proxy through which other brokers connect to this one. */
+  get inboundLink(): CuttableLink {
+    return this.#slowLink!.tcp;
+  }
+
+  /** How often traffic to this broker was delayed, dropped or cut. */
+  get disturbances(): number {
     return this.#slowLink?.disturbed ?? 0;
   }
 
@@ -216,7 +221,7 @@ export class ClusterBroker implements AsyncDisposable {
     // SIGKILL also ends a frozen process.
     await this.kill();
     await Promise.all(this.#links.map((link) => link[Symbol.asyncDispose]()));
-    this.#slowLink?.[Symbol.dispose]();
+    await this.#slowLink?.[Symbol.asyncDispose]();
   }
 
   get #storageFaultFile(): string {

@@ -1,25 +1,34 @@
 // A TCP proxy on loopback that a test can cut. While cut, it drops data silently. A connection that
-// lost bytes is closed when the link is restored.
+// lost bytes is closed when the link is restored. It can also delay, reset and half-open them.
+
+import { sleep } from "../../support/poll.ts";
 
 /** What a cut link drops: everything, or only the target's responses. */
 export type Cut = "all" | "answers";
 
 /** The two sockets of one proxied connection. */
 interface Pair {
-  readonly ends: readonly Deno.TcpConn[];
+  readonly ends: readonly [caller: Deno.TcpConn, target: Deno.TcpConn];
   hasLost: boolean;
+  /** The end that was closed without the other's knowledge. */
+  closedEnd?: Deno.TcpConn;
 }
 
 /** A proxy to the loopback port `target`. */
 export class CuttableLink implements AsyncDisposable {
-  readonly #listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  /** The current delay of bytes from a caller's address; `Infinity` holds them until it changes. */
+  delayMsOf: (host: string) => number = () => 0;
+  /** Number of chunks that were delayed, and of connections that were reset or left half-open. */
+  disturbed = 0;
+  readonly #listener: Deno.TcpListener;
   readonly #target: number;
   readonly #pairs = new Set<Pair>();
   readonly #pumps = new Set<Promise<void>>();
   readonly #accepting: Promise<void>;
   #cut: Cut | null = null;
 
-  constructor(target: number) {
+  constructor(target: number, port = 0) {
+    this.#listener = Deno.listen({ hostname: "127.0.0.1", port });
     this.#target = target;
     this.#accepting = this.#accept();
   }
@@ -43,6 +52,21 @@ export class CuttableLink implements AsyncDisposable {
     for (const pair of this.#pairs) if (pair.hasLost) this.#end(pair);
   }
 
+  /** Closes every open connection at both ends. */
+  reset(): void {
+    this.disturbed += this.#pairs.size;
+    for (const pair of this.#pairs) this.#end(pair);
+  }
+
+  /** Closes one end of every open connection. The other end hears nothing ever again. */
+  halfOpen(closed: "caller" | "target"): void {
+    this.disturbed += this.#pairs.size;
+    for (const pair of this.#pairs) {
+      pair.closedEnd ??= pair.ends[closed === "caller" ? 0 : 1];
+      pair.closedEnd[Symbol.dispose]();
+    }
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#listener.close();
     await this.#accepting;
@@ -64,11 +88,13 @@ export class CuttableLink implements AsyncDisposable {
     } catch {
       return client.close();
     }
-    const pair = { ends: [client, server], hasLost: false };
+    const pair: Pair = { ends: [client, server], hasLost: false };
+    const { hostname } = client.remoteAddr;
+    for (const end of pair.ends) end.setNoDelay(true);
     this.#pairs.add(pair);
     await Promise.all([
-      this.#pump(client, server, pair, ["all"]),
-      this.#pump(server, client, pair, ["all", "answers"]),
+      this.#pump(client, server, pair, ["all"], () => this.delayMsOf(hostname)),
+      this.#pump(server, client, pair, ["all", "answers"], () => 0),
     ]);
   }
 
@@ -77,24 +103,40 @@ export class CuttableLink implements AsyncDisposable {
     to: Deno.TcpConn,
     pair: Pair,
     losingCuts: readonly Cut[],
+    delayMs: () => number,
   ): Promise<void> {
     const buffer = new Uint8Array(64 * 1024);
+    const delay = async (sinceMs: number) => {
+      while (this.#pairs.has(pair) && performance.now() < sinceMs + delayMs()) await sleep(5);
+    };
     let hasLost = false;
+    let sending = Promise.resolve();
     try {
       for (let count; (count = await from.read(buffer)) !== null;) {
         if (this.#cut !== null && losingCuts.includes(this.#cut)) pair.hasLost = hasLost = true;
-        for (let sent = 0; !hasLost && sent < count;) {
-          sent += await to.write(buffer.subarray(sent, count));
-        }
+        if (hasLost) continue;
+        const [bytes, readMs] = [buffer.slice(0, count), performance.now()];
+        sending = sending.then(() => delay(readMs)).then(() => this.#send(bytes, to, pair));
+        if (delayMs() > 0) this.disturbed++;
+        else await sending;
       }
     } catch {
       // The peer disconnected, or this proxy closed the connection.
     }
-    this.#end(pair);
+    await Promise.all([sending, delay(performance.now())]);
+    if (from !== pair.closedEnd) this.#end(pair);
+  }
+
+  async #send(bytes: Uint8Array, to: Deno.TcpConn, pair: Pair): Promise<void> {
+    try {
+      for (let sent = 0; sent < bytes.length;) sent += await to.write(bytes.subarray(sent));
+    } catch {
+      if (to !== pair.closedEnd) this.#end(pair);
+    }
   }
 
   #end(pair: Pair): void {
     if (!this.#pairs.delete(pair)) return;
-    for (const end of pair.ends) end.close();
+    for (const end of pair.ends) end[Symbol.dispose]();
   }
 }

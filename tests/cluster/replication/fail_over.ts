@@ -102,6 +102,6 @@ if (import.meta.main) {
   });
   for (const how of FAULTS) {
     if (positionals.length > 0 && !positionals.includes(how)) continue;
-    await measure(how, Number(values.rounds), values.transport === "tcp" ? "tcp" : "quic");
+    await measure(how, Number(values.rounds), values.transport === "quic" ? "quic" : "tcp");
   }
 }

@@ -1,21 +1,37 @@
 // Smoke tests of replication on real processes, sockets and files; the rest of
 // spec/cluster-tests.md §3 runs in tests/simulation/cluster/scenarios. `kills.ts` kills at random.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
 import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { isLedByAnother, strikeAll } from "./strike.ts";
 import type { Fault } from "./strike.ts";
 
+const killLeader: Fault = async (scene) => {
+  const leader = await scene.cluster.leaderOf(scene.stream);
+  await leader.kill();
+  await isLedByAnother(scene, leader.id);
+};
+
 const FAULTS: Readonly<Record<string, Fault>> = {
-  "F1 the leader is killed [FO1]": async (scene) => {
-    const leader = await scene.cluster.leaderOf(scene.stream);
-    await leader.kill();
-    await isLedByAnother(scene, leader.id);
+  "F1 the leader is killed [FO1]": killLeader,
+  "F18 all connections between brokers are reset, then left half-open": async (scene) => {
+    const links = scene.cluster.brokers.map(({ inboundLink }) => inboundLink);
+    for (const link of links) link.reset();
+    await scene.load.flows();
+    for (const closed of ["caller", "target"] as const) {
+      for (const link of links) link.halfOpen(closed);
+      await scene.load.flows();
+    }
+    assert(links.some(({ disturbed }) => disturbed > 0), "no broker connects over TCP");
   },
+};
+
+const OVER_QUIC: Readonly<Record<string, Fault>> = {
+  "F1 the leader is killed [FO1]": killLeader,
   "F18 all links between brokers lose datagrams": async ({ cluster: { brokers }, load }) => {
-    const lost = () => brokers.reduce((sum, broker) => sum + broker.disturbedDatagrams, 0);
+    const lost = () => brokers.reduce((sum, broker) => sum + broker.disturbances, 0);
     for (const share of [0.01, 0.1, 0.3]) {
       const before = lost();
       for (const broker of brokers) broker.lose(share);
@@ -64,8 +80,13 @@ const UNNOTICED: Readonly<Record<string, Fault>> = {
   },
 };
 
-Deno.test("a replicated stream survives a lost leader and lossy links", async (context) => {
+Deno.test("a replicated stream survives a lost leader and broken links", async (context) => {
   await strikeAll(context, FAULTS, { canBeSlow: true });
+});
+
+Deno.test("over QUIC, a stream survives a lost leader and lossy links", async (context) => {
+  const settings = { brokers: { FELIX_INTERNAL_TRANSPORT: "quic" } };
+  await strikeAll(context, OVER_QUIC, { canBeSlow: true, settings });
 });
 
 Deno.test("a replicated stream stays available through restarts and moves", async (context) => {

@@ -1,6 +1,7 @@
 // A control plane and brokers, by default three, as separate processes. With the timing of
 // spec/cluster-tests.md §2.1, failures are detected within seconds. Use it with `await using`:
-// disposal kills every process by its id, even frozen ones.
+// disposal kills every process by its id, even frozen ones. Brokers connect over TCP, as those of a
+// new cluster do.
 
 import { connect } from "@felix/client";
 import type { ConnectOptions, FelixClient } from "@felix/client";
@@ -166,6 +167,8 @@ export class ReplicatedCluster implements AsyncDisposable {
     );
     const { caFile, certFile, keyFile } = await provideCertificates(folder.path);
     const env = {
+      // The earliest releases do not have this setting.
+      ...origin.root === undefined && { FELIX_INTERNAL_TRANSPORT: "tcp" },
       ...timing.brokers,
       ...settings.brokers,
       FELIX_TLS_CERT: certFile,
@@ -397,10 +400,10 @@ async function planBrokers(
   env: Readonly<Record<string, string>>,
 ): Promise<Omit<BrokerPlan, "canBeSlow">[]> {
   const certificateOf = await provideBrokerCertificates(path, ids);
-  const ports = await freePorts(3 * ids.length);
+  const ports = await freePorts(4 * ids.length);
   return ids.map((id, at) => ({
     id,
-    ports: [ports[3 * at]!, ports[3 * at + 1]!, ports[3 * at + 2]!] as const,
+    ports: [ports[4 * at]!, ports[4 * at + 1]!, ports[4 * at + 2]!, ports[4 * at + 3]!] as const,
     directory: `${path}/${id}`,
     partitionFile: `${path}/${id}.cut-off`,
     controlPlanePorts: controlPlane.map((api) => Number(new URL(api).port)),

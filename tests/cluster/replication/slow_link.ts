@@ -1,48 +1,58 @@
-// A UDP proxy in front of a broker's peer port (spec/cluster-tests.md §2.2). It delays inbound
-// datagrams from all senders or from one, in order as long as the delay is unchanged. Replies are
-// not delayed.
+// A TCP and UDP proxy in front of a broker's peer port (spec/cluster-tests.md §2.2). It delays
+// inbound traffic from all senders or from one, in order as long as the delay is unchanged. Replies
+// are not delayed.
+
+import { CuttableLink } from "./cuttable_link.ts";
 
 const MAX_BYTES = 65_507;
 
-export class SlowLink implements Disposable {
-  /** Delay of inbound datagrams in milliseconds. */
+export class SlowLink implements AsyncDisposable {
+  /** Delay of inbound traffic in milliseconds. */
   delayMs = 0;
-  /** Delay by sender address; `Infinity` drops the datagrams. */
+  /** Delay by sender address; `Infinity` drops datagrams and stalls TCP connections. */
   readonly delaysMs = new Map<string, number>();
   /** Share of the datagrams that are lost, in both directions. */
   lostShare = 0;
+  readonly tcp: CuttableLink;
   /** Number of datagrams that were delayed or dropped. */
-  disturbed = 0;
+  #disturbed = 0;
   readonly #target: Deno.NetAddr;
-  readonly #front = listen();
+  readonly #front: Deno.DatagramConn;
   /** One upstream socket per sender, so that replies can be routed back. */
   readonly #ways = new Map<string, Deno.DatagramConn>();
   /** Timers of delayed datagrams. */
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
 
-  /** Starts a proxy to `port`, the broker's real peer port. */
-  constructor(port: number) {
-    this.#target = { transport: "udp", hostname: "127.0.0.1", port };
+  /** Starts a proxy on `port` to `target`, the broker's real peer port. */
+  constructor(target: number, port: number) {
+    this.#target = { transport: "udp", hostname: "127.0.0.1", port: target };
+    this.tcp = new CuttableLink(target, port);
+    this.tcp.delayMsOf = (host) => this.#delayMsOf(host);
+    this.#front = listen(port);
     void receive(this.#front, (bytes, sender) => this.#forward(bytes, sender));
   }
 
-  /** The proxy's port, which other brokers dial. */
-  get port(): number {
-    return portOf(this.#front);
+  /** How often traffic was delayed, dropped or cut. */
+  get disturbed(): number {
+    return this.#disturbed + this.tcp.disturbed;
+  }
+
+  #delayMsOf(host: string): number {
+    return Math.max(this.delayMs, this.delaysMs.get(host) ?? 0);
   }
 
   #isLost(): boolean {
     const isLost = Math.random() < this.lostShare;
-    if (isLost) this.disturbed++;
+    if (isLost) this.#disturbed++;
     return isLost;
   }
 
   #forward(bytes: Uint8Array, sender: Deno.NetAddr): void {
     if (this.#isLost()) return;
     const way = this.#ways.get(addressOf(sender)) ?? this.#open(sender);
-    const delayMs = Math.max(this.delayMs, this.delaysMs.get(sender.hostname) ?? 0);
+    const delayMs = this.#delayMsOf(sender.hostname);
     if (delayMs === 0) return send(way, bytes, this.#target);
-    this.disturbed++;
+    this.#disturbed++;
     if (delayMs === Infinity) return;
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
@@ -58,21 +68,18 @@ export class SlowLink implements Disposable {
     return way;
   }
 
-  [Symbol.dispose](): void {
+  async [Symbol.asyncDispose](): Promise<void> {
     for (const timer of this.#timers) clearTimeout(timer);
     for (const socket of [this.#front, ...this.#ways.values()]) socket.close();
+    await this.tcp[Symbol.asyncDispose]();
   }
 }
 
-function listen(): Deno.DatagramConn {
-  return Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
+function listen(port = 0): Deno.DatagramConn {
+  return Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port });
 }
 
 const addressOf = ({ hostname, port }: Deno.NetAddr): string => `${hostname}:${port}`;
-
-function portOf(socket: Deno.DatagramConn): number {
-  return (socket.addr as Deno.NetAddr).port;
-}
 
 /** Passes each datagram to the callback until the socket is closed. */
 async function receive(

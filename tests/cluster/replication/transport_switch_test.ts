@@ -19,7 +19,8 @@ const tcpConnections = (broker: ClusterBroker) =>
   broker.metric("felix_broker_peer_tcp_connections");
 
 Deno.test("brokers switch to TCP and back under load, and fail over while mixed", async () => {
-  await using cluster = await ReplicatedCluster.start({ settings: { brokers: LONG_HEAD_START } });
+  const brokers = { ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "quic" };
+  await using cluster = await ReplicatedCluster.start({ settings: { brokers } });
   await cluster.createStream(stream);
   await using load = await Load.start(cluster, stream);
   const usesTcp = new Set<ClusterBroker>();
