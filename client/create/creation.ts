@@ -12,11 +12,19 @@ import type { ClientCore } from "../connection/client_core.ts";
 import { controlPlaneLink } from "../connection/control_plane_link.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { ControlPlaneAccess } from "../config/options.ts";
+import { ByteBudget } from "../internal/byte_budget.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Creation, Route } from "../routing/route.ts";
 
 const operation = "create";
-const POLL_MS = 50;
+/** The pause between two polls for a new resource doubles from the first value to the second. */
+const POLL_MS = 25;
+const MAX_POLL_MS = 400;
+/**
+ * Maximum concurrent creations. Each has a connection to the control plane and polls a broker, so
+ * hundreds at once would keep both from making the resources.
+ */
+const AT_ONCE = 32;
 
 /** Creates streams and caches for one client. */
 export class Creator {
@@ -25,6 +33,7 @@ export class Creator {
   readonly #access: ControlPlaneAccess | undefined;
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   readonly #running = new Map<Promise<void>, CallGuard>();
+  readonly #turns = new ByteBudget(AT_ONCE);
 
   /** Creates resources through the control plane at `access`; without it, nothing is created. */
   constructor(core: ClientCore, queries: Queries, access: ControlPlaneAccess | undefined) {
@@ -38,7 +47,7 @@ export class Creator {
    * share one attempt; after a failure, the next call retries.
    */
   enable(route: Route): void {
-    this.#once(route, (guard) => this.#ensure(route, guard));
+    this.#once(route, (guard) => this.#ensureInTurn(route, guard));
   }
 
   /**
@@ -88,13 +97,25 @@ export class Creator {
     }
   }
 
+  async #ensureInTurn(route: Route, guard: CallGuard): Promise<void> {
+    const { promise: turn, resolve: admitted } = Promise.withResolvers<void>();
+    if (!this.#turns.acquire({ budgetBytes: 1, admitted })) await turn;
+    try {
+      guard.check();
+      await guard.wait(this.#ensure(route, guard));
+    } finally {
+      this.#turns.release(1);
+    }
+  }
+
   async #ensure(route: Route, guard: CallGuard): Promise<void> {
     const ask = <Answer>(question: () => Promise<Answer>) =>
       withRetries(this.#core, { operation, resource: route.resource, guard }, question);
     if (await ask(() => this.#exists(route))) return;
     await this.#create(route, guard);
-    while (!await ask(async () => await this.#exists(route) && await this.#isPlaced(route))) {
-      await guard.delay(POLL_MS);
+    const isServed = async () => await this.#exists(route) && await this.#isPlaced(route);
+    for (let pauseMs = POLL_MS; !await ask(isServed); pauseMs *= 2) {
+      await guard.delay(Math.min(pauseMs, MAX_POLL_MS));
     }
     route.reset();
   }
