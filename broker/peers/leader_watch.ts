@@ -6,7 +6,6 @@
 export class LeaderWatch {
   readonly #windowMs: number;
   #heardMs = new Map<string, number>();
-  #lookedMs = -Infinity;
 
   constructor(windowMs: number) {
     this.#windowMs = windowMs;
@@ -14,12 +13,18 @@ export class LeaderWatch {
 
   /** Replaces the watched leaders; a new one's silence is measured from now. */
   watch(leaders: Iterable<string>, nowMs: number): void {
-    // If this broker was itself paused for longer than the timeout, the leaders' silence proves
-    // nothing, so restart all their timeouts.
-    const isAwake = nowMs - this.#lookedMs <= this.#windowMs;
-    const heardMs = (node: string) => (isAwake ? this.#heardMs.get(node) : undefined) ?? nowMs;
+    const heardMs = (node: string) => this.#heardMs.get(node) ?? nowMs;
     this.#heardMs = new Map(Array.from(leaders, (node) => [node, heardMs(node)]));
-    this.#lookedMs = nowMs;
+  }
+
+  /**
+   * Subtracts `deafMs`, for which this broker was itself too busy to read responses, from every
+   * leader's silence.
+   */
+  excuse(deafMs: number, nowMs: number): void {
+    for (const [node, heardMs] of this.#heardMs) {
+      this.#heardMs.set(node, Math.min(nowMs, heardMs + Math.max(0, deafMs)));
+    }
   }
 
   /** Records contact with a leader. */

@@ -20,8 +20,10 @@ Deno.test("leader watch: a leader silent for the whole timeout is suspected", ()
 Deno.test("leader watch: a broker that was itself paused suspects no leader", () => {
   const watch = new LeaderWatch(2000);
   watch.watch(["a"], 0);
-  watch.watch(["a"], 60_000);
+  watch.excuse(59_500, 60_000);
   assertEquals(watch.suspects(60_000), []);
+  watch.watch(["a"], 60_000);
+  assertEquals([watch.suspects(61_000), watch.suspects(61_500)], [[], ["a"]]);
 });
 
 Deno.test("leader watch: a leader known to be gone counts as failed until it is heard from", () => {

@@ -1,6 +1,7 @@
 // Limits the concurrency and bandwidth of rebuilds and moves (spec/replication.md §8.4, §12.6), so
 // that clients come first. Rule: a replica that a majority needs is never throttled.
 
+import type { Later } from "./environment.ts";
 import type { RecentTotal } from "./leading/recent_records.ts";
 import { Semaphore } from "./semaphore.ts";
 
@@ -27,15 +28,19 @@ const AT_ONCE = 4;
 /** Limits on replication work, shared by all replicas of a broker. */
 export class ReplicationThrottle {
   /** Limits concurrent log openings. */
-  readonly opening: Semaphore = new Semaphore(AT_ONCE);
+  readonly opening: Semaphore;
   /** Limits how many replicas change their role at once, for example by running an election. */
-  readonly settling: Semaphore = new Semaphore(AT_ONCE);
+  readonly settling: Semaphore;
   /** Memory that leaders use for records that their followers still need. */
   readonly recent: RecentTotal = { bytes: 0 };
   rebuilding = 0;
   readonly #limits: ReplicationLimits;
 
-  constructor(limits: ReplicationLimits) {
+  /** With `later`, timers and sockets get a turn between two openings or elections. */
+  constructor(limits: ReplicationLimits, later?: Later) {
+    const handOver = later && ((start: () => void) => void later(0, start));
+    this.opening = new Semaphore(AT_ONCE, handOver);
+    this.settling = new Semaphore(AT_ONCE, handOver);
     this.#limits = limits;
   }
 

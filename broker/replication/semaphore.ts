@@ -3,11 +3,16 @@
 
 export class Semaphore {
   readonly #permits: number;
+  readonly #handOver: (start: () => void) => void;
   #running = 0;
   readonly #waiting: (() => void)[] = [];
 
-  /** `permits`: maximum concurrent calls; 1 or more. */
-  constructor(permits: number) {
+  /**
+   * `permits`: maximum concurrent calls; 1 or more. `handOver` starts a call that had to wait. If
+   * it does so at once, calls that never wait for I/O block the event loop until all are done.
+   */
+  constructor(permits: number, handOver = (start: () => void): void => start()) {
+    this.#handOver = handOver;
     this.#permits = permits;
   }
 
@@ -21,7 +26,7 @@ export class Semaphore {
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running--;
-      else next();
+      else this.#handOver(next);
     }
   }
 }

@@ -10,6 +10,9 @@ import type { NodeIncarnation } from "../state/command.ts";
 /** Two clocks agree if they differ by at most this many milliseconds. */
 export const CLOCK_TOLERANCE_MS = 5000;
 
+/** Two heartbeats show the same clock if their readings differ by at most this much. */
+const SAME_CLOCK_MS = 1000;
+
 /** The time on which most brokers agree. */
 export interface MajorityClock {
   /** The wall time on which the brokers agree, minus the leader's monotonic time. */
@@ -23,6 +26,10 @@ interface Reported {
   readonly atMs: number;
   /** The broker's last health report; `undefined` if it runs a release that sends none. */
   readonly report: HealthReport | undefined;
+  /** The wall time in that report, minus its arrival time; `NaN` if it has none. */
+  readonly readMs: number;
+  /** The broker's wall time minus the leader's monotonic time: the last credible `readMs`. */
+  readonly baseMs: number;
 }
 
 /** The latest report of each broker. Times are monotonic milliseconds. */
@@ -37,9 +44,15 @@ export class FleetHealth {
 
   /** Records a health report; returns whether the broker's fitness to lead has changed. */
   hear(beat: NodeIncarnation, report: HealthReport | undefined, nowMs: number): boolean {
-    const before = this.#reported.get(beat.node_id)?.report;
-    this.#reported.set(beat.node_id, { incarnation: beat.incarnation, atMs: nowMs, report });
-    return impairmentIn(before) !== impairmentIn(report);
+    const { node_id, incarnation } = beat;
+    const before = this.#reported.get(node_id);
+    const readMs = (report?.clock?.wall_millis ?? NaN) - nowMs;
+    // A delayed heartbeat looks like a clock that was set back, so that needs a second witness.
+    const mayBeLate = before?.incarnation === incarnation && readMs < before.baseMs &&
+      Math.abs(readMs - before.readMs) > SAME_CLOCK_MS && !report?.clock?.is_wrong;
+    const baseMs = mayBeLate ? before.baseMs : readMs;
+    this.#reported.set(node_id, { incarnation, atMs: nowMs, report, readMs, baseMs });
+    return impairmentIn(before?.report) !== impairmentIn(report);
   }
 
   /** The brokers that should not lead, and why. */
@@ -62,7 +75,7 @@ export class FleetHealth {
       if (reported !== undefined && clock === undefined) continue;
       voters++;
       if (clock === undefined || nowMs - reported!.atMs > this.#maxAgeMs) continue;
-      bases.push(clock.wall_millis - reported!.atMs);
+      bases.push(reported!.baseMs);
     }
     bases.sort((one, other) => one - other);
     const median = bases[bases.length >> 1] ?? NaN;
@@ -76,7 +89,7 @@ export class FleetHealth {
     if (reported?.report === undefined) return undefined;
     const { clock, ...rest } = reported.report;
     if (clock === undefined) return rest;
-    const offset_ms = majority && Math.round(clock.wall_millis - reported.atMs - majority.baseMs);
+    const offset_ms = majority && Math.round(reported.baseMs - majority.baseMs);
     return { ...rest, clock: { offset_ms, is_wrong: clock.is_wrong } };
   }
 

@@ -79,3 +79,16 @@ Deno.test("a Raft follower with a wrong clock knows cluster time and heartbeat a
   await fleet.refresh();
   assertEquals(changes, [-HOUR_MS, 0]);
 });
+
+Deno.test("late heartbeats are not taken for a wrong clock, but a clock set back is", async () => {
+  const { time, store, fleet, beat } = await open(3);
+  const shown = () => fleet.reader()(store.state.nodes.get("n0")!)?.health?.clock?.offset_ms;
+  await beat(0, 0, 0);
+  time.nowMs += 10_000;
+  await beat(-9000, -9000);
+  assertEquals((await beat(-6000, -6000, 0))[2], 0, "the punctual broker is not outvoted");
+  assertEquals(shown(), 0);
+  await beat(-HOUR_MS, 0, 0);
+  await beat(-HOUR_MS, 0, 0);
+  assertEquals(shown(), -HOUR_MS);
+});

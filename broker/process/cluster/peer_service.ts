@@ -137,6 +137,7 @@ export class PeerService {
       report(watch.suspects(performance.now()));
     };
     while (!signal.aborted) {
+      const dueMs = performance.now() + checkMs;
       const nodes = this.replicas.peers();
       watch.watch(nodes, performance.now());
       for (const node of nodes) {
@@ -147,6 +148,7 @@ export class PeerService {
         });
       }
       await interruptibleSleep(checkMs, signal);
+      watch.excuse(performance.now() - dueMs, performance.now());
       report(watch.suspects(performance.now()));
     }
     this.#onGone = null;

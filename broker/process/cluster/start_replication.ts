@@ -47,7 +47,7 @@ export function startReplication(options: ReplicationOptions): Replication {
   const { settings: { internal }, storage, map, shards, ...rest } = options;
   const { later, clocks, log } = rest;
   const timers = new SharedTimers(later, clocks?.nowMs ?? (() => performance.now()));
-  const throttle = new ReplicationThrottle(internal.copies);
+  const throttle = new ReplicationThrottle(internal.copies, later);
   const failed = { timed_out: 0, not_leading: 0 };
   const cacheReads = { lease: 0, round: 0 };
   let opened = 0;
