@@ -3,10 +3,11 @@
 // from, and a stale fencing token ends the pass.
 
 import { KAFKA_FEATURE } from "@felix/service";
-import { trackTails } from "../placement/in_sync.ts";
+import { trackHandovers, trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
 import { planning } from "../placement/plan.ts";
 import type {
+  Handover,
   JoinPosition,
   PlacementInput,
   PlacementPolicy,
@@ -98,6 +99,7 @@ export class ShardPlacement {
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
+  #handovers: ReadonlyMap<string, Handover> = new Map();
   /** The metadata's change counter at the last placement run; `null` if that run found work. */
   #restingAt: number | null = null;
 
@@ -132,6 +134,7 @@ export class ShardPlacement {
       impaired: heard.health.impaired(nodes),
       joinPositions: this.#joins,
       recentTails: this.#tails,
+      handovers: this.#handovers,
     };
   }
 
@@ -166,6 +169,7 @@ export class ShardPlacement {
     this.#joins = trackJoins(this.#joins, input);
     this.#tails = trackTails(input);
     const steps = await this.plan(input);
+    this.#handovers = trackHandovers(input, steps);
     this.#restingAt = steps.length === 0 ? changes : null;
     this.counters.unplaceable = steps.filter(({ action }) => action === "unplaceable").length;
     this.counters.waiting = steps.filter(({ action }) => action === "waiting").length;

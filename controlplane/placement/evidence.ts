@@ -11,7 +11,10 @@ export function reportLifetimeMs(policy: PlacementPolicy): number {
 }
 
 /** The shard leader's replica report, if it is recent and for the current generation. */
-export function currentReport(input: PlacementInput, shard: Shard): ReplicaReport | undefined {
+export function currentReport(
+  input: PlacementInput,
+  shard: Pick<Shard, "assignment" | "report">,
+): ReplicaReport | undefined {
   const { assignment, report } = shard;
   if (report === undefined || report.generation !== assignment?.generation) return undefined;
   const ageMs = input.nowMillis - report.reported_at_millis;

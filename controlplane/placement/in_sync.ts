@@ -3,13 +3,17 @@
 // keeps up; an unreachable follower never is, even if the shard is idle.
 
 import { currentReport, isNear, lastOffset } from "./evidence.ts";
-import type { PlacementInput, RecentTails } from "./input.ts";
+import type { Handover, PlacementInput, PlannedStep, RecentTails } from "./input.ts";
 import { keyText, type Shard } from "./shard.ts";
 
 /** Minimum time between two samples of a leader's tail. */
 const SAMPLE_MS = 5000;
 /** Samples of a leader's tail offset that are older than this are ignored. */
 const MAX_SAMPLE_AGE_MS = 30_000;
+/** After a step of a move, how long the leader has to confirm the replicas that were in sync. */
+const HANDOVER_MS = 10_000;
+
+type Reported = Pick<Shard, "key" | "assignment" | "report">;
 
 /** Why a follower is not in sync. `unreported`: the leader is new or has no current report. */
 export type SyncFault = "unreachable" | "lagging" | "unreported";
@@ -31,10 +35,43 @@ export function trackTails(
   return tails;
 }
 
+/** Notes which replicas are in sync before the moves among `steps` begin a new generation. */
+export function trackHandovers(
+  input: PlacementInput,
+  steps: readonly PlannedStep[],
+): Map<string, Handover> {
+  const { nowMillis: atMillis, assignments, reports } = input;
+  const handovers = new Map(
+    [...input.handovers ?? []].filter(([, known]) => atMillis - known.atMillis <= HANDOVER_MS),
+  );
+  for (const { key, action, assignment: next } of steps) {
+    if (action !== "stage" && action !== "fence" && action !== "cut_over") continue;
+    const text = keyText(key);
+    const assignment = assignments.find((each) => keyText(each) === text)!;
+    const shard = { key, assignment, report: reports.find((each) => keyText(each.key) === text) };
+    const inSync = [assignment.leader, ...assignment.replicas].filter((id) =>
+      syncFaultOf(input, shard, id) === null
+    );
+    handovers.set(text, { generation: next!.generation, atMillis, inSync });
+  }
+  return handovers;
+}
+
 /** Why the follower `id` is not known to be in sync; `null`: it is. */
-export function syncFaultOf(input: PlacementInput, shard: Shard, id: string): SyncFault | null {
+export function syncFaultOf(input: PlacementInput, shard: Reported, id: string): SyncFault | null {
+  const fault = reportedFaultOf(input, shard, id);
+  if (fault !== "unreported") return fault;
+  const handover = input.handovers?.get(keyText(shard.key));
+  const wasInSync = handover !== undefined && handover.inSync.includes(id) &&
+    handover.generation === shard.assignment?.generation &&
+    input.nowMillis - handover.atMillis <= HANDOVER_MS;
+  return wasInSync ? null : fault;
+}
+
+function reportedFaultOf(input: PlacementInput, shard: Reported, id: string): SyncFault | null {
   const report = currentReport(input, shard);
   if (report?.leader_offset === undefined) return "unreported";
+  if (id === shard.assignment?.leader) return null;
   if (isNear(report, id, input.policy.fenceMaxLagRecords)) return null;
   const offset = lastOffset(report, id);
   const known = input.recentTails?.get(keyText(shard.key));

@@ -67,6 +67,13 @@ export interface RecentTails {
   readonly newer: RecentTails["older"];
 }
 
+/** The replicas that were in sync when a move gave their shard a new generation (`in_sync.ts`). */
+export interface Handover {
+  readonly generation: number;
+  readonly atMillis: number;
+  readonly inSync: readonly string[];
+}
+
 /** Everything that a plan depends on. */
 export interface PlacementInput {
   readonly streams: readonly Stream[];
@@ -99,6 +106,8 @@ export interface PlacementInput {
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;
   /** Recent tail offsets of shards, keyed by `keyText`; for listings only. */
   readonly recentTails?: ReadonlyMap<string, RecentTails>;
+  /** Recent steps of moves, keyed by `keyText`; for listings only. */
+  readonly handovers?: ReadonlyMap<string, Handover>;
 }
 
 /**

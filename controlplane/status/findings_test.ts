@@ -4,9 +4,10 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { placedApi } from "../api/testing/placed_fixture.ts";
 import { FleetHealth } from "../leader/fleet_health.ts";
 import type { NodeHealth } from "../model/node_schemas.ts";
-import { trackTails } from "../placement/in_sync.ts";
-import type { RecentTails } from "../placement/input.ts";
+import { trackHandovers, trackTails } from "../placement/in_sync.ts";
+import type { Handover, RecentTails } from "../placement/input.ts";
 import { listReplication } from "../placement/listings.ts";
+import { plan } from "../placement/plan.ts";
 import { cacheOf, Cluster, streamOf } from "../placement/testing/placement_fixture.ts";
 import type { Finding } from "./finding.ts";
 import { type Evidence, findingsOf } from "./findings.ts";
@@ -60,6 +61,27 @@ Deno.test("if a moving shard's leader sends no report, the advice is to pause pl
   const assignments = input.assignments.map((each) => ({ ...each, successor: near }));
   assertMatch(found()[0]!.advice, /reach each other/);
   assertEquals(found({ input: { ...input, assignments } })[0]!.command, "felix placement pause");
+});
+
+Deno.test("rebalancing is no finding, unless a new leader stays silent", () => {
+  const { cluster, codes } = healthy();
+  cluster.streams = [streamOf("orders", { shards: 6, replication_factor: 3 })];
+  cluster.settle();
+  cluster.kill("a");
+  cluster.settle();
+  cluster.join("a");
+  let handovers = new Map<string, Handover>();
+  const input = () => ({ ...cluster.input(), handovers });
+  for (const action of ["fence", "cut_over", "fence", "cut_over"]) {
+    cluster.report("orders");
+    const steps = plan(input());
+    assert(steps.some((step) => step.action === action), action);
+    handovers = trackHandovers(input(), steps);
+    cluster.apply(steps);
+    assertEquals(codes({ input: input() }), [], action);
+  }
+  cluster.wait(11_000);
+  assertEquals(codes({ input: input() }), ["replicas_unreported"]);
 });
 
 Deno.test("a follower that keeps up with heavy load is in sync, and one that stalls is not", () => {
