@@ -27,8 +27,8 @@ import type { ReportedShard } from "./shard_report.ts";
 const TICK_MS = 1000;
 /** The disk counts as hung after this many ticks with fsyncs pending and none completing. */
 const STALL_TICKS = 5;
-/** Shards whose followers are probed in one tick. */
-const PROBES_PER_TICK = 64;
+/** Shards whose followers are probed in one tick, after a sign of trouble and otherwise. */
+const PROBES_PER_TICK = { alert: 64, calm: 8 };
 /** How long a broker that shuts down waits for its followers to catch up. */
 const QUIESCE_MS = 1000;
 /** At shutdown, once followers have caught up, how long to wait for new leaders to be assigned. */
@@ -72,6 +72,8 @@ export class ReplicationDriver {
   /** Replicas that stopped taking writes because the broker shuts down. */
   #handedOver: readonly Replica[] = [];
   #probeQueue: Leader[] = [];
+  /** Ticks until every shard has been probed since the last sign of trouble. */
+  #alertTicks = 0;
   /**
    * While the lease is lapsed: the time of the last lease check, and when each peer last answered.
    */
@@ -307,10 +309,20 @@ export class ReplicationDriver {
       if (this.#lapse === null) replica.leader?.checkLease(null);
     }
     this.#grants?.sweep();
-    if (this.#probeQueue.length === 0) this.#probeQueue = this.#leaderships();
-    for (const leader of this.#probeQueue.splice(-PROBES_PER_TICK)) leader.probe();
+    this.#probe();
     const { later } = this.#setup;
     this.#cancelTick = this.#replicas.size === 0 ? null : later(TICK_MS, () => this.#tick());
+  }
+
+  /** Probes the next shards. What happened to one replica has often happened to all of a broker. */
+  #probe(): void {
+    const { alert, calm } = PROBES_PER_TICK;
+    const leaders = this.#leaderships();
+    if (leaders.some(hasDoubtfulFollower)) this.#alertTicks = Math.ceil(leaders.length / alert) + 1;
+    if (this.#probeQueue.length === 0) this.#probeQueue = leaders;
+    const count = this.#alertTicks > 0 ? alert : calm;
+    if (this.#alertTicks > 0) this.#alertTicks--;
+    for (const leader of this.#probeQueue.splice(-count)) leader.probe();
   }
 
   /**
@@ -327,7 +339,9 @@ export class ReplicationDriver {
   }
 
   #leaderships(): Leader[] {
-    return [...this.#replicas.values()].flatMap(({ leader }) => leader ?? []);
+    const leaders: Leader[] = [];
+    for (const { leader } of this.#replicas.values()) if (leader !== null) leaders.push(leader);
+    return leaders;
   }
 
   #isGone({ shard }: Replica): boolean {
@@ -350,6 +364,12 @@ export class ReplicationDriver {
     }
     cancel();
   }
+}
+
+function hasDoubtfulFollower({ shippers: [main] }: Leader): boolean {
+  return main!.followers.some(({ isReached, isUnverified, isFailing, cursor }) =>
+    !isReached || isUnverified || isFailing || cursor.halted !== null
+  );
 }
 
 function reportsOf(replicas: Iterable<Replica>): ReportedShard[] {

@@ -30,3 +30,20 @@ for (const checkpointMs of [0, 1500]) {
     await world.close();
   });
 }
+
+Deno.test("an idle queue is maintained a tenth as often, until the next write", async () => {
+  const world = await GroupWorld.open();
+  const { jobs } = world.groups;
+  const add = (sequence: number) =>
+    jobs.add({ producer: "p", sequence, jobs: [job("one")], source: world.source }, "workers");
+  const checkpoint = jobs.ledger.checkpoint.bind(jobs.ledger);
+  let upkeeps = 0;
+  jobs.ledger.checkpoint = () => (upkeeps++, checkpoint());
+  const upkeepsIn = async (ms: number) => (upkeeps = 0, await world.time.pass(ms), upkeeps);
+  await add(1);
+  await world.time.pass(30_000);
+  assertEquals(await upkeepsIn(30_000), 3);
+  await add(2);
+  assertEquals(await upkeepsIn(5000), 5);
+  await world.close();
+});

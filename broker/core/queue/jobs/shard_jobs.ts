@@ -22,6 +22,8 @@ import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
 /** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
+/** After this many intervals without a write, a shard is maintained only in every `every`-th. */
+const IDLE = { after: 15, every: 10 };
 /**
  * Maximum checkpoints skipped in a row while many delayed jobs come due at once. Checkpointing
  * during such a burst would double its cost.
@@ -52,9 +54,11 @@ export class ShardJobs {
   #isStarted = false;
   #cancelUpkeep: (() => void) | null = null;
   #skippedUpkeeps = 0;
+  /** A sum that every write to either log changes, and the intervals since it has changed. */
+  readonly #quiet = { written: -1, intervals: 0 };
   #lastFailure = "";
 
-  /** `onUpkeep` runs after each background cleanup: about once a second, if the shard has jobs. */
+  /** `onUpkeep` runs after each background cleanup: once a second, or ten if the shard is idle. */
   constructor(on: GroupShard, onUpkeep: () => Promise<void>) {
     this.#on = on;
     this.#onUpkeep = onUpkeep;
@@ -407,7 +411,17 @@ export class ShardJobs {
 
   #planUpkeep(): void {
     if (this.ledger.appender.failure !== null) return;
-    this.#cancelUpkeep = this.#on.environment.after(UPKEEP_MS, () => {
+    const { environment: { after, nowMs }, log, journal } = this.#on;
+    const quiet = this.#quiet;
+    // Idle shards align their timers, so that the process wakes once for all of them.
+    const earlyMs = quiet.intervals < IDLE.after ? 0 : Math.floor(nowMs() % UPKEEP_MS);
+    const waitMs = UPKEEP_MS - earlyMs + (earlyMs > UPKEEP_MS / 2 ? UPKEEP_MS : 0);
+    this.#cancelUpkeep = after(waitMs, () => {
+      const written = log.tail + journal.cache.sizes.logBytes;
+      quiet.intervals = written === quiet.written ? quiet.intervals + 1 : 0;
+      quiet.written = written;
+      const isSkipped = quiet.intervals > IDLE.after && quiet.intervals % IDLE.every !== 0;
+      if (isSkipped) return this.#planUpkeep();
       void this.#upkeep().catch((error) => this.#failed(error)).then(() => this.#planUpkeep());
     });
   }
