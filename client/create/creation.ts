@@ -7,7 +7,12 @@ import { cachesOver } from "../admin/caches.ts";
 import { streamsOver } from "../admin/streams.ts";
 import { namespacesOver } from "../admin/tenants.ts";
 import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError, InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
+import {
+  ClosedError,
+  InvalidArgumentError,
+  NotFoundError,
+  TimeoutError,
+} from "../errors/classes.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { controlPlaneLink } from "../connection/control_plane_link.ts";
 import { withRetries } from "../connection/retrier.ts";
@@ -34,6 +39,8 @@ export class Creator {
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   readonly #running = new Map<Promise<void>, CallGuard>();
   readonly #turns = new ByteBudget(AT_ONCE);
+  /** When a creation last succeeded, on the clock of `CallGuard`. */
+  #progressMs = -Infinity;
 
   /** Creates resources through the control plane at `access`; without it, nothing is created. */
   constructor(core: ClientCore, queries: Queries, access: ControlPlaneAccess | undefined) {
@@ -47,7 +54,7 @@ export class Creator {
    * share one attempt; after a failure, the next call retries.
    */
   enable(route: Route): void {
-    this.#once(route, (guard) => this.#ensureInTurn(route, guard));
+    this.#once(route, (call) => this.#ensureInTurn(route, call));
   }
 
   /**
@@ -59,7 +66,7 @@ export class Creator {
     const known = this.#setUps.get(route) ?? new Map<string, Creation>();
     const creation = known.get(key) ?? { ensure: null, isEnsured: false };
     this.#setUps.set(route, known.set(key, creation));
-    this.#once(creation, () => route.ensure!().then(setUp));
+    this.#once(creation, (call) => route.ensure!().then(() => this.#timed(call, setUp)));
     return creation;
   }
 
@@ -86,7 +93,7 @@ export class Creator {
 
   async #start(work: (guard: CallGuard) => Promise<void>): Promise<void> {
     if (this.#core.closed) throw closed();
-    const guard = new CallGuard(operation, {}, this.#core.settings.requestTimeoutMs);
+    const guard = new CallGuard(operation, {}, Infinity);
     const running = guard.wait(work(guard));
     this.#running.set(running, guard);
     try {
@@ -97,12 +104,27 @@ export class Creator {
     }
   }
 
-  async #ensureInTurn(route: Route, guard: CallGuard): Promise<void> {
+  /** Runs one step of `call` within the request timeout. */
+  async #timed(call: CallGuard, step: (guard: CallGuard) => Promise<void>): Promise<void> {
+    call.check();
+    const { requestTimeoutMs } = this.#core.settings;
+    const guard = new CallGuard(operation, { signal: call.signal }, requestTimeoutMs);
+    await guard.wait(step(guard)).finally(() => guard.dispose());
+  }
+
+  async #ensureInTurn(route: Route, call: CallGuard): Promise<void> {
     const { promise: turn, resolve: admitted } = Promise.withResolvers<void>();
     if (!this.#turns.acquire({ budgetBytes: 1, admitted })) await turn;
     try {
-      guard.check();
-      await guard.wait(this.#ensure(route, guard));
+      // Waiting counts toward the timeout only while no other creation succeeds.
+      const { requestTimeoutMs } = this.#core.settings;
+      const stuckMs = Math.min(call.elapsedMs, call.startedMs + call.elapsedMs - this.#progressMs);
+      if (stuckMs >= requestTimeoutMs) {
+        const message = `${operation} took longer than ${requestTimeoutMs} ms`;
+        throw new TimeoutError(requestTimeoutMs, { message, operation, resource: route.resource });
+      }
+      await this.#timed(call, (guard) => this.#ensure(route, guard));
+      this.#progressMs = call.startedMs + call.elapsedMs;
     } finally {
       this.#turns.release(1);
     }

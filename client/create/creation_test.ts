@@ -1,24 +1,34 @@
-// How many resources a client creates at a time.
+// How many resources a client creates at a time, and when those that wait time out.
 
 import { assertEquals } from "@std/assert";
-import { poll } from "../../tests/support/poll.ts";
+import { sleep } from "../../tests/support/poll.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { Creator } from "./creation.ts";
 
-Deno.test("hundreds of resources are looked up and created 32 at a time", async () => {
-  const answers: (() => void)[] = [];
-  const queries = { streamRouting: () => new Promise<void>((resolve) => answers.push(resolve)) };
-  const core = { settings: { requestTimeoutMs: 30_000 }, clock: { noticeStall() {} } } as ClientCore;
-  const creator = new Creator(core, queries as unknown as Queries, undefined);
-  const routes = Array.from({ length: 320 }, () => ({ kind: "stream" }) as Route);
+/** Ensures `count` streams; returns the distinct outcomes. */
+async function ensure(count: number, requestTimeoutMs: number, streamRouting: () => Promise<void>) {
+  const core = { settings: { requestTimeoutMs }, clock: { noticeStall() {} } } as ClientCore;
+  const creator = new Creator(core, { streamRouting } as unknown as Queries, undefined);
+  const routes = Array.from({ length: count }, () => ({ kind: "stream" }) as Route);
   for (const route of routes) creator.enable(route);
-  const ensured = Promise.all(routes.map((route) => route.ensure!()));
-  for (let round = 0; round < 10; round++) {
-    await poll(() => answers.length >= 32, { what: "the next lookups" });
-    assertEquals(answers.length, 32);
-    for (const answer of answers.splice(0)) answer();
-  }
-  await ensured;
+  const outcomes = routes.map((route) => route.ensure!().then(() => "ok", ({ code }) => code));
+  return [...new Set(await Promise.all(outcomes))];
+}
+
+Deno.test("resources are created 32 at a time, for longer than one timeout", async () => {
+  let [running, most] = [0, 0];
+  const outcomes = await ensure(32 * 25, 2000, async () => {
+    most = Math.max(most, ++running);
+    await sleep(100);
+    running--;
+  });
+  assertEquals([outcomes, most], [["ok"], 32]);
+});
+
+Deno.test("waiting creations time out together if none succeeds", async () => {
+  let asked = 0;
+  assertEquals(await ensure(320, 50, () => (asked++, new Promise(() => {}))), ["timeout"]);
+  assertEquals(asked <= 64, true, `${asked} were begun`);
 });
