@@ -48,8 +48,10 @@ export class FleetHealth {
     const before = this.#reported.get(node_id);
     const readMs = (report?.clock?.wall_millis ?? NaN) - nowMs;
     // A delayed heartbeat looks like a clock that was set back, so that needs a second witness.
-    const mayBeLate = before?.incarnation === incarnation && readMs < before.baseMs &&
-      Math.abs(readMs - before.readMs) > SAME_CLOCK_MS && !report?.clock?.is_wrong;
+    const isAdmitted = report?.clock?.is_wrong || before?.report?.clock?.is_wrong;
+    const mayBeLate = before?.incarnation === incarnation && !isAdmitted &&
+      readMs < before.baseMs && before.baseMs - readMs <= this.#maxAgeMs &&
+      Math.abs(readMs - before.readMs) > SAME_CLOCK_MS;
     const baseMs = mayBeLate ? before.baseMs : readMs;
     this.#reported.set(node_id, { incarnation, atMs: nowMs, report, readMs, baseMs });
     return impairmentIn(before?.report) !== impairmentIn(report);

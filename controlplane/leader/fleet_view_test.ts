@@ -88,7 +88,9 @@ Deno.test("late heartbeats are not taken for a wrong clock, but a clock set back
   await beat(-9000, -9000);
   assertEquals((await beat(-6000, -6000, 0))[2], 0, "the punctual broker is not outvoted");
   assertEquals(shown(), 0);
+  await beat(-12_000, 0, 0);
+  await beat(-12_000, 0, 0);
+  assertEquals(shown(), -12_000);
   await beat(-HOUR_MS, 0, 0);
-  await beat(-HOUR_MS, 0, 0);
-  assertEquals(shown(), -HOUR_MS);
+  assertEquals(shown(), -HOUR_MS, "no heartbeat is that late");
 });
