@@ -7,7 +7,6 @@ import { RecordRun } from "@felix/storage";
 import { nativeTransport, tcpTransport, TransportError } from "@felix/transport";
 import type { Connection, Transport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
-import { SUITE_OF_BROKERS } from "../config/cipher_suites.ts";
 import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
@@ -67,8 +66,8 @@ clusterTest("tcp: a list of cipher suites is enforced, and QUIC is not used", as
     transport: { ...nativeTransport, listen: unused, connect: unused },
     tcp: { ...overTcp().tcp!, cipherSuites: [suite] },
   });
-  const a = await cluster.start("broker-a", allowing(SUITE_OF_BROKERS));
-  await cluster.start("broker-b", allowing(SUITE_OF_BROKERS));
+  const a = await cluster.start("broker-a", allowing("TLS_AES_256_GCM_SHA384"));
+  await cluster.start("broker-b", allowing("TLS_AES_256_GCM_SHA384"));
   await cluster.start("broker-c", allowing("TLS_CHACHA20_POLY1305_SHA256"));
   assertEquals(await fence(a, "broker-b"), STORED);
   assertEquals(await fence(a, "broker-c"), null);

@@ -113,8 +113,9 @@ export class Creator {
   }
 
   async #ensureInTurn(route: Route, call: CallGuard): Promise<void> {
-    const { promise: turn, resolve: admitted } = Promise.withResolvers<void>();
-    if (!this.#turns.acquire({ budgetBytes: 1, admitted })) await turn;
+    await new Promise<void>((admitted) => {
+      if (this.#turns.acquire({ budgetBytes: 1, admitted })) admitted();
+    });
     try {
       // Waiting counts toward the timeout only while no other creation succeeds.
       const { requestTimeoutMs } = this.#core.settings;
