@@ -105,7 +105,8 @@ export class ListedCatalog implements Catalog {
     this.#retention = options.retention ?? {};
     this.#serves = options.serves ?? (() => true);
     const { store = null, isReplicated = options.isCopied ?? (() => false) } = options;
-    const durable = store && durableParts(store, isReplicated, options);
+    const isCompact = (shard: ShardKey) => this.shards.policyOf(shard).isCompact;
+    const durable = store && durableParts(store, isReplicated, isCompact, options);
     this.#store = store;
     this.#durableCaches = durable?.caches ?? null;
     this.groups = durable?.groups ?? null;
@@ -375,6 +376,7 @@ function withKafkaGroups(file: CatalogFile): CatalogFile {
 function durableParts(
   store: LogStore,
   isReplicated: (shard: CatalogShard) => boolean,
+  isCompact: (shard: ShardKey) => boolean,
   options: CatalogOptions,
 ): { caches: DurableCaches; groups: DurableGroups } {
   const { cacheEnvironment: logs, groupEnvironment: groups } = options;
@@ -395,6 +397,7 @@ function durableParts(
         ...groups,
         jobs: jobEnvironment(nextTick, options.jobMemoryBytes),
       },
+      isCompact,
       mayConvert: options.mayConvertJournals ?? (() => true),
       mayRecord: options.mayRecordJobs ?? (() => true),
       isReplicated: (shard) => isReplicated({ kind: "stream", ...shard }),

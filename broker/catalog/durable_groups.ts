@@ -29,6 +29,8 @@ export interface DurableGroupsOptions {
   readonly groups: GroupEnvironment;
   /** Whether replication, rather than this class, closes a shard's logs. */
   readonly isReplicated: (shard: ShardKey) => boolean;
+  /** Whether a shard's stream has the cleanup policy `compact`. */
+  readonly isCompact: (shard: ShardKey) => boolean;
   /** Whether group journals may merge cursors and dead letters into one log (unified format). */
   readonly mayConvert: () => boolean;
   /** Whether journals may be upgraded to the format with a record per job. */
@@ -66,12 +68,12 @@ export class DurableGroups {
 
   constructor(options: DurableGroupsOptions) {
     this.#options = options;
-    const { store, isReplicated, groups: { after, warn } } = options;
+    const { store, isReplicated, isCompact, groups: { after, warn } } = options;
     const groupsOf = (key: ShardKey): ShardGroups | undefined => {
       const log = store.find("streams", key);
       return this.open().find(([shard, groups]) => shard.active && groups.log === log)?.[1];
     };
-    guardJobs({ store, after, isReplicated, groupsOf });
+    guardJobs({ store, after, isReplicated, isCompact, groupsOf });
     const check = unlimitedQueueCheck(warn);
     store.onRetained = () => check(this.unlimitedBytes());
   }

@@ -16,18 +16,21 @@ export interface JobRetentionOptions {
   readonly store: LogStore;
   readonly after: GroupEnvironment["after"];
   readonly isReplicated: (shard: ShardKey) => boolean;
+  /** Whether a stream keeps every record, whatever its queues ask for. */
+  readonly isCompact: (shard: ShardKey) => boolean;
   /** The groups of a shard that this broker leads. */
   readonly groupsOf: (shard: ShardKey) => ShardGroups | undefined;
 }
 
 /** Installs the retention hooks on `store` that protect unfinished jobs. */
-export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetentionOptions): void {
+export function guardJobs(options: JobRetentionOptions): void {
+  const { store, after, isReplicated, isCompact, groupsOf } = options;
   /** For each journal, an offset below which the journal is known to have no checkpoint. */
   const searched = new WeakMap<SegmentLog, number>();
 
   store.policyOf = async (key, log, policy) => {
     const journal = store.find("streams", key) === log ? store.find("groups", key) : null;
-    if (journal === null) return policy;
+    if (journal === null || isCompact(key)) return policy;
     const { readable } = journal;
     const checkpoint = await checkpointIn(journal, searched.get(journal));
     if (checkpoint === null) searched.set(journal, readable);
