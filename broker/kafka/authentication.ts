@@ -39,6 +39,8 @@ export class Authentication {
   caller: Caller | null = null;
   /** Whether the connection must close after the response. */
   hasFailed = false;
+  /** Whether the next frame is a SASL message without a header, as after SaslHandshake 0. */
+  expectsBareMessage = false;
   readonly #broker: BrokerContext;
   readonly #credentials: Credentials;
   readonly #remoteHost: string;
@@ -69,13 +71,12 @@ export class Authentication {
     return this.caller === null && this.#broker.settings.kafka.anonymousToken === null;
   }
 
-  /** Handles SaslHandshake. Version 0 is refused, as it continues outside Kafka's framing. */
+  /** Handles SaslHandshake, which chooses the mechanism. */
   handshake({ mechanism }: Request<"SaslHandshake">, version: number): Response<"SaslHandshake"> {
-    const errorCode = version === 0
-      ? ErrorCode.UNSUPPORTED_VERSION
-      : MECHANISMS.includes(mechanism)
+    const errorCode = MECHANISMS.includes(mechanism)
       ? ErrorCode.NONE
       : ErrorCode.UNSUPPORTED_SASL_MECHANISM;
+    this.expectsBareMessage = version === 0;
     if (errorCode === ErrorCode.NONE) this.#mechanism = mechanism;
     else this.hasFailed = true;
     return { errorCode, mechanisms: MECHANISMS };
@@ -87,6 +88,7 @@ export class Authentication {
   ): Promise<Response<"SaslAuthenticate"> | "close"> {
     const mechanism = this.#mechanism;
     this.#mechanism = null;
+    this.expectsBareMessage = false;
     try {
       const claim = mechanism === null
         ? "send SaslHandshake first"

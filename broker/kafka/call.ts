@@ -1,11 +1,12 @@
 // The context that a request handler receives: listener state, connection state and the caller.
 
-import type { ApiName, Request, Response } from "@felix/kafka";
+import { type ApiName, ErrorCode, type Request, type Response } from "@felix/kafka";
 import { objectPath } from "../auth/object_path.ts";
 import type { ConnectionBudget, StreamShard } from "../core/mod.ts";
 import type { BrokerContext } from "../server/context.ts";
 import type { Caller } from "./authentication.ts";
 import type { Brokers } from "./brokers.ts";
+import type { FailedBatches } from "./failed_batches.ts";
 import type { Coordinator } from "./groups/coordinator.ts";
 import type { Partition } from "./partition.ts";
 import type { ReadAhead } from "./read_ahead.ts";
@@ -34,8 +35,7 @@ export interface Link {
   /** The waits for batches that are already stored. A shutdown does not end them. */
   readonly commitWaits: Waits;
   readonly readAhead: ReadAhead;
-  /** By partition: the producer whose last batch on this connection was not appended. */
-  readonly failedProducers: WeakMap<Partition, number>;
+  readonly failedBatches: FailedBatches;
 }
 
 /** One request of an authenticated client. */
@@ -69,6 +69,17 @@ export interface Failure {
 
 export function failure(errorCode: number, errorMessage: string): Failure {
   return { errorCode, errorMessage };
+}
+
+/** The failure of something that a request names more than once. */
+export const REPEATED: Failure = failure(ErrorCode.INVALID_REQUEST, "the request names it twice");
+
+/** The first of the items with each key, and whether there are more. */
+export function distinct<Each>(
+  items: readonly Each[],
+  keyOf: (item: Each) => unknown,
+): [item: Each, isRepeated: boolean][] {
+  return Array.from(Map.groupBy(items, keyOf).values(), (same) => [same[0]!, same.length > 1]);
 }
 
 /** The path of a topic in permissions. */

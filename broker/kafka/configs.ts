@@ -18,12 +18,19 @@ const OWN = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
 
 /** Kafka topic settings that are accepted but ignored, because Felix has no direct equivalent. */
 const IGNORED = new Set([
+  "compression.gzip.level",
+  "compression.lz4.level",
   "compression.type",
+  "compression.zstd.level",
   "delete.retention.ms",
   "file.delete.delay.ms",
   "flush.messages",
   "flush.ms",
+  "follower.replication.throttled.replicas",
   "index.interval.bytes",
+  "leader.replication.throttled.replicas",
+  "local.retention.bytes",
+  "local.retention.ms",
   "max.compaction.lag.ms",
   "max.message.bytes",
   "message.timestamp.after.max.ms",
@@ -31,12 +38,20 @@ const IGNORED = new Set([
   "min.cleanable.dirty.ratio",
   "min.compaction.lag.ms",
   "preallocate",
+  "remote.log.copy.disable",
+  "remote.log.delete.on.disable",
   "segment.bytes",
   "segment.index.bytes",
   "segment.jitter.ms",
   "segment.ms",
   "unclean.leader.election.enable",
 ]);
+
+/** Kafka topic settings that are accepted only with the value that describes Felix. */
+const FIXED = new Map([["message.timestamp.type", /^CreateTime$/], [
+  "remote.storage.enable",
+  /^false$/i,
+]]);
 
 /** Converts the configs of a new topic with this many `replicas` into stream settings. */
 export function parseConfigs(
@@ -45,8 +60,9 @@ export function parseConfigs(
 ): Pick<NewTopic, "maxAgeMs" | "maxBytes" | "isCompact"> | Failure {
   const limits = new Map<string, number | null>();
   let isCompact = false;
-  for (const { name, value } of configs) {
-    if (value === null || IGNORED.has(name)) continue;
+  for (const { name, value: given } of configs) {
+    const value = given?.trim();
+    if (value === undefined || IGNORED.has(name) || FIXED.get(name)?.test(value)) continue;
     if (name === "min.insync.replicas") {
       if (Number(value) <= majorityOf(replicas)) continue;
       const rule = `a write waits for ${majorityOf(replicas)} of ${replicas} replicas`;
@@ -54,9 +70,9 @@ export function parseConfigs(
     }
     if (name === "cleanup.policy" && /^(compact|delete)(, *(compact|delete))?$/.test(value)) {
       isCompact = !value.includes("delete");
-    } else if (name !== "cleanup.policy" && OWN.has(name) && /^(-1|\d{1,19})$/.test(value)) {
-      limits.set(name, value === "-1" ? null : Number(value));
-    } else if (name !== "message.timestamp.type" || value !== "CreateTime") {
+    } else if (name !== "cleanup.policy" && OWN.has(name) && /^-?\d{1,19}$/.test(value)) {
+      limits.set(name, Number(value) < 0 ? null : Number(value));
+    } else {
       return failure(ErrorCode.INVALID_CONFIG, `${name}=${value} is not supported`.slice(0, 500));
     }
   }

@@ -10,7 +10,7 @@ import type { ConnectionBudget } from "../core/mod.ts";
 import type { Authentication } from "./authentication.ts";
 import { Deferred } from "./call.ts";
 import type { Handler, KafkaContext, Link } from "./call.ts";
-import type { Partition } from "./partition.ts";
+import { FailedBatches } from "./failed_batches.ts";
 import { ReadAhead } from "./read_ahead.ts";
 import { API_VERSIONS_KEY, apiVersions, HANDLERS } from "./requests.ts";
 import { Waits } from "./waits.ts";
@@ -19,6 +19,8 @@ import { Waits } from "./waits.ts";
 const READ_AHEAD_BYTES = 1024 * 1024;
 /** Hard limit on unhandled bytes, for runtimes whose sockets cannot be paused. */
 const MAX_UNHANDLED_BYTES = 64 * 1024 * 1024;
+/** A Produce above the frame limit is answered up to this size, as large as Kafka reads. */
+const MAX_PRODUCE_BYTES = 100 * 1024 * 1024;
 /** Request handling pauses at this many unsent bytes, or this many outstanding responses. */
 const MAX_UNSENT_BYTES = 1024 * 1024;
 const MAX_OWED = 256;
@@ -42,7 +44,7 @@ export class KafkaConnection implements SocketReceiver, Link {
   readonly waits: Waits = new Waits();
   readonly commitWaits: Waits = new Waits();
   readonly readAhead: ReadAhead;
-  readonly failedProducers: WeakMap<Partition, number> = new WeakMap();
+  readonly failedBatches: FailedBatches = new FailedBatches();
   readonly #kafka: KafkaContext;
   readonly #socket: ByteSocket;
   readonly #authentication: Authentication;
@@ -85,8 +87,9 @@ export class KafkaConnection implements SocketReceiver, Link {
   receive(bytes: Uint8Array): void {
     if (this.#state !== "open") return;
     const { maxFrameBytes, preauthMaxFrameBytes } = this.#kafka.broker.settings;
-    const maxBytes = this.#authentication.isRequired ? preauthMaxFrameBytes : maxFrameBytes;
-    const length = this.#frames.push(bytes, maxBytes);
+    const { isRequired } = this.#authentication;
+    const maxBytes = isRequired ? preauthMaxFrameBytes : maxFrameBytes;
+    const length = this.#frames.push(bytes, maxBytes, isRequired ? 0 : MAX_PRODUCE_BYTES);
     if (length !== null) return this.#refuse(badLength(length, maxBytes));
     if (this.#frames.queuedBytes > MAX_UNHANDLED_BYTES + maxFrameBytes) {
       return this.#refuse("it sends requests faster than they are handled");
@@ -175,6 +178,7 @@ export class KafkaConnection implements SocketReceiver, Link {
   }
 
   async #handle(frame: Uint8Array): Promise<void> {
+    if (this.#authentication.expectsBareMessage) return await this.#authenticateBare(frame);
     const request = decodeRequest(frame);
     if (request === undefined) return this.#unsupported(frame);
     if (this.#isInputEnded && request.api !== "Produce") return;
@@ -196,6 +200,15 @@ export class KafkaConnection implements SocketReceiver, Link {
       response.response.then(respond).catch((error) => this.#fail(error));
     } else respond(response);
     if (this.#authentication.hasFailed) this.finish();
+  }
+
+  /** Handles a SASL message outside a request. The answer is an empty frame, or a close. */
+  async #authenticateBare(authBytes: Uint8Array): Promise<void> {
+    const owed: Owed = { chunks: null };
+    this.#owed.push(owed);
+    await this.#authentication.authenticate({ authBytes });
+    if (this.#authentication.hasFailed) this.close();
+    else this.#send(owed, [new Uint8Array(4)]);
   }
 
   async #responseTo(request: AnyRequest): Promise<Response<ApiName> | Deferred<ApiName> | "close"> {

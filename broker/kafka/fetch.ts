@@ -1,5 +1,5 @@
-// Fetch (spec/kafka.md §5). Rule: a response has at least one record if there is one, whatever its
-// limits.
+// Fetch (spec/kafka.md §5). Rule: the first partition that has a record gets it, whatever the
+// limits. Clients rotate their partitions, so none starves (KIP-74).
 
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
@@ -15,8 +15,10 @@ const BY_ID_VERSION = 13;
 
 /** Handles Fetch; resolves once `minBytes` are read, a partition fails or `maxWaitMs` passes. */
 export async function fetch(request: Request<"Fetch">, call: Call): Promise<Response<"Fetch">> {
-  // This broker never creates fetch sessions, so any non-zero session id is unknown.
-  if (request.sessionId !== 0) return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+  // This broker never creates fetch sessions. Epochs 0 and -1 end a session and list everything.
+  if (request.sessionId !== 0 && request.sessionEpoch > 0) {
+    return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
+  }
   const { kafka, caller, link: { waits, readAhead } } = call;
   const { broker } = kafka;
   const deadlineMs = broker.nowMs() + request.maxWaitMs;
@@ -25,23 +27,20 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
   const budget: ResponseBudget = { bytes: maxBytes, isEmpty: true };
   const prepared = await readAhead.take();
   const nameOf = topicNames(call);
-  const topics = request.topics.map(({ topic, topicId, partitions }) => {
+  const reads = request.topics.flatMap(({ topic, topicId, partitions }) => {
     const name = call.version < BY_ID_VERSION ? topic : nameOf(topicId);
     const found = name === undefined ? UNKNOWN_ID : findTopic(call, "stream.read", name);
-    const readOf = (wanted: Wanted) => {
-      const read = new PartitionRead(wanted, findPartition(call, found, wanted.partition));
-      return prepared(read, budget) ?? read;
-    };
-    return { topic, topicId, reads: partitions.map(readOf) };
+    return partitions.map((wanted) =>
+      new PartitionRead(wanted, findPartition(call, found, wanted.partition))
+    );
   });
-  const reads = topics.flatMap((each) => each.reads);
-  let heldBytes = maxBytes - budget.bytes;
-  kafka.responseBytes += heldBytes;
+  let heldBytes = 0;
   try {
     for (;;) {
-      for (const read of reads) {
-        if (!read.isDue) continue;
-        await read.fill(budget, broker);
+      // In the request's order, prefetched or not: only the first records may exceed the limits.
+      for (let at = 0; at < reads.length; at++) {
+        const read = reads[at] = prepared(reads[at]!, budget) ?? reads[at]!;
+        if (read.isDue) await read.fill(budget, broker);
         kafka.responseBytes += maxBytes - budget.bytes - heldBytes;
         heldBytes = maxBytes - budget.bytes;
       }
@@ -58,10 +57,11 @@ export async function fetch(request: Request<"Fetch">, call: Call): Promise<Resp
   const row = broker.metrics.tenants.row(caller.tenant);
   row.deliveredBytes += heldBytes;
   for (const { count } of reads) row.deliveredMessages += count;
-  const responses = topics.map(({ topic, topicId, reads }) => ({
+  let next = 0;
+  const responses = request.topics.map(({ topic, topicId, partitions }) => ({
     topic,
     topicId,
-    partitions: reads.map((read) => read.response()),
+    partitions: partitions.map(() => reads[next++]!.response()),
   }));
   return { responses };
 }

@@ -6,7 +6,7 @@ import type { Request, Response } from "@felix/kafka";
 import { StorageError } from "@felix/storage";
 import { CommitUnknownError, offsetForTime } from "../core/mod.ts";
 import { confirmed } from "../server/confirmed.ts";
-import type { Call } from "./call.ts";
+import { type Call, distinct } from "./call.ts";
 import type { Partition } from "./partition.ts";
 import { findPartition, findTopic } from "./topics.ts";
 
@@ -29,22 +29,29 @@ export async function listOffsets(
   const seen = new Set<Partition>();
   const topics = request.topics.map(async ({ name, partitions }) => {
     const topic = findTopic(call, "stream.read", name);
-    const answers = partitions.map(async ({ partitionIndex, timestamp }) => {
-      const partition = findPartition(call, topic, partitionIndex);
-      const refuse = (errorCode: number) => ({ partitionIndex, ...NOTHING, errorCode });
-      if ("errorCode" in partition) return refuse(partition.errorCode);
-      if (seen.has(partition) || timestamp < EARLIEST) return refuse(ErrorCode.INVALID_REQUEST);
-      seen.add(partition);
-      try {
-        return { partitionIndex, ...await confirmed(partition.shard, find(partition, timestamp)) };
-      } catch (error) {
-        const isDeposed = error instanceof CommitUnknownError || !partition.shard.active;
-        if (isDeposed) return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        if (!(error instanceof StorageError)) throw error;
-        call.kafka.broker.onStorageFailure("kafka offset lookup failed", error);
-        return refuse(ErrorCode.KAFKA_STORAGE_ERROR);
-      }
-    });
+    const answers = distinct(partitions, (it) => it.partitionIndex).map(
+      async ([each, isRepeated]) => {
+        const { partitionIndex, timestamp } = each;
+        const partition = findPartition(call, topic, partitionIndex);
+        const refuse = (errorCode: number) => ({ partitionIndex, ...NOTHING, errorCode });
+        if ("errorCode" in partition) return refuse(partition.errorCode);
+        if (isRepeated || seen.has(partition)) return refuse(ErrorCode.INVALID_REQUEST);
+        if (timestamp < EARLIEST) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+        seen.add(partition);
+        try {
+          return {
+            partitionIndex,
+            ...await confirmed(partition.shard, find(partition, timestamp)),
+          };
+        } catch (error) {
+          const isDeposed = error instanceof CommitUnknownError || !partition.shard.active;
+          if (isDeposed) return refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+          if (!(error instanceof StorageError)) throw error;
+          call.kafka.broker.onStorageFailure("kafka offset lookup failed", error);
+          return refuse(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
+      },
+    );
     return { name, partitions: await Promise.all(answers) };
   });
   return { topics: await Promise.all(topics) };

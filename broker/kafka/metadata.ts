@@ -6,11 +6,13 @@ import type { Request, Response } from "@felix/kafka";
 import type { Stream } from "../core/mod.ts";
 import { namesOf } from "../server/redirect.ts";
 import type { BrokerList } from "./brokers.ts";
-import type { Call, Item } from "./call.ts";
+import { type Call, failure, type Item } from "./call.ts";
 import { createOnFirstUse } from "./topic_requests.ts";
 import { ANY_ACTION, findTopic, topicId, topicNames, topicRefusal, topicsOf } from "./topics.ts";
 
 type TopicResponse = Item<Response<"Metadata">["topics"]>;
+
+const BROKER_ENDPOINTS = 1;
 
 /** Handles Metadata: the brokers, and the requested topics or all that the caller may see. */
 export async function metadata(
@@ -54,9 +56,12 @@ export async function metadata(
 
 /** Handles DescribeCluster: lists the live brokers. */
 export function describeCluster(
-  _: Request<"DescribeCluster">,
+  { endpointType }: Request<"DescribeCluster">,
   { kafka: { brokers }, link }: Call,
 ): Response<"DescribeCluster"> {
+  if (endpointType !== BROKER_ENDPOINTS) {
+    return failure(ErrorCode.MISMATCHED_ENDPOINT_TYPE, "only brokers can be described");
+  }
   const { live, ownId } = brokers.list(link.localHost);
   return {
     clusterId: brokers.clusterId,

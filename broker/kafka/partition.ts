@@ -27,9 +27,9 @@ export class Partition implements Watchable {
     shard.onGone.add(this.#changed);
   }
 
-  /** The oldest offset that can be read. */
+  /** The oldest offset from which a consumer misses no event. */
   get start(): number {
-    return this.shard.base;
+    return this.shard.eventsStart;
   }
 
   /**
@@ -37,7 +37,8 @@ export class Partition implements Watchable {
    * because a reader that waits to reach the reported end would never get there.
    */
   get end(): number {
-    return Math.max(this.start, Math.min(this.shard.eventsEnd, this.log.replicated));
+    const end = Math.min(this.shard.eventsEnd, this.log.replicated);
+    return end > this.shard.base ? end : this.start;
   }
 
   readonly #changed = (): void => {

@@ -84,7 +84,7 @@ export class PartitionRead {
         // written.
         await log.confirm();
         this.#errorCode = ErrorCode.OFFSET_OUT_OF_RANGE;
-      }
+      } else this.#next = Math.max(this.#next, shard.base);
       while (shard.active && !this.isFinal && this.#next < end) await this.#addPage(budget, end);
     } catch (error) {
       if (error instanceof TrimmedError) this.#errorCode = ErrorCode.OFFSET_OUT_OF_RANGE;

@@ -4,7 +4,7 @@
 // ends a wait, because clients send a batch again after `REQUEST_TIMED_OUT`.
 
 import { decodeBatches, ErrorCode, KafkaError } from "@felix/kafka";
-import type { Request, Response } from "@felix/kafka";
+import type { RecordBatch as KafkaBatch, Request, Response } from "@felix/kafka";
 import { KAFKA_FEATURE } from "@felix/service";
 import { packSequence } from "@felix/storage";
 import { bodyBytes, hasRecordOver, publisherBytes } from "../core/mod.ts";
@@ -13,10 +13,11 @@ import { MAX_RECORD_BYTES, notEnabled, principalOf } from "../server/record_form
 import { publisherOn, writes } from "../server/record_forms.ts";
 import { REFUSAL } from "../server/refusal.ts";
 import { chargeWrite, countWrite, quotaBytes, submitWrite } from "../server/streams/write_steps.ts";
-import { type Call, Deferred, type Failure, failure, type Item } from "./call.ts";
+import { type Call, Deferred, type Failure, failure, type Item, type Link } from "./call.ts";
+import type { SequencedBatch } from "./failed_batches.ts";
 import type { Partition } from "./partition.ts";
 import { addedBytes, toRecordBatch } from "./stored_form.ts";
-import { findPartition, findTopic, NOT_LEADER } from "./topics.ts";
+import { findPartition, findTopic, isTopicName, NOT_LEADER } from "./topics.ts";
 
 type TopicResponse = Item<Response<"Produce">["responses"]>;
 type PartitionResponse = Item<TopicResponse["partitionResponses"]>;
@@ -38,8 +39,8 @@ interface Append {
   readonly batch: RecordBatch;
   /** What the batch costs in quotas. */
   readonly bytes: number;
-  readonly producerId: number;
-  readonly stamp: ProducerStamp | null;
+  /** `null` unless the producer is idempotent. */
+  readonly sequenced: SequencedBatch | null;
 }
 
 const ALL_REPLICAS = -1;
@@ -57,6 +58,11 @@ const TIMED_OUT = failure(ErrorCode.REQUEST_TIMED_OUT, "the batch was not commit
 const THROTTLED = failure(
   ErrorCode.REQUEST_TIMED_OUT,
   "a rate quota is exceeded; nothing was written",
+);
+const TOO_LARGE = failure(
+  ErrorCode.MESSAGE_TOO_LARGE,
+  `a record has at most ${MAX_RECORD_BYTES} bytes with its key and headers, and a request ` +
+    "FELIX_MAX_FRAME_BYTES",
 );
 const TOO_FEW_REPLICAS = failure(ErrorCode.NOT_ENOUGH_REPLICAS, "too few replicas respond");
 
@@ -97,7 +103,7 @@ export async function produce(
         const outcome = isWritten ? { baseOffset: result } : { baseOffset: -1, ...result };
         partitionResponses[at] = { index, logAppendTimeMs: -1, logStartOffset, ...outcome };
       };
-      const append = "errorCode" in partition ? partition : prepare(limits, partition, records);
+      const append = prepare(limits, { topic: name, index }, partition, records);
       if ("errorCode" in append) finish(append);
       else pending.push((await submit(limits, append)).result.then(finish));
     }
@@ -108,13 +114,12 @@ export async function produce(
 }
 
 function requestRefusal(
-  { acks, transactionalId }: Request<"Produce">,
+  { acks }: Request<"Produce">,
   { version, kafka: { broker } }: Call,
 ): Failure | null {
   if (version < MIN_VERSION) {
     return failure(ErrorCode.UNSUPPORTED_VERSION, "the client must be of Kafka 0.11 or later");
   }
-  if (transactionalId !== null) return NO_TRANSACTIONS;
   if (acks < ALL_REPLICAS || acks > 1) {
     return failure(ErrorCode.INVALID_REQUIRED_ACKS, "acks must be 0, 1 or all");
   }
@@ -130,55 +135,84 @@ function requestRefusal(
 /** Decodes and checks a partition's batch. */
 function prepare(
   { call, budget }: Produce,
-  partition: Partition,
+  place: Pick<SequencedBatch, "topic" | "index">,
+  partition: Partition | Failure,
   encoded: Uint8Array | null,
 ): Append | Failure {
-  const { kafka: { broker }, caller, link } = call;
+  const { kafka: { broker }, caller, link: { failedBatches } } = call;
+  // The batch of a partition that may appear at any moment is decoded, to be noted as failed.
+  const missing = "errorCode" in partition ? partition : null;
+  if (missing !== null && !mayAppear(missing, place.topic)) return missing;
+  // `Frames` has dropped the batch of a request that is too large.
+  if (encoded === null) return missing ?? TOO_LARGE;
+  let sequenced: SequencedBatch | null = null;
+  let refusal: Failure;
   try {
-    const [decoded, ...more] = decodeBatches(encoded ?? new Uint8Array(0), budget);
-    if (decoded === undefined || more.length > 0 || decoded.records.length === 0) {
-      return failure(ErrorCode.INVALID_RECORD, "a partition takes one batch with records");
+    const { producerId, producerEpoch: epoch, baseSequence: first, records } = onlyBatch(
+      decodeBatches(encoded, budget),
+    );
+    if (producerId >= 0) sequenced = { ...place, producerId, epoch, first, count: records.length };
+    if ("errorCode" in partition) refusal = partition;
+    else {
+      const publisher = publisherOn(broker, partition.shard, principalOf(caller.grants));
+      const batch = { ...toRecordBatch(records), publisher };
+      const bytes = quotaBytes(batch) - addedBytes(records);
+      if (!isTooLarge(partition, batch)) return { partition, batch, bytes, sequenced };
+      refusal = TOO_LARGE;
     }
-    const { producerId, producerEpoch: epoch, baseSequence: first } = decoded;
-    if (decoded.transactional || decoded.control) return NO_TRANSACTIONS;
-    if (producerId >= 0 && (epoch < 0 || first < 0)) {
-      return failure(ErrorCode.INVALID_RECORD, "a producer's batch needs an epoch and a sequence");
-    }
-    const publisher = publisherOn(broker, partition.shard, principalOf(caller.grants));
-    const batch = { ...toRecordBatch(decoded.records), publisher };
-    const stamp = producerId < 0 ? null : {
-      producerId: BigInt(producerId),
-      sequence: packSequence({ epoch, first }),
-      kafka: {
-        // False if this producer's previous batch on the connection was not appended. It is a
-        // getter, evaluated at append time, because that batch may fail while this one is queued.
-        get mayResume(): boolean {
-          return link.failedProducers.get(partition) !== producerId;
-        },
-      },
-    };
-    const bytes = quotaBytes(batch) - addedBytes(decoded.records);
-    return batchRefusal(partition, batch) ?? { partition, batch, bytes, producerId, stamp };
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
-    return failure(error.code, error.message);
+    refusal = missing ?? failure(error.code, error.message);
   }
+  if (sequenced !== null) failedBatches.add(sequenced);
+  return refusal;
 }
 
-function batchRefusal({ shard }: Partition, batch: RecordBatch): Failure | null {
-  const isTooLarge = publisherBytes(shard, batch) > 2 * MAX_RECORD_BYTES ||
+function mayAppear({ errorCode }: Failure, topic: string): boolean {
+  return isTopicName(topic) &&
+    (errorCode === NOT_LEADER.errorCode || errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+}
+
+/** @throws {KafkaError} unless there is exactly one batch, and a producer may send it */
+function onlyBatch([batch, ...more]: readonly KafkaBatch[]): KafkaBatch {
+  if (batch === undefined || more.length > 0 || batch.control) {
+    throw new KafkaError(ErrorCode.INVALID_RECORD, "a partition takes one batch with records");
+  }
+  if (batch.transactional) {
+    throw new KafkaError(NO_TRANSACTIONS.errorCode, NO_TRANSACTIONS.errorMessage);
+  }
+  if (batch.producerId >= 0 && (batch.producerEpoch < 0 || batch.baseSequence < 0)) {
+    const message = "a producer's batch needs an epoch and a sequence";
+    throw new KafkaError(ErrorCode.INVALID_RECORD, message);
+  }
+  return batch;
+}
+
+function isTooLarge({ shard }: Partition, batch: RecordBatch): boolean {
+  return publisherBytes(shard, batch) > 2 * MAX_RECORD_BYTES ||
     (bodyBytes(batch) > MAX_RECORD_BYTES && hasRecordOver(batch, MAX_RECORD_BYTES));
-  const limit = `a record has at most ${MAX_RECORD_BYTES} bytes with its key and headers`;
-  return isTooLarge ? failure(ErrorCode.MESSAGE_TOO_LARGE, limit) : null;
+}
+
+function stampOf(batch: SequencedBatch, { failedBatches }: Link): ProducerStamp {
+  return {
+    producerId: BigInt(batch.producerId),
+    sequence: packSequence(batch),
+    kafka: {
+      // Evaluated at the append, because an earlier batch may fail while this one is queued.
+      get mayResume(): boolean {
+        return !failedBatches.overtakes(batch);
+      },
+    },
+  };
 }
 
 /** Resolves when the batch is admitted or refused. */
 async function submit(limits: Produce, append: Append): Promise<{ result: Promise<Result> }> {
   const { call: { kafka: { broker }, caller, link }, deadlineMs } = limits;
-  const { partition, batch, producerId, stamp } = append;
+  const { partition, batch, sequenced } = append;
   const refusal = await awaitTurn(limits, partition) ?? charge(limits, append);
   if (refusal !== null) {
-    link.failedProducers.set(partition, producerId);
+    if (sequenced !== null) link.failedBatches.add(sequenced);
     return { result: Promise.resolve(refusal) };
   }
   const startedMs = broker.nowMs();
@@ -189,13 +223,15 @@ async function submit(limits: Produce, append: Append): Promise<{ result: Promis
     shard: partition.shard,
     batch,
     budget: link.budget,
-    condition: stamp,
+    condition: sequenced && stampOf(sequenced, link),
     acked: true,
     deadlineMs,
     onAdmitted: admitted.resolve,
     settle(settled): void {
-      if (settled.kind === "written") link.failedProducers.delete(partition);
-      else if (stamp?.kafka?.mayResume) link.failedProducers.set(partition, producerId);
+      if (sequenced !== null) {
+        if (settled.kind === "written") link.failedBatches.clear(sequenced);
+        else link.failedBatches.add(sequenced);
+      }
       admitted.resolve();
       outcome.resolve(settled);
     },

@@ -5,17 +5,18 @@ import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import { MAX_SHARDS } from "../core/mod.ts";
 import { namesOf } from "../server/redirect.ts";
-import { type Call, type Failure, failure } from "./call.ts";
+import { type Call, distinct, type Failure, failure, REPEATED } from "./call.ts";
 import { parseConfigs, replicationFactorOf } from "./configs.ts";
 import type { NewTopic, Outcome } from "./topic_admin.ts";
 import { streamOf } from "./topic_streams.ts";
-import { topicId, topicNames, topicRefusal, UNKNOWN_ID } from "./topics.ts";
+import { asMissing, topicId, topicNames, topicRefusal, UNKNOWN_ID } from "./topics.ts";
 
 type Wanted = Request<"CreateTopics">["topics"][number];
 
 const POLL_MS = 20;
 const FIRST_USE = { maxTopics: 16, waitMs: 5000 };
 const DEFAULT = -1;
+const NO_ID = new Uint8Array(16);
 
 const ERRORS: Readonly<Record<Exclude<Outcome["kind"], "done">, number>> = {
   exists: ErrorCode.TOPIC_ALREADY_EXISTS,
@@ -34,8 +35,9 @@ export async function createTopics(
   const { kafka: { broker, topicAdmin }, caller } = call;
   const deadlineMs = broker.nowMs() + request.timeoutMs;
   const plans: (NewTopic | Failure)[] = [];
-  for (const wanted of request.topics) {
-    const plan = planOf(wanted, call);
+  const named = distinct(request.topics, ({ name }) => name);
+  for (const [wanted, isRepeated] of named) {
+    const plan = isRepeated ? REPEATED : planOf(wanted, call);
     const isSent = !("errorCode" in plan) && !request.validateOnly;
     plans.push(
       isSent ? failureOf(await topicAdmin.create(caller.adminToken, plan), call) ?? plan : plan,
@@ -43,7 +45,7 @@ export async function createTopics(
   }
   const topics = [];
   for (const [at, plan] of plans.entries()) {
-    const { name } = request.topics[at]!;
+    const [{ name }] = named[at]!;
     if ("errorCode" in plan) {
       topics.push({ name, ...plan });
       continue;
@@ -76,7 +78,7 @@ export async function deleteTopics(
     if (name === undefined) return UNKNOWN_ID;
     const stream = broker.catalog.streams.find(tenant, namespace, name);
     const refusal = topicRefusal(caller, "stream.manage", name);
-    if (refusal !== null) return refusal;
+    if (refusal !== null) return asMissing(refusal);
     if (stream?.definition.durable === false) return failure(ERRORS.missing, "it is not durable");
     const outcome = await topicAdmin.delete(adminToken, { tenant, namespace, name });
     if (outcome.kind !== "done") return failureOf(outcome, call);
@@ -85,10 +87,16 @@ export async function deleteTopics(
     return null;
   };
   const responses = [];
-  for (const name of request.topicNames) responses.push({ name, ...await remove(name) });
-  for (const { name: given, topicId } of request.topics) {
-    const name = given ?? nameOf(topicId);
-    responses.push({ name: name ?? null, topicId, ...await remove(name) });
+  const wanted = [
+    ...request.topicNames.map((name) => ({ name, topicId: NO_ID })),
+    ...request.topics,
+  ];
+  for (const [each, isRepeated] of distinct(wanted, (it) => `${it.topicId.toHex()} ${it.name}`)) {
+    const name = each.name ?? nameOf(each.topicId);
+    const stream = name === undefined ? undefined : streamOf(broker, caller, name);
+    const refusal = isRepeated ? REPEATED : await remove(name);
+    const id = refusal === null && stream ? topicId(stream) : each.topicId;
+    responses.push({ name: name ?? null, topicId: id, ...refusal });
   }
   return { responses };
 }

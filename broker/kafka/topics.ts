@@ -65,13 +65,20 @@ export function findTopic(
     failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no durable stream ${name}`);
 }
 
+/** Reports an invalid name as a missing topic, as Kafka does unless it creates or describes one. */
+export function asMissing(refusal: Failure): Failure {
+  return refusal.errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION
+    ? failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, refusal.errorMessage)
+    : refusal;
+}
+
 /** Looks up a partition that this broker leads, given the result of `findTopic`. */
 export function findPartition(
   { kafka: { partitions } }: Call,
   topic: Stream | Failure,
   index: number,
 ): Partition | Failure {
-  if ("errorCode" in topic) return topic;
+  if ("errorCode" in topic) return asMissing(topic);
   const shard = topic.shards[index];
   if (shard === undefined) {
     return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no partition ${index}`);
@@ -86,8 +93,8 @@ export function findPartition(
 export function topicId(stream: Stream): Uint8Array {
   let id = IDS.get(stream.definition);
   if (id !== undefined) return id;
-  const { tenant, namespace, stream: name, incarnation } = stream.definition;
-  const identity = JSON.stringify([tenant, namespace, name, incarnation]);
+  const { tenant, namespace, stream: name, incarnation, creation } = stream.definition;
+  const identity = JSON.stringify([tenant, namespace, name, incarnation ?? creation]);
   id = createHash("sha256").update(identity).digest().subarray(0, ID_BYTES);
   IDS.set(stream.definition, id);
   return id;

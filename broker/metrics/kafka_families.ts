@@ -13,8 +13,8 @@ import type { KafkaMetrics } from "./counters.ts";
 const MAX_SERIES = 5000;
 
 /** The offset that a Kafka consumer commits once it has read everything. */
-export function endOffsetOf({ base, eventsEnd }: StreamShard): number {
-  return Math.max(base, eventsEnd);
+export function endOffsetOf({ base, eventsStart, eventsEnd }: StreamShard): number {
+  return eventsEnd > base ? eventsEnd : eventsStart;
 }
 
 export function kafkaFamilies(

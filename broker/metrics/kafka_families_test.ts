@@ -11,7 +11,7 @@ Deno.test("Kafka metrics report end offsets of led shards and cap the number of 
   });
   const shards = [
     { index: 0, active: true, base: 0, eventsEnd: 7, tail: 9 },
-    { index: 1, active: true, base: 5, eventsEnd: 3, tail: 5 },
+    { index: 1, active: true, base: 5, eventsStart: 3, eventsEnd: 5, tail: 5 },
     { index: 2, active: false, base: 0, eventsEnd: 1, tail: 1 },
   ];
   const streams = [true, false].map((durable) => (
@@ -26,7 +26,7 @@ Deno.test("Kafka metrics report end offsets of led shards and cap the number of 
     ["Fetch 3"],
     ["t/n/a 1", "t/n/b 1"],
     ["t/n/c t/n/orders 0 4", "t/n/b t/n/orders 0 4"],
-    ["t/n/true 0 7", "t/n/true 1 5"],
+    ["t/n/true 0 7", "t/n/true 1 3"],
     ["1"],
   ]);
 });

@@ -91,8 +91,6 @@ export class ProducerTable {
   #opened: Opened | null = null;
   /** The table reflects all log records below this offset. */
   #seenBelow = 0;
-  /** Whether the log's oldest records were removed, so that a producer may have been forgotten. */
-  #isTruncated = false;
 
   constructor(private readonly limits: ProducerLimits = PRODUCER_LIMITS) {}
 
@@ -161,7 +159,7 @@ export class ProducerTable {
   /**
    * Like `admit`, for a Kafka producer, whose `sequence` is from `packSequence`. Such a producer
    * cannot always restart at 0, so with `mayResume` an unknown producer may continue at any
-   * sequence if the table may have forgotten it. An older epoch is `sequence_expired`.
+   * sequence. An older epoch is `sequence_expired`.
    */
   admitRecords(
     { producerId, sequence, length }: BatchTag,
@@ -174,9 +172,7 @@ export class ProducerTable {
     }
     const known = this.#producers.get(producerId);
     if (known === undefined) {
-      const mayBeForgotten = this.#isTruncated || this.#producers.size >= this.limits.producers;
-      const isNext = startsEpoch(sequence) || (mayResume && mayBeForgotten);
-      return { kind: isNext ? "append" : "unknown_producer" };
+      return { kind: startsEpoch(sequence) || mayResume ? "append" : "unknown_producer" };
     }
     const expected = known.nextSequence;
     const newerBy = epochOf(sequence) - epochOf(expected);
@@ -201,7 +197,6 @@ export class ProducerTable {
    * result equals replaying the records from `base` on.
    */
   forgetBelow(base: number): void {
-    this.#isTruncated = base > 0;
     for (const [producerId, window] of this.#producers) {
       window.forgetBelow(base);
       if (window.size === 0) this.#producers.delete(producerId);

@@ -56,6 +56,17 @@ Deno.test("Kafka clients are authenticated and authorized", async (test) => {
     assertEquals(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
   });
 
+  await test.step("after version 0 of the handshake, the SASL message has no header", async () => {
+    const bareLogin = async (password: string) => {
+      await using client = await dial();
+      assertEquals((await client.ask("SaslHandshake", { mechanism: "PLAIN" }, 0)).errorCode, 0);
+      assertEquals((await client.exchangeUnframed(bytes(`\0t1\0${password}`))).length, 0);
+      return await topicsOf(client);
+    };
+    assert((await bareLogin(broker.token)).includes("events"));
+    await assertRejects(() => bareLogin("wrong"), KafkaClosed);
+  });
+
   await test.step("a Kafka client picks its namespace by user name or SASL extension", async () => {
     await using plain = await login(broker, broker.token, "t1/other");
     assertEquals(await topicsOf(plain), []);

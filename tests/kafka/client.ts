@@ -81,6 +81,14 @@ export class KafkaClient implements AsyncDisposable {
     return response.promise;
   }
 
+  /** Sends a SASL message with only its length, as after version 0 of the handshake. */
+  exchangeUnframed(message: Uint8Array): Promise<Uint8Array> {
+    const frame = new Uint8Array(4 + message.length);
+    new DataView(frame.buffer).setInt32(0, message.length);
+    frame.set(message, 4);
+    return this.exchange(frame);
+  }
+
   /** Sends bytes that have no response; resolves when they are written. */
   send(request: Uint8Array): Promise<void> {
     const write = () => this.#pipe.write(request);
@@ -167,10 +175,14 @@ export class KafkaClient implements AsyncDisposable {
   }
 
   async #read(): Promise<void> {
-    const frames = new Frames();
+    let frames = new Frames();
     const buffer = new Uint8Array(65_536);
     for (let chunk; (chunk = await this.#pipe.read(buffer).catch(() => null));) {
-      frames.push(chunk.slice(), Infinity);
+      // An unframed SASL message is answered with an empty frame, which `Frames` stops at.
+      if (frames.push(chunk.slice(), Infinity) === 0) {
+        frames = new Frames();
+        this.#waiting.shift()?.resolve(new Uint8Array(0));
+      }
       for (let frame; (frame = frames.shift());) this.#waiting.shift()?.resolve(frame);
     }
     this.close();

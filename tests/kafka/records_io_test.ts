@@ -77,15 +77,61 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
       kafka.produce("once", batchOf(["a", "b"], { producerId, producerEpoch, baseSequence }))
         .then(({ errorCode, baseOffset }) => errorCode === 0 ? baseOffset : -errorCode);
     const gap = -ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
-    assertEquals(await Promise.all([2, 0, 2, 0, 4, 8].map((at) => send(at))), [
-      gap,
+    assertEquals(await Promise.all([0, 4, 2, 0, 4, 8].map((at) => send(at))), [
       0,
+      gap,
       2,
       0,
       4,
       gap,
     ]);
     assertEquals([await send(0, 1), await send(6)], [6, -ErrorCode.INVALID_PRODUCER_EPOCH]);
+  });
+
+  await test.step("a topic that is created again has a new id, and keeps its producers", async () => {
+    const { producerId } = await kafka.ask("InitProducerId", { transactionalId: null });
+    const send = async (baseSequence: number) => {
+      const batch = batchOf([`${baseSequence}`], { producerId, producerEpoch: 0, baseSequence });
+      return (await kafka.produce("remade", batch)).errorCode;
+    };
+    const idOf = async () =>
+      (await kafka.ask("Metadata", { topics: [{ name: "remade" }] })).topics[0]!.topicId;
+    await create("remade");
+    const before = await idOf();
+    assertEquals(await send(0), ErrorCode.NONE);
+    await kafka.ask("DeleteTopics", { topics: [{ name: "remade" }], timeoutMs: 30_000 });
+    assertEquals(await send(1), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    await create("remade");
+    assert((await idOf()).toHex() !== before.toHex());
+    // The batch that was already on its way does not overtake the failed one.
+    assertEquals(await send(2), ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertEquals([await send(1), await send(2)], [ErrorCode.NONE, ErrorCode.NONE]);
+    assertEquals((await kafka.fetch("remade", 0)).values, ["1", "2"]);
+  });
+
+  await test.step("a fetch's first partition is served before a prefetched backlog", async () => {
+    await create("fair", { numPartitions: 2 });
+    await kafka.produce("fair", batchOf(Array(20).fill("x".repeat(600))), 0);
+    await kafka.produce("fair", batchOf(["y".repeat(2000)]), 1);
+    const counts = async (...wanted: [partition: number, fetchOffset: number][]) => {
+      const partitions = wanted.map(([partition, fetchOffset]) => (
+        { partition, fetchOffset, partitionMaxBytes: 1000 }
+      ));
+      const { responses } = await kafka.ask(
+        "Fetch",
+        { topics: [{ topic: "fair", partitions }] },
+        12,
+      );
+      return responses[0]!.partitions.map(({ records }) => decodeFetched(records!).length);
+    };
+    assertEquals(await counts([0, 0], [1, 0]), [1, 0]);
+    assertEquals(await counts([1, 0], [0, 1]), [1, 1]);
+  });
+
+  await test.step("settings that change nothing do not fail a topic's creation", async () => {
+    const asking = (value: string) => ({ configs: [{ name: "remote.storage.enable", value }] });
+    assertEquals(await create("local", asking("true")), ErrorCode.INVALID_CONFIG);
+    assertEquals(await create("local", asking("false")), ErrorCode.NONE);
   });
 
   await test.step("a fetch can start mid-batch, and always returns a record", async () => {
@@ -168,9 +214,11 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     const codeOf = async (...args: Parameters<KafkaClient["produce"]>) =>
       (await kafka.produce(...args)).errorCode;
     assertEquals(await codeOf("both", corrupt), ErrorCode.CORRUPT_MESSAGE);
-    assertEquals(await codeOf("both", batchOf(["x".repeat(9 << 20)])), ErrorCode.MESSAGE_TOO_LARGE);
+    for (const size of [9 << 20, 17 << 20]) {
+      assertEquals(await codeOf("both", batchOf(["x".repeat(size)])), ErrorCode.MESSAGE_TOO_LARGE);
+    }
     assertEquals(await codeOf("both", batchOf(["a"]), 1), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    assertEquals(await codeOf("a/b", batchOf(["a"])), ErrorCode.INVALID_TOPIC_EXCEPTION);
+    assertEquals(await codeOf("a/b", batchOf(["a"])), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     assertEquals((await kafka.offsetAt("both")).offset, 2);
     const refused = await Promise.all([
       kafka.ask("InitProducerId", { transactionalId: "t" }),

@@ -75,6 +75,8 @@ export class StreamShard implements SubscribedShard {
   #subscribers: Subscriber[] = [];
   /** `tail` minus any trailing records without events, which readers must not wait for. */
   #eventsEnd = 0;
+  /** The runs of records without events that were published here and reach `base`, oldest first. */
+  readonly #gaps: { readonly from: number; readonly to: number }[] = [];
   #nextSubscriberId = 0;
   /** Number of `block` subscribers whose queues are full. */
   #full = 0;
@@ -135,6 +137,17 @@ export class StreamShard implements SubscribedShard {
   /** The end offset reported to readers: `tail`, extended past trailing records without events. */
   get end(): number {
     return this.log?.endAfter(this.tail) ?? this.tail;
+  }
+
+  /**
+   * Offset after the newest event that was removed: `base`, less the generation-start and trim
+   * records right before it. A reader from here on has lost nothing.
+   */
+  get eventsStart(): number {
+    const base = Math.min(this.base, this.#eventsEnd);
+    const gap = this.#gaps.find(({ to }) => to >= base);
+    const start = Math.min(base, gap?.from ?? base);
+    return this.log?.generations.skipStartsBefore(start) ?? start;
   }
 
   /** Offset after the newest event, ignoring trailing generation-start and trim records. */
@@ -215,6 +228,10 @@ export class StreamShard implements SubscribedShard {
     // Allow a gap: offsets without an event, such as generation-start records, may lie between two
     // appends.
     invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
+    if (envelope.base > this.#eventsEnd) {
+      this.#gaps.push({ from: this.#eventsEnd, to: envelope.base });
+      while (this.#gaps.length > 1 && this.#gaps[0]!.to < this.base) this.#gaps.shift();
+    }
     this.tail = this.#eventsEnd = envelope.base + envelope.count;
     this.#recent.keep(envelope, this.tail);
     this.#fanOut(envelope);

@@ -84,6 +84,11 @@ export function leaveGroup(
 ): Promise<Response<"LeaveGroup">> {
   return asMember(request.groupId, call, (machine, nowMs) => {
     return machine.leave(request, call.version, nowMs);
+  }).then((response) => {
+    // A request that lists members gets the error of an unknown group for each of them.
+    const { errorCode } = response;
+    if (errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || request.members.length === 0) return response;
+    return { members: request.members.map((member) => ({ ...member, errorCode })) };
   });
 }
 

@@ -3,6 +3,7 @@
 
 import { ErrorCode } from "@felix/kafka";
 import type { CommittedOffset, Request, Response } from "@felix/kafka";
+import type { Stream } from "../../core/mod.ts";
 import type { Call } from "../call.ts";
 import { belongsTo, incarnationOf, streamOf } from "../topic_streams.ts";
 import { allowsOn, ensureGroup, shardFor } from "./group_access.ts";
@@ -22,14 +23,22 @@ export async function offsetCommit(
   call: Call,
 ): Promise<Response<"OffsetCommit">> {
   const shard = await shardFor(call, "group.consume", request.groupId);
-  const group = typeof shard === "number" ? shard : committingGroup(request, shard, call);
+  let group: Group | number | undefined;
   const topics = request.topics.map(async ({ name, partitions }) => {
-    const answers = partitions.map(async (each) => ({
-      partitionIndex: each.partitionIndex,
-      errorCode: typeof group === "number"
-        ? group
-        : await commit(call, shard as GroupShard, group, name, each),
-    }));
+    const errorOf = (each: Commit): number | Promise<number> => {
+      if (typeof shard === "number") return shard;
+      if (!allowsOn(call, "group.consume", name, request.groupId)) {
+        return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      }
+      const stream = streamOf(call.kafka.broker, call.caller, name);
+      if (!stream?.shards[each.partitionIndex]) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      // Only now, so that a commit for topics that do not exist creates no group.
+      group ??= committingGroup(request, shard, call);
+      return typeof group === "number" ? group : commit(call, shard, group, stream, each);
+    };
+    const answers = partitions.map(async (each) => (
+      { partitionIndex: each.partitionIndex, errorCode: await errorOf(each) }
+    ));
     return { name, partitions: await Promise.all(answers) };
   });
   return { topics: await Promise.all(topics) };
@@ -54,18 +63,13 @@ function committingGroup(
 }
 
 function commit(
-  call: Call,
+  { kafka: { broker } }: Call,
   shard: GroupShard,
   group: Group,
-  topic: string,
+  stream: Stream,
   { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }: Commit,
 ): number | Promise<number> {
-  const { kafka: { broker }, caller } = call;
-  if (!allowsOn(call, "group.consume", topic, group.name)) {
-    return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-  }
-  const stream = streamOf(broker, caller, topic);
-  if (stream?.shards[partitionIndex] === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const topic = stream.definition.stream;
   const metadata = committedMetadata ?? "";
   if (metadata.length > MAX_METADATA_LENGTH) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
   const isNew = !group.offsets.get(topic)?.has(partitionIndex);

@@ -143,7 +143,7 @@ export class Generations {
     // offset is at least the log's base.
     const commit = promises.holds ? Math.max(promises.commit, state.base) : promises.commit;
     const known = { ...promises, commit };
-    const generations = new Generations(state, pruneEpochs(found, state.base), known);
+    const generations = new Generations(state, worthKeeping(found, state.base), known);
     generations.#isLost = isLost;
     await generations.cut(state.tail);
     return generations;
@@ -203,6 +203,11 @@ export class Generations {
   of(offset: number): number | null {
     if (offset < this.state.base || offset >= this.state.tail) return null;
     return this.history.findLast(({ start }) => start <= offset)?.generation ?? null;
+  }
+
+  /** `offset`, less the generation-start records right before it, even if they were removed. */
+  skipStartsBefore(offset: number): number {
+    return skipStartsBefore(this.#history, offset);
   }
 
   /** Whether this generation and leader are compatible with what this replica has accepted. */
@@ -286,7 +291,8 @@ export class Generations {
     // Return early, so as not to queue behind a write of the commit offset.
     if (this.isLabelled(from, epochs)) return;
     await this.#changeHistory(async () => {
-      const retained = cutEpochs(this.history, from);
+      const { base, tail } = this.state;
+      const retained = cutEpochs(worthKeeping(this.#history, base), Math.min(from, tail));
       const history = epochs.reduce(addEpoch, retained);
       if (this.#isStale || !isSame(history, this.#history)) await this.#saveHistory(history);
       if (epochs.length > 0) this.#isLost = false;
@@ -388,6 +394,19 @@ export class Generations {
     this.#writing = result.catch(() => {});
     return result;
   }
+}
+
+function skipStartsBefore(history: readonly Epoch[], offset: number): number {
+  // A generation that starts an empty log may have no start record.
+  for (let at = history.length - 1; at >= 0 && offset > 1; at--) {
+    if (history[at]!.start === offset - 1) offset--;
+  }
+  return offset;
+}
+
+/** The generations of the retained records, and those whose start records led up to `base`. */
+function worthKeeping(history: readonly Epoch[], base: number): readonly Epoch[] {
+  return pruneEpochs(history, skipStartsBefore(history, base));
 }
 
 async function remove(disk: Disk, directory: string, path: string): Promise<void> {

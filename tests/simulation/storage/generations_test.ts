@@ -428,3 +428,17 @@ Deno.test("many busy logs together save their commit offsets ten times a second"
   }
   assertEquals([saves.size, Math.max(...saves.values())], [100, 3]);
 });
+
+Deno.test("generation starts right before the base are known after they have expired", async () => {
+  const disk = new SimulatedDisk();
+  const store = await openStore(disk);
+  let log = await store.openLog("streams", KEY);
+  for (const step of [begin(1), append(2), begin(2), begin(3)]) await step(log, nothing());
+  await log.roll();
+  await log.retain({ maxAgeMicros: 1 }, 1e9);
+  await log.beginGeneration(4);
+  await store.close();
+  log = await openLog(disk);
+  assertEquals([log.base, log.generations.skipStartsBefore(log.base)], [5, 3]);
+  assertEquals(log.generations.history, [{ generation: 4, start: 5 }]);
+});
