@@ -1,0 +1,91 @@
+// The known differences from Kafka. Rule: "Differences from Kafka" in `docs/kafka.md` has exactly
+// these texts, and the comparison tolerates only the lines that they match.
+
+export interface Difference {
+  readonly text: string;
+  /** Matches the comparison's lines for it; absent if no sequence shows it. */
+  readonly lines?: readonly RegExp[];
+}
+
+export const DIFFERENCES: readonly Difference[] = [
+  {
+    text:
+      "Offsets have gaps: a failover, a move or a trim takes one. Lag counts them. A consumer " +
+      "whose position is that of an expired trim may be reset after the leader changes or restarts.",
+  },
+  {
+    text: "Consumers see a record, and `acks=all` is answered, only once a majority of the " +
+      "replicas has it. A topic with two replicas therefore needs both, and a " +
+      "`min.insync.replicas` above a majority is refused.",
+    lines: [/\(min.insync.replicas=2\).*Felix 40, Kafka 0$/],
+  },
+  {
+    text: "A topic keeps its records unless it has `retention.ms` or `retention.bytes`, and a " +
+      "record can have 8 MiB. `max.message.bytes` and the settings of Kafka's storage are " +
+      "ignored, whatever their values.",
+    lines: [/\(2 MiB.*Felix 0, Kafka 10$/, /\(segment.bytes=large\).*Felix 0, Kafka 40$/],
+  },
+  {
+    text: "A new topic cannot have replica assignments or `LogAppendTime`.",
+    lines: [/\(assignments\).*Felix 39, Kafka 0$/, /=LogAppendTime\).*Felix 40, Kafka 0$/],
+  },
+  {
+    text: "Retention and seeking by time use the time of the append, not the producer's.",
+    lines: [/^listOffsets \(by time 0\) \S+\.timestamp: Felix \d+, Kafka -?\d+$/],
+  },
+  {
+    text:
+      "A partition forgets an idempotent producer when its last batch there expires, and then " +
+      "accepts any sequence and epoch from it.",
+    lines: [/after retention.*(errorCode: Felix 0, Kafka 4[57]$|baseOffset|logAppendTimeMs)/],
+  },
+  {
+    text: "A header's name must not be empty or begin with `felix.`.",
+    lines: [/(empty|reserved) header name.*Felix 87, Kafka 0$/],
+  },
+  {
+    text:
+      "Kafka clients hash keys differently from Felix clients. Order per key holds only among " +
+      "producers that use the same hash.",
+  },
+  {
+    text: "Kafka groups are separate from Felix groups, and need a name. An empty one loses its " +
+      "offsets after seven days.",
+    lines: [/empty group name.*Felix 24, Kafka (0|69)$/],
+  },
+  {
+    text: "Transactions and `group.protocol=consumer` are refused.",
+    lines: [/transaction.*Felix 53, Kafka (0|42)$/, /^newProtocol.*Felix 35,/],
+  },
+  {
+    text:
+      "Responses leave out leader epochs, fetch sessions, authorized operations, the time of a " +
+      "repeated batch, and the old assignments of a group that is rebalancing.",
+    lines: [
+      /\.leaderEpoch: Felix -1,/,
+      /uthorizedOperations: Felix -2147483648,/,
+      /^produceOnce.*logAppendTimeMs: Felix -1,/,
+      /^describeGroup.*Rebalance.*assignments\.\d: Felix "",/,
+    ],
+  },
+  {
+    text: "Some requests that Kafka refuses are accepted: a timestamp far in the future, a batch " +
+      "with a base offset, a null setting, InitProducerId with an id but no epoch.",
+    lines: [
+      /next year's timestamp.*Felix 0, Kafka 32$/,
+      /\(base offset.*Felix 0, Kafka 87$/,
+      /null setting.*Felix 0, Kafka 40$/,
+      /producer without an epoch.*Felix 0, Kafka 42$/,
+    ],
+  },
+  {
+    text: "Some requests that both refuse get another error: a truncated batch, Produce before " +
+      "version 3, and an unknown member of a group without members.",
+    lines: [
+      /\(truncated.*Felix 2, Kafka 87$/,
+      /version before 3.*Kafka closed$/,
+      /^refusedJoin \((short|long) session.*Felix 25, Kafka 26$/,
+      /^commit \(no members.*Felix 22, Kafka 25$/,
+    ],
+  },
+];
