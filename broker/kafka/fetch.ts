@@ -4,7 +4,7 @@
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import type { Call } from "./call.ts";
-import { PartitionRead, type ResponseBudget, type Wanted } from "./partition_read.ts";
+import { PartitionRead, type ResponseBudget } from "./partition_read.ts";
 import { findPartition, findTopic, topicNames, UNKNOWN_ID } from "./topics.ts";
 
 /** Once the listener buffers this many response bytes, new fetches are limited to `SMALL_BYTES`. */

@@ -64,6 +64,13 @@ Deno.test("consumer groups work through the Kafka listener", async (test) => {
   const remove = async () =>
     (await kafka.ask("DeleteGroups", { groupsNames: [groupId] })).results[0]!.errorCode;
 
+  await test.step("requests that fail create no group", async () => {
+    assertEquals(await kafka.commit("none", "missing", 1), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const left = await kafka.ask("LeaveGroup", { groupId: "none", members: [{ memberId: "m" }] });
+    assertEquals([left.errorCode, left.members[0]!.errorCode], [0, ErrorCode.UNKNOWN_MEMBER_ID]);
+    assertEquals((await kafka.ask("ListGroups", {})).groups, []);
+  });
+
   await test.step("only current members commit offsets, and idle sessions expire", async () => {
     const { memberId, generationId: generation } = await join(kafka, { sessionTimeoutMs: 5000 });
     assertEquals(await kafka.commit(groupId, "events", 9), ErrorCode.UNKNOWN_MEMBER_ID);

@@ -32,7 +32,9 @@ export async function offsetCommit(
       }
       const stream = streamOf(call.kafka.broker, call.caller, name);
       if (!stream?.shards[each.partitionIndex]) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      // Only now, so that a commit for topics that do not exist creates no group.
+      const { length } = each.committedMetadata ?? "";
+      if (length > MAX_METADATA_LENGTH) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
+      // Only now, so that a commit without a valid offset creates no group.
       group ??= committingGroup(request, shard, call);
       return typeof group === "number" ? group : commit(call, shard, group, stream, each);
     };
@@ -71,7 +73,6 @@ function commit(
 ): number | Promise<number> {
   const topic = stream.definition.stream;
   const metadata = committedMetadata ?? "";
-  if (metadata.length > MAX_METADATA_LENGTH) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
   const isNew = !group.offsets.get(topic)?.has(partitionIndex);
   if (!shard.hasCapacity(isNew)) return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
   return shard.setOffset(group, topic, partitionIndex, {
