@@ -80,11 +80,13 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     text: "Some requests that both refuse get another error: a truncated batch, Produce before " +
-      "version 3, and an unknown member of a group without members.",
+      "version 3, a stale member's commit with too long a text, and an unknown member of a " +
+      "group without members.",
     lines: [
       /\(truncated.*Felix 2, Kafka 87$/,
       /version before 3.*Kafka closed$/,
       /^refusedJoin \((short|long) session.*Felix 25, Kafka 26$/,
+      /^commit.*long text.*Felix 12, Kafka [1-9]/,
       /^commit \(no members.*Felix 22, Kafka 25$/,
     ],
   },

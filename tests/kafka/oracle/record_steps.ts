@@ -18,6 +18,8 @@ interface Batch extends Omit<BatchContent, "records"> {
   readonly record?: Partial<KafkaRecord>;
   readonly request?: PartialRequest<"Produce">;
   readonly minVersion?: number;
+  /** Whether the request is also on its way over another connection, as after a stall. */
+  readonly isRetry?: boolean;
   readonly change?: (encoded: Uint8Array) => Uint8Array | null;
 }
 
@@ -51,7 +53,8 @@ async function produce(s: Session, batch: Batch, count: number): Promise<boolean
   const partitionData = [{ index, records: change(encodeBatch({ ...batch, records })) }];
   const body = { acks: -1, timeoutMs: 30_000, topicData: [{ name, partitionData }], ...request };
   const version = minVersion < 3 ? minVersion : s.version("Produce", minVersion);
-  const { responses } = await s.ask("Produce", body, version);
+  const stalled = batch.isRetry && (await s.connect()).ask("Produce", body, version);
+  const [{ responses }] = await Promise.all([s.ask("Produce", body, version), stalled]);
   const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!;
   if (errorCode !== ErrorCode.NONE) return false;
   s.ends[index] = Math.max(s.ends[index]!, baseOffset + count);
@@ -158,7 +161,8 @@ export const RECORD_STEPS: Readonly<Record<string, Step>> = {
       producerEpoch,
       baseSequence: sequences[index]!,
     };
-    const batch = s.vary(usual, {
+    const batch = s.vary<typeof usual & Batch>(usual, {
+      "retry after a stall": { isRetry: !s.isExpiring },
       "repeated": { baseSequence: Math.max(0, usual.baseSequence - 2) },
       "sequence gap": { baseSequence: usual.baseSequence + 4 },
       "new epoch": { producerEpoch: producerEpoch + 1, baseSequence: 0 },
