@@ -88,7 +88,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals([await send(0, 1), await send(6)], [6, -ErrorCode.INVALID_PRODUCER_EPOCH]);
   });
 
-  await test.step("a topic that is created again has a new id, and keeps its producers", async () => {
+  await test.step("a recreated topic has a new id, and its producers continue", async () => {
     const { producerId } = await kafka.ask("InitProducerId", { transactionalId: null });
     const send = async (baseSequence: number) => {
       const batch = batchOf([`${baseSequence}`], { producerId, producerEpoch: 0, baseSequence });

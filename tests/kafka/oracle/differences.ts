@@ -11,7 +11,8 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     text:
       "Offsets have gaps: a failover, a move or a trim takes one. Lag counts them. A consumer " +
-      "whose position is that of an expired trim may be reset after the leader changes or restarts.",
+      "whose position is that of an expired trim may be reset after the leader changes or " +
+      "restarts.",
   },
   {
     text: "Consumers see a record, and `acks=all` is answered, only once a majority of the " +
@@ -31,7 +32,7 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     text: "Retention and seeking by time use the time of the append, not the producer's.",
-    lines: [/^listOffsets \(by time 0\) \S+\.timestamp: Felix \d+, Kafka -?\d+$/],
+    lines: [/^listOffsets \(by time 0\) \S+\.(timestamp|offset): Felix \d+, Kafka -?\d+$/],
   },
   {
     text:

@@ -148,7 +148,8 @@ export const GROUP_STEPS: Readonly<Record<string, Step>> = {
     }, {
       "null text": { committedMetadata: null },
       "text": { committedMetadata: "é" },
-      "long text": { committedMetadata: "x".repeat(5000) },
+      // Without a member, Kafka creates a group for this that only some later requests see.
+      ...s.members.length > 0 && { "long text": { committedMetadata: "x".repeat(5000) } },
       "leader epoch 0": { committedLeaderEpoch: 0 },
       "negative offset": { committedOffset: -1 },
       "retention time": { retentionTimeMs: 86_400_000 },

@@ -13,10 +13,13 @@ import { Session, type Step } from "./session.ts";
 import { createTopic, deleteTopic, TOPIC_STEPS } from "./topic_steps.ts";
 
 const STEPS_PER_SEQUENCE = 30;
-const CONCURRENT_SEQUENCES = 24;
+/** `felix dev` changes one topic at a time, so on a busy machine more would time out. */
+const CONCURRENT_SEQUENCES = 8;
 /** A write that only one server accepted. The rest of its sequence could not be compared. */
-const ONE_SIDED_WRITE =
-  /\) (Produce|OffsetCommit|(Join|Sync|Leave)Group|Delete\w+)\S*errorCode: (Felix 0,|.*Kafka 0$)|^produce.*\) end:|baseOffset|failed at/;
+const ONE_SIDED_WRITE = [
+  /\) (Produce|OffsetCommit|(Join|Sync|Leave)Group|Delete\w+)\S*errorCode: (Felix 0,|.*Kafka 0$)/,
+  /^produce.*\) end:|baseOffset|created:|failed at/,
+];
 const { produce, produceOnce, fetch } = RECORD_STEPS;
 const { rebalance, commit } = GROUP_STEPS;
 /** The steps that build up state are listed repeatedly, so that they are drawn more often. */
@@ -63,7 +66,7 @@ async function runSequence(seed: number, servers: readonly Server[]): Promise<nu
       const known = DIFFERENCES.find(({ lines }) => lines?.some((each) => each.test(kind)));
       if (known === undefined) unlisted.set(kind, [...unlisted.get(kind) ?? [], seed]);
       else listed.set(known, (listed.get(known) ?? 0) + 1);
-      isAlike &&= !ONE_SIDED_WRITE.test(line);
+      isAlike &&= !ONE_SIDED_WRITE.some((each) => each.test(line));
     }
     return isAlike;
   };

@@ -4,12 +4,29 @@
 import { decodeFetched, encodeBatch, ErrorCode } from "@felix/kafka";
 import type { BatchContent, KafkaRecord, PartialRequest } from "@felix/kafka";
 import { gzipSync } from "node:zlib";
-import { AT } from "../../../kafka/records/batch.ts";
-import { crc32c } from "../../../kafka/records/crc32c.ts";
 import { bytes } from "../client.ts";
 import { PARTITIONS, type Session, type Step } from "./session.ts";
 
 const MIB = 1024 * 1024;
+/** Byte positions in a batch. */
+const AT = {
+  length: 8,
+  leaderEpoch: 12,
+  crc: 17,
+  attributes: 21,
+  lastOffsetDelta: 23,
+  maxTimestamp: 35,
+  records: 61,
+};
+
+function crc32c(data: Uint8Array): number {
+  let crc = ~0;
+  for (const byte of data) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = crc >>> 1 ^ (crc & 1 ? 0x82F6_3B78 : 0);
+  }
+  return ~crc >>> 0;
+}
 
 /** Everything that a step can vary in a Produce request with one batch. */
 interface Batch extends Omit<BatchContent, "records"> {
@@ -28,7 +45,7 @@ const patched = (patch: (header: DataView) => void) => (batch: Uint8Array): Uint
   const view = new DataView(batch.buffer, batch.byteOffset, batch.length);
   patch(view);
   view.setInt32(AT.length, batch.length - AT.leaderEpoch);
-  view.setUint32(AT.crc, crc32c(view, AT.attributes, batch.length));
+  view.setUint32(AT.crc, crc32c(batch.subarray(AT.attributes)));
   return batch;
 };
 const attributed = (bits: number) => patched((view) => view.setInt16(AT.attributes, bits));

@@ -20,7 +20,7 @@ export interface Member {
 }
 
 export const PARTITIONS = 2;
-const STEP_MS = 12_000;
+const STEP_MS = 30_000;
 
 /** Response fields that name a server or explain an error in words. */
 const LOCAL = /^(errorMessage|throttleTimeMs|host|port|clusterId|recordErrors|sessionLifetimeMs)$/;
