@@ -13,6 +13,12 @@ export interface Committer {
   readonly durable: number;
 }
 
+/**
+ * Whether a majority has stored a record that was appended after this check was created. That
+ * confirms the leadership at that time, as asking the followers would.
+ */
+export type Witness = () => boolean;
+
 /** The committer of a replicated log. Every wait for the followers has a timeout. */
 export interface QuorumCommitter extends Committer {
   /** Whether a majority must have a record before it is acknowledged. */
@@ -30,18 +36,13 @@ export interface QuorumCommitter extends Committer {
    */
   within<Result>(work: Promise<Result>): Promise<Result>;
   /**
-   * Confirms leadership with the followers after `work`. Skips that if `isProof` finds that `work`
-   * committed a new record, since only a leader can. @throws {CommitUnknownError}
+   * Resolves once `work` has ended, and it is certain that no other broker led the shard at the
+   * time of the call. The followers are asked only if no new record has been committed by then. The
+   * timeout covers `work` too, whose own outcome is ignored. @throws {CommitUnknownError}
    */
-  confirmUnless?<Result>(
-    work: Promise<Result>,
-    isProof: (result: Result) => boolean,
-  ): Promise<void>;
-  /**
-   * Resolves once it is certain that no other broker led the shard at the time of the call. The
-   * timeout also covers `work`, which waits for the same followers. @throws {CommitUnknownError}
-   */
-  confirm(work?: Promise<unknown>): Promise<void>;
+  confirm(work?: Promise<unknown>, witness?: Witness): Promise<void>;
+  /** For `confirm`, if `work` will append before that is called. Take it in the same turn. */
+  witness?(): Witness | undefined;
   /**
    * Whether a value just read from the cache may be returned without `confirm`: true under a read
    * lease, or if the shard does not require a quorum.

@@ -31,7 +31,7 @@ export type { RecordOrigin } from "./stream/event_of.ts";
 export type { ProducerStamp } from "./publish/idempotent_publish.ts";
 export type { SequenceRefusal } from "./publish/sequence_check.ts";
 export { CommitUnknownError, NotReadyError } from "./committer.ts";
-export type { CommitFailure, Committer, QuorumCommitter } from "./committer.ts";
+export type { CommitFailure, Committer, QuorumCommitter, Witness } from "./committer.ts";
 export { MAX_APPEND_JOBS, PublishCounters } from "./publish/publish_counters.ts";
 export type {
   ConnectionBudget,

@@ -54,6 +54,11 @@ export interface ShardLeader {
   replicate(name: ShardLogName, next: number): Promise<void>;
   /** Asks the replicas whether this broker still leads; resolves once a majority confirms it. */
   confirm(): Promise<void>;
+  /**
+   * Returns a check of whether a majority has stored a record that was appended after this call,
+   * which confirms the leadership as `confirm` does. Calls with no append between them get the same.
+   */
+  witness?(): () => boolean;
   /** Whether a read lease covers a cache read that has just been made, in place of `confirm`. */
   holdsReadLease?(): boolean;
 }

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { promised } from "@felix/storage/internal";
+import { CommitTracker } from "./leading/commit_tracker.ts";
 import { threeReplicas } from "./testing/driver_fixture.ts";
 
 const RECORD = [{ payload: Uint8Array.of(1) }];
@@ -58,4 +59,24 @@ Deno.test("a log whose fsync hangs does not delay the broker's other logs", asyn
   while (a.disk.beforeSync !== null) await null;
   for (let writes = 0; writes < 3; writes++) await a.write(RECORD, "group_cursors");
   assertEquals(a.leader!.logOf("stream").durable, committed);
+});
+
+Deno.test("a commit confirms the leadership, if its record is newer than the request", async () => {
+  const { a, brokers } = await steady();
+  await a.leader!.open("group_cursors");
+  let rounds = 0;
+  brokers.intercept = (node, _, { kind }) => void (node === "b" && kind === "fence" && rounds++);
+  const failed = { timed_out: 0, not_leading: 0 };
+  const tracker = new CommitTracker(a.leader!, "stream", () => () => {}, 5000, failed);
+  for (const name of ["stream", "group_cursors"] as const) {
+    const before = rounds;
+    const witness = tracker.witness();
+    await tracker.confirm(a.write(RECORD, name), witness);
+    assertEquals(rounds, before);
+    // This record was appended before the request, so the followers may have answered before it.
+    const log = a.leader!.logOf(name);
+    log.stage(RECORD);
+    await tracker.confirm(a.leader!.commit(name, log.tail));
+    assertEquals(rounds, before + 1);
+  }
 });

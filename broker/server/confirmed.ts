@@ -1,19 +1,15 @@
 // Confirms leadership for reads that must not be stale.
 
-import type { StreamShard } from "../core/mod.ts";
+import type { StreamShard, Witness } from "../core/mod.ts";
 
 /**
- * Returns the result of `work` once a quorum confirms that this broker led the shard when `work`
- * began. `isProof` says whether a result committed a new record, which itself confirms leadership.
+ * Returns the outcome of `work` once a quorum confirms that this broker led the shard when `work`
+ * began. An error from a deposed leader is as stale as a result, so it waits too.
  */
 export function confirmed<Result>(
   { log }: StreamShard,
   work: Promise<Result>,
-  isProof?: (result: Result) => boolean,
+  witness?: Witness,
 ): Promise<Result> {
-  const asked = (isProof ? log?.confirmUnless(work, isProof) : log?.confirm(work)) ?? null;
-  if (asked === null) return work;
-  // An error from a deposed leader is as stale as a result, so it also waits for the confirmation.
-  work.catch(() => {});
-  return asked.then(() => work);
+  return log?.confirm(work, witness)?.then(() => work) ?? work;
 }

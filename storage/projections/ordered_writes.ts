@@ -76,6 +76,8 @@ export class OrderedWrites {
   /** Batches that are in the log but not yet applied, oldest first. */
   #batches: Batch[] = [];
   #waiters: Waiter[] = [];
+  /** The end of the records whose commit failed, which will never be applied, and why. */
+  #unapplied: { readonly until: number; readonly failure: StorageError } | null = null;
   /** Another log operation in progress; writes queue until it ends. */
   #busy: Promise<void> | null = null;
 
@@ -90,6 +92,7 @@ export class OrderedWrites {
   /** Sets the `committer` that decides when new writes are committed. Replay the log first. */
   begin(committer: LogCommitter): void {
     this.#committer = committer;
+    this.#unapplied = null;
     if (this.#batches.length === 0) this.applied = this.#log.tail;
   }
 
@@ -132,6 +135,7 @@ export class OrderedWrites {
   whenApplied(target: number, done: (failure: StorageError | null) => void): void {
     if (this.applied >= target) return done(null);
     if (this.#log.failure !== null) return done(this.#log.failure);
+    if (this.#unapplied && target <= this.#unapplied.until) return done(this.#unapplied.failure);
     this.#waiters.push({ target, done });
   }
 
@@ -229,6 +233,7 @@ export class OrderedWrites {
     const unsure = this.#batches;
     this.hasLostWrites ||= unsure.length > 0;
     this.#batches = [];
+    this.#unapplied = { until: this.#log.tail, failure: storageError(error) };
     for (const batch of unsure.reverse()) failAll(batch, error);
     this.#settleWaiters(this.applied, storageError(error));
   }

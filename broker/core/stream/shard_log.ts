@@ -17,7 +17,7 @@ import { invariant } from "../core_error.ts";
 import { Envelope, HEADROOM_BYTES } from "./envelope.ts";
 import type { EncodeStats } from "./envelope.ts";
 import { CommitUnknownError } from "../committer.ts";
-import type { CommitFailure, Committer, QuorumCommitter } from "../committer.ts";
+import type { CommitFailure, Committer, QuorumCommitter, Witness } from "../committer.ts";
 import { Ring } from "../ring.ts";
 import { columnsOf, commitRecord } from "./stored_records.ts";
 import type { StoredForm } from "./stored_records.ts";
@@ -140,17 +140,13 @@ export class ShardLog {
    * `null`: the shard is not replicated.
    * @throws {CommitUnknownError} another broker may have led the shard
    */
-  confirm(work?: Promise<unknown>): Promise<void> | null {
-    return isShared(this.#committer) ? this.#committer.confirm(work) : null;
+  confirm(work?: Promise<unknown>, witness?: Witness): Promise<void> | null {
+    return isShared(this.#committer) ? this.#committer.confirm(work, witness) : null;
   }
 
-  /** Confirms leadership, but asks no follower if `isProof` says `work` committed a record. */
-  confirmUnless<Result>(
-    work: Promise<Result>,
-    isProof: (result: Result) => boolean,
-  ): Promise<void> | null {
-    if (!isShared(this.#committer)) return null;
-    return this.#committer.confirmUnless?.(work, isProof) ?? this.#committer.confirm(work);
+  /** Lets `confirm` count the records that are appended from now on as its proof. */
+  witness(): Witness | undefined {
+    return isShared(this.#committer) ? this.#committer.witness?.() : undefined;
   }
 
   /** The oldest offset that neither retention nor a trim has removed. */

@@ -34,11 +34,11 @@ async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation:
 function holdUp(follower: LinkedBroker, from = 0): () => void {
   const { promise, resolve } = Promise.withResolvers<void>();
   const consistency = replicasOf(follower);
-  const answer = consistency.answer.bind(consistency);
-  consistency.answer = async (sender, shard, request, log) => {
+  const respond = consistency.respond.bind(consistency);
+  consistency.respond = async (sender, shard, log, request, done, fail) => {
     const isHeld = sender.node === "a" && request.kind === "records" && request.batch.first >= from;
     if (isHeld) await promise;
-    return await answer(sender, shard, request, log);
+    respond(sender, shard, log, request, done, fail);
   };
   return resolve;
 }

@@ -60,7 +60,6 @@ export class PeerService {
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
   readonly replication: ReplicationReadings | null;
-  readonly #timers: Replication["timers"] | null;
   readonly #reporter: ReplicaReporter | null;
   /** Client requests forwarded to and from other brokers. */
   readonly forwarding: Forwarding;
@@ -75,7 +74,6 @@ export class PeerService {
     const replication = storage && this.#startReplication(storage);
     this.replicas = map.replicas = replication?.driver ?? null;
     this.replication = replication?.readings ?? null;
-    this.#timers = replication?.timers ?? null;
     this.forwarding = new Forwarding({
       map,
       peers: () => this.#peers!,
@@ -176,7 +174,6 @@ export class PeerService {
     await this.forwarding.rest();
     this.replicas?.stop();
     await this.#peers!.close();
-    this.#timers?.rest();
   }
 
   #startReplication(storage: ReplicaStorage): Replication {

@@ -15,7 +15,7 @@ import {
   ReplicationThrottle,
 } from "../../replication/mod.ts";
 import type { DriverSetup, OwnLogName, ShardServer } from "../../replication/mod.ts";
-import { SharedTimers } from "../../replication/leading/shared_timers.ts";
+import { sharedTimers } from "../../replication/leading/shared_timers.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 
 export interface ReplicaStorage {
@@ -38,15 +38,13 @@ export interface ReplicationOptions
 export interface Replication {
   readonly driver: ReplicationDriver;
   readonly readings: ReplicationReadings;
-  /** The timeouts of the requests that wait for a quorum. */
-  readonly timers: SharedTimers;
 }
 
 /** Starts replication; replicas are created as the driver receives assignments. */
 export function startReplication(options: ReplicationOptions): Replication {
   const { settings: { internal }, storage, map, shards, ...rest } = options;
   const { later, clocks, log } = rest;
-  const timers = new SharedTimers(later, clocks?.nowMs ?? (() => performance.now()));
+  const timeout = sharedTimers(later, clocks?.nowMs ?? (() => performance.now()));
   const throttle = new ReplicationThrottle(internal.copies, later);
   const failed = { timed_out: 0, not_leading: 0 };
   const cacheReads = { lease: 0, round: 0 };
@@ -57,7 +55,7 @@ export function startReplication(options: ReplicationOptions): Replication {
       log.debug("serving a shard as its leader", { shard: labelOf(shard) });
       const reads = shard.kind === "cache" ? cacheReads : undefined;
       const tracker = (name: OwnLogName): CommitTracker =>
-        new CommitTracker(leader, name, timers.later, internal.quorumTimeoutMs, failed, reads);
+        new CommitTracker(leader, name, timeout, internal.quorumTimeoutMs, failed, reads);
       if (shard.kind === "stream") {
         return shards.lead(
           shard,
@@ -113,5 +111,5 @@ export function startReplication(options: ReplicationOptions): Replication {
       return opened;
     },
   };
-  return { driver, readings, timers };
+  return { driver, readings };
 }

@@ -5,7 +5,7 @@ import { StorageError } from "@felix/storage";
 import type { LogCommitter } from "@felix/storage";
 import { type Done, promised } from "@felix/storage/internal";
 import { CommitUnknownError } from "../../core/mod.ts";
-import type { CommitFailure, JournalLeader, QuorumCommitter } from "../../core/mod.ts";
+import type { CommitFailure, JournalLeader, QuorumCommitter, Witness } from "../../core/mod.ts";
 import type { Later } from "../environment.ts";
 import type { ShardLogName } from "../messages.ts";
 import { NotLeadingError } from "../replica_setup.ts";
@@ -16,7 +16,7 @@ const STALL_MS = 1000;
 
 type Committing =
   & Pick<ShardLeader, "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum">
-  & Partial<Pick<ShardLeader, "replicated" | "replicate" | "whenCommitted">>;
+  & Partial<Pick<ShardLeader, "replicated" | "replicate" | "whenCommitted" | "witness">>;
 
 /** Counts of `Quorum` cache reads, by how leadership was confirmed: read lease or round trip. */
 export interface ConfirmedReads {
@@ -79,11 +79,8 @@ export class CommitTracker implements QuorumCommitter {
   readonly #failed: CommitFailures;
   readonly #reads: ConfirmedReads;
   #isStalled = false;
-  /**
-   * The latest leadership confirmation. Requests that wait for the same confirmation share its
-   * timeout timer.
-   */
-  #last: { round: Promise<void>; work: unknown; done: Promise<void> } | null = null;
+  /** The latest confirmation that requests share: by its round, or by its work and witness. */
+  #last: { key: unknown; witness: unknown; done: Promise<void> } | null = null;
 
   /** A write that no majority holds after `timeoutMs` is answered with an unknown outcome. */
   constructor(
@@ -178,44 +175,61 @@ export class CommitTracker implements QuorumCommitter {
     return true;
   }
 
-  confirm(work?: Promise<unknown>): Promise<void> {
+  witness(): Witness | undefined {
+    return this.#leader.witness?.();
+  }
+
+  confirm(work?: Promise<unknown>, witness?: Witness): Promise<void> {
     // With `Leader` consistency, do not ask the followers: the broker's control plane lease limits
     // how long a deposed leader can respond.
     if (!this.#leader.isQuorum) return Promise.resolve();
     this.#reads.round++;
-    const round = this.#leader.confirm();
-    if (this.#last?.round !== round || this.#last.work !== work) {
-      this.#last = { round, work, done: this.#confirmRound(round, work) };
+    if (work === undefined) {
+      const round = this.#leader.confirm();
+      if (this.#last?.key === round) return this.#last.done;
+      const done = this.#confirm((confirmed, failed) => round.then(confirmed, failed));
+      return (this.#last = { key: round, witness: null, done }).done;
     }
-    return this.#last.done;
+    witness ??= this.witness();
+    const last = this.#last;
+    if (last?.key === work && last.witness === witness) return last.done;
+    const done = this.#confirmAfter(work, () => {
+      // A later caller needs a round that begins after its call.
+      if (this.#last?.done === done) this.#last = null;
+      return witness?.() === true;
+    });
+    return (this.#last = { key: work, witness, done }).done;
   }
 
+  /** @deprecated Use `confirm`, which also asks no follower if `work` has committed a record. */
   confirmUnless<Result>(
     work: Promise<Result>,
     isProof: (result: Result) => boolean,
   ): Promise<void> {
     if (!this.#leader.isQuorum) return Promise.resolve();
-    return this.#confirm((confirmed, failed) => {
-      const ask = () => void this.#leader.confirm().then(confirmed, failed);
-      work.then((result) => isProof(result) ? confirmed() : ask(), ask);
-    });
+    const proof = work.then(isProof, () => false);
+    return this.#confirmAfter(proof, (isProven) => isProven === true);
   }
 
-  #confirmRound(round: Promise<void>, work?: Promise<unknown>): Promise<void> {
+  /** Once `work` has ended, asks the followers unless `isProven` says that there is no need. */
+  #confirmAfter(work: Promise<unknown>, isProven: (outcome: unknown) => boolean): Promise<void> {
     return this.#confirm((confirmed, failed) => {
-      round.then(() => work === undefined ? confirmed() : work.then(confirmed, confirmed), failed);
-    }, round);
+      const ended = (outcome: unknown): void => {
+        if (isProven(outcome)) confirmed();
+        else this.#leader.confirm().then(confirmed, failed);
+      };
+      work.then(ended, ended);
+    });
   }
 
   /** Applies the quorum timeout to a confirmation of leadership, which `begin` starts. */
   #confirm(
     begin: (confirmed: () => void, failed: (error: unknown) => void) => void,
-    round?: Promise<void>,
   ): Promise<void> {
-    return new Promise((resolve, reject) => {
+    const done = new Promise<void>((resolve, reject) => {
       const end = (error: unknown): void => {
         cancel();
-        if (round !== undefined && this.#last?.round === round) this.#last = null;
+        if (this.#last?.done === done) this.#last = null;
         if (error === null) return resolve();
         reject(
           error instanceof NotLeadingError ? new CommitUnknownError("leadership_lost") : error,
@@ -224,6 +238,7 @@ export class CommitTracker implements QuorumCommitter {
       const cancel = this.#later(this.#timeoutMs, () => end(new NotLeadingError(false)));
       begin(() => end(null), end);
     });
+    return done;
   }
 
   #stall(isStalled: boolean): void {

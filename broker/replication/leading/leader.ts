@@ -96,6 +96,7 @@ export class Leader implements ShardLeader {
   #doubt: { confirmedMs: number; isAsking: boolean } | null = null;
   #endSleep: (() => void) | null = null;
   #isOpeningDeferred = false;
+  #witness: { mainTail: number; journalTail: number; check: () => boolean } | null = null;
 
   /** Creates the leader, which replicates nothing until `begin` is called. */
   constructor(setup: ReplicaSetup, shard: ReplicatedShard, set: ReplicaSet, events: LeaderEvents) {
@@ -255,6 +256,19 @@ export class Leader implements ShardLeader {
 
   confirm(): Promise<void> {
     return this.#rounds.confirm();
+  }
+
+  witness(): () => boolean {
+    const main = this.#logs.get(this.#shard.kind)!;
+    const journal = this.#logs.get("group_cursors");
+    const mainTail = main.replica.log.tail;
+    const journalTail = journal?.replica.log.tail ?? Infinity;
+    const last = this.#witness;
+    if (last?.mainTail === mainTail && last.journalTail === journalTail) return last.check;
+    const check = (): boolean =>
+      main.waiters.watermark > mainTail || (journal?.waiters.watermark ?? 0) > journalTail;
+    this.#witness = { mainTail, journalTail, check };
+    return check;
   }
 
   holdsReadLease(): boolean {

@@ -6,7 +6,7 @@ import type { Later } from "../environment.ts";
 
 interface Timeout {
   readonly dueMs: number;
-  /** `null` once it has been cancelled or has run. */
+  /** `null` once it has been cancelled. */
   run: (() => void) | null;
 }
 
@@ -24,50 +24,31 @@ class TimeoutQueue {
     return () => {
       timeout.run = null;
       while (this.#timeouts.front?.run === null) this.#timeouts.shift();
+      if (this.#timeouts.length > 0) return;
+      this.#cancelTimer?.();
+      this.#cancelTimer = null;
     };
-  }
-
-  /** Stops the timer if no timeout is pending. */
-  rest(): void {
-    if (this.#timeouts.length > 0) return;
-    this.#cancelTimer?.();
-    this.#cancelTimer = null;
   }
 
   readonly #expire = (): void => {
     const timeouts = this.#timeouts;
     const nowMs = this.nowMs();
-    let first = timeouts.front;
-    for (
-      ;
-      first !== undefined && (first.run === null || first.dueMs <= nowMs);
-      first = timeouts.front
-    ) {
-      timeouts.shift()!.run?.();
+    const due: Timeout[] = [];
+    while (timeouts.front?.run === null || (timeouts.front?.dueMs ?? Infinity) <= nowMs) {
+      due.push(timeouts.shift()!);
     }
-    this.#cancelTimer = first ? this.later(Math.ceil(first.dueMs - nowMs), this.#expire) : null;
+    const next = timeouts.front;
+    this.#cancelTimer = next ? this.later(Math.ceil(next.dueMs - nowMs), this.#expire) : null;
+    for (const timeout of due) timeout.run?.();
   };
 }
 
-/** Timeouts of a few distinct lengths, without a timer for each. */
-export class SharedTimers {
-  readonly #queues: TimeoutQueue[] = [];
-  readonly #later: Later;
-  readonly #nowMs: () => number;
-
-  constructor(later: Later, nowMs: () => number) {
-    this.#later = later;
-    this.#nowMs = nowMs;
-  }
-
-  readonly later: Later = (delayMs, run) => {
-    for (const queue of this.#queues) if (queue.delayMs === delayMs) return queue.add(run);
-    this.#queues.push(new TimeoutQueue(delayMs, this.#later, this.#nowMs));
-    return this.later(delayMs, run);
+/** Returns a `Later` for a few distinct delays, which uses one timer of `later` for each. */
+export function sharedTimers(later: Later, nowMs: () => number): Later {
+  const queues: TimeoutQueue[] = [];
+  return (delayMs, run) => {
+    for (const queue of queues) if (queue.delayMs === delayMs) return queue.add(run);
+    queues.push(new TimeoutQueue(delayMs, later, nowMs));
+    return queues.at(-1)!.add(run);
   };
-
-  /** Stops the timers that no timeout needs, which otherwise run out once. Call it at shutdown. */
-  rest(): void {
-    for (const queue of this.#queues) queue.rest();
-  }
 }

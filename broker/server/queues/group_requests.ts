@@ -165,9 +165,10 @@ export class GroupRequests {
   #begin(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
     if (!shard.active) return Promise.resolve(notServed(this.#context, namesOf(shard)));
     if (this.#holdOf(shard) !== null) return Promise.resolve(REFUSAL.moving);
-    const isProof = proofOf(request, shard);
-    const work = this.#run(request, row, target, shard);
-    return row.waits ? work : confirmed(shard, work, isProof);
+    if (row.waits) return this.#run(request, row, target, shard);
+    // An add appends at once, so take the witness first.
+    const witness = shard.log!.witness();
+    return confirmed(shard, this.#run(request, row, target, shard), witness);
   }
 
   /** The fast path for plain acks, the most frequent request: one promise each. */
@@ -289,22 +290,6 @@ export class GroupRequests {
   #error(refusal: Refusal): void {
     encodeRedirect(refusal, this.#client, this.#outbox.writer);
   }
-}
-
-/**
- * For a job add on a replicated shard, returns a check that the reply names a newly committed
- * record, which proves leadership without asking the followers. `undefined` for other requests.
- */
-function proofOf(
-  request: GroupRequest,
-  { log }: StreamShard,
-): ((reply: Message | Refusal) => boolean) | undefined {
-  if (request.type !== "deno.job_add" || !log!.isShared) return;
-  if (request.jobs.some((job) => (job.delay_ms ?? job.at_ms) !== undefined)) return;
-  const { tail } = log!;
-  return (reply) =>
-    "type" in reply && reply.type === "deno.job_added" &&
-    reply.jobs.some(({ offset }) => offset !== undefined && offset >= tail);
 }
 
 /**

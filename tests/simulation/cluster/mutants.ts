@@ -22,9 +22,9 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a repeated job add does not confirm leadership",
-    file: "server/queues/group_requests.ts",
-    from: "offset !== undefined && offset >= tail",
-    to: "offset !== undefined",
+    file: "replication/leading/leader.ts",
+    from: "main.waiters.watermark > mainTail",
+    to: "main.waiters.watermark >= mainTail",
     profile: "a deposed leader",
   },
   {

@@ -1,9 +1,8 @@
 // Logs that share an fsync (spec/storage.md §8.5): power losses at every point of seeded programs,
 // and failures of the disk. Nothing acknowledged is lost, and nothing removed returns.
 
-import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { LogStore, type SegmentLog, SimulatedDisk, StorageError } from "@felix/storage";
-import { runCommand } from "@felix/storage/inspect";
 import { everyCrash, everyWay } from "../crash_points.ts";
 import { Random } from "../random.ts";
 import { History, readAll } from "./history.ts";
@@ -227,21 +226,4 @@ Deno.test("shared fsync: a flipped bit before the last frame is reported", async
         "corruption",
       );}
   }
-});
-
-Deno.test("shared fsync: `felix log` names the file, and a repair replays it", async () => {
-  const { disk: before, store } = await sharing();
-  const disk = before.afterCrash(LOST);
-  const run = async (...args: string[]) => {
-    let text = "";
-    const write = (more: string) => void (text += more);
-    const host = { disk, nowMicros: () => 1, here: "/", owner: "test", out: write, err: write };
-    assertEquals(await runCommand(host, ["log", ...args]), 0);
-    return text;
-  };
-  const directory = store.directoryOf("streams", keyOf(0));
-  assertStringIncludes(await run("verify", "/data"), `may be only in ${FILE}`);
-  await run("repair", directory, "--yes");
-  const dump = await run("dump", directory);
-  assert(dump.includes("second") && !dump.includes(FILE), dump);
 });

@@ -1,0 +1,33 @@
+// `felix log` on a root whose newest records are only in the shared fsync file.
+
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { SimulatedDisk } from "../disk/simulated_disk.ts";
+import { LogStore } from "../store.ts";
+import { runCommand } from "./run_command.ts";
+import { textRecord } from "./testing/log_fixture.ts";
+
+const KEYS = [0, 1].map((shard) => ({ tenant: "t", namespace: "n", name: "s", shard }));
+
+Deno.test("after a power loss, a read names the shared file, and a repair replays it", async () => {
+  const common = { nowMicros: () => 1, owner: "test" };
+  const before = new SimulatedDisk();
+  const store = await LogStore.open({ ...common, disk: before, root: "/data", sharedFsync: {} });
+  const logs = await Promise.all(KEYS.map((key) => store.openLog("streams", key)));
+  for (let order = 0; order < 20; order++) {
+    await Promise.all(logs.map((log) => log.append([textRecord(`order ${order}`)])));
+  }
+  const disk = before.afterCrash({ names: "lost", data: "lost" });
+  const run = async (...args: string[]) => {
+    let text = "";
+    const write = (more: string) => void (text += more);
+    const host = { ...common, disk, here: "/", out: write, err: write };
+    assertEquals(await runCommand(host, ["log", ...args]), 0);
+    return text;
+  };
+  const directory = store.directoryOf("streams", KEYS[0]!);
+  assertStringIncludes(await run("verify", "/data"), "may be only in /data/shared-fsync/0");
+  assert(!(await run("dump", directory)).includes("order 19"));
+  await run("repair", directory, "--yes");
+  const dump = await run("dump", directory);
+  assert(dump.includes("order 19") && !dump.includes("shared-fsync"), dump);
+});
