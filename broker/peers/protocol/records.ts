@@ -19,6 +19,7 @@ import { malformed, ProtocolError } from "./protocol_error.ts";
 const MAX_LABELS = 512;
 
 const NOTHING = new Uint8Array(0);
+const NO_PUBLISHERS: Publishers = new Map();
 
 /**
  * The layout of one message kind: which sections follow its payloads, and which log it is for
@@ -107,7 +108,7 @@ const records: BodyCodec<ReplicateRecords> = {
       epochs,
     };
   },
-  write(out, { kind, shard, log, first, records, publishers = new Map(), commit, epochs }) {
+  write(out, { kind, shard, log, first, records, publishers = NO_PUBLISHERS, commit, epochs }) {
     const layout: Layout = LAYOUTS[kind];
     const { length: count, bodyBytes, pieces, kinds, tags, times } = records;
     writeShard(out, shard);
