@@ -4,3 +4,4 @@
  */
 
 export { type Done, promised, WriteLoop } from "./log/write_loop.ts";
+export type { OnEvent } from "./log/log_bodies.ts";
