@@ -2,6 +2,7 @@
 // (spec/storage.md §8.5). Rule: a file is removed only after its segments are fsynced, and before
 // any log is opened, so recovery finds the logs as if each had fsynced its own segment.
 
+import { dirname } from "node:path";
 import type { Disk } from "../disk/disk.ts";
 import { readWhole } from "../disk/whole_file.ts";
 import { writeAll } from "../disk/write_all.ts";
@@ -16,10 +17,11 @@ export function sharedDirectory(root: string): string {
 
 /**
  * A directory that exists while the files do. Release 0.3.0 would ignore the files and lose their
- * records, but it refuses to start because it cannot clear this directory, and prints its name.
+ * records, but it refuses to start because it cannot clear `INCOMING`, and prints the parent's
+ * name. It would remove an empty directory, hence the last level.
  */
 export function guardDirectory(root: string): string {
-  return `${root}/${INCOMING}/shared-fsync/start-and-stop-a-newer-felix-first`;
+  return `${root}/${INCOMING}/shared-fsync/start-and-stop-a-newer-felix-first/guard`;
 }
 
 /** The paths of a root's shared fsync files. */
@@ -46,9 +48,10 @@ export async function removeGuard(disk: Disk, root: string): Promise<void> {
     await disk.syncDirectory(directory);
     disk.removeDirectory(directory);
   }
-  if (disk.list(guard) === null) return;
-  disk.removeDirectory(guard);
-  await removeLog(disk, guard.slice(0, guard.lastIndexOf("/")));
+  for (let path = guard; path !== `${root}/${INCOMING}`; path = dirname(path)) {
+    // Release 0.3.0 leaves a file behind when it gives up.
+    await removeLog(disk, path);
+  }
 }
 
 /** Writes a file's entries to their segments and fsyncs those; with `only`, of that log alone. */
