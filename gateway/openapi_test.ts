@@ -53,3 +53,11 @@ Deno.test("a query parameter is required only if it has no default", () => {
   const required = parameters.filter((each: Part) => each.required);
   assertEquals(required.map((each: Part) => each.name), ["queue", "state"]);
 });
+
+Deno.test("a time in a request is an optional `date-time`", () => {
+  const { NewJob, NewSchedule } = DOCUMENT.components.schemas;
+  for (const [schema, name] of [[NewJob, "at"], [NewSchedule, "startAt"], [NewSchedule, "endAt"]]) {
+    const { type, format } = schema.properties[name];
+    assertEquals([type, format, schema.required], ["string", "date-time", undefined]);
+  }
+});

@@ -30,6 +30,19 @@ const NAME = z.string().min(1).max(128);
 /** Schema of an optional time. */
 export const TIME = z.iso.datetime({ offset: true }).optional();
 
+/**
+ * Schema of an optional time in a request. It also takes the forms that SQL and `strftime` print: a
+ * space for the `T`, and an offset without a colon or minutes. OpenAPI describes only RFC 3339.
+ */
+export const GIVEN_TIME = z.preprocess(
+  (time) =>
+    typeof time !== "string" ? time : time.replace(" ", "T").replace(
+      /(:[\d.]+[+-]\d\d)(\d\d)?$/,
+      (_, start, minutes = "00") => `${start}:${minutes}`,
+    ),
+  TIME,
+).optional();
+
 /** Schema of the `group` query parameter, which every queue route accepts. */
 export const GROUP = { group: z.string().min(1).default("workers") };
 
@@ -63,7 +76,7 @@ const NEW_JOB = z.strictObject({
   id: NAME.optional().describe("While it is taken, adding it again adds nothing."),
   ...JOB_FIELDS,
   delayMs: WHOLE.optional(),
-  at: TIME.describe("Runs no earlier than this."),
+  at: GIVEN_TIME.describe("Runs no earlier than this."),
   dedupeMs: WHOLE.optional().describe("How long the id stays taken; default five minutes."),
   headersBase64: BINARY_HEADERS.optional(),
   replace: z.boolean().optional().describe("Replaces a delayed job that has this id."),

@@ -6,7 +6,7 @@ import { CONTENT, contentOf, ENCODING, ONE_CONTENT, payloadOf } from "../content
 import { Problem } from "../problem.ts";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route } from "../route.ts";
-import { ADDED, GROUP, JOB_FIELDS, queueOf, TIME } from "./jobs.ts";
+import { ADDED, GIVEN_TIME, GROUP, JOB_FIELDS, queueOf, TIME } from "./jobs.ts";
 
 const SCHEDULES = "/v1/queues/{queue}/schedules";
 
@@ -18,8 +18,8 @@ const RULE = {
     .meta({ title: "MissedTicks", description: "Ticks to run after an outage; default `one`." }),
   overlap: z.enum(["allow", "skip"]).optional()
     .meta({ title: "Overlap", description: "`skip`: no job while the last one is unfinished." }),
-  startAt: TIME,
-  endAt: TIME,
+  startAt: GIVEN_TIME,
+  endAt: GIVEN_TIME,
   count: z.int().min(1).optional().describe("The schedule ends after this many jobs."),
 };
 

@@ -43,6 +43,31 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals([(await awaited).json.state, (await awaited).json.result], ["completed", [1]]);
   });
 
+  await test.step("`at` may have a space, and an offset without a colon", async () => {
+    const add = (at: unknown) => api("POST queues/mail/jobs", { data: 1, at });
+    for (
+      const at of [
+        "2090-01-31T08:00:00Z",
+        "2090-01-31 09:00:00+01:00",
+        "2090-01-31T09:00:00+0100",
+        "2090-01-31 02:30:00.000000-0530",
+        "2090-01-31 09:00:00+01",
+      ]
+    ) {
+      const { id } = (await add(at)).json;
+      const { dueAt } = (await api(`GET queues/mail/jobs/${encodeURIComponent(id)}`)).json;
+      assertEquals(dueAt, "2090-01-31T08:00:00.000Z", at);
+    }
+    const wrong = ["2090-01-31 09:00:00", "2090-01-31", "2090-02-30 09:00:00+0100", "", 5, null];
+    for (const at of [...wrong, "2090-01-31 09:00:00+010", "2090-01-31 09:00:00+2500"]) {
+      assertEquals(codeOf(await add(at)), "400 invalid_request", `${at}`);
+    }
+    const rule = { everyMs: 1000, startAt: "2090-01-31 09:00:00+0100", data: 1 };
+    assertEquals(codeOf(await api("PUT queues/mail/schedules/s", rule)), "204");
+    const [{ startAt }] = (await api("GET queues/mail/schedules")).json;
+    assertEquals(startAt, "2090-01-31T08:00:00.000Z");
+  });
+
   await test.step("a failed job is retried after its backoff, then dead-lettered", async () => {
     const backoff = { baseMs: 1, maxMs: 1 };
     await api("POST queues/mail/jobs", { id: "f", data: 1, attempts: 2, backoff });
