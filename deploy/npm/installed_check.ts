@@ -1,6 +1,6 @@
 // Tests the installable packages from an empty folder, following the README: the tarball of `deno
 // task package`, and the one that npm builds from a repository. Also tests the client in common
-// build tools, and the libraries under a strict compiler. Needs npm.
+// build tools, and the libraries under a strict compiler. Needs npm and PostgreSQL.
 
 import { assert, assertEquals, assertExists, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
@@ -9,6 +9,7 @@ import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
 import { foundAndReplace, Machines } from "../../tests/support/clusters/machines.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import { checkNestJs, checkOutbox } from "./examples_check.ts";
 import { run } from "./run.ts";
 import { checkTestRunners, checkTools } from "./tools_check.ts";
 
@@ -83,9 +84,9 @@ async function tour(cwd: string): Promise<void> {
   assertEquals((await run("bash", ["-c", script], cwd)).trim().split("\n"), PRINTED);
 }
 
-/** Runs the README's Node and Bun example on `stream`, in all `runtimes` concurrently. */
+/** Runs the tour for Node and Bun on `stream`, in all `runtimes` concurrently. */
 async function tourIn(runtimes: readonly string[], cwd: string, stream = "events"): Promise<void> {
-  const program = (await readme("@felix/felix/client")).replaceAll('"events"', `"${stream}"`);
+  const program = (await readme(".subscribe()")).replaceAll('"events"', `"${stream}"`);
   await Deno.writeTextFile(`${cwd}/tour.mjs`, program);
   const printed = await Promise.all(runtimes.map((runtime) => run(runtime, ["tour.mjs"], cwd)));
   assertEquals(printed, runtimes.map(() => TOUR_PRINTS));
@@ -105,7 +106,7 @@ function installRuntimes(folder: string): Promise<string[]> {
 }
 
 /**
- * Runs the README's example against the broker of docs/standalone.md, on loopback. `cwd` is a new
+ * Runs the tour against the broker of docs/standalone.md, on loopback. `cwd` is a new
  * subfolder of an installation.
  */
 async function tourInProduction(runtimes: readonly string[], cwd: string): Promise<void> {
@@ -134,7 +135,7 @@ async function tourInProduction(runtimes: readonly string[], cwd: string): Promi
 }
 
 /**
- * Runs the README's example against `dev --cluster`, before and right after a broker is killed.
+ * Runs the tour against `dev --cluster`, before and right after a broker is killed.
  * `cwd` is a new subfolder of an installation.
  */
 async function tourInCluster(runtimes: readonly string[], cwd: string): Promise<void> {
@@ -164,8 +165,13 @@ Deno.test("a cache is created", async () => {
 Deno.test("the local package runs the README's tour in an empty folder", async (context) => {
   await using folder = await temporaryFolder();
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
-  await whileServing("npx felix dev\n", folder.path, async () => {
+  await whileServing(await readme("npx felix dev"), folder.path, async () => {
     await tour(folder.path);
+    await context.step("the README's job runs on Node", async () => {
+      await Deno.writeTextFile(`${folder.path}/order.mjs`, await readme("job.step"));
+      const printed = await run("node", ["order.mjs"], folder.path);
+      assertEquals(printed, "charged 42\nshipped, approved by ada\n");
+    });
     await context.step("the console is served from the package's files", async () => {
       const dev = JSON.parse(await Deno.readTextFile(`${folder.path}/.felix/dev.json`));
       assertMatch(await (await fetch(dev.console)).text(), /src="app.js"/);
@@ -261,6 +267,10 @@ Deno.test("the adapters work with Keyv, express-session and express-rate-limit",
   });
 });
 
+Deno.test("the NestJS example finishes its job on SIGTERM", () => checkNestJs(CLIENT_TARBALL));
+
+Deno.test("the outbox example adds each job once", () => checkOutbox(CLIENT_TARBALL));
+
 const TRACING = [
   "@opentelemetry/api@1.9.0",
   "@opentelemetry/sdk-trace-node@2.12.2",
@@ -311,7 +321,7 @@ Deno.test("the package starts a cluster, and Node connects with credentials", as
   assertMatch(await run("node", ["program.mjs"], folder.path), /true.* hello\n/);
 });
 
-Deno.test("the README's first command and tour work in an empty folder", async (context) => {
+Deno.test("the README's commands and the tour work in an empty folder", async (context) => {
   await using folder = await temporaryFolder();
   await using elsewhere = await temporaryFolder();
   const runtimes = await installRuntimes(elsewhere.path);
@@ -327,16 +337,16 @@ Deno.test("the README's first command and tour work in an empty folder", async (
       await tourIn(runtimes, folder.path);
       for (const runtime of runtimes) await run(runtime, ["check.mjs"], folder.path);
     });
-    await context.step("the README's example runs in Deno without --unstable-net", async () => {
+    await context.step("the tour runs in Deno without --unstable-net", async () => {
       const deno = ["run", "--allow-net", "--allow-read", "tour.mjs"];
       assertEquals(await run(Deno.execPath(), deno, folder.path), TOUR_PRINTS);
     });
     await context.step(
-      "the README's example runs in Node and Bun against a standalone broker",
+      "the tour runs in Node and Bun against a standalone broker",
       () => tourInProduction(runtimes, `${folder.path}/production`),
     );
     await context.step(
-      "the README's example runs in Node and Bun before and after a broker is killed",
+      "the tour runs in Node and Bun before and after a broker is killed",
       () => tourInCluster(runtimes, `${folder.path}/cluster`),
     );
     // Until now the optional QUIC package was absent. Install it to test `alpnBroker`, a QUIC-only

@@ -53,8 +53,16 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
     await Deno.writeTextFile(`${folder.path}/${file}`, program);
     return await shell.type(`${command} ${file}`);
   };
+  await test.step("the README's job runs", async () => {
+    const program = (await code("README.md", "js")).replace("@felix/felix/", "@felix/");
+    assertEquals(
+      await run(`NO_COLOR=1 ${deno} run -A`, "order.mjs", program),
+      "charged 42\nshipped, approved by ada\n",
+    );
+  });
   await test.step("the TypeScript examples run", async () => {
-    assertEquals(await run(`${deno} run -A`, "tour.ts", await code("README.md", "ts")), PROMISED);
+    const program = await code("docs/getting-started.md", "ts");
+    assertEquals(await run(`${deno} run -A`, "tour.ts", program), PROMISED);
   });
   await test.step("the Python examples run", async () => {
     const program = (await code("docs/getting-started.md", "python"))
