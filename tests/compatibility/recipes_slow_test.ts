@@ -1,0 +1,58 @@
+// The recipes of earlier guides still print what they did, each against a new development broker.
+// Those that are not listed here never end or need other servers, and are only type-checked.
+
+import { configFromEnv, connect, type ConnectOptions } from "@felix/client";
+import { assertEquals } from "@std/assert";
+import { DevBroker } from "../support/servers.ts";
+import * as v1 from "./recipes/55b7a79.ts";
+import * as v3 from "./recipes/8a08cea.ts";
+import * as v0 from "./recipes/a769997.ts";
+import * as v2 from "./recipes/baf0b31.ts";
+import type { Given } from "./recipes/given.ts";
+
+const TOUR = ["hello", "job: hello", "online"];
+const CACHES = ["active", "null", "null"];
+const WATCHED = ["user-7 away", "1 true"];
+const CLIENT_TOUR = ["0 hello", "a list", "active", "1"];
+
+const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
+  "the first README": [v0.tour, TOUR],
+  "the first client README": [v0.clientTour, [...CLIENT_TOUR, "user-7 active", "1 true"]],
+  "the Node tour of 0.1.0": [v1.nodeTour, ["hello", "online"]],
+  "the client README of 0.1.0": [v1.clientTour, [...CLIENT_TOUR, ...WATCHED]],
+  "the README of 0.2.0": [v2.tour, TOUR],
+  "streams in 0.2.0": [v2.streams, ["0", "1 paid", "2 4", "5", "paid", "packed"]],
+  "caches in 0.2.0": [v2.caches, [...CACHES, "1", ...WATCHED]],
+  "jobs in 0.2.0": [v2.jobs, ["sent to ada"]],
+  "groups in 0.2.0": [v2.groups, ["first", "second", "1"]],
+  "tuning in 0.2.0": [v2.tuning, ["256"]],
+  "caches in 0.3.0": [v3.caches, [...CACHES, "8", "1", "1", "1 60000", ...WATCHED]],
+  "jobs in 0.3.0": [v3.jobs, ["sent to ada"]],
+  "a user's token in 0.3.0": [v3.userToken, ["3"]],
+};
+
+function textOf(value: unknown): string {
+  // Whether a group is listed depends on whether its worker polled before it was stopped.
+  if (Array.isArray(value)) return "a list";
+  return value instanceof Uint8Array ? new TextDecoder().decode(value) : String(value);
+}
+
+for (const [name, [recipe, expected]] of Object.entries(RECIPES)) {
+  Deno.test(`a recipe still works: ${name}`, async () => {
+    await using broker = await DevBroker.start({ durable: true, launcher: true });
+    const devFile = `${broker.state}/dev.json`;
+    const options = configFromEnv({ FELIX_DEV_FILE: devFile }) as ConnectOptions;
+    await using client = await connect(options);
+    if (recipe === v0.clientTour || recipe === v1.clientTour) {
+      await client.stream("orders", { create: true }).routing();
+    }
+    const printed: string[] = [];
+    await recipe({
+      client,
+      devFile,
+      connect: () => connect(options),
+      print: (...values) => printed.push(values.map(textOf).join(" ")),
+    });
+    assertEquals(printed, expected);
+  });
+}
