@@ -15,9 +15,9 @@ export class CacheLoad {
     this.done = this.#run();
   }
 
-  async flows(): Promise<void> {
-    const wanted = this.calls + 50;
-    await poll(() => this.calls > wanted, { what: `50 more calls to ${this.cache}` });
+  async flows(more = 50): Promise<void> {
+    const wanted = this.calls + more;
+    await poll(() => this.calls > wanted, { what: `${more} more calls to ${this.cache}` });
   }
 
   async #run(): Promise<void> {
