@@ -116,7 +116,9 @@ export async function checkOutbox(tarball: string): Promise<void> {
   await exec("node", "order.mjs", "cyd", "7");
 
   // This lock lets the relay select and add, and blocks its delete.
-  await using _ = start(...psql, "-c", "LOCK outbox IN SHARE MODE; SELECT pg_sleep(600)");
+  const hold = "LOCK outbox IN SHARE MODE; PERFORM pg_sleep(600)";
+  const untilCancelled = `DO 'BEGIN ${hold}; EXCEPTION WHEN query_canceled THEN NULL; END'`;
+  await using _ = start(...psql, "-c", untilCancelled);
   await becomes(`${locks} mode = 'ShareLock' AND granted`, "1");
   await using worker = start("node", "worker.mjs");
   await using killed = start("node", "relay.mjs");

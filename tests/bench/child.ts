@@ -101,6 +101,8 @@ export class Child implements AsyncDisposable {
     await this.#process.status;
     clearTimeout(timer);
     await this.#lines.return(undefined).catch(() => {});
+    // A generator that never started has not closed the pipe.
+    await this.#process.stdout.cancel().catch(() => {});
   }
 
   /** Sends `signal`; a child that has ended is left alone. */
