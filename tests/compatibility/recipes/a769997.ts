@@ -1,4 +1,4 @@
-// The recipes of the guides of the first release that earlier guides did not have. Only their comments,
+// The recipes of the guides of the first release. Only their comments,
 // output and placeholders differ from the printed text. If one breaks, fix the code.
 // deno-lint-ignore-file no-unused-vars -- a recipe shows a result by naming it
 
