@@ -56,7 +56,7 @@ export interface ShardLeader {
   confirm(): Promise<void>;
   /**
    * Returns a check of whether a majority has stored a record that was appended after this call,
-   * which confirms the leadership as `confirm` does. Calls with no append between them get the same.
+   * which confirms the leadership as `confirm` does. Without a new append, it returns the same.
    */
   witness?(): () => boolean;
   /** Whether a read lease covers a cache read that has just been made, in place of `confirm`. */

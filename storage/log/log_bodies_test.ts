@@ -56,7 +56,7 @@ function appendOf(kind: number, payload: Uint8Array): NewRecord[] {
   return [{ payload, tag }, { payload, kind: RecordKind.batchContinuation }];
 }
 
-Deno.test("`readBodies` and `readEvents` return the appended payloads, across segments", async () => {
+Deno.test("`readBodies` and `readEvents` return the payloads, across segments", async () => {
   const one = fc.tuple(
     fc.nat(6),
     fc.oneof(
