@@ -281,8 +281,9 @@ export class ListedCatalog implements Catalog {
       const logs = known ? [] : await this.#openLogs(keys, change);
       if (this.#registerStream(listed, logs, change)) {
         const policy = effectiveRetention(listed, this.#retention);
-        const isCompact = listed.isCompact ?? false;
-        this.#policyByStream.set(identityOf(listed), { retention: policy, isCompact });
+        const { isCompact = false, retention: ownRetention, kafka } = listed;
+        const applied = { retention: policy, isCompact, ownRetention, kafka };
+        this.#policyByStream.set(identityOf(listed), applied);
         for (const key of keys) this.#store?.setRetention("streams", key, policy);
       } else if (!known) await this.#closeLogs(keys);
     } catch (error) {
@@ -292,7 +293,7 @@ export class ListedCatalog implements Catalog {
   }
 
   #registerStream(
-    { retention: _, isCompact: __, ...definition }: ListedStream,
+    { retention: _, isCompact: __, kafka: ___, ...definition }: ListedStream,
     logs: readonly (SegmentLog | null)[],
     change: Change,
   ): boolean {

@@ -3,11 +3,18 @@
 import type { RetentionPolicy } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 
+/** A stream's settings for Kafka producers (spec/kafka.md §8); `null` or absent: the default. */
+export interface KafkaSettings {
+  readonly kafka_max_message_bytes?: number | null | undefined;
+  readonly kafka_timestamp_type?: "CreateTime" | "LogAppendTime" | null | undefined;
+}
+
 export interface ListedStream extends StreamDefinition {
   /** Retention per shard of a durable stream; the broker's default fills in absent limits. */
   readonly retention?: RetentionPolicy;
   /** Whether the cleanup policy is `compact`. Such a stream is exempt from retention. */
   readonly isCompact?: boolean;
+  readonly kafka?: KafkaSettings;
 }
 
 /** The value of `max_age_seconds` or `max_size_bytes` that lifts the broker's default limit. */
@@ -44,6 +51,14 @@ export function retentionPolicy(
     ...(max_size_bytes === null ? {} : { maxBytes: limitOf(max_size_bytes) }),
     ...(max_age_seconds === null ? {} : { maxAgeMicros: limitOf(max_age_seconds) * 1_000_000 }),
   };
+}
+
+/** The Kafka settings that a stream's record sets; `undefined` if it sets none. */
+export function kafkaSettingsOf(stream: KafkaSettings): KafkaSettings | undefined {
+  const { kafka_max_message_bytes, kafka_timestamp_type } = stream;
+  const set = Object.entries({ kafka_max_message_bytes, kafka_timestamp_type })
+    .filter(([, value]) => value !== null && value !== undefined);
+  return set.length === 0 ? undefined : Object.fromEntries(set);
 }
 
 function limitOf(bound: number): number {

@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import * as z from "zod";
 import { MAX_SHARDS } from "../core/mod.ts";
 import type { CacheDefinition } from "../core/mod.ts";
-import { CatalogError, retentionPolicy } from "./catalog_file.ts";
+import { CatalogError, kafkaSettingsOf, retentionPolicy } from "./catalog_file.ts";
 import type { CatalogFile, ListedStream } from "./catalog_file.ts";
 
 const MAX_NAME_BYTES = 65_535;
@@ -19,6 +19,14 @@ const Shards = z.int(`must be a whole number from 1 to ${MAX_SHARDS}`).min(1).ma
 const Bound = z.int("must be a whole number, 1 or more").min(1).nullable().default(null);
 const Creation = z.int("must be a whole number, 1 or more").min(1).nullish();
 
+/** The schemas of a stream's `KafkaSettings`. */
+export const KAFKA_FIELDS = {
+  kafka_max_message_bytes: z.int("must be a whole number, 0 or more").min(0).max(2 ** 31 - 1)
+    .nullish(),
+  kafka_timestamp_type: z
+    .enum(["CreateTime", "LogAppendTime"], "must be CreateTime or LogAppendTime").nullish(),
+};
+
 const Stream = mapOf({
   name: Name,
   shards: Shards.nullish(),
@@ -26,6 +34,7 @@ const Stream = mapOf({
   durable: z.boolean("must be true or false").nullish(),
   retention: mapOf({ max_size_bytes: Bound, max_age_seconds: Bound }).nullish(),
   cleanup_policy: z.enum(["compact"], "must be compact").nullish(),
+  ...KAFKA_FIELDS,
   creation: Creation,
 });
 const Cache = mapOf({ name: Name, shards: Shards.nullish(), creation: Creation });
@@ -55,6 +64,7 @@ export function catalogOf(document: unknown): CatalogFile {
       const scope = { tenant: tenant.id, namespace: namespace.name };
       for (const stream of namespace.streams) {
         const { name, shards, routing, durable, retention, cleanup_policy, creation } = stream;
+        const kafka = kafkaSettingsOf(stream);
         streams.push({
           ...scope,
           stream: name,
@@ -63,6 +73,7 @@ export function catalogOf(document: unknown): CatalogFile {
           durable: durable ?? false,
           retention: retention ? retentionPolicy(retention) : {},
           ...cleanup_policy === "compact" && { isCompact: true },
+          ...kafka && { kafka },
           ...creation && { creation },
         });
       }

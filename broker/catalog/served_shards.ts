@@ -4,6 +4,7 @@
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
 import type { Cache, CacheRegistry, LedCache, StreamRegistry, StreamShard } from "../core/mod.ts";
 import type { Committer, JournalLeader, JournalLogName } from "../core/mod.ts";
+import type { KafkaSettings } from "./catalog_file.ts";
 import type { DurableGroups } from "./durable_groups.ts";
 import { identityOf, streamShardKey } from "./shard_keys.ts";
 
@@ -16,6 +17,9 @@ export interface StreamPolicy {
   readonly retention: RetentionPolicy;
   /** Whether the cleanup policy is `compact`, which exempts the stream from retention limits. */
   readonly isCompact: boolean;
+  /** The limits that the stream itself sets; `Infinity` lifts a default. */
+  readonly ownRetention?: RetentionPolicy | undefined;
+  readonly kafka?: KafkaSettings | undefined;
 }
 
 /** The policy of a stream that keeps everything and is not marked as compact. */

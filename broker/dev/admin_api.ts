@@ -5,7 +5,8 @@
 import { ALL_BROKER_ACTIONS, STREAM_NAME } from "@felix/service";
 import { checkJson } from "@felix/service/internal";
 import * as z from "zod";
-import { CatalogError } from "../catalog/catalog_file.ts";
+import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
+import { KAFKA_FIELDS } from "../catalog/parse_catalog.ts";
 import { namespaceIn } from "./dev_catalog.ts";
 import type { DevCatalog, Entry, Kind, Scope } from "./dev_catalog.ts";
 import type { DevelopmentTokenRequest } from "./development_token.ts";
@@ -35,6 +36,7 @@ const Settings = z.object({
   cleanup_policy: z.enum(["compact"]).optional(),
   replication_factor: z.int().min(1).max(9).default(1),
 });
+const Kafka = z.object(KAFKA_FIELDS);
 
 const UserToken = z.strictObject({
   subject: z.string().min(1).max(200),
@@ -97,13 +99,13 @@ export function adminApi(
   };
 }
 
-/** The stream that a request creates or deletes, as the Kafka listener does for its clients. */
+/** The stream that a request creates, updates or deletes, as the Kafka listener does. */
 function changedStream({ method, url }: Request, body: unknown): [Scope, string] | null {
   const { tenant, namespace, kind, name } = ROUTE.exec(url)?.pathname.groups ?? {};
   if (tenant === undefined || namespace === undefined || kind !== "streams") return null;
   const created = z.object({ stream: z.string() }).safeParse(body).data?.stream;
   const isCreation = method === "POST" && name === undefined;
-  const stream = isCreation ? created : method === "DELETE" ? name : undefined;
+  const stream = isCreation ? created : ["PATCH", "DELETE"].includes(method) ? name : undefined;
   return stream === undefined ? null : [{ tenant, namespace }, stream];
 }
 
@@ -211,6 +213,7 @@ class ResourceList {
     if (cleanup_policy !== undefined && this.kind === "streams" && !durable) {
       throw new Refused(400, "validation_error", "cleanup_policy: only for a durable stream");
     }
+    const existing = this.entries.find((other) => other.name === name);
     const entry: Entry = this.kind === "caches" ? { name, shards } : {
       name,
       shards,
@@ -218,11 +221,11 @@ class ResourceList {
       retention,
       durable: durable && !this.catalog.isInMemory,
       ...cleanup_policy && { cleanup_policy },
+      ...kafkaSettingsOf({ ...existing, ...Kafka.parse(body) }),
     };
     if (entry.durable === false && durable) {
       this.#warnings.push("dev runs with --memory: the stream is not durable and has no queues");
     }
-    const existing = this.entries.find((other) => other.name === name);
     if (existing === undefined) {
       await this.#replace(name, { ...entry, creation: Date.now() });
       return this.#respond(entry, 201);
@@ -245,7 +248,9 @@ class ResourceList {
       const message = `${fixed} is fixed at creation: create a new ${this.#noun}`;
       throw new Refused(409, "conflict", message);
     }
-    const entry = { ...existing, ...this.kind === "streams" && retention && { retention } };
+    const changes = this.kind === "streams" &&
+      { ...retention && { retention }, ...Kafka.parse(body) };
+    const entry = { ...existing, ...changes };
     await this.#replace(name, entry);
     return this.#respond(entry);
   }
@@ -298,7 +303,8 @@ class ResourceList {
     return Response.json(this.#body(entry), { status, headers: { "x-felix-warnings": warnings } });
   }
 
-  #body({ name, shards, durable, routing, retention, cleanup_policy }: Entry): object {
+  #body(entry: Entry): object {
+    const { name, shards, durable, routing, retention, cleanup_policy } = entry;
     const common = {
       tenant_id: this.scope.tenant,
       namespace: this.scope.namespace,
@@ -314,6 +320,7 @@ class ResourceList {
       durable: durable ?? false,
       retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
       ...cleanup_policy && { cleanup_policy },
+      ...kafkaSettingsOf(entry),
       ...routing === "jump_hash" && { routing },
     };
   }

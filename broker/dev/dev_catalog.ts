@@ -6,13 +6,13 @@ import { readFileOrNull } from "@felix/service";
 import { shardDirectoryName } from "@felix/storage";
 import { join, resolve } from "@std/path";
 import { parse } from "yaml";
-import { CatalogError } from "../catalog/catalog_file.ts";
-import { parseCatalog } from "../catalog/parse_catalog.ts";
+import { CatalogError, type KafkaSettings, kafkaSettingsOf } from "../catalog/catalog_file.ts";
+import { KAFKA_FIELDS, parseCatalog } from "../catalog/parse_catalog.ts";
 import { writeWhole } from "./development_token.ts";
 import { writeCatalog } from "./state.ts";
 
 /** A stream or cache as a catalog file has it. */
-export interface Entry {
+export interface Entry extends KafkaSettings {
   readonly name: string;
   readonly shards?: number | null;
   readonly durable?: boolean | null;
@@ -38,8 +38,8 @@ export interface Scope {
 }
 
 const CREATED_FILE = "created.json";
-/** Holds each entry's `creation`, because release 0.3.0 refuses that key in `CREATED_FILE`. */
-const CREATIONS_FILE = "creations.json";
+/** Holds each entry's `creation` and Kafka settings: 0.3.0 refuses them in `CREATED_FILE`. */
+const ADDITIONS_FILE = "additions.json";
 /** Folders of the data directory that hold the logs of each kind (spec/storage.md). */
 const LOG_FOLDERS = { streams: [".", "groups", "dead-letters"], caches: ["caches", "counters"] };
 
@@ -88,11 +88,9 @@ export class DevCatalog {
     try {
       parseCatalog(text);
       this.created = { tenants: JSON.parse(text).tenants ?? [] };
-      path = join(this.#directory, CREATIONS_FILE);
-      const creations = JSON.parse(readFileOrNull(path) ?? "{}");
-      for (const [name, entry] of entriesOf(this.created)) {
-        if (name in creations) entry.creation = creations[name];
-      }
+      path = join(this.#directory, ADDITIONS_FILE);
+      const additions = JSON.parse(readFileOrNull(path) ?? "{}");
+      for (const [name, entry] of entriesOf(this.created)) Object.assign(entry, additions[name]);
     } catch (cause) {
       throw new CatalogError(`${path} is damaged: repair or remove it`, { cause });
     }
@@ -132,11 +130,12 @@ export class DevCatalog {
     if (!this.isInMemory) {
       const save = (file: string, text: string) =>
         writeWhole(join(this.#directory, file), `${text}\n`, 0o644);
-      const creations = entriesOf(created).map(([name, { creation }]) => [name, creation]);
-      await save(CREATIONS_FILE, JSON.stringify(Object.fromEntries(creations), null, 2));
-      const withoutCreation = (key: string, value: unknown) =>
-        key === "creation" ? undefined : value;
-      await save(CREATED_FILE, JSON.stringify(created, withoutCreation, 2));
+      const additions = entriesOf(created)
+        .map(([name, entry]) => [name, { creation: entry.creation, ...kafkaSettingsOf(entry) }]);
+      await save(ADDITIONS_FILE, JSON.stringify(Object.fromEntries(additions), null, 2));
+      const withoutAdditions = (key: string, value: unknown) =>
+        key === "creation" || Object.hasOwn(KAFKA_FIELDS, key) ? undefined : value;
+      await save(CREATED_FILE, JSON.stringify(created, withoutAdditions, 2));
     }
     this.created = created;
     await this.reloadBroker();

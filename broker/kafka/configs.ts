@@ -2,19 +2,48 @@
 
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
+import type { RetentionPolicy } from "@felix/storage";
 import type { Stream } from "../core/mod.ts";
 import { MAX_RECORD_BYTES } from "../server/record_forms.ts";
 import { namesOf } from "../server/redirect.ts";
 import { type Call, type Failure, failure } from "./call.ts";
-import type { NewTopic } from "./topic_admin.ts";
+import type { TopicSettings } from "./topic_admin.ts";
+import { policyOf } from "./topic_streams.ts";
 import { ANY_ACTION, findTopic } from "./topics.ts";
 
 type Configs = Readonly<Record<string, string | number | boolean>>;
 
-const RESOURCE = { topic: 2, broker: 4 } as const;
+/** The types of resource that have a configuration. */
+export const RESOURCE = { topic: 2, broker: 4 } as const;
 const SOURCE = { topic: 1, default: 5 } as const;
-/** The configs that a client can set per topic, which are reported with the source `topic`. */
-const OWN = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
+const LIMIT = /^-?\d{1,19}$/;
+
+/** Sets a member of `TopicSettings`; returns whether the value is valid. `null`: the default. */
+type Setter = (settings: TopicSettings & { isCompact?: boolean }, value: string | null) => boolean;
+
+const limit = (member: "maxAgeMs" | "maxBytes"): Setter => (settings, value) => {
+  settings[member] = value === null ? undefined : Number(value) < 0 ? null : Number(value);
+  return value === null || LIMIT.test(value);
+};
+
+/** The configs that a topic stores. */
+export const STORED: ReadonlyMap<string, Setter> = new Map<string, Setter>([
+  ["cleanup.policy", (settings, value) => {
+    settings.isCompact = value !== null && !value.includes("delete");
+    return value === null || /^(compact|delete)( *, *(compact|delete))?$/.test(value);
+  }],
+  ["retention.ms", limit("maxAgeMs")],
+  ["retention.bytes", limit("maxBytes")],
+  ["max.message.bytes", (settings, value) => {
+    settings.maxMessageBytes = value === null ? undefined : Number(value);
+    return value === null || (/^\d+$/.test(value) && Number(value) < 2 ** 31);
+  }],
+  ["message.timestamp.type", (settings, value) => {
+    const isKnown = value === "CreateTime" || value === "LogAppendTime";
+    settings.timestampType = isKnown ? value : undefined;
+    return value === null || isKnown;
+  }],
+]);
 
 /** Kafka topic settings that are accepted but ignored, because Felix has no direct equivalent. */
 const IGNORED = new Set([
@@ -32,7 +61,6 @@ const IGNORED = new Set([
   "local.retention.bytes",
   "local.retention.ms",
   "max.compaction.lag.ms",
-  "max.message.bytes",
   "message.timestamp.after.max.ms",
   "message.timestamp.before.max.ms",
   "min.cleanable.dirty.ratio",
@@ -47,44 +75,32 @@ const IGNORED = new Set([
   "unclean.leader.election.enable",
 ]);
 
-/** Kafka topic settings that are accepted only with the value that describes Felix. */
-const FIXED = new Map([["message.timestamp.type", /^CreateTime$/], [
-  "remote.storage.enable",
-  /^false$/i,
-]]);
-
-/** Converts the configs of a new topic with this many `replicas` into stream settings. */
+/**
+ * Converts configs of a topic with this many `replicas` into its settings. A null value stands for
+ * the default. A compact topic takes no retention.
+ */
 export function parseConfigs(
   configs: readonly { readonly name: string; readonly value: string | null }[],
   replicas: number,
-): Pick<NewTopic, "maxAgeMs" | "maxBytes" | "isCompact"> | Failure {
-  const limits = new Map<string, number | null>();
-  let isCompact = false;
+  isCompact = false,
+): TopicSettings & { isCompact: boolean } | Failure {
+  const settings: TopicSettings & { isCompact: boolean } = { isCompact };
   for (const { name, value: given } of configs) {
-    const value = given?.trim();
-    if (value === undefined || IGNORED.has(name) || FIXED.get(name)?.test(value)) continue;
-    if (name === "min.insync.replicas") {
-      if (Number(value) <= majorityOf(replicas)) continue;
-      const rule = `a write waits for ${majorityOf(replicas)} of ${replicas} replicas`;
-      return failure(ErrorCode.INVALID_CONFIG, `min.insync.replicas cannot be higher: ${rule}`);
-    }
-    if (name === "cleanup.policy" && /^(compact|delete)(, *(compact|delete))?$/.test(value)) {
-      isCompact = !value.includes("delete");
-    } else if (name !== "cleanup.policy" && OWN.has(name) && /^-?\d{1,19}$/.test(value)) {
-      limits.set(name, Number(value) < 0 ? null : Number(value));
-    } else {
+    const value = given?.trim() ?? null;
+    if (STORED.get(name)?.(settings, value) || value === null || IGNORED.has(name)) continue;
+    if (name === "remote.storage.enable" && /^false$/i.test(value)) continue;
+    if (name !== "min.insync.replicas") {
       return failure(ErrorCode.INVALID_CONFIG, `${name}=${value} is not supported`.slice(0, 500));
     }
+    if (Number(value) <= majorityOf(replicas)) continue;
+    const rule = `a write waits for ${majorityOf(replicas)} of ${replicas} replicas`;
+    return failure(ErrorCode.INVALID_CONFIG, `min.insync.replicas cannot be higher: ${rule}`);
   }
-  if (isCompact) limits.clear();
-  return {
-    maxAgeMs: limits.get("retention.ms"),
-    maxBytes: limits.get("retention.bytes"),
-    isCompact,
-  };
+  const { maxAgeMs: _, maxBytes: __, ...withoutRetention } = settings;
+  return settings.isCompact ? withoutRetention : settings;
 }
 
-/** The configuration of topics and brokers. None of it can be changed through Kafka's protocol. */
+/** Handles DescribeConfigs, for topics and brokers. */
 export function describeConfigs(
   { resources }: Request<"DescribeConfigs">,
   call: Call,
@@ -107,13 +123,15 @@ export function describeConfigs(
         const message = "only topics and live brokers have a configuration";
         return { ...resource, ...failure(ErrorCode.INVALID_REQUEST, message) };
       }
-      const configs = Object.entries(topic ? topicConfigs(topic, call) : brokerConfigs(call))
+      const own = topic ? ownConfigs(topic, call) : {};
+      const all = topic ? { ...defaultConfigs(topic, call), ...own } : brokerConfigs(call);
+      const configs = Object.entries(all)
         .filter(([name]) => !configurationKeys?.length || configurationKeys.includes(name))
         .map(([name, value]) => ({
           name,
           value: `${value}`,
-          readOnly: true,
-          configSource: isTopic && OWN.has(name) ? SOURCE.topic : SOURCE.default,
+          readOnly: !isTopic,
+          configSource: name in own ? SOURCE.topic : SOURCE.default,
         }));
       return { ...resource, errorMessage: null, configs };
     },
@@ -129,14 +147,31 @@ function majorityOf(replicas: number): number {
   return Math.floor(replicas / 2) + 1;
 }
 
-function topicConfigs(stream: Stream, call: Call): Configs {
-  const names = namesOf(stream.shards[0]!);
-  const { retention, isCompact } = call.kafka.broker.catalog.shards.policyOf(names);
-  const { maxAgeMicros, maxBytes = -1 } = retention;
+function retentionConfigs({ maxAgeMicros, maxBytes }: RetentionPolicy): Configs {
+  const shown = (limit: number) => limit === Infinity ? -1 : Math.ceil(limit);
+  return {
+    ...maxAgeMicros !== undefined && { "retention.ms": shown(maxAgeMicros / 1000) },
+    ...maxBytes !== undefined && { "retention.bytes": shown(maxBytes) },
+  };
+}
+
+/** The configs that a topic sets itself. */
+function ownConfigs(stream: Stream, call: Call): Configs {
+  const { ownRetention = {}, isCompact, kafka } = policyOf(call.kafka.broker, stream);
+  const { kafka_max_message_bytes: maxBytes, kafka_timestamp_type: type } = kafka ?? {};
   return {
     "cleanup.policy": isCompact ? "compact" : "delete",
-    "retention.ms": maxAgeMicros === undefined ? -1 : Math.ceil(maxAgeMicros / 1000),
-    "retention.bytes": maxBytes,
+    ...!isCompact && retentionConfigs(ownRetention),
+    ...typeof maxBytes === "number" && { "max.message.bytes": maxBytes },
+    ...type && { "message.timestamp.type": type },
+  };
+}
+
+/** The configs that apply to a topic unless it sets them. */
+function defaultConfigs(stream: Stream, call: Call): Configs {
+  const { retention } = policyOf(call.kafka.broker, stream);
+  return {
+    ...retentionConfigs({ maxAgeMicros: Infinity, maxBytes: Infinity, ...retention }),
     "compression.type": "uncompressed",
     "max.message.bytes": MAX_RECORD_BYTES,
     "message.timestamp.type": "CreateTime",

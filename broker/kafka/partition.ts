@@ -2,6 +2,7 @@
 // records that a majority has, even on a stream with `Leader` consistency, so a failover never
 // removes one and leader epochs are not needed.
 
+import { StorageError } from "@felix/storage";
 import type { StreamShard } from "../core/mod.ts";
 import type { Watchable } from "./waits.ts";
 
@@ -39,6 +40,20 @@ export class Partition implements Watchable {
   get end(): number {
     const end = Math.min(this.shard.eventsEnd, this.log.replicated);
     return end > this.shard.base ? end : this.start;
+  }
+
+  /** When the record at `offset` was appended, in Unix milliseconds; -1 if it cannot be read. */
+  async appendedMs(offset: number): Promise<number> {
+    const { shard, log } = this;
+    try {
+      const record =
+        (offset >= shard.oldest && shard.recentFrom(offset, offset + 1)[0]?.envelope) ||
+        (await log.readRecords(offset, { maxRecords: 1, maxBytes: 1 })).records[0];
+      return record === undefined ? -1 : Math.floor(record.timestampMicros / 1000);
+    } catch (error) {
+      if (error instanceof StorageError) return -1;
+      throw error;
+    }
   }
 
   readonly #changed = (): void => {

@@ -7,6 +7,7 @@ import { decodeBatches, ErrorCode, KafkaError } from "@felix/kafka";
 import type { RecordBatch as KafkaBatch, Request, Response } from "@felix/kafka";
 import { KAFKA_FEATURE } from "@felix/service";
 import { packSequence } from "@felix/storage";
+import type { KafkaSettings } from "../catalog/catalog_file.ts";
 import { bodyBytes, hasRecordOver, publisherBytes } from "../core/mod.ts";
 import type { ProducerStamp, PublishOutcome, RecordBatch } from "../core/mod.ts";
 import { MAX_RECORD_BYTES, notEnabled, principalOf } from "../server/record_forms.ts";
@@ -17,6 +18,7 @@ import { type Call, Deferred, type Failure, failure, type Item, type Link } from
 import type { SequencedBatch } from "./failed_batches.ts";
 import type { Partition } from "./partition.ts";
 import { addedBytes, toRecordBatch } from "./stored_form.ts";
+import { policyOf } from "./topic_streams.ts";
 import { findPartition, findTopic, isTopicName, NOT_LEADER } from "./topics.ts";
 
 type TopicResponse = Item<Response<"Produce">["responses"]>;
@@ -41,6 +43,7 @@ interface Append {
   readonly bytes: number;
   /** `null` unless the producer is idempotent. */
   readonly sequenced: SequencedBatch | null;
+  readonly isAppendTime: boolean;
 }
 
 const ALL_REPLICAS = -1;
@@ -91,21 +94,28 @@ export async function produce(
   let hasFailed = false;
   for (const { name, partitionData } of request.topicData) {
     const topic = refusal ?? findTopic(call, "stream.append", name);
+    const settings = "errorCode" in topic ? undefined : policyOf(broker, topic).kafka;
     const partitionResponses: PartitionResponse[] = [];
     responses.push({ name, partitionResponses });
     for (const [at, { index, records }] of partitionData.entries()) {
       const partition = findPartition(call, topic, index);
-      const finish = (result: Result): void => {
+      const finish = (result: Result, logAppendTimeMs = -1): void => {
         const isWritten = typeof result === "number";
         if (!isWritten) broker.metrics.publish.result("error", 0);
         hasFailed ||= !isWritten;
         const logStartOffset = "errorCode" in partition ? -1 : partition.start;
         const outcome = isWritten ? { baseOffset: result } : { baseOffset: -1, ...result };
-        partitionResponses[at] = { index, logAppendTimeMs: -1, logStartOffset, ...outcome };
+        partitionResponses[at] = { index, logAppendTimeMs, logStartOffset, ...outcome };
       };
-      const append = prepare(limits, { topic: name, index }, partition, records);
-      if ("errorCode" in append) finish(append);
-      else pending.push((await submit(limits, append)).result.then(finish));
+      const append = prepare(limits, { topic: name, index }, partition, records, settings);
+      if ("errorCode" in append) {
+        finish(append);
+        continue;
+      }
+      const finishWithTime = async (result: Result): Promise<void> =>
+        finish(result, typeof result === "number" ? await append.partition.appendedMs(result) : -1);
+      const { result } = await submit(limits, append);
+      pending.push(result.then(append.isAppendTime ? finishWithTime : finish));
     }
   }
   // With `acks=0` there is no response, so close on failure to make the client refresh metadata.
@@ -138,6 +148,7 @@ function prepare(
   place: Pick<SequencedBatch, "topic" | "index">,
   partition: Partition | Failure,
   encoded: Uint8Array | null,
+  settings: KafkaSettings | undefined,
 ): Append | Failure {
   const { kafka: { broker }, caller, link: { failedBatches } } = call;
   // The batch of a partition that may appear at any moment is decoded, to be noted as failed.
@@ -152,12 +163,19 @@ function prepare(
       decodeBatches(encoded, budget),
     );
     if (producerId >= 0) sequenced = { ...place, producerId, epoch, first, count: records.length };
+    const maxBytes = settings?.kafka_max_message_bytes ?? Infinity;
     if ("errorCode" in partition) refusal = partition;
-    else {
+    else if (encoded.length > maxBytes) {
+      const message = `the batch has ${encoded.length} bytes, and max.message.bytes is ${maxBytes}`;
+      refusal = failure(ErrorCode.MESSAGE_TOO_LARGE, message);
+    } else {
+      const isAppendTime = settings?.kafka_timestamp_type === "LogAppendTime";
       const publisher = publisherOn(broker, partition.shard, principalOf(caller.grants));
-      const batch = { ...toRecordBatch(records), publisher };
+      const batch = { ...toRecordBatch(records, isAppendTime), publisher };
       const bytes = quotaBytes(batch) - addedBytes(records);
-      if (!isTooLarge(partition, batch)) return { partition, batch, bytes, sequenced };
+      if (!isTooLarge(partition, batch)) {
+        return { partition, batch, bytes, sequenced, isAppendTime };
+      }
       refusal = TOO_LARGE;
     }
   } catch (error) {

@@ -2,6 +2,7 @@
 
 import { API_VERSIONS, ErrorCode } from "@felix/kafka";
 import type { ApiName, Response } from "@felix/kafka";
+import { alterConfigs, incrementalAlterConfigs } from "./alter_configs.ts";
 import type { Handler } from "./call.ts";
 import { describeConfigs } from "./configs.ts";
 import { fetch } from "./fetch.ts";
@@ -26,6 +27,8 @@ export const HANDLERS: { readonly [Api in Authenticated]: Handler<Api> } = {
   CreateTopics: createTopics,
   DeleteTopics: deleteTopics,
   DescribeConfigs: describeConfigs,
+  AlterConfigs: alterConfigs,
+  IncrementalAlterConfigs: incrementalAlterConfigs,
   FindCoordinator: findCoordinator,
   JoinGroup: joinGroup,
   SyncGroup: syncGroup,

@@ -11,6 +11,7 @@ const NAME = new TextEncoder().encode("felix.kafka");
 /** The length of `felix.`, the prefix of reserved header names. */
 const RESERVED_BYTES = 6;
 const NULL_VALUE = 1;
+const APPEND_TIME = 2;
 /** Size of the flags and the timestamp in the `felix.kafka` header's value. */
 const VALUE_BYTES = 9;
 /** Size of the `felix.kafka` header. */
@@ -19,8 +20,12 @@ const HEADER_BYTES = 2 + NAME.length + 4 + VALUE_BYTES;
 const BLOCK_BYTES = RECORD_PREFIX_BYTES + 1 + 4 + HEADER_BYTES;
 const TWO_TO_32 = 2 ** 32;
 
-/** The batch that stores `records`. @throws {KafkaError} `INVALID_RECORD` for a header's name */
-export function toRecordBatch(records: readonly KafkaRecord[]): RecordBatch {
+/**
+ * The batch that stores `records`. With `isAppendTime` they are fetched with `LogAppendTime`.
+ * @throws {KafkaError} `INVALID_RECORD` for a header's name
+ */
+export function toRecordBatch(records: readonly KafkaRecord[], isAppendTime = false): RecordBatch {
+  const flags = isAppendTime ? APPEND_TIME : 0;
   let payloadBytes = 0;
   let blockBytes = 0;
   for (const { key, value, headers } of records) {
@@ -36,7 +41,7 @@ export function toRecordBatch(records: readonly KafkaRecord[]): RecordBatch {
   let blockAt = bodyBytes;
   for (const record of records) {
     at = putBytes(bytes, view, at, record.value);
-    blockAt = putBlock(bytes, view, blockAt, record);
+    blockAt = putBlock(bytes, view, blockAt, record, flags);
   }
   const body = bytes.subarray(0, bodyBytes);
   return { body, count, payloadBytes, blocks: bytes.subarray(bodyBytes) };
@@ -88,7 +93,13 @@ function putName(bytes: Uint8Array, view: DataView, at: number, name: Uint8Array
 }
 
 /** Writes a record's key and headers into zeroed memory at `start`; returns the end position. */
-function putBlock(bytes: Uint8Array, view: DataView, start: number, record: KafkaRecord): number {
+function putBlock(
+  bytes: Uint8Array,
+  view: DataView,
+  start: number,
+  record: KafkaRecord,
+  flags: number,
+): number {
   const { key, value, headers, timestampMs } = record;
   let at = start + RECORD_PREFIX_BYTES + 1;
   if (key !== null) {
@@ -99,7 +110,7 @@ function putBlock(bytes: Uint8Array, view: DataView, start: number, record: Kafk
   at = putName(bytes, view, at + 4, NAME);
   const valueBytes = VALUE_BYTES + bitmapBytes(headers);
   view.setUint32(at, valueBytes);
-  if (value === null) bytes[at + 4] = NULL_VALUE;
+  bytes[at + 4] = value === null ? flags | NULL_VALUE : flags;
   view.setInt32(at + 5, Math.floor(timestampMs / TWO_TO_32));
   view.setUint32(at + 9, timestampMs >>> 0);
   const bitmap = at + 4 + VALUE_BYTES;
@@ -129,7 +140,7 @@ export function addStored(
   if (start === end) return out.add(offset, appendedMs, null, payload, NO_HEADERS);
   let at = start + 1;
   const key = blocks[start] === 1 ? blocks.subarray(at + 4, at += 4 + u32(blocks, at)) : null;
-  let [timestampMs, isNull, bitmap, bitmapEnd] = [appendedMs, false, 0, 0];
+  let [timestampMs, flags, bitmap, bitmapEnd] = [appendedMs, 0, 0, 0];
   let headers: KafkaHeader[] | null = null;
   for (at += 4; at < end;) {
     const name = at + 2;
@@ -142,13 +153,16 @@ export function addStored(
       const bytes = hasNoValue ? null : blocks.subarray(value, at);
       headers.push({ name: blocks.subarray(name, value - 4), value: bytes });
     } else if (value - 4 - name === NAME.length && matches(blocks, name, NAME.length)) {
-      isNull = (blocks[value]! & NULL_VALUE) !== 0;
+      flags = blocks[value]!;
       timestampMs = (u32(blocks, value + 1) | 0) * TWO_TO_32 + u32(blocks, value + 5);
       bitmap = value + VALUE_BYTES;
       bitmapEnd = at;
     }
   }
-  out.add(offset, timestampMs, key, isNull ? null : payload, headers ?? NO_HEADERS);
+  const isAppendTime = (flags & APPEND_TIME) !== 0;
+  const value = (flags & NULL_VALUE) !== 0 ? null : payload;
+  if (isAppendTime) timestampMs = appendedMs;
+  out.add(offset, timestampMs, key, value, headers ?? NO_HEADERS, isAppendTime);
 }
 
 function isReserved(bytes: Uint8Array, start: number, end: number): boolean {

@@ -1,8 +1,9 @@
-// Creates and deletes topics through the REST API, as the caller: the control plane's in a cluster,
-// and the launcher's under `felix dev`. Rule: every call ends in an `Outcome` in bounded time.
+// Creates, updates and deletes topics through the REST API, as the caller: the control plane's in a
+// cluster, and the launcher's under `felix dev`. Rule: every call ends in an `Outcome` in bounded
+// time.
 
 import { reasonOf } from "@felix/service";
-import { UNLIMITED } from "../catalog/catalog_file.ts";
+import { type KafkaSettings, type retentionPolicy, UNLIMITED } from "../catalog/catalog_file.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 
 /**
@@ -18,15 +19,28 @@ export interface TopicName {
   readonly name: string;
 }
 
-/** A topic to create. A limit is per partition; `null`: unlimited; `undefined`: the default. */
-export interface NewTopic extends TopicName {
+/**
+ * Settings of a topic. A limit is per partition, and `null` lifts it. A member that is `undefined`
+ * stands for the default; an update leaves those that are absent unchanged.
+ */
+export interface TopicSettings {
+  /** The retention time, which is rounded up to whole seconds. */
+  maxAgeMs?: number | null | undefined;
+  maxBytes?: number | null | undefined;
+  maxMessageBytes?: number | undefined;
+  timestampType?: "CreateTime" | "LogAppendTime" | undefined;
+}
+
+export interface NewTopic extends TopicName, Readonly<TopicSettings> {
   readonly shards: number;
   /** Replicas per partition; `null` for the cluster's default. */
   readonly replicationFactor: number | null;
-  /** The retention time, which is rounded up to whole seconds. */
-  readonly maxAgeMs: number | null | undefined;
-  readonly maxBytes: number | null | undefined;
   readonly isCompact: boolean;
+}
+
+/** The settings in the REST API's record of a stream. */
+export interface StreamSettings extends KafkaSettings {
+  readonly retention: Parameters<typeof retentionPolicy>[0];
 }
 
 /** The result of a change. After `unavailable` it is unknown whether the change was made. */
@@ -40,12 +54,16 @@ export interface Outcome {
     | "unavailable"
     | "unsupported";
   readonly message: string;
+  /** The stream's settings after an update that is `done`. */
+  readonly stream?: StreamSettings;
 }
 
-/** Changes the list of topics. No method rejects. */
+/** Changes topics. No method rejects. */
 export interface TopicAdmin {
   /** Creates a durable stream. Its shards may have no leaders yet when this resolves. */
   create(token: AdminToken, topic: NewTopic): Promise<Outcome>;
+  /** Changes a stream's settings. Brokers may not have them yet when this resolves. */
+  update(token: AdminToken, topic: TopicName, changes: TopicSettings): Promise<Outcome>;
   /** Deletes a stream and its records. */
   delete(token: AdminToken, topic: TopicName): Promise<Outcome>;
 }
@@ -56,6 +74,7 @@ interface Answer {
   readonly status: number;
   readonly code: string;
   readonly message: string;
+  readonly body?: StreamSettings;
   /** Whether this answers a retry, in which case an earlier attempt may have made the change. */
   readonly isRetry: boolean;
 }
@@ -64,6 +83,7 @@ interface Answer {
 const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 25_000;
 const DONE: Outcome = { kind: "done", message: "" };
+const MISSING: Outcome = { kind: "missing", message: "there is no such topic" };
 
 /** The topic administration of a broker. `fetcher` must trust the control plane's CA. */
 export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): TopicAdmin {
@@ -72,7 +92,7 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
     const file = settings.catalogFile ?? "the file of FELIX_CATALOG_FILE";
     const message = `this broker's topics are listed in ${file}: edit it and send SIGHUP`;
     const refuse = () => Promise.resolve<Outcome>({ kind: "unsupported", message });
-    return { create: refuse, delete: refuse };
+    return { create: refuse, update: refuse, delete: refuse };
   }
   return {
     async create(token, topic) {
@@ -86,10 +106,33 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
       }
       return status === 404 ? { kind: "invalid", message } : failureOf(answer);
     },
+    async update(token, topic, changes) {
+      if (!isAddressable(topic)) return MISSING;
+      const patch = (fields: object) =>
+        send(fetcher, urls, token, pathOf(topic), {
+          method: "PATCH",
+          body: JSON.stringify(fields),
+        });
+      const { retention, kafka } = fieldsOf(changes);
+      const limits = Object.keys(retention).length;
+      // A patch replaces both limits. An empty one reads the other, never from a stale member.
+      let answer = limits === 1 ? await patch({}) : null;
+      if (answer === null || answer.status === 200) {
+        const both = limits > 0 && { retention: { ...answer?.body?.retention, ...retention } };
+        answer = await patch({ ...both, ...kafka });
+      }
+      const { status, body: stream } = answer;
+      if (status !== 200) return status === 404 ? MISSING : failureOf(answer);
+      const isStored = Object.entries(kafka)
+        .every(([name, value]) => (stream![name as keyof KafkaSettings] ?? null) === value);
+      if (isStored) return { ...DONE, stream: stream! };
+      const message = "a control plane is too old for max.message.bytes and " +
+        "message.timestamp.type: finish the upgrade";
+      return { kind: "unsupported", message };
+    },
     async delete(token, topic) {
-      if (!isAddressable(topic)) return { kind: "missing", message: "there is no such topic" };
-      const path = `${streamsOf(topic)}/${encodeURIComponent(topic.name)}`;
-      const answer = await send(fetcher, urls, token, path, { method: "DELETE" });
+      if (!isAddressable(topic)) return MISSING;
+      const answer = await send(fetcher, urls, token, pathOf(topic), { method: "DELETE" });
       const { status, message, isRetry } = answer;
       if (status === 204 || (status === 404 && isRetry)) return DONE;
       return status === 404 ? { kind: "missing", message } : failureOf(answer);
@@ -114,11 +157,32 @@ function streamsOf({ tenant, namespace }: TopicName): string {
   return `/v1/tenants/${first}/namespaces/${second}/streams`;
 }
 
-function streamOf({ name, shards, replicationFactor, maxAgeMs, maxBytes, isCompact }: NewTopic) {
+function pathOf(topic: TopicName): string {
+  return `${streamsOf(topic)}/${encodeURIComponent(topic.name)}`;
+}
+
+/** The REST API's fields for the members that `settings` has. There, `null` is the default. */
+function fieldsOf(settings: TopicSettings) {
+  const { maxAgeMs, maxBytes, maxMessageBytes = null, timestampType = null } = settings;
   const bound = (limit: number | null | undefined, unit: number): number | null => {
     if (limit === undefined) return null;
     return limit === null || limit >= UNLIMITED ? UNLIMITED : Math.max(1, Math.ceil(limit / unit));
   };
+  return {
+    retention: {
+      ..."maxAgeMs" in settings && { max_age_seconds: bound(maxAgeMs, 1000) },
+      ..."maxBytes" in settings && { max_size_bytes: bound(maxBytes, 1) },
+    },
+    kafka: {
+      ..."maxMessageBytes" in settings && { kafka_max_message_bytes: maxMessageBytes },
+      ..."timestampType" in settings && { kafka_timestamp_type: timestampType },
+    },
+  };
+}
+
+function streamOf(topic: NewTopic) {
+  const { name, shards, replicationFactor, isCompact } = topic;
+  const { retention, kafka } = fieldsOf(topic);
   return {
     stream: name,
     kind: "Stream",
@@ -126,7 +190,8 @@ function streamOf({ name, shards, replicationFactor, maxAgeMs, maxBytes, isCompa
     durable: true,
     delivery: "AtLeastOnce",
     consistency: replicationFactor === 1 ? "Leader" : "Quorum",
-    retention: { max_age_seconds: bound(maxAgeMs, 1000), max_size_bytes: bound(maxBytes, 1) },
+    retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
+    ...kafka,
     ...replicationFactor !== null && { replication_factor: replicationFactor },
     ...isCompact && { cleanup_policy: "compact" },
   };
@@ -163,8 +228,11 @@ async function send(
       const address = url.replace(/\/+$/, "") + path;
       const response = await fetcher(address, { ...request, headers, signal: timeout.signal });
       const { status } = response;
-      const { code = "", message = `status ${status}` } = await response.json().catch(() => ({}));
-      return { status, code, message, isRetry: answer.isRetry };
+      // An update needs the body of its success; other responses may lack one.
+      const isNeeded = status === 200 && request.method === "PATCH";
+      const body = await (isNeeded ? response.json() : response.json().catch(() => ({})));
+      const { code = "", message = `status ${status}` } = body;
+      return { status, code, message, body, isRetry: answer.isRetry };
     };
     try {
       answer = await Promise.race([attempt(), expired.promise]);

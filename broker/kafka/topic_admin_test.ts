@@ -77,6 +77,11 @@ Deno.test("control plane replies map to topic results; a failed instance is skip
   }
 });
 
+Deno.test("an update that an earlier control plane drops is not reported as done", async () => {
+  const admin = topicAdminOf(MEMBER, mock(200).fetcher);
+  assertEquals((await admin.update("abc", TOPIC, { maxMessageBytes: 5 })).kind, "unsupported");
+});
+
 Deno.test("an empty, `.` or `..` topic name is never sent to the control plane", async () => {
   const { requests, fetcher } = mock();
   for (const name of ["", ".", ".."]) {

@@ -153,7 +153,8 @@ function planOf(wanted: Wanted, { kafka: { broker }, caller }: Call): NewTopic |
   return { tenant, namespace, name, shards, replicationFactor: replicas, ...configs };
 }
 
-function failureOf({ kind, message }: Outcome, { caller }: Call): Failure | null {
+/** The failure of a change to a topic; `null` if it was made. */
+export function failureOf({ kind, message }: Outcome, { caller }: Call): Failure | null {
   if (kind === "done") return null;
   const needsCredential = kind === "forbidden" && typeof caller.adminToken === "string";
   const hint = "; to manage topics, use a credential as the password instead of a token";
@@ -166,7 +167,8 @@ function isLed(name: string, { kafka: { broker, brokers }, caller, link }: Call)
   return shards?.every((shard) => list.placementOf(namesOf(shard)).leader !== undefined) ?? false;
 }
 
-async function waitUntil(
+/** Polls until `isDone`; resolves to `false` at the deadline, or when the connection ends. */
+export async function waitUntil(
   isDone: () => boolean,
   deadlineMs: number,
   { kafka: { broker }, link: { waits } }: Call,

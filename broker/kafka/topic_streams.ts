@@ -2,6 +2,7 @@
 // that a group starts afresh on a topic that was deleted and created again (spec/kafka.md §7).
 
 import type { CommittedOffset } from "@felix/kafka";
+import type { StreamPolicy } from "../catalog/served_shards.ts";
 import type { Stream } from "../core/mod.ts";
 import type { BrokerContext } from "../server/context.ts";
 
@@ -13,6 +14,12 @@ export function streamOf(
 ): Stream | undefined {
   const stream = catalog.streams.find(tenant, namespace, name);
   return stream?.definition.durable ? stream : undefined;
+}
+
+/** The retention and the other settings of a topic. */
+export function policyOf({ catalog }: BrokerContext, { definition }: Stream): StreamPolicy {
+  const { tenant, namespace, stream: name } = definition;
+  return catalog.shards.policyOf({ tenant, namespace, name });
 }
 
 /** The stream incarnation stored with a committed offset, or `0`. A restore preserves it. */

@@ -51,6 +51,15 @@ export function settingWarnings(state: Metadata, resource: Stream | Cache): stri
   return warnings;
 }
 
+/**
+ * A stream to create, with the Kafka settings of the `existing` one unless it has its own. So an
+ * application can repeat its create request after a Kafka tool has configured the topic.
+ */
+export function withKafkaSettings(wanted: Stream, existing: Stream | undefined): Stream {
+  const kept = Object.entries(existing ?? {}).filter(([name]) => name.startsWith("kafka_"));
+  return { ...Object.fromEntries(kept), ...wanted };
+}
+
 /** The immutable fields that a PATCH body tries to change. */
 export function fixedFieldsIn(
   resource: Stream | Cache,

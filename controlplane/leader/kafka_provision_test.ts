@@ -106,6 +106,18 @@ Deno.test("an upgraded cluster has no Kafka metadata until the feature is finali
   assertEquals((await ask(`PATCH ${STREAMS}/a`, { cleanup_policy: "compact" })).status, 409);
 });
 
+Deno.test("a topic's Kafka settings change one by one, and survive a repeated create", async () => {
+  const { ask } = await open(registration(1, false, []));
+  await ask(`POST ${STREAMS}`, { ...TOPIC, kafka_max_message_bytes: 500 });
+  await ask(`PATCH ${STREAMS}/a`, { kafka_timestamp_type: "LogAppendTime" });
+  const { status, body } = await ask(`POST ${STREAMS}`, TOPIC);
+  assertEquals(
+    [status, body.kafka_max_message_bytes, body.kafka_timestamp_type],
+    [200, 500, "LogAppendTime"],
+  );
+  assertEquals((await ask(`PATCH ${STREAMS}/a`, { kafka_max_message_bytes: -1 })).status, 400);
+});
+
 Deno.test("no tenant route gives access to the internal Kafka group cache", async () => {
   const { ask, provision, caches } = await open(registration(1, true));
   await provision();

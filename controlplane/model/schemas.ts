@@ -70,6 +70,10 @@ export const StreamBody = z.object({
   retention: Retention,
   cleanup_policy: z.enum(["compact"]).optional()
     .openapi({ description: "It keeps every record, whatever its retention or the broker's" }),
+  kafka_max_message_bytes: z.number().int().min(0).max(2 ** 31 - 1).nullish()
+    .openapi({ description: "Kafka's max.message.bytes; applies only to Kafka producers" }),
+  kafka_timestamp_type: z.enum(["CreateTime", "LogAppendTime"]).nullish()
+    .openapi({ description: "Kafka's message.timestamp.type; applies only to Kafka producers" }),
   incarnation: Incarnation,
   original_incarnation: z.number().int().min(0).optional().openapi({
     description: "Restored with its tenant's Kafka groups: the incarnation that their offsets name",
@@ -97,6 +101,8 @@ export const StreamPatch = StreamBody.pick({
   delivery: true,
   durable: true,
   replication_factor: true,
+  kafka_max_message_bytes: true,
+  kafka_timestamp_type: true,
 }).partial();
 
 export const CacheBody = z.object({

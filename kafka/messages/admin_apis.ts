@@ -1,6 +1,12 @@
 // Field tables of the requests that administration tools send. `fields.ts` explains the notation.
 // Only fields that exist in the supported versions are listed.
 
+const RESOURCE = { resourceType: "int8", resourceName: "string" } as const;
+const ALTERED = {
+  throttleTimeMs: "int32",
+  responses: [{ errorCode: "int16", errorMessage: "string? =null", ...RESOURCE }],
+} as const;
+
 /** Administration of topics, the cluster and groups. */
 export const ADMIN_APIS = {
   CreateTopics: {
@@ -61,7 +67,7 @@ export const ADMIN_APIS = {
     versions: [1, 4],
     flexibleFrom: 4,
     request: {
-      resources: [{ resourceType: "int8", resourceName: "string", configurationKeys: "string[]?" }],
+      resources: [{ ...RESOURCE, configurationKeys: "string[]?" }],
       includeSynonyms: "bool",
       includeDocumentation: "bool 3+",
     },
@@ -84,6 +90,29 @@ export const ADMIN_APIS = {
         }],
       }],
     },
+  },
+  AlterConfigs: {
+    apiKey: 33,
+    versions: [0, 2],
+    flexibleFrom: 2,
+    request: {
+      resources: [{ ...RESOURCE, configs: [{ name: "string", value: "string?" }] }],
+      validateOnly: "bool",
+    },
+    response: ALTERED,
+  },
+  IncrementalAlterConfigs: {
+    apiKey: 44,
+    versions: [0, 1],
+    flexibleFrom: 1,
+    request: {
+      resources: [{
+        ...RESOURCE,
+        configs: [{ name: "string", configOperation: "int8", value: "string?" }],
+      }],
+      validateOnly: "bool",
+    },
+    response: ALTERED,
   },
   DescribeCluster: {
     apiKey: 60,

@@ -64,4 +64,9 @@ export const AT = {
 } as const;
 
 /** Bit masks of a batch's attributes. */
-export const ATTRIBUTE = { compression: 0x07, transactional: 0x10, control: 0x20 } as const;
+export const ATTRIBUTE = {
+  compression: 0x07,
+  appendTime: 0x08,
+  transactional: 0x10,
+  control: 0x20,
+} as const;

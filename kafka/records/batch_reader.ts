@@ -26,8 +26,8 @@ export const RECORD_COST_BYTES = 32;
 const MIN_RECORD_BYTES = 7;
 const MIN_HEADER_BYTES = 2;
 
-/** A record of a fetch response. */
-export type FetchedRecord = KafkaRecord & { offset: number };
+/** A record of a fetch response. `isAppendTime`: its timestamp has the type `LogAppendTime`. */
+export type FetchedRecord = KafkaRecord & { offset: number; isAppendTime?: true };
 
 /**
  * Decodes the batches that a producer sent for one partition. Decompressed bytes, and
@@ -53,9 +53,11 @@ export function decodeFetched(bytes: Uint8Array): FetchedRecord[] {
   for (let at = 0; at < bytes.length;) {
     const view = checkedBatch(bytes, at);
     const baseOffset = getInt64(view, AT.baseOffset);
+    const appended = (view.getInt16(AT.attributes) & ATTRIBUTE.appendTime) !== 0 &&
+      { timestampMs: getInt64(view, AT.maxTimestamp), isAppendTime: true as const };
     const deltas: number[] = [];
     decodeBatch(view, { remainingBytes: Infinity }, deltas).records.forEach((record, index) =>
-      fetched.push({ ...record, offset: baseOffset + deltas[index]! })
+      fetched.push({ ...record, ...appended, offset: baseOffset + deltas[index]! })
     );
     at += view.byteLength;
   }

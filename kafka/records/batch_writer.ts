@@ -1,7 +1,7 @@
 // Encodes records as uncompressed batches, directly into the buffer that is sent.
 
 import { setInt64 } from "../int64.ts";
-import { AT, type KafkaHeader, type KafkaRecord, MAGIC } from "./batch.ts";
+import { AT, ATTRIBUTE, type KafkaHeader, type KafkaRecord, MAGIC } from "./batch.ts";
 import { crc32c } from "./crc32c.ts";
 
 /** Size at which a new batch starts, because clients verify and buffer a batch as a whole. */
@@ -25,6 +25,7 @@ export class BatchWriter {
   #baseOffset = 0;
   #baseTimestampMs = 0;
   #maxTimestampMs = 0;
+  #isAppendTime = false;
   readonly #batchBytes: number;
 
   /**
@@ -50,24 +51,31 @@ export class BatchWriter {
     return this.#lastOffset;
   }
 
-  /** Adds a record. Offsets may have gaps; throws `RangeError` unless they increase. */
+  /**
+   * Adds a record. Offsets may have gaps; throws `RangeError` unless they increase. With
+   * `isAppendTime` the timestamp has the type `LogAppendTime`, of which a batch has only one.
+   */
   add(
     offset: number,
     timestampMs: number,
     key: Uint8Array | null,
     value: Uint8Array | null,
     headers: readonly KafkaHeader[],
+    isAppendTime = false,
   ): void {
     if (!(offset > this.#lastOffset)) throw new RangeError(`offset ${offset} is not increasing`);
     if (
       offset - this.#baseOffset > MAX_OFFSET_DELTA ||
       Math.abs(timestampMs - this.#baseTimestampMs) > MAX_TIMESTAMP_DELTA_MS ||
+      isAppendTime !== this.#isAppendTime ||
+      (isAppendTime && timestampMs !== this.#baseTimestampMs) ||
       this.#at - this.#batchStart >= this.#batchBytes
     ) this.#closeBatch();
     if (this.#batchCount === 0) {
       this.#batchStart = this.#at;
       this.#at += AT.records;
       this.#baseOffset = offset;
+      this.#isAppendTime = isAppendTime;
       this.#baseTimestampMs = this.#maxTimestampMs = timestampMs;
     }
 
@@ -117,6 +125,7 @@ export class BatchWriter {
     view.setInt32(AT.length, view.byteLength - AT.leaderEpoch);
     view.setInt32(AT.leaderEpoch, -1);
     view.setInt8(AT.magic, MAGIC);
+    view.setInt16(AT.attributes, this.#isAppendTime ? ATTRIBUTE.appendTime : 0);
     view.setInt32(AT.lastOffsetDelta, this.#lastOffset - this.#baseOffset);
     setInt64(view, AT.baseTimestamp, this.#baseTimestampMs);
     setInt64(view, AT.maxTimestamp, this.#maxTimestampMs);

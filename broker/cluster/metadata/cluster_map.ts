@@ -7,6 +7,8 @@ import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import {
   type CatalogFile,
   effectiveRetention,
+  type KafkaSettings,
+  kafkaSettingsOf,
   type ListedStream,
   retentionPolicy,
 } from "../../catalog/catalog_file.ts";
@@ -23,7 +25,7 @@ import { CatalogTable } from "./catalog_table.ts";
 import { shardView } from "./shard_view.ts";
 
 /** The fields that a broker uses of a stream in the control plane's catalog. */
-export interface ControlPlaneStream {
+export interface ControlPlaneStream extends KafkaSettings {
   readonly tenant_id: string;
   readonly namespace: string;
   readonly stream: string;
@@ -385,6 +387,7 @@ function keyOf({ kind, tenant, namespace, name, shard }: NamedShard): Assignment
 }
 
 function listedStream(stream: ControlPlaneStream): ListedStream {
+  const kafka = kafkaSettingsOf(stream);
   return {
     tenant: stream.tenant_id,
     namespace: stream.namespace,
@@ -395,6 +398,7 @@ function listedStream(stream: ControlPlaneStream): ListedStream {
     ...incarnationOf(stream),
     retention: retentionPolicy(stream.retention),
     ...stream.cleanup_policy === "compact" && { isCompact: true },
+    ...kafka && { kafka },
   };
 }
 

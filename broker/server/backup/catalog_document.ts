@@ -19,7 +19,8 @@ export function catalogDocument(
   const streams = catalog.streams.list().map(({ definition: { tenant, creation: _, ...rest } }) => {
     const named = { tenant, name: rest.stream, ...rest };
     const { maxBytes, maxAgeMicros } = backups.retentionOf(named);
-    const policy = catalog.shards.policyOf(named).isCompact && { cleanup_policy: "compact" };
+    const { isCompact, kafka } = catalog.shards.policyOf(named);
+    const policy = { ...isCompact && { cleanup_policy: "compact" }, ...kafka };
     const max_age_seconds = maxAgeMicros === undefined ? null : Math.ceil(maxAgeMicros / 1e6);
     const retention = { max_age_seconds, max_size_bytes: maxBytes ?? null };
     const labels = { kind: "Stream", delivery: "AtLeastOnce" };

@@ -20,7 +20,12 @@ import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found, missing } from "../errors.ts";
 import { demand, overPath, SEEN_WITH, withinNamespace } from "../guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
-import { defaultConsistency, fixedFieldsIn, settingWarnings } from "../resource_settings.ts";
+import {
+  defaultConsistency,
+  fixedFieldsIn,
+  settingWarnings,
+  withKafkaSettings,
+} from "../resource_settings.ts";
 import { json, routesOf } from "../route.ts";
 import { StateWaiters } from "../state_waiters.ts";
 import {
@@ -278,7 +283,9 @@ async function create(
       return resource;
     });
   const wanted = {
-    streams: placed<Stream>("stream", streams),
+    streams: placed<Stream>("stream", streams).map((each) =>
+      withKafkaSettings(each, store.state.streams.get(keyOf(tenant_id, namespace, each.stream)))
+    ),
     caches: placed<Cache>("cache", caches),
   };
   await checkCompact(store, wanted.streams);

@@ -22,13 +22,18 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     text: "A topic keeps its records unless it has `retention.ms` or `retention.bytes`, and a " +
-      "record can have 8 MiB. `max.message.bytes` and the settings of Kafka's storage are " +
-      "ignored, whatever their values.",
+      "record can have 8 MiB unless `max.message.bytes` is lower. The settings of Kafka's " +
+      "storage are ignored, whatever their values.",
     lines: [/\(2 MiB.*Felix 0, Kafka 10$/, /\(segment.bytes=large\).*Felix 0, Kafka 40$/],
   },
   {
-    text: "A new topic cannot have replica assignments or `LogAppendTime`.",
-    lines: [/\(assignments\).*Felix 39, Kafka 0$/, /=LogAppendTime\).*Felix 40, Kafka 0$/],
+    text:
+      "A new topic cannot have replica assignments. A topic's `cleanup.policy` and a broker's " +
+      "configuration cannot be changed.",
+    lines: [
+      /\(assignments\).*Felix 39, Kafka 0$/,
+      /^alterConfigs \((other policy\).*Felix 40|broker\).*Felix 42), Kafka 0$/,
+    ],
   },
   {
     text: "Retention and seeking by time use the time of the append, not the producer's.",
@@ -65,7 +70,7 @@ export const DIFFERENCES: readonly Difference[] = [
     lines: [
       /\.leaderEpoch: Felix -1,/,
       /uthorizedOperations: Felix -2147483648,/,
-      /^produceOnce.*logAppendTimeMs: Felix -1,/,
+      /^produceOnce.*logAppendTimeMs: Felix false,/,
       /^describeGroup.*Rebalance.*assignments\.\d: Felix "",/,
     ],
   },

@@ -17,7 +17,8 @@ const STEPS_PER_SEQUENCE = 30;
 const CONCURRENT_SEQUENCES = 8;
 /** A write that only one server accepted. The rest of its sequence could not be compared. */
 const ONE_SIDED_WRITE = [
-  /\) (Produce|OffsetCommit|(Join|Sync|Leave)Group|Delete\w+)\S*errorCode: (Felix 0,|.*Kafka 0$)/,
+  /\) (Produce|Offset(Commit|Delete)|Delete\w+)\S*errorCode: (Felix 0,|.*Kafka 0$)/,
+  /\) (Join|Sync|Leave)Group\S*errorCode: (Felix 0,|.*Kafka 0$)/,
   /^produce.*\) end:|baseOffset|created:|failed at/,
 ];
 const { produce, produceOnce, fetch } = RECORD_STEPS;

@@ -97,8 +97,9 @@ function recordsFrom(offset: number, batches: Uint8Array | null) {
 
 function described(s: Session, records: ReturnType<typeof recordsFrom>): string[] {
   const hex = (field: Uint8Array | null) => field && `${field.length}:${field.slice(0, 8).toHex()}`;
-  return records.map(({ offset, timestampMs, key, value, headers }) => {
-    const time = timestampMs < s.startMs ? timestampMs : `+${timestampMs - s.startMs}`;
+  return records.map(({ offset, timestampMs, isAppendTime, key, value, headers }) => {
+    const created = timestampMs < s.startMs ? timestampMs : `+${timestampMs - s.startMs}`;
+    const time = isAppendTime ? `appended, recently: ${timestampMs >= s.startMs}` : created;
     const pairs = headers.map(({ name, value }) => `${hex(name)}=${hex(value)}`);
     return `${offset} ${time} ${hex(key)} ${hex(value)} ${pairs}`;
   });

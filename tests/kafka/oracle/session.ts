@@ -25,7 +25,7 @@ const STEP_MS = 30_000;
 /** Response fields that name a server or explain an error in words. */
 const LOCAL = /^(errorMessage|throttleTimeMs|host|port|clusterId|recordErrors|sessionLifetimeMs)$/;
 /** Fields whose values a server makes up: only whether one is given is compared. */
-const MADE_UP = /^(topicId|memberId|leader|producerId)$/;
+const MADE_UP = /^(topicId|memberId|leader|producerId|logAppendTimeMs)$/;
 /** Fields that tell the elements of a list apart, since their order is free. */
 const KEYS = ["name", "topic", "groupId", "key", "resourceName", "partitionIndex", "index"];
 

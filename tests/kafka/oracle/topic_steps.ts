@@ -5,7 +5,10 @@ import { bytes } from "../client.ts";
 import { PARTITIONS, type Session, type Step } from "./session.ts";
 
 type NewTopic = NonNullable<PartialRequest<"CreateTopics">["topics"]>[number];
+type Change = { readonly name: string; readonly value: string | null };
 
+const MAX_BYTES = "max.message.bytes";
+const TIMESTAMP_TYPE = "message.timestamp.type";
 const timeoutMs = 30_000;
 const UNKNOWN_ID = new Uint8Array(16).fill(7);
 const configured = (name: string, value: string | null) => ({ configs: [{ name, value }] });
@@ -33,7 +36,71 @@ export async function deleteTopic(s: Session): Promise<void> {
   });
 }
 
+/** Observes the configs that the topic sets itself, once it has the `expected` values. */
+async function seeOwnConfigs(s: Session, expected: readonly Change[]): Promise<void> {
+  const configurationKeys = ["retention.ms", "retention.bytes", MAX_BYTES, TIMESTAMP_TYPE];
+  const resources = [{ resourceType: 2, resourceName: s.name, configurationKeys }];
+  await s.until("the new configs", async (client) => {
+    const { configs } = (await client.ask("DescribeConfigs", { resources })).results[0]!;
+    const own = configs.filter(({ configSource }) => configSource === 1);
+    const values = new Map(own.map(({ name, value }) => [name, value]));
+    s.see("own", [...values].sort().join(" "));
+    return expected.filter(({ name }) => configurationKeys.includes(name))
+      .every(({ name, value }) => (values.get(name) ?? null) === value);
+  });
+}
+
 export const TOPIC_STEPS: Readonly<Record<string, Step>> = {
+  /** Leaves the retention time as it is, because other steps rely on it. */
+  async alterConfigs(s) {
+    const isIncremental = s.random.chance(0.7);
+    const change = (name: string, value: string | null, configOperation = 0) => (
+      { configs: [{ name, value, configOperation }] }
+    );
+    const [name, value] = s.random.pick<[string, string]>([
+      [MAX_BYTES, "500"],
+      [MAX_BYTES, "1000000"],
+      [TIMESTAMP_TYPE, "LogAppendTime"],
+      [TIMESTAMP_TYPE, "CreateTime"],
+      ["retention.bytes", "9000000000"],
+      ["retention.bytes", "-1"],
+    ]);
+    const usual = { resourceType: 2, resourceName: s.name, ...change(name, value) };
+    const { validateOnly, ...resource } = s.vary({ ...usual, validateOnly: false }, {
+      "validate only": { validateOnly: true },
+      "unknown topic": { resourceName: "unknown" },
+      "invalid name": { resourceName: "a b" },
+      "unknown type": { resourceType: 99 },
+      "broker": { resourceType: 4, resourceName: "", configs: [], validateOnly: true },
+      "setting twice": { configs: [...usual.configs, ...usual.configs] },
+      "no settings": { configs: [] },
+      "null value": change(name, null),
+      "invalid value": change(name, "none"),
+      "unknown setting": change("no.such.setting", "1"),
+      "ignored setting": change("compression.gzip.level", "5"),
+      "same policy": change("cleanup.policy", "delete"),
+      "other policy": { ...change("cleanup.policy", "compact"), validateOnly: true },
+      ...isIncremental && {
+        "delete": change(name, null, 1),
+        "delete an unknown setting": change("no.such.setting", null, 1),
+        "append to a value": change(name, value, 2),
+        "append": change("cleanup.policy", "delete", 2),
+        "subtract": change("cleanup.policy", "compact", 3),
+      },
+    });
+    const expected: Change[] = [...resource.configs];
+    if (!isIncremental && resource.resourceType === 2) {
+      const retention = change("retention.ms", s.isExpiring ? "1000" : "-1").configs;
+      resource.configs = [...resource.configs, ...retention];
+      const reset = [MAX_BYTES, TIMESTAMP_TYPE, "retention.bytes"]
+        .filter((name) => !expected.some((each) => each.name === name));
+      expected.push(...reset.map((name) => ({ name, value: null })));
+    }
+    const api = isIncremental ? "IncrementalAlterConfigs" : "AlterConfigs";
+    const { responses } = await s.ask(api, { resources: [resource], validateOnly });
+    await seeOwnConfigs(s, responses[0]!.errorCode || validateOnly ? [] : expected);
+  },
+
   async recreate(s) {
     const before = s.topicId.toHex();
     await deleteTopic(s);
@@ -109,7 +176,11 @@ export const TOPIC_STEPS: Readonly<Record<string, Step>> = {
       "compression.type=lz4",
       "follower.replication.throttled.replicas=",
       "local.retention.ms=-2",
+      "max.message.bytes=-1",
+      "max.message.bytes=0",
+      "max.message.bytes=2147483648",
       "message.timestamp.type=LogAppendTime",
+      "message.timestamp.type=Never",
       "min.insync.replicas=2",
       "min.insync.replicas=none",
       "no.such.setting=1",
@@ -150,7 +221,7 @@ export const TOPIC_STEPS: Readonly<Record<string, Step>> = {
   },
 
   async describeConfigs(s) {
-    const configurationKeys = ["cleanup.policy", "retention.ms", "retention.bytes"];
+    const configurationKeys = ["cleanup.policy", "retention.ms", "retention.bytes", TIMESTAMP_TYPE];
     const resource = s.vary({ resourceType: 2, resourceName: s.name, configurationKeys }, {
       "unknown topic": { resourceName: "unknown" },
       "invalid name": { resourceName: "a b" },
