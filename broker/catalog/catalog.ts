@@ -36,8 +36,8 @@ export interface Catalog {
   readonly caches: CacheRegistry;
   /** Consumer groups of durable streams; `null` without storage. */
   readonly groups: DurableGroups | null;
-  /** Looks up the retention and cleanup policy of a stream. */
-  readonly shards: Pick<ServedShards, "policyOf">;
+  /** Looks up the settings of a stream, and the sizes of its replicas on this broker. */
+  readonly shards: Pick<ServedShards, "policyOf"> & Partial<Pick<ServedShards, "logBytesOf">>;
   /** Backup and restore of shards; `null` or absent if the broker has no storage. */
   readonly backups?: ShardBackups | null;
 }

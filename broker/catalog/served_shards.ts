@@ -190,6 +190,12 @@ export class ServedShards {
     return (stream && this.#policyByStream.get(identityOf(stream.definition))) ?? NO_POLICY;
   }
 
+  /** The bytes in this broker's replica of a stream's shard; `undefined` if none is open. */
+  logBytesOf(key: ShardKey): number | undefined {
+    const log = this.#store?.find("streams", key);
+    return log?.bytesFrom(log.base);
+  }
+
   isServed(shard: CatalogShard): boolean {
     if (shard.kind === "stream") return this.#find(shard)?.served === true;
     return this.#findCache(shard)?.elsewhere.has(shard.shard) === false;

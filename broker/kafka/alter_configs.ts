@@ -9,7 +9,7 @@ import { type Call, distinct, type Failure, failure, REPEATED } from "./call.ts"
 import { parseConfigs, replicationFactorOf, RESOURCE, STORED } from "./configs.ts";
 import { failureOf, waitUntil } from "./topic_requests.ts";
 import { policyOf } from "./topic_streams.ts";
-import { asMissing, findTopic } from "./topics.ts";
+import { findTopic } from "./topics.ts";
 
 type Resource = Request<"IncrementalAlterConfigs">["resources"][number];
 type Change = Resource["configs"][number];
@@ -67,7 +67,7 @@ async function alter(
   }
   if (new Set(configs.map((each) => each.name)).size < configs.length) return REPEATED;
   const topic = findTopic(call, "stream.manage", name);
-  if ("errorCode" in topic) return asMissing(topic);
+  if ("errorCode" in topic) return topic;
   const wasCompact = policyOf(broker, topic).isCompact;
   const values = [];
   for (const change of configs) {

@@ -5,6 +5,7 @@ import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import type { Stream } from "../core/mod.ts";
 import { namesOf } from "../server/redirect.ts";
+import { clusterOperations, topicOperations } from "./authorized_operations.ts";
 import type { BrokerList } from "./brokers.ts";
 import { type Call, failure, type Item } from "./call.ts";
 import { createOnFirstUse } from "./topic_requests.ts";
@@ -33,7 +34,11 @@ export async function metadata(
   const list = brokers.list(link.localHost);
   const topics = Array.from(names, (name): TopicResponse => {
     const topic = findTopic(call, ANY_ACTION, name);
-    if (!("errorCode" in topic)) return describeTopic(topic, list);
+    if (!("errorCode" in topic)) {
+      const described = describeTopic(topic, list);
+      if (!request.includeTopicAuthorizedOperations) return described;
+      return { ...described, topicAuthorizedOperations: topicOperations(call, name) };
+    }
     // Return a retryable error if the topic may exist: it was just created, or this broker is
     // running on cached metadata.
     const mayExist = topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
@@ -51,15 +56,18 @@ export async function metadata(
     clusterId: brokers.clusterId,
     controllerId: list.ownId,
     topics,
+    ...request.includeClusterAuthorizedOperations &&
+      { clusterAuthorizedOperations: clusterOperations(call) },
   };
 }
 
 /** Handles DescribeCluster: lists the live brokers. */
 export function describeCluster(
-  { endpointType }: Request<"DescribeCluster">,
-  { kafka: { brokers }, link }: Call,
+  request: Request<"DescribeCluster">,
+  call: Call,
 ): Response<"DescribeCluster"> {
-  if (endpointType !== BROKER_ENDPOINTS) {
+  const { kafka: { brokers }, link } = call;
+  if (request.endpointType !== BROKER_ENDPOINTS) {
     return failure(ErrorCode.MISMATCHED_ENDPOINT_TYPE, "only brokers can be described");
   }
   const { live, ownId } = brokers.list(link.localHost);
@@ -67,6 +75,8 @@ export function describeCluster(
     clusterId: brokers.clusterId,
     controllerId: ownId,
     brokers: live.map(({ id, host, port, rack }) => ({ brokerId: id, host, port, rack })),
+    ...request.includeClusterAuthorizedOperations &&
+      { clusterAuthorizedOperations: clusterOperations(call) },
   };
 }
 

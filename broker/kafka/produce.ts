@@ -311,12 +311,15 @@ async function resultOf(
   return outcome.offset;
 }
 
-function failureOf(outcome: Exclude<PublishOutcome, { kind: "written" }>): Failure {
+/** The failure of a write that the publish pipeline has not committed. */
+export function failureOf(outcome: Exclude<PublishOutcome, { kind: "written" }>): Failure {
   switch (outcome.kind) {
     case "sequence_refused":
       return outcome.reason === "sequence_expired"
         ? failure(ErrorCode.INVALID_PRODUCER_EPOCH, "the producer has a newer epoch")
         : failure(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, "an earlier batch is missing");
+    case "trim_refused":
+      return failure(ErrorCode.POLICY_VIOLATION, "the stream has atomic commits");
     case "failed":
       return failure(ErrorCode.KAFKA_STORAGE_ERROR, outcome.message);
     case "refused":

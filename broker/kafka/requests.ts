@@ -9,8 +9,9 @@ import { fetch } from "./fetch.ts";
 import { deleteGroups, describeGroups, listGroups } from "./groups/admin_requests.ts";
 import { findCoordinator, heartbeat, joinGroup } from "./groups/member_requests.ts";
 import { leaveGroup, syncGroup } from "./groups/member_requests.ts";
-import { offsetCommit, offsetFetch } from "./groups/offset_requests.ts";
+import { offsetCommit, offsetDelete, offsetFetch } from "./groups/offset_requests.ts";
 import { listOffsets } from "./list_offsets.ts";
+import { deleteRecords, describeLogDirs } from "./log_requests.ts";
 import { describeCluster, metadata } from "./metadata.ts";
 import { initProducerId, produce } from "./produce.ts";
 import { createTopics, deleteTopics } from "./topic_requests.ts";
@@ -26,6 +27,8 @@ export const HANDLERS: { readonly [Api in Authenticated]: Handler<Api> } = {
   DescribeCluster: describeCluster,
   CreateTopics: createTopics,
   DeleteTopics: deleteTopics,
+  DeleteRecords: deleteRecords,
+  DescribeLogDirs: describeLogDirs,
   DescribeConfigs: describeConfigs,
   AlterConfigs: alterConfigs,
   IncrementalAlterConfigs: incrementalAlterConfigs,
@@ -40,6 +43,7 @@ export const HANDLERS: { readonly [Api in Authenticated]: Handler<Api> } = {
   }),
   OffsetCommit: offsetCommit,
   OffsetFetch: offsetFetch,
+  OffsetDelete: offsetDelete,
   ListGroups: listGroups,
   DescribeGroups: describeGroups,
   DeleteGroups: deleteGroups,

@@ -17,7 +17,10 @@ export function streamOf(
 }
 
 /** The retention and the other settings of a topic. */
-export function policyOf({ catalog }: BrokerContext, { definition }: Stream): StreamPolicy {
+export function policyOf(
+  { catalog }: BrokerContext,
+  { definition }: Pick<Stream, "definition">,
+): StreamPolicy {
   const { tenant, namespace, stream: name } = definition;
   return catalog.shards.policyOf({ tenant, namespace, name });
 }

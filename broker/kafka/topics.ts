@@ -15,7 +15,12 @@ import { streamOf } from "./topic_streams.ts";
 export const ANY_ACTION = "any action";
 
 /** The permission that a request needs on a topic. */
-export type TopicAction = "stream.append" | "stream.read" | "stream.manage" | typeof ANY_ACTION;
+export type TopicAction =
+  | "stream.append"
+  | "stream.read"
+  | "stream.trim"
+  | "stream.manage"
+  | typeof ANY_ACTION;
 
 /** This broker does not lead the partition. */
 export const NOT_LEADER: Failure = failure(
@@ -65,7 +70,7 @@ export function findTopic(
     failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no durable stream ${name}`);
 }
 
-/** Reports an invalid name as a missing topic, as Kafka does unless it creates or describes one. */
+/** Reports an invalid name as a missing topic, as Kafka does unless it creates or configures one. */
 export function asMissing(refusal: Failure): Failure {
   return refusal.errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION
     ? failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, refusal.errorMessage)

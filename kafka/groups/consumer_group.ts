@@ -12,6 +12,7 @@ import {
   sameProtocols,
   selectProtocol,
   sessionDeadlineMs,
+  subscribedTopics,
   type SyncResponder,
 } from "./member.ts";
 import type { GroupSnapshot, MemberSnapshot } from "./stored.ts";
@@ -256,6 +257,13 @@ export class ConsumerGroup {
         memberAssignment: isStable ? stored.assignment : NO_BYTES,
       })),
     };
+  }
+
+  /** The topics that the members, if they are consumers, subscribe to; `null` if unknown. */
+  subscriptions(): Set<string> | null {
+    const all = this.#stored().flatMap(({ protocols }) => protocols)
+      .map(({ metadata }) => subscribedTopics(metadata));
+    return all.every((topics) => topics !== null) ? new Set(all.flat()) : null;
   }
 
   /** Applies every timeout that is due at `nowMs`. */

@@ -1,5 +1,8 @@
 // A member of a consumer group, its size, and the choice of a protocol that all members support.
 
+import { KafkaError } from "../errors.ts";
+import { parseFields } from "../messages/fields.ts";
+import { MessageReader } from "../messages/reader.ts";
 import type { Response } from "../messages/apis.ts";
 import type { GroupProtocol, MemberSnapshot } from "./stored.ts";
 
@@ -69,4 +72,17 @@ export function selectProtocol(
     ({ protocols }) => protocols.find(({ name }) => common.has(name))!.name,
   );
   return [...votes].reduce((best, next) => next[1].length > best[1].length ? next : best)[0];
+}
+
+/** The fields with which every version of a consumer's protocol metadata begins. */
+const SUBSCRIPTION = parseFields({ version: "int16", topics: "string[]" });
+
+/** The topics in a consumer's protocol metadata; `null` if it is malformed. */
+export function subscribedTopics(metadata: Uint8Array): readonly string[] | null {
+  try {
+    return new MessageReader(metadata, 0, false).structure(SUBSCRIPTION)["topics"] as string[];
+  } catch (error) {
+    if (error instanceof KafkaError) return null;
+    throw error;
+  }
 }

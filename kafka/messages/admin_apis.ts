@@ -62,6 +62,47 @@ export const ADMIN_APIS = {
       }],
     },
   },
+  DeleteRecords: {
+    apiKey: 21,
+    versions: [0, 2],
+    flexibleFrom: 2,
+    request: {
+      topics: [{ name: "string", partitions: [{ partitionIndex: "int32", offset: "int64" }] }],
+      timeoutMs: "int32",
+    },
+    response: {
+      throttleTimeMs: "int32",
+      topics: [{
+        name: "string",
+        partitions: [{ partitionIndex: "int32", lowWatermark: "int64", errorCode: "int16" }],
+      }],
+    },
+  },
+  DescribeLogDirs: {
+    apiKey: 35,
+    versions: [1, 4],
+    flexibleFrom: 2,
+    request: { topics: [{ topic: "string", partitions: "int32[]" }, "?"] },
+    response: {
+      throttleTimeMs: "int32",
+      errorCode: "int16 3+",
+      results: [{
+        errorCode: "int16",
+        logDir: "string",
+        topics: [{
+          name: "string",
+          partitions: [{
+            partitionIndex: "int32",
+            partitionSize: "int64",
+            offsetLag: "int64",
+            isFutureKey: "bool",
+          }],
+        }],
+        totalBytes: "int64 4+ =-1",
+        usableBytes: "int64 4+ =-1",
+      }],
+    },
+  },
   DescribeConfigs: {
     apiKey: 32,
     versions: [1, 4],
@@ -172,5 +213,19 @@ export const ADMIN_APIS = {
     flexibleFrom: 2,
     request: { groupsNames: "string[]" },
     response: { throttleTimeMs: "int32", results: [{ groupId: "string", errorCode: "int16" }] },
+  },
+  OffsetDelete: {
+    apiKey: 47,
+    versions: [0, 0],
+    flexibleFrom: null,
+    request: {
+      groupId: "string",
+      topics: [{ name: "string", partitions: [{ partitionIndex: "int32" }] }],
+    },
+    response: {
+      errorCode: "int16",
+      throttleTimeMs: "int32",
+      topics: [{ name: "string", partitions: [{ partitionIndex: "int32", errorCode: "int16" }] }],
+    },
   },
 } as const;

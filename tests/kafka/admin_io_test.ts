@@ -3,6 +3,8 @@
 
 import { ErrorCode } from "@felix/kafka";
 import { assert, assertEquals } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { batchOf, KafkaClient } from "./client.ts";
 
@@ -49,5 +51,61 @@ Deno.test("Kafka's administration requests", async (test) => {
     assertEquals(records.map((each) => each.isAppendTime ? each.timestampMs : -1), reported);
     assert(reported[1]! > 0 && reported[2]! > reported[1]!);
     assertEquals((await kafka.offsetAt("timed", reported[2])).offset, 2);
+  });
+
+  const deleteRecords = async (name: string, as = kafka) => {
+    const topics = [{ name, partitions: [{ partitionIndex: 0, offset: -1 }] }];
+    const response = await as.ask("DeleteRecords", { topics, timeoutMs: 30_000 });
+    const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
+    return [errorCode, lowWatermark];
+  };
+
+  await test.step("DeleteRecords needs stream.trim, and spares unfinished jobs", async () => {
+    await create("jobs");
+    await using felix = await connectTo(broker);
+    const queue = felix.queue("jobs");
+    await queue.add("first");
+    assertEquals(await deleteRecords("jobs", reader), [denied, -1]);
+    assertEquals(await deleteRecords("jobs"), [ErrorCode.POLICY_VIOLATION, -1]);
+    await using _worker = queue.work(() => {});
+    await poll(async () => `${await deleteRecords("jobs")}` === "0,1");
+    await kafka.produce("jobs", batchOf(["next"]));
+    assertEquals((await kafka.fetch("jobs", 1)).values, ["next"]);
+  });
+
+  await test.step("DeleteRecords spares a compact topic", async () => {
+    const configs = [{ name: "cleanup.policy", value: "compact" }];
+    const topics = [{ name: "state", numPartitions: 1, replicationFactor: 1, configs }];
+    await kafka.ask("CreateTopics", { topics });
+    assertEquals(await deleteRecords("state"), [ErrorCode.POLICY_VIOLATION, -1]);
+  });
+
+  await test.step("sizes, operations and offsets follow the caller's permissions", async () => {
+    await using narrow = await KafkaClient.connect(broker.kafka);
+    const permissions = [
+      "stream.read:stream:t1/default/timed",
+      "group.manage:group:t1/default/timed/billing",
+    ];
+    await narrow.login(broker.tenant, await broker.mintToken(permissions));
+    const { results } = await narrow.ask("DescribeLogDirs", { topics: null });
+    assertEquals(results[0]!.topics.map(({ name }) => name), ["timed"]);
+    const { topics } = await narrow.ask("Metadata", {
+      topics: null,
+      includeTopicAuthorizedOperations: true,
+    });
+    const [read, describe, describeConfigs] = [1 << 3, 1 << 8, 1 << 10];
+    assertEquals(topics[0]!.topicAuthorizedOperations, read | describe | describeConfigs);
+
+    const names = ["timed", "limited"];
+    for (const name of names) await kafka.commit("billing", name, 1);
+    const request = {
+      groupId: "billing",
+      topics: names.map((name) => ({ name, partitions: [{ partitionIndex: 0 }] })),
+    };
+    const refused = await reader.ask("OffsetDelete", request);
+    assertEquals(refused.errorCode, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+    await narrow.ask("OffsetDelete", request);
+    const left = await Promise.all(names.map((name) => kafka.committed("billing", name)));
+    assertEquals(left.map(({ offset }) => offset), [-1, 1]);
   });
 });

@@ -233,7 +233,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     await using other = await KafkaClient.connect(broker.kafka);
     const newer = await other.exchange(Uint8Array.of(0, 0, 0, 8, 0, 18, 0, 99, 0, 0, 0, 1));
     const { errorCode, apiKeys } = decodeResponse("ApiVersions", 0, newer).body;
-    assertEquals([errorCode, apiKeys.length], [ErrorCode.UNSUPPORTED_VERSION, 25]);
+    assertEquals([errorCode, apiKeys.length], [ErrorCode.UNSUPPORTED_VERSION, 28]);
     for (
       const request of [[0, 0, 0, 8, 0, 69, 0, 0, 0, 0, 0, 1], [127, 0, 0, 0], [0, 0, 0, 1, 0]]
     ) {

@@ -20,7 +20,7 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 export type LogCondition =
   | { readonly kind: "batch"; readonly expected: number }
   | { readonly kind: "commit"; readonly expected: number | null }
-  | { readonly kind: "trim"; readonly expected: number; readonly before: number };
+  | { readonly kind: "trim"; readonly expected: number | null; readonly before: number };
 
 /** The condition of a publish: a producer's next sequence number, or an offset. */
 export type PublishCondition = ProducerStamp | LogCondition;

@@ -4,6 +4,7 @@
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import { KAFKA_GROUPS } from "@felix/service";
+import { groupOperations } from "../authorized_operations.ts";
 import type { Call } from "../call.ts";
 import { allows, allowsOn, shardFor } from "./group_access.ts";
 
@@ -39,7 +40,12 @@ export async function describeGroups(
     const shard = await shardFor(call, "group.read", groupId);
     if (typeof shard === "number") return { groupId, errorCode: shard };
     const group = shard.find(call.caller.namespace, groupId);
-    return { groupId, ...group?.machine.describe() ?? { groupState: "Dead" } };
+    return {
+      groupId,
+      ...group?.machine.describe() ?? { groupState: "Dead" },
+      ...request.includeAuthorizedOperations &&
+        { authorizedOperations: groupOperations(call, groupId) },
+    };
   });
   return { groups: await Promise.all(groups) };
 }

@@ -1,5 +1,5 @@
-// OffsetCommit and OffsetFetch (spec/kafka.md §7). Rules: a commit is answered when a majority has
-// it; a fetch returns every commit that was answered before it began.
+// OffsetCommit, OffsetFetch and OffsetDelete (spec/kafka.md §7). Rules: a change is answered when a
+// majority has it; a fetch returns every commit that was answered before it began.
 
 import { ErrorCode } from "@felix/kafka";
 import type { CommittedOffset, Request, Response } from "@felix/kafka";
@@ -148,4 +148,44 @@ function answer(partitionIndex: number, committed: CommittedOffset | undefined, 
     metadata,
     errorCode,
   };
+}
+
+/** Handles OffsetDelete: removes a group's offsets in topics that no member subscribes to. */
+export async function offsetDelete(
+  { groupId, topics }: Request<"OffsetDelete">,
+  call: Call,
+): Promise<Response<"OffsetDelete">> {
+  const shard = await shardFor(call, "group.manage", groupId);
+  if (typeof shard === "number") return { errorCode: shard };
+  const group = shard.find(call.caller.namespace, groupId);
+  if (!group) return { errorCode: await shard.confirm() || ErrorCode.GROUP_ID_NOT_FOUND };
+  const { state, protocolType } = group.machine;
+  if (state !== "Empty" && protocolType !== "consumer") {
+    return { errorCode: ErrorCode.NON_EMPTY_GROUP };
+  }
+  const subscribed = group.machine.subscriptions();
+  const writes: Promise<number>[] = [];
+  const remove = (topic: string, index: number): number => {
+    if (!allowsOn(call, "group.manage", topic, groupId)) {
+      return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+    }
+    if (!streamOf(call.kafka.broker, call.caller, topic)?.shards[index]) {
+      return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+    if (subscribed?.has(topic) ?? true) return ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC;
+    if (group.offsets.get(topic)?.has(index)) {
+      writes.push(shard.setOffset(group, topic, index, null));
+    }
+    return ErrorCode.NONE;
+  };
+  const answers = topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex }) => (
+      { partitionIndex, errorCode: remove(name, partitionIndex) }
+    )),
+  }));
+  // A failed write closes the shard, which `confirm` reports.
+  await Promise.all(writes);
+  const errorCode = await shard.confirm();
+  return errorCode === ErrorCode.NONE ? { topics: answers } : { errorCode };
 }

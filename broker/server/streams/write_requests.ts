@@ -48,12 +48,11 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   const { payloads, condition } = write;
   if (condition.kind === "trim") {
     const opening = context.catalog.groups?.existing(shard);
-    const oldestRetained = (opening instanceof Promise ? await opening : opening)?.oldestRetained ??
-      Infinity;
-    const message = `a trim would remove the unfinished or dead job at offset ${oldestRetained}`;
-    if (condition.before > oldestRetained) {
-      return { code: "invalid_request", message, reason: "has_jobs" };
-    }
+    const hasJobs = jobsBefore(
+      opening instanceof Promise ? await opening : opening,
+      condition.before,
+    );
+    if (hasJobs !== null) return hasJobs;
   }
   const publisher = publisherOn(context, shard, client.principal);
   const records = jsonBatchOf(payloads, request.type === "publish_if" ? request.blocks : undefined);
@@ -79,6 +78,16 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   countWrite(context, client.tenant, batch.count, batch.payloadBytes, startedMs);
   const type = request.type === "commit" ? "commit_ok" : "publish_ok";
   return { type, request_id: request.request_id, offset: BigInt(outcome.offset) };
+}
+
+/** The refusal of a trim that would remove an unfinished or dead job; `null` if it would not. */
+export function jobsBefore(
+  groups: { readonly oldestRetained: number | null } | null | undefined,
+  before: number,
+): Refusal | null {
+  const oldestRetained = groups?.oldestRetained ?? Infinity;
+  const message = `a trim would remove the unfinished or dead job at offset ${oldestRetained}`;
+  return before > oldestRetained ? { code: "invalid_request", message, reason: "has_jobs" } : null;
 }
 
 /** The records and condition of a request, or the refusal if it is invalid. */

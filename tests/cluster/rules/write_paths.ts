@@ -243,7 +243,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     http: `getEntry getCounter readRecords followRecords getJob listJobs countJobs getQueueSettings
       listSchedules`,
     kafka: `Fetch ListOffsets Metadata OffsetFetch FindCoordinator DescribeGroups ListGroups
-      DescribeConfigs DescribeCluster`,
+      DescribeConfigs DescribeCluster DescribeLogDirs`,
   },
   "sets up a session or a login, and stores nothing": {
     native: "auth error publish_width producer_init",
@@ -254,7 +254,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     native: `cache_delete cache_delete_if deno.counter_delete trim_before group_discard group_delete
       deno.job_cancel deno.job_cancel_many deno.queue_drain deno.schedule_delete`,
     http: "deleteEntry deleteCounter cancelJob deleteSchedule",
-    kafka: "DeleteTopics DeleteGroups",
+    kafka: "DeleteTopics DeleteGroups DeleteRecords OffsetDelete",
   },
   "records a consumer's progress with records that are stored already": {
     native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek

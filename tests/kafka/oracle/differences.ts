@@ -32,7 +32,7 @@ export const DIFFERENCES: readonly Difference[] = [
       "configuration cannot be changed.",
     lines: [
       /\(assignments\).*Felix 39, Kafka 0$/,
-      /^alterConfigs \((other policy\).*Felix 40|broker\).*Felix 42), Kafka 0$/,
+      /^alterConfigs \((other policy\).*Felix 40|broker\).*Felix 42), Kafka 4?0$/,
     ],
   },
   {
@@ -65,14 +65,25 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     text:
-      "Responses leave out leader epochs, fetch sessions, authorized operations, the time of a " +
+      "Responses leave out leader epochs, fetch sessions, the size of the disk, the time of a " +
       "repeated batch, and the old assignments of a group that is rebalancing.",
     lines: [
       /\.leaderEpoch: Felix -1,/,
-      /uthorizedOperations: Felix -2147483648,/,
       /^produceOnce.*logAppendTimeMs: Felix false,/,
       /^describeGroup.*Rebalance.*assignments\.\d: Felix "",/,
     ],
+  },
+  {
+    text: "Authorized operations never include changes to the cluster or a group's configuration.",
+    lines: [
+      /clusterAuthorizedOperations: Felix 5408, Kafka 8096$/,
+      /\.authorizedOperations: Felix 328, Kafka 3400$/,
+    ],
+  },
+  {
+    text:
+      "DeleteRecords gets `POLICY_VIOLATION` if it would remove an unfinished or dead job, or " +
+      "if the stream has atomic commits.",
   },
   {
     text: "Some requests that Kafka refuses are accepted: a timestamp far in the future, a batch " +

@@ -71,7 +71,8 @@ export const GROUP_STEPS: Readonly<Record<string, Step>> = {
     if (members.length < 2) members.push(await newMember(s, instance));
     const versions = members.map((it) => s.version("JoinGroup", it.groupInstanceId ? 5 : 0));
     // A new member starts a rebalance by joining, and an old one by changing its subscription.
-    const metadata = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 1, members[0]!.generationId);
+    const topics = s.random.pick([[0], [1, 0, groupId.length, ...bytes(groupId)]]);
+    const metadata = Uint8Array.of(0, 0, 0, 0, 0, ...topics, 0, 0, 0, 1, members[0]!.generationId);
     const changed = { protocols: [{ name: "range", metadata }] };
     const starter = members.at(-1)!.memberId === "" ? members.length - 1 : 0;
     const started = join(s, members[starter]!, versions[starter]!, changed);
@@ -173,6 +174,19 @@ export const GROUP_STEPS: Readonly<Record<string, Step>> = {
       ...version > 1 && { "all topics": { topics: null } },
     });
     await s.ask("OffsetFetch", { ...body, groups: [body] }, version);
+  },
+
+  async deleteOffset(s) {
+    const usual = { groupId: s.name, name: s.name, partitionIndex: s.random.below(PARTITIONS) };
+    const { groupId, name, partitionIndex } = s.vary(usual, {
+      "unknown group": { groupId: "unknown" },
+      "empty group name": { groupId: "" },
+      "unknown topic": { name: "unknown" },
+      "unknown partition": { partitionIndex: PARTITIONS },
+    });
+    s.choices.push((await described(s))[0]);
+    await s.ask("OffsetDelete", { groupId, topics: [{ name, partitions: [{ partitionIndex }] }] });
+    s.see("left", await (await s.client()).committed(s.name, s.name, usual.partitionIndex));
   },
 
   async describeGroup(s) {

@@ -6,6 +6,7 @@ import type { BatchContent, KafkaRecord, PartialRequest } from "@felix/kafka";
 import { gzipSync } from "node:zlib";
 import { bytes } from "../client.ts";
 import { PARTITIONS, type Session, type Step } from "./session.ts";
+import { createTopic, deleteTopic } from "./topic_steps.ts";
 
 const MIB = 1024 * 1024;
 /** Byte positions in a batch. */
@@ -266,6 +267,49 @@ export const RECORD_STEPS: Readonly<Record<string, Step>> = {
     };
     const next = (await first([0, behind], [1, waiting])).at(-1)!.offset + 1;
     s.see("served", (await first([1, waiting], [0, next])).length);
+  },
+
+  async deleteRecords(s) {
+    if (s.isExpiring) return;
+    const partitionIndex = s.random.below(PARTITIONS);
+    const end = s.ends[partitionIndex]!;
+    const usual = { name: s.name, partitionIndex, offset: s.random.below(end + 1), copies: 1 };
+    const { name, copies, ...partition } = s.vary(usual, {
+      "all": { offset: -1 },
+      "nothing": { offset: 0 },
+      "offset after the end": { offset: end + 1 },
+      "negative offset": { offset: -2 },
+      "twice": { copies: 2 },
+      "unknown topic": { name: "unknown" },
+      "invalid name": { name: "a b" },
+      "unknown partition": { partitionIndex: PARTITIONS },
+    });
+    const topics = [{ name, partitions: Array(copies).fill(partition) }];
+    const response = await s.ask("DeleteRecords", { topics, timeoutMs: 30_000 });
+    if (response.topics[0]!.partitions[0]!.lowWatermark <= 0) return;
+    const client = await s.client();
+    s.see("first", await client.fetch(s.name, 0, { partition: partitionIndex }));
+    const again = [{ name, partitions: [{ partitionIndex, offset: 0 }] }];
+    s.see("again", await s.send("DeleteRecords", { topics: again, timeoutMs: 30_000 }));
+    await consume(s);
+    // Our trim has taken an offset, so the offsets of later records could not be compared.
+    await deleteTopic(s);
+    await createTopic(s);
+  },
+
+  async describeLogDirs(s) {
+    const usual = { topics: [{ topic: s.name, partitions: [0, 1] }] };
+    const body = s.vary<PartialRequest<"DescribeLogDirs">>(usual, {
+      "all topics": { topics: null },
+      "no topics": { topics: [] },
+      "one partition": { topics: [{ topic: s.name, partitions: [1, PARTITIONS] }] },
+      "unknown topic": { topics: [{ topic: "unknown", partitions: [0] }] },
+    });
+    const { errorCode, results } = await s.send("DescribeLogDirs", body);
+    const partitions = results.flatMap(({ topics }) => topics)
+      .flatMap((topic) => topic.name === s.name ? topic.partitions : [])
+      .map((each) => ({ ...each, partitionSize: s.isExpiring || each.partitionSize > 0 }));
+    s.see("DescribeLogDirs", { errorCode, directories: results.length, partitions });
   },
 
   async listOffsets(s) {
