@@ -30,6 +30,6 @@ CMD ["felix", "controlplane"]
 
 FROM felix AS broker
 ENV FELIX_DURABLE_STORAGE_DIR=/var/lib/felix/data
-EXPOSE 5000/udp 5000/tcp 5001/udp 5001/tcp 8080
+EXPOSE 5000/udp 5000/tcp 5001/udp 5001/tcp 8080 9092
 HEALTHCHECK --interval=10s CMD ["deno", "eval", "Deno.exit((await fetch('http://127.0.0.1:8080/live')).ok ? 0 : 1)"]
 CMD ["felix", "broker"]

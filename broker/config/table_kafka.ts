@@ -4,6 +4,7 @@
 import {
   ADDRESS,
   BOOLEAN,
+  COUNT_OR_ZERO,
   HOST_PORT,
   integer,
   MILLISECONDS_OR_ZERO,
@@ -34,6 +35,20 @@ export const KAFKA_SETTINGS = {
     secret: true,
     summary: "Token that Kafka connections without SASL act with. Needs a loopback address in " +
       "`FELIX_KAFKA_LISTEN`. Unset: every client must authenticate.",
+  }),
+  maxConnections: setting("FELIX_KAFKA_MAX_CONNECTIONS", COUNT_OR_ZERO, "0", {
+    key: "kafka.max_connections",
+    summary: "Open Kafka connections, within `FELIX_MAX_CLIENT_CONNECTIONS`. 0: only that limit.",
+  }),
+  maxConnectionsPerIp: setting("FELIX_KAFKA_MAX_CONNECTIONS_PER_IP", COUNT_OR_ZERO, "0", {
+    key: "kafka.max_connections_per_ip",
+    summary: "Open Kafka connections from one address, within `FELIX_MAX_CONNECTIONS_PER_IP`. 0: " +
+      "only that limit.",
+  }),
+  authTimeoutMs: setting("FELIX_KAFKA_AUTH_TIMEOUT_MS", MILLISECONDS_OR_ZERO, null, {
+    key: "kafka.auth_timeout_ms",
+    summary:
+      "Time for a Kafka client to authenticate; 0: no limit. Unset: `FELIX_AUTH_TIMEOUT_MS`.",
   }),
   autoCreateTopics: setting("FELIX_KAFKA_AUTO_CREATE_TOPICS", BOOLEAN, "false", {
     key: "kafka.auto_create_topics",

@@ -115,9 +115,6 @@ export const INEFFECTIVE_SETTINGS: readonly Setting[] = [
     FELIX_BROKER_PUB_FLUSH_CONCURRENCY: null,
     FELIX_MAX_SUBSCRIPTIONS_PER_CONN_TOTAL: "max_subscriptions_per_conn_total",
     FELIX_NODE_HEARTBEAT_INTERVAL_MS: "node.heartbeat_interval_ms",
-    FELIX_KAFKA_MAX_CONNECTIONS: null,
-    FELIX_KAFKA_MAX_CONNECTIONS_PER_IP: null,
-    FELIX_KAFKA_AUTH_TIMEOUT_MS: null,
   }),
   ...without("absent", BOOLEAN, {
     FELIX_DURABLE_PREALLOCATE: null,

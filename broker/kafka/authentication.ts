@@ -123,7 +123,7 @@ export class Authentication {
   check(nowMs: number): string | null {
     const broker = this.#broker;
     if (this.caller === null) {
-      const { authTimeoutMs } = broker.settings;
+      const authTimeoutMs = broker.settings.kafka.authTimeoutMs ?? broker.settings.authTimeoutMs;
       const isLate = authTimeoutMs > 0 && nowMs - this.#openedMs > authTimeoutMs;
       return isLate && this.isRequired ? "it did not authenticate in time" : null;
     }

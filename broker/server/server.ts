@@ -111,6 +111,7 @@ class BrokerServer implements RunningBroker {
   readonly #http: HttpApi | undefined;
   readonly #connections = new Set<ClientConnection>();
   readonly #perAddress = new Map<string, number>();
+  readonly #kafkaPerAddress = new Map<string, number>();
   /** Rate-limits the log of storage failures, which come in bursts. */
   readonly #storageLog = new LogGate();
   /** Rate-limits the log of refused tokens. */
@@ -187,15 +188,32 @@ class BrokerServer implements RunningBroker {
   async startKafka(): Promise<void> {
     this.#kafka = await this.#options.startKafka?.({
       context: this.#context,
-      admit: (host) => {
-        if (!this.#hasCapacity() || !this.#enter(host)) return null;
-        this.#kafkaConnections++;
-        return () => {
-          this.#kafkaConnections--;
-          this.#leave(host);
-        };
-      },
+      admit: (host) => this.#admitKafka(host),
     });
+  }
+
+  /** Admits a Kafka connection within the listener's own limits and the shared ones. */
+  #admitKafka(host: string): (() => void) | null {
+    const { settings: { kafka }, metrics: { connections } } = this.#options;
+    const same = this.#kafkaPerAddress.get(host) ?? 0;
+    if (this.#kafkaConnections >= (kafka.maxConnections || Infinity)) {
+      connections.refusedLimit++;
+      this.#logLimit("FELIX_KAFKA_MAX_CONNECTIONS");
+      return null;
+    }
+    if (same >= (kafka.maxConnectionsPerIp || Infinity)) {
+      connections.refusedPerIp++;
+      this.#logLimit("FELIX_KAFKA_MAX_CONNECTIONS_PER_IP", host);
+      return null;
+    }
+    if (!this.#hasCapacity() || !this.#enter(host)) return null;
+    this.#kafkaConnections++;
+    this.#kafkaPerAddress.set(host, same + 1);
+    return () => {
+      this.#kafkaConnections--;
+      countDown(this.#kafkaPerAddress, host);
+      countDown(this.#perAddress, host);
+    };
   }
 
   #makeContext(): BrokerContext {
@@ -306,7 +324,7 @@ class BrokerServer implements RunningBroker {
     return false;
   }
 
-  /** Counts a connection from `address` until `#leave`, unless that address has too many. */
+  /** Counts a connection from `address` until `countDown`, unless that address has too many. */
   #enter(address: string): boolean {
     const { metrics, settings } = this.#options;
     const same = this.#perAddress.get(address) ?? 0;
@@ -317,12 +335,6 @@ class BrokerServer implements RunningBroker {
     }
     this.#perAddress.set(address, same + 1);
     return true;
-  }
-
-  #leave(address: string): void {
-    const left = this.#perAddress.get(address)! - 1;
-    if (left === 0) this.#perAddress.delete(address);
-    else this.#perAddress.set(address, left);
   }
 
   #logLimit(setting: string, address?: string): void {
@@ -365,7 +377,7 @@ class BrokerServer implements RunningBroker {
     await client.run();
     metrics.connections.open--;
     this.#connections.delete(client);
-    this.#leave(address);
+    countDown(this.#perAddress, address);
   }
 
   async drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }> {
@@ -428,4 +440,11 @@ function sessionsIn(context: BrokerContext): SessionMaker {
     session: (connection, stream) => new Session(context, connection, stream),
     publishOnly: (connection, stream) => new PublishOnlySession(context, connection, stream),
   };
+}
+
+/** Removes a closed connection from the counts by address. */
+function countDown(counts: Map<string, number>, address: string): void {
+  const left = counts.get(address)! - 1;
+  if (left === 0) counts.delete(address);
+  else counts.set(address, left);
 }

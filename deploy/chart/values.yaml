@@ -1,7 +1,8 @@
 # docs/deployment.md, "Kubernetes", describes the first installation.
 
 # Pods that run `felix server`: a control-plane member and a broker each. Pod N-1 reads the Secret
-# RELEASE-node-N, which holds the directory node-N of `felix cluster init`.
+# RELEASE-node-N, which holds the directory node-N of `felix cluster init`. With its
+# `--kafka`, the pods also serve Kafka clients on port 9092.
 server:
   # For new releases. Changing it later replaces the pods, and their data is not migrated.
   enabled: false
@@ -49,6 +50,8 @@ controlplane:
 broker:
   image: felix-broker:0.4.0
   replicas: 3
+  # Serve Kafka clients on port 9092.
+  kafka: false
   storage: 20Gi
   env: {}
   resources:

@@ -121,6 +121,22 @@ testWith("helm", "every worker is probed, and a retiring one keeps its ports", a
     JSON.stringify(resources.find((one) => one.kind === kind && one.metadata.name === name));
   const ports = textOf("Service", "felix-node-1").match(/(?<="port":)50\d\d/g);
   assertEquals([...new Set(ports)], ["5000", "5001", "5010", "5011", "5020", "5021"]);
+  const kafka = textOf("Service", "felix-node-1").match(/(?<="port":)90\d\d/g);
+  assertEquals([...kafka!], ["9092", "9093", "9094"]);
   assertStringIncludes(textOf("StatefulSet", "felix-server"), "--workers 2");
   assertStringIncludes(textOf("StatefulSet", "felix-server"), "[8080,8081,8090]");
 });
+
+testWith(
+  "helm",
+  "broker.kafka starts the listener, and adds its port to each Service",
+  async () => {
+    assertEquals(JSON.stringify(await render()).includes("9092"), false);
+    const resources = await render("--set", "broker.kafka=true");
+    assertEquals(variables(resources, "felix-broker")["FELIX_KAFKA_LISTEN"], "0.0.0.0:9092");
+    for (const { kind, metadata, spec } of resources) {
+      if (kind !== "Service" || !metadata.name.startsWith("felix-broker")) continue;
+      assertStringIncludes(JSON.stringify(spec), '"port":9092');
+    }
+  },
+);

@@ -42,3 +42,9 @@ Deno.test("npm's `prepare` script runs no external command that Windows lacks", 
     assertEquals(commands.map(([, name]) => name).filter((name) => name !== "tar"), [], file);
   }
 });
+
+Deno.test("Compose publishes the port on which the Kafka listener is advertised", () => {
+  const { environment, ports } = parse(read("deploy/compose.kafka.yaml")).services.broker;
+  const portOf = (name: string) => environment[name].split(":").at(-1);
+  assertEquals(ports, [`${portOf("FELIX_KAFKA_ADVERTISE_ADDR")}:${portOf("FELIX_KAFKA_LISTEN")}`]);
+});

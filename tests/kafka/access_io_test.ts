@@ -237,3 +237,27 @@ Deno.test("a record costs the same quota when it is published, added or produced
     assert(Math.abs(retryAfterMs / 1000 - 110_000) < 100, `${name}: ${retryAfterMs}`);
   }
 });
+
+for (const limit of ["FELIX_KAFKA_MAX_CONNECTIONS", "FELIX_KAFKA_MAX_CONNECTIONS_PER_IP"]) {
+  Deno.test(`${limit} and the Kafka login timeout limit only Kafka clients`, async () => {
+    const timeouts = { FELIX_AUTH_TIMEOUT_MS: "0", FELIX_KAFKA_AUTH_TIMEOUT_MS: "2000" };
+    await using broker = await start({ [limit]: "1", ...timeouts });
+    await using felix = await connectTo(broker);
+    await felix.stream("events").publish("before");
+    await using first = await login(broker);
+    await assertRejects(() => login(broker));
+    await poll(() =>
+      new RegExp(`too many are open.*${limit}\\b`).test(broker.stdout + broker.stderr)
+    );
+    await using other = await connectTo(broker);
+    await other.stream("events").publish("after");
+    first.close();
+    await poll(async () => {
+      await using silent = await KafkaClient.connect(broker.kafka, broker.ca);
+      await silent.ask("ApiVersions", {});
+      await silent.closed;
+      return true;
+    });
+    await poll(() => (broker.stdout + broker.stderr).includes("did not authenticate in time"));
+  });
+}

@@ -22,6 +22,10 @@
   (dict "name" "brokers" "port" 5001 "protocol" "UDP")
   (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
   (dict "name" "probes" "port" 8080) }}
+{{- if .Values.broker.kafka }}
+{{- $_ := set $env "FELIX_KAFKA_LISTEN" "0.0.0.0:9092" }}
+{{- $ports = append $ports (dict "name" "kafka" "port" 9092) }}
+{{- end }}
 {{- $server := dict "root" . "kind" "broker" "env" $env "ports" $ports }}
 {{- $services := list $name }}
 {{- range $at := until (int .Values.broker.replicas) }}
@@ -45,6 +49,9 @@ spec:
     - { name: clients-tcp, port: 5000, protocol: TCP }
     - { name: brokers, port: 5001, protocol: UDP }
     - { name: brokers-tcp, port: 5001, protocol: TCP }
+    {{- if $.Values.broker.kafka }}
+    - { name: kafka, port: 9092 }
+    {{- end }}
 {{- end }}
 ---
 apiVersion: apps/v1

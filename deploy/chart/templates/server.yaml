@@ -6,7 +6,8 @@
   (dict "name" "brokers" "port" 5001 "protocol" "UDP")
   (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
   (dict "name" "api" "port" 8443)
-  (dict "name" "raft" "port" 8444) }}
+  (dict "name" "raft" "port" 8444)
+  (dict "name" "kafka" "port" 9092) }}
 {{- $probes := list (dict "name" "probes" "port" 8080) (dict "name" "member-probes" "port" 8081) }}
 {{- $readyPorts := list 8080 8081 }}
 {{- $workers := int (.Values.server.workers | default 1) }}
@@ -17,7 +18,8 @@
   (dict "name" (printf "clients-%d" $n) "port" (add 5000 $step) "protocol" "UDP")
   (dict "name" (printf "clients-tcp-%d" $n) "port" (add 5000 $step) "protocol" "TCP")
   (dict "name" (printf "brokers-%d" $n) "port" (add 5001 $step) "protocol" "UDP")
-  (dict "name" (printf "brokers-tcp-%d" $n) "port" (add 5001 $step) "protocol" "TCP")) }}
+  (dict "name" (printf "brokers-tcp-%d" $n) "port" (add 5001 $step) "protocol" "TCP")
+  (dict "name" (printf "kafka-%d" $n) "port" (add 9092 $at))) }}
 {{- if lt $at $workers }}
 {{- $probes = append $probes (dict "name" (printf "probes-%d" $n) "port" (add 8080 $step)) }}
 {{- $readyPorts = append $readyPorts (add 8080 $step) }}
