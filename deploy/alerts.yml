@@ -200,6 +200,16 @@ groups:
           description: >-
             Set a retention (docs/queues.md#retention): `felix queue update QUEUE --retention-ms
             MS`.
+      - alert: FelixCompactStreamLarge
+        expr: sum by (cluster, namespace, stream) (felix_compact_stream_bytes) > 1073741824
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The compact stream {{ $labels.stream }} holds over 1 GiB, and nothing removes its
+            records.
+          description: >-
+            See compact topics (docs/kafka.md#compact-topics).
       # A group's coordinator is usually not the leader of its partitions.
       - record: felix_kafka_group_lag
         expr: clamp_min(max by (cluster, namespace, topic, partition) (felix_kafka_partition_end_offset) - on (cluster, namespace, topic, partition) group_right max by (cluster, namespace, group, topic, partition) (felix_kafka_group_committed_offset), 0)

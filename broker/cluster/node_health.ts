@@ -2,6 +2,7 @@
 // change that affects placement is sent at once.
 
 import type { ReserveStatus } from "@felix/storage";
+import type { CompactStream } from "../catalog/compact_streams.ts";
 import type { ClusterClock } from "./cluster_clock.ts";
 
 /** Interval between checks of the clock and the disk. */
@@ -16,11 +17,13 @@ export interface HealthSources {
   readonly certificateEndMs: () => number | undefined;
   /** When the CA of the broker's peer certificate expires, in milliseconds since the Unix epoch. */
   readonly caEndMs?: () => number;
+  readonly compactStreams?: () => readonly CompactStream[];
 }
 
 /** The `health` of a heartbeat that is sent when the wall clock reads `wallMs`. */
 export function healthReport(sources: HealthSources, wallMs: number): object {
   const [disk, endMs, caEndMs] = [sources.disk(), sources.certificateEndMs(), sources.caEndMs?.()];
+  const compact_streams = sources.compactStreams?.() ?? [];
   return {
     version: sources.version,
     clock: { wall_millis: wallMs, is_wrong: sources.clock.state === "wrong" },
@@ -34,6 +37,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     }),
     ...(Number.isFinite(endMs) ? { certificate_expires_at_millis: endMs } : {}),
     ...(Number.isFinite(caEndMs) ? { ca_expires_at_millis: caEndMs } : {}),
+    ...(compact_streams.length > 0 ? { compact_streams } : {}),
   };
 }
 

@@ -97,6 +97,15 @@ Deno.test("a cluster restore brings back Kafka topics and the Kafka group store"
   assertEquals(dev.kafka, [0, 1, 2].map((at) => `127.0.0.1:${port + at}`).join());
   assertEquals(nodes.map(({ status }) => status.kafka_id).sort(), [1, 2, 3]);
   await useTopic(dev);
+  const changed = await adminOf(dev).update(tokenIn(dev.tokenFile), TOPIC, { maxMessageBytes: 9 });
+  assertEquals(changed.kind, "done");
+  {
+    await using client = await connectToCluster(dev);
+    await client.stream(TOPIC.name).publish(new Uint8Array(2e6));
+  }
+  await poll(async () => JSON.stringify(await read(dev, "/v1/nodes")).includes(TOPIC.name), {
+    what: "a heartbeat with the size of the compact topic",
+  });
 
   const backups = `${folder.path}/backups`;
   await done(felix, `backup create ${backups}`);
@@ -117,6 +126,7 @@ Deno.test("a cluster restore brings back Kafka topics and the Kafka group store"
   assert(after.groups["restored_from"] !== undefined);
   assertEquals(after.topic["original_incarnation"], before.topic["incarnation"]);
   assertEquals(after.topic["cleanup_policy"], "compact");
+  assertEquals(after.topic["kafka_max_message_bytes"], 9);
 });
 
 Deno.test("cluster add --kafka enables Kafka listeners on existing workers", async () => {

@@ -70,7 +70,7 @@ export function findTopic(
     failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `there is no durable stream ${name}`);
 }
 
-/** Reports an invalid name as a missing topic, as Kafka does unless it creates or configures one. */
+/** Reports an invalid name as a missing topic, as Kafka does in most requests. */
 export function asMissing(refusal: Failure): Failure {
   return refusal.errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION
     ? failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, refusal.errorMessage)

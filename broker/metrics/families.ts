@@ -14,6 +14,7 @@ import {
 } from "@felix/service";
 import type { Family, Sample } from "@felix/service";
 import type { LogStore } from "@felix/storage";
+import type { CompactStream } from "../catalog/compact_streams.ts";
 import { MAX_APPEND_JOBS } from "../core/mod.ts";
 import type { Stream } from "../core/mod.ts";
 import { clusterFamilies } from "./cluster_families.ts";
@@ -22,7 +23,7 @@ import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
 import { jobFamilies } from "./job_families.ts";
-import { kafkaFamilies } from "./kafka_families.ts";
+import { compactFamily, kafkaFamilies } from "./kafka_families.ts";
 import { queueFamilies } from "./queue_families.ts";
 import { quotaFamilies } from "./quota_families.ts";
 import { storageFamilies } from "./storage_families.ts";
@@ -44,6 +45,7 @@ export interface ProcessReadings {
   /** Records that consumer groups have in flight. */
   readonly groupsInFlight?: () => number;
   readonly groups?: DurableGroups | null;
+  readonly compactStreams?: () => readonly CompactStream[];
   /** Lists the streams; absent without a Kafka listener. */
   readonly kafkaTopics?: (() => readonly Stream[]) | undefined;
   /** Memory use, evictions and expirations of all caches. */
@@ -61,6 +63,7 @@ export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings)
     ...groupFamilies(metrics.groups, process.groupsInFlight),
     ...jobFamilies(process.groups ?? null),
     ...queueFamilies(process.groups ?? null),
+    compactFamily(process.compactStreams ?? (() => [])),
     ...(metrics.kafka && process.kafkaTopics
       ? kafkaFamilies(metrics.kafka, process.kafkaTopics)
       : []),

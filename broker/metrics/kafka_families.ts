@@ -3,6 +3,7 @@
 // into lag. Rule: offsets cannot be summed, so series beyond the bound are left out and counted.
 
 import { type Family, gauge, labelled, type Sample, samples } from "@felix/service";
+import type { CompactStream } from "../catalog/compact_streams.ts";
 import type { Stream, StreamShard } from "../core/mod.ts";
 import type { KafkaMetrics } from "./counters.ts";
 
@@ -15,6 +16,16 @@ const MAX_SERIES = 5000;
 /** The offset that a Kafka consumer commits once it has read everything. */
 export function endOffsetOf({ base, eventsStart, eventsEnd }: StreamShard): number {
   return eventsEnd > base ? eventsEnd : eventsStart;
+}
+
+/** The sizes of compact streams, which a broker without the listener can lead too. */
+export function compactFamily(streams: () => readonly CompactStream[]): Family {
+  return samples(
+    "felix_compact_stream_bytes",
+    "Bytes in the shards of a compact stream that this broker leads; nothing removes them",
+    () => streams().map(({ stream, bytes }) => ({ labels: { stream }, value: bytes })),
+    "gauge",
+  );
 }
 
 export function kafkaFamilies(

@@ -7,6 +7,7 @@ import { TransportError } from "@felix/transport";
 import type { Listener, Transport } from "@felix/transport";
 import { StorageError, Throttle, ValueMemory } from "@felix/storage";
 import type { CacheEnvironment, LogStore } from "@felix/storage";
+import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
@@ -115,6 +116,7 @@ export function metricsOf(
     caches: catalog.caches.memory,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,
     groups: catalog.groups,
+    compactStreams: () => compactStreams(catalog),
     kafkaTopics: kafka.listen === null ? undefined : () => catalog.streams.list(),
     store,
     cluster,

@@ -4,6 +4,7 @@
 import { CertificateWatch, EXIT, formatAddress } from "@felix/service";
 import type { KeyPair, Logger } from "@felix/service";
 import { resolve } from "@std/path";
+import { compactStreams } from "../catalog/compact_streams.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
@@ -254,6 +255,7 @@ async function stopped(
     disk: () => store?.reserve.status ?? null,
     certificateEndMs: () => certificates.firstToExpire?.endMs,
     caEndMs: () => certificates.caEndMs,
+    compactStreams: () => compactStreams(catalog),
   };
   cluster?.join(broker.port, machine, (error) => {
     log.error("the control plane rejected this broker", { error, code: "membership_refused" });

@@ -56,6 +56,9 @@ const Machine = z.object({
   certificate_expires_at_millis: Millis.optional(),
   /** Expiry of the CA that issued the broker's peer certificate. */
   ca_expires_at_millis: Millis.optional(),
+  /** The largest compact streams, with the bytes of the shards that the broker leads. */
+  compact_streams: z.array(z.object({ stream: z.string().max(1024), bytes: Bytes })).max(64)
+    .optional(),
 });
 
 /** The health of a broker's machine, as reported in a heartbeat. */

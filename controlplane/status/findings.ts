@@ -10,6 +10,7 @@ import { brokerFindings, type Group, memberFindings } from "./machine_findings.t
 import { shardFindings } from "./shard_findings.ts";
 
 const URGENCY = Object.keys(SEVERITIES);
+const GIB = 1024 ** 3;
 
 /** The control plane leader's view of the cluster, from which findings are derived. */
 export interface Evidence {
@@ -34,6 +35,7 @@ export function findingsOf(
     ...brokerFindings(input, health),
     ...shardFindings(input, shards),
     ...restoreFindings(input),
+    ...compactFindings(health),
     ...backupFindings(backupAgeMs),
     ...pendingFeatures.map((feature): Observation => ({
       code: "feature_not_finalized",
@@ -43,6 +45,20 @@ export function findingsOf(
     })),
   ].map((found) => ({ ...found, severity: SEVERITIES[found.code] }))
     .sort((one, other) => URGENCY.indexOf(one.code) - URGENCY.indexOf(other.code));
+}
+
+function compactFindings(health: Evidence["health"]): Observation[] {
+  const parts = [...health.values()].flatMap((each) => each?.compact_streams ?? []);
+  const large = Array.from(Map.groupBy(parts, ({ stream }) => stream), ([stream, same]) => (
+    { stream, bytes: same.reduce((sum, { bytes }) => sum + bytes, 0) }
+  )).filter(({ bytes }) => bytes > GIB).sort((one, other) => other.bytes - one.bytes);
+  if (large.length === 0) return [];
+  const names = large.map(({ stream, bytes }) => `${stream} (${(bytes / GIB).toFixed(1)} GiB)`);
+  return [{
+    code: "compact_stream_large",
+    problem: `compact streams keep every record, and these have passed 1 GiB: ${listed(names)}`,
+    advice: "plan disk space for their growth, or move their latest values to a new stream",
+  }];
 }
 
 function backupFindings(ageMs: number | undefined): Observation[] {

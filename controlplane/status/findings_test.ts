@@ -212,6 +212,17 @@ Deno.test("the age of the last complete backup is a notice, and no part of a bac
   assertEquals(JSON.stringify(body).includes("last_backup"), false);
 });
 
+Deno.test("a compact stream is named once its shards on all brokers exceed 1 GiB", () => {
+  const part = (stream: string) => ({ stream, bytes: 600 * MIB });
+  const health = new Map([
+    ["a", { compact_streams: [part("t/n/small"), part("t/n/large")] }],
+    ["b", { compact_streams: [part("t/n/large")] }],
+  ]);
+  assertEquals(healthy().found({ health }).map(({ problem }) => problem), [
+    "compact streams keep every record, and these have passed 1 GiB: t/n/large (1.2 GiB)",
+  ]);
+});
+
 Deno.test("findings count a machine's workers as one machine, and report its failure once", () => {
   const workers = ["node-1.worker-2", "node-1", "node-2", "node-2.worker-2"];
   assertEquals(healthy(workers).codes(), ["few_replicas"]);

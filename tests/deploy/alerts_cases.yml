@@ -195,6 +195,19 @@ tests:
       - eval_time: 22m
         alertname: FelixQueueWithoutRetention
         exp_alerts: []
+  - name: a compact stream exceeds 1 GiB over two brokers
+    interval: 1m
+    input_series:
+      - series: felix_compact_stream_bytes{instance="a",stream="large"}
+        values: 600000000x20
+      - series: felix_compact_stream_bytes{instance="b",stream="large"}
+        values: 600000000x20
+      - series: felix_compact_stream_bytes{instance="a",stream="small"}
+        values: 600000000x20
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: FelixCompactStreamLarge
+        exp_alerts: [{ exp_labels: { severity: warning, stream: large } }]
   - name: one cluster's leader and queues do not stand in for another's
     interval: 1m
     input_series:

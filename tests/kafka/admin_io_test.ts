@@ -73,11 +73,16 @@ Deno.test("Kafka's administration requests", async (test) => {
     assertEquals((await kafka.fetch("jobs", 1)).values, ["next"]);
   });
 
-  await test.step("DeleteRecords spares a compact topic", async () => {
+  await test.step("a compact topic keeps its records, and a metric has its size", async () => {
     const configs = [{ name: "cleanup.policy", value: "compact" }];
     const topics = [{ name: "state", numPartitions: 1, replicationFactor: 1, configs }];
     await kafka.ask("CreateTopics", { topics });
     assertEquals(await deleteRecords("state"), [ErrorCode.POLICY_VIOLATION, -1]);
+    for (const name of ["state", "limited"]) await kafka.produce(name, batchOf(["x".repeat(2e6)]));
+    const sizeOf = (name: string) =>
+      broker.metric("felix_compact_stream_bytes", `stream="t1/default/${name}"`);
+    assert(await sizeOf("state") > 2e6);
+    assert(!await sizeOf("limited"));
   });
 
   await test.step("sizes, operations and offsets follow the caller's permissions", async () => {

@@ -264,7 +264,7 @@ export class ClusterNode {
    */
   join(
     port: number,
-    machine: Pick<HealthSources, "disk" | "certificateEndMs" | "caEndMs">,
+    machine: Pick<HealthSources, "disk" | "certificateEndMs" | "caEndMs" | "compactStreams">,
     refused: (error: unknown) => void,
     kafkaPort: number | null = this.#settings.kafka.listen?.port ?? null,
   ): void {
