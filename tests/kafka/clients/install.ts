@@ -86,6 +86,11 @@ export function kafkaTools(): Promise<string> {
   return javaWith(`kafka-tools-${KAFKA}`, [`org.apache.kafka:kafka-tools:${KAFKA}`]);
 }
 
+/** The `java` command with Kafka Streams. */
+export function kafkaStreams(): Promise<string> {
+  return javaWith(`kafka-streams-${KAFKA}`, [`org.apache.kafka:kafka-streams:${KAFKA}`]);
+}
+
 /** The `java` command with Kafka's server. */
 export function kafkaServer(): Promise<string> {
   return javaWith(`kafka-server-${KAFKA}`, [`org.apache.kafka:kafka_2.13:${KAFKA}`]);

@@ -7,6 +7,7 @@ import { checkFranzGoTests } from "./franz_go_tests.ts";
 import * as install from "./install.ts";
 import { checkKills } from "./kills.ts";
 import { checkRebalance, driverOf, kcatDriver } from "./rebalance.ts";
+import { checkStreams } from "./streams.ts";
 import { checkRefusal, checkTools } from "./tools.ts";
 import { inWorld, type World } from "./world.ts";
 
@@ -48,6 +49,10 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
   }),
   "tools": withClient(install.kafkaTools, checkTools),
   "kills": withClient(install.kafkaTools, checkKills),
+  "streams": withClient(async () => ({
+    tools: await install.kafkaTools(),
+    streams: await install.kafkaStreams(),
+  }), checkStreams),
   "franz-go-tests": withClient(install.franzGoTests, checkFranzGoTests),
   "connect": withClient(async () => ({
     java: await install.kafkaConnect(),

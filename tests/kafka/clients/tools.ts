@@ -19,7 +19,7 @@ export async function checkRefusal(world: World, command: string, error: RegExp)
   assertMatch(client.errors, error);
 }
 
-/** Creates, inspects and deletes a topic and a group with Kafka's own tools. */
+/** Creates, inspects, changes and deletes a topic and a group with Kafka's own tools. */
 export async function checkTools(world: World, java: string): Promise<void> {
   const tool = (name: string) => (args: string) => world.run(toolCommand(java, name, args));
   const topics = tool("TopicCommand");
@@ -56,8 +56,34 @@ export async function checkTools(world: World, java: string): Promise<void> {
   await groups("--reset-offsets --group billing --topic shop.orders --to-earliest --execute");
   assertEquals(await lag(), 20);
   assertEquals(new Set((await consume(20)).trim().split("\n")).size, 20);
+  assertMatch(await groups("--delete-offsets --group billing --topic shop.orders"), /Successful/);
   assertMatch(await groups("--delete --group billing"), /was successful/);
   assertEquals(await groups("--list"), "");
+
+  const configs = (args: string) => tool("ConfigCommand")(`--topic shop.orders ${args}`);
+  await configs("--alter --add-config max.message.bytes=5000,message.timestamp.type=LogAppendTime");
+  await configs("--alter --delete-config retention.ms");
+  assertEquals((await configs("--describe")).match(/(?<=^ +)\S+=\S+/gm)?.sort(), [
+    "cleanup.policy=delete",
+    "max.message.bytes=5000",
+    "message.timestamp.type=LogAppendTime",
+  ]);
+
+  const directories = await tool("LogDirsCommand")("--describe --topic-list shop.orders");
+  assertEquals(directories.match(/"partition":"shop.orders-\d","size":[1-9]/g)?.length, 6);
+
+  const partitions = [0, 1].map((partition) => ({ topic: "shop.orders", partition, offset: -1 }));
+  await world.write("offsets.json", [JSON.stringify({ version: 1, partitions })]);
+  const deleted = await tool("DeleteRecordsCommand")("--offset-json-file offsets.json");
+  assertEquals(sum(deleted, /low_watermark: (\d+)/g), 20);
+  assertEquals(await offsetsAt("earliest"), 20);
+
+  await tool("VerifiableProducer")("--topic shop.orders --max-messages 1");
+  const timed = "--from-beginning --max-messages 1 --formatter-property print.timestamp=true";
+  assertMatch(
+    await tool("consumer.ConsoleConsumer")(`--topic shop.orders ${timed}`),
+    /^LogAppendTime:\d{13}\t0$/m,
+  );
 
   await topics("--delete --topic shop.orders");
   assertEquals((await topics("--list")).trim(), "");
