@@ -96,11 +96,13 @@ export const DIFFERENCES: readonly Difference[] = [
     ],
   },
   {
-    text: "Some requests that both refuse get another error: a truncated batch, Produce before " +
-      "version 3, a stale member's commit with too long a text, and an unknown member of a " +
-      "group without members.",
+    text: "Some requests that both refuse get another error: a truncated batch, an invalid one " +
+      "above `max.message.bytes`, Produce before version 3, a stale member's commit with too " +
+      "long a text, and an unknown member of a group without members.",
     lines: [
       /\(truncated.*Felix 2, Kafka 87$/,
+      /\((wrong |control batch|producer without).*Felix (2|87), Kafka 10$/,
+      /\(base offset.*Felix 10, Kafka 87$/,
       /version before 3.*Kafka closed$/,
       /^refusedJoin \((short|long) session.*Felix 25, Kafka 26$/,
       /^commit.*long text.*Felix 12, Kafka [1-9]/,

@@ -4,6 +4,7 @@
 import { decodeFetched, encodeBatch, ErrorCode } from "@felix/kafka";
 import type { BatchContent, KafkaRecord, PartialRequest } from "@felix/kafka";
 import { gzipSync } from "node:zlib";
+import { Random } from "../../simulation/random.ts";
 import { bytes } from "../client.ts";
 import { PARTITIONS, type Session, type Step } from "./session.ts";
 import { createTopic, deleteTopic } from "./topic_steps.ts";
@@ -291,7 +292,10 @@ export const RECORD_STEPS: Readonly<Record<string, Step>> = {
     s.see("first", await client.fetch(s.name, 0, { partition: partitionIndex }));
     const again = [{ name, partitions: [{ partitionIndex, offset: 0 }] }];
     s.see("again", await s.send("DeleteRecords", { topics: again, timeoutMs: 30_000 }));
+    // `consume` draws once per fetch, and the servers may need different numbers of them.
+    const random = new Random(s.random.below(2 ** 31));
     await consume(s);
+    s.random = random;
     // Our trim has taken an offset, so the offsets of later records could not be compared.
     await deleteTopic(s);
     await createTopic(s);
