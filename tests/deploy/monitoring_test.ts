@@ -8,7 +8,8 @@ import {
   connectToCluster,
   startDevCluster,
 } from "../support/clusters/dev_cluster.ts";
-import { commitAnywhere } from "../kafka/any_broker.ts";
+import { askAnywhere, commitAnywhere } from "../kafka/any_broker.ts";
+import { batchOf, KafkaClient } from "../kafka/client.ts";
 import { freePortRange } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -96,7 +97,14 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
       client.stream("events").publish("later", { delayMs: 600_000 }).then(() => true)
     );
     await client.queue("events").add("now");
-    await commitAnywhere(dev.kafka!.split(","), "billing", "events", 0);
+    const brokers = dev.kafka!.split(",");
+    await commitAnywhere(brokers, "billing", "events", 0);
+    // A compact stream exports its size from 1 MiB on.
+    await using kafka = await KafkaClient.connect(brokers[0]!);
+    const configs = [{ name: "cleanup.policy", value: "compact" }];
+    const topics = [{ name: "state", numPartitions: 1, replicationFactor: -1, configs }];
+    await kafka.ask("CreateTopics", { topics });
+    await askAnywhere(brokers, (each) => each.produce("state", batchOf(["x".repeat(2e6)])));
   }
   const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
   // Add a sample for the lag metric, which a Prometheus recording rule derives from the committed
