@@ -58,7 +58,7 @@ const Machine = z.object({
   ca_expires_at_millis: Millis.optional(),
   /** The largest compact streams, with the bytes of the shards that the broker leads. */
   compact_streams: z.array(z.object({ stream: z.string().max(1024), bytes: Bytes })).max(64)
-    .optional(),
+    .readonly().optional(),
 });
 
 /** The health of a broker's machine, as reported in a heartbeat. */
