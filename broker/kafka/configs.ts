@@ -171,6 +171,7 @@ function ownConfigs(stream: Stream, call: Call): Configs {
 function defaultConfigs(stream: Stream, call: Call): Configs {
   const { retention } = policyOf(call.kafka.broker, stream);
   return {
+    "cleanup.policy": "delete",
     ...retentionConfigs({ maxAgeMicros: Infinity, maxBytes: Infinity, ...retention }),
     "compression.type": "uncompressed",
     "max.message.bytes": MAX_RECORD_BYTES,

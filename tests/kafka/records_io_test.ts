@@ -260,7 +260,7 @@ Deno.test("records and topics work through the Kafka listener", async (test) => 
     assertEquals(await create("x", { numPartitions: 0 }), ErrorCode.INVALID_PARTITIONS);
     assertEquals(await create("x", { replicationFactor: 3 }), ErrorCode.INVALID_REPLICATION_FACTOR);
     assertEquals(
-      await create("x", configs("message.timestamp.type", "LogAppendTime")),
+      await create("x", configs("message.timestamp.type", "Never")),
       ErrorCode.INVALID_CONFIG,
     );
     const configurationKeys = ["cleanup.policy", "retention.ms"];
