@@ -4,4 +4,3 @@
  */
 
 export { type Done, promised, WriteLoop } from "./log/write_loop.ts";
-export type { OnEvent } from "./log/log_bodies.ts";

@@ -123,76 +123,60 @@ export class PartitionRead {
     const isWorthIt = leftBytes > (this.count > 0 ? this.#maxBytes / 2 : 0);
     if (this.#next >= shard.oldest && (leftBytes > 0 || budget.isEmpty)) {
       const deliveries = shard.recentFrom(this.#next, end);
-      if (deliveries.length > 0) return this.#addRecent(deliveries, budget, end);
+      if (deliveries.length > 0) return this.#addAll(deliveries, budget, end, end);
     }
     if (!isWorthIt && !budget.isEmpty) return void (this.#isFull = true);
-    const from = this.#next;
-    const maxBytes = Math.max(1, Math.min(leftBytes, PAGE_BYTES));
-    const add = this.#adder(Math.min(log.bytesFrom(from), maxBytes) + OVERHEAD_BYTES, budget);
-    // Each record is verified and encoded in one pass, while it is in the processor's cache.
-    const next = await log.readEvents(
-      from,
-      { maxBytes, until: end },
-      (offset, micros, bytes, start, payloadStart, payloadEnd) => {
-        // If this broker has lost the shard, the log may already hold another leader's records.
-        if (!shard.active) return;
-        add(offset, micros, bytes.subarray(payloadStart, payloadEnd), bytes, start, payloadStart);
-      },
-    );
-    if (next <= from) this.#isFull = true;
-    else this.#next = next;
+    const pageBytes = Math.max(1, Math.min(leftBytes, PAGE_BYTES));
+    const { envelopes, next } = await log.read(this.#next, end, true, pageBytes);
+    // Discard the read if this broker lost the shard meanwhile: the log may already hold another
+    // leader's records.
+    if (!shard.active) return;
+    if (next <= this.#next) this.#isFull = true;
+    else this.#addAll(envelopes, budget, end, next);
   }
 
-  /** Adds the records below `end` that are in memory. */
-  #addRecent(deliveries: readonly Delivery[], budget: ResponseBudget, end: number): void {
+  /** Adds the records below `end` to the response. If all fit, the next read starts at `next`. */
+  #addAll(
+    deliveries: readonly Delivery[],
+    budget: ResponseBudget,
+    end: number,
+    next: number,
+  ): void {
     const bytes = deliveries.reduce((sum, { payloadBytes, count, blocks }) => {
       return sum + payloadBytes + (blocks?.length ?? 16 * count);
     }, OVERHEAD_BYTES);
-    const add = this.#adder(bytes, budget);
-    for (
-      const { envelope: { storage, timestampMicros }, bodyStart, base, count, blocks } of deliveries
-    ) {
-      let at = bodyStart;
-      let block = 0;
-      const last = Math.min(end, base + count);
-      for (let offset = base; offset < last && !this.#isFull; offset++) {
-        const payload = storage.subarray(
-          at + RECORD_PREFIX_BYTES,
-          at = skipRecords(storage, at, 1),
-        );
-        const blockStart = blocks === null ? 0 : block + RECORD_PREFIX_BYTES;
-        if (blocks !== null) block = skipRecords(blocks, block, 1);
-        add(offset, timestampMicros, payload, blocks ?? NO_BLOCK, blockStart, block);
-      }
+    const out = this.#out ??= new BatchWriter(Math.max(0, Math.min(bytes, this.#maxBytes)));
+    const before = out.sizeBytes;
+    const limitBytes = Math.min(this.#maxBytes, before + budget.bytes) - OVERHEAD_BYTES;
+    for (const delivery of deliveries) {
+      this.#isFull ||= !addDelivery(out, delivery, end, limitBytes, budget);
     }
-    this.#next = end;
-  }
-
-  /**
-   * Returns a function that adds a record to the response, until one exceeds a limit. About
-   * `expectedBytes` will be added.
-   */
-  #adder(expectedBytes: number, budget: ResponseBudget): AddRecord {
-    const out = this.#out ??= new BatchWriter(Math.max(0, Math.min(expectedBytes, this.#maxBytes)));
-    return (offset, appendedMicros, payload, blocks, start, end) => {
-      if (this.#isFull || offset <= out.lastOffset) return;
-      const before = out.sizeBytes;
-      const bytes = OVERHEAD_BYTES + 2 * RECORD_PREFIX_BYTES + payload.length + end - start;
-      this.#isFull = bytes > Math.min(this.#maxBytes - before, budget.bytes) && !budget.isEmpty;
-      if (this.#isFull) return;
-      addStored(out, offset, Math.floor(appendedMicros / 1000), payload, blocks, start, end);
-      budget.bytes -= out.sizeBytes - before;
-      budget.isEmpty = false;
-    };
+    budget.bytes -= out.sizeBytes - before;
+    this.#next = next;
   }
 }
 
-/** Adds a record whose key and headers are `blocks[start, end)`. */
-type AddRecord = (
-  offset: number,
-  appendedMicros: number,
-  payload: Uint8Array,
-  blocks: Uint8Array,
-  start: number,
+/** Adds the records below `end`; returns false when the next one would exceed `limitBytes`. */
+function addDelivery(
+  out: BatchWriter,
+  { envelope: { storage, timestampMicros }, bodyStart, base, count, blocks }: Delivery,
   end: number,
-) => void;
+  limitBytes: number,
+  budget: ResponseBudget,
+): boolean {
+  const appendedMs = Math.floor(timestampMicros / 1000);
+  let at = bodyStart;
+  let block = 0;
+  for (let offset = base, last = Math.min(end, base + count); offset < last; offset++) {
+    const next = skipRecords(storage, at, 1);
+    const blockEnd = blocks === null ? 0 : skipRecords(blocks, block, 1);
+    if (out.sizeBytes + next - at + blockEnd - block > limitBytes && !budget.isEmpty) return false;
+    const payload = storage.subarray(at + RECORD_PREFIX_BYTES, next);
+    const blockStart = blocks === null ? 0 : block + RECORD_PREFIX_BYTES;
+    addStored(out, offset, appendedMs, payload, blocks ?? NO_BLOCK, blockStart, blockEnd);
+    budget.isEmpty = false;
+    at = next;
+    block = blockEnd;
+  }
+  return true;
+}

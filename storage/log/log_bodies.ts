@@ -216,44 +216,6 @@ export class RunCollector {
   }
 }
 
-/**
- * Receives an event in the read buffer, which it must not keep. Its key and headers are
- * `bytes[start, payloadStart)`, and its payload is `bytes[payloadStart, end)`.
- */
-export type OnEvent = (
-  offset: number,
-  timestampMicros: number,
-  bytes: Uint8Array,
-  start: number,
-  payloadStart: number,
-  end: number,
-) => void;
-
-/** Passes on the event of the record that `cursor` describes, if it has one, where it lies. */
-export function visitEvent(
-  cursor: RecordCursor,
-  window: FileWindow,
-  position: number,
-  visit: OnEvent,
-): void {
-  const { kind, offset, timestampMicros } = cursor;
-  if (!holdsEvent(kind)) return;
-  const { bytes, view } = window;
-  const at = position - window.start;
-  if (kind === RecordKind.commit) {
-    const event = eventOf(cursor, window, at);
-    return visit(offset, timestampMicros, event, 0, 0, event.length);
-  }
-  const end = at + cursor.size;
-  const content = end - cursor.payloadBytes;
-  if (!cursor.isExtended) return visit(offset, timestampMicros, bytes, content, content, end);
-  // The extension is its length, the publisher's length and name, and then the key and headers.
-  const extension = content + BODY_PREFIX_BYTES;
-  const payloadStart = extension + view.getUint32(content);
-  const start = Math.min(extension + 1 + bytes[extension]!, payloadStart);
-  visit(offset, timestampMicros, bytes, start, payloadStart, end);
-}
-
 /** The event of a commit record, the only part that readers see (spec/storage.md §3.3). */
 function eventOf(cursor: RecordCursor, window: FileWindow, at: number): Uint8Array {
   const { offset, payload } = cursor.record(window.bytes, window.view, at);

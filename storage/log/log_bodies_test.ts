@@ -56,7 +56,7 @@ function appendOf(kind: number, payload: Uint8Array): NewRecord[] {
   return [{ payload, tag }, { payload, kind: RecordKind.batchContinuation }];
 }
 
-Deno.test("`readBodies` and `readEvents` return the payloads, across segments", async () => {
+Deno.test("`readBodies` returns the same payloads as `read`, across segments", async () => {
   const one = fc.tuple(
     fc.nat(6),
     fc.oneof(
@@ -82,38 +82,11 @@ Deno.test("`readBodies` and `readEvents` return the payloads, across segments", 
         const until = start + 1 + (from >> 3) % (log.tail - start);
         const wanted = expected.filter(({ offset }) => offset >= start && offset < until);
         assertEquals(seen(await bodiesOf(log, start, maxBytes, until)), wanted);
-        const visited: typeof wanted = [];
-        for (let next = start; next < until;) {
-          next = await log.readEvents(
-            next,
-            { maxBytes, until },
-            (offset, _, bytes, _start, at, end) => {
-              visited.push({ offset, payload: bytes.slice(at, end) });
-            },
-          );
-        }
-        assertEquals(visited, wanted);
         await log.close();
       },
     ),
     { numRuns: 100 },
   );
-});
-
-Deno.test("`readEvents` passes on a record's time, key and headers, but no publisher", async () => {
-  const log = await open(new SimulatedDisk());
-  const extensions = [[0, 7, 8], [2, 65, 66, 9], [1, 65], undefined];
-  await log.append(extensions.map((bytes, at) => ({
-    payload: Uint8Array.of(at),
-    timestampMicros: 100 + at,
-    ...bytes && { extension: Uint8Array.from(bytes) },
-  })));
-  const visited: unknown[] = [];
-  await log.readEvents(0, {}, (_, micros, bytes, start, at, end) => {
-    visited.push([micros, [...bytes.subarray(start, at)], [...bytes.subarray(at, end)]]);
-  });
-  assertEquals(visited, [[100, [7, 8], [0]], [101, [9], [1]], [102, [], [2]], [103, [], [3]]]);
-  await log.close();
 });
 
 Deno.test("records that span a read window boundary are read in full", async () => {

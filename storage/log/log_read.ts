@@ -11,7 +11,7 @@ import { readWhole } from "../disk/whole_file.ts";
 import { type IndexEntry, SparseIndex } from "../format/sparse_index.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
 import { RecordRun } from "../format/record_run.ts";
-import { BodyCollector, type OnEvent, RunCollector, visitEvent } from "./log_bodies.ts";
+import { BodyCollector, RunCollector } from "./log_bodies.ts";
 import type { BodyShape, LogBody } from "./log_bodies.ts";
 import type { LogState } from "./log_state.ts";
 import type { Segment } from "./segment.ts";
@@ -126,20 +126,6 @@ export function readBodies(
     collector.finish();
     return { bodies: collector.bodies, next };
   });
-}
-
-/**
- * Like `readBodies`, but passes each event to `visit` as soon as it is verified, without a copy.
- * Resolves to the offset to continue from. After a truncation it starts again from `start`.
- */
-export function readEvents(
-  state: LogState,
-  start: number,
-  limits: ReadLimits,
-  visit: OnEvent,
-): Promise<number> {
-  const take: Take = (cursor, window, position) => visitEvent(cursor, window, position, visit);
-  return untilNotCut(state, start, () => readOnce(state, start, limits, true, take));
 }
 
 /** Reads records with all their metadata, using one disk read per segment. */

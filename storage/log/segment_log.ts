@@ -14,8 +14,8 @@ import { beginGeneration } from "./begin_generation.ts";
 import { resetLog, truncateLog } from "./cut.ts";
 import type { Generations } from "./metadata/generations.ts";
 import type { Landmarks } from "./metadata/landmarks.ts";
-import type { BodyShape, OnEvent } from "./log_bodies.ts";
-import { readBodies, readEvents, readLog, readRun, readSome } from "./log_read.ts";
+import type { BodyShape } from "./log_bodies.ts";
+import { readBodies, readLog, readRun, readSome } from "./log_read.ts";
 import type { BodyPage, LogPage, ReadLimits, RunPage } from "./log_read.ts";
 import type { LogState } from "./log_state.ts";
 import { openLog } from "./open_log.ts";
@@ -331,14 +331,6 @@ export class SegmentLog {
    */
   readBodies(start: number, limits: ReadLimits, shape: BodyShape): Promise<BodyPage> {
     return readBodies(this.#state, start, limits, shape);
-  }
-
-  /**
-   * Reads the same events as `readBodies`, and passes each to `visit` in the read buffer. Resolves
-   * to the offset to continue from. If the log is truncated meanwhile, events may be passed again.
-   */
-  readEvents(start: number, limits: ReadLimits, visit: OnEvent): Promise<number> {
-    return readEvents(this.#state, start, limits, visit);
   }
 
   /** Reads records for appending to another log. A page may be short but always makes progress. */

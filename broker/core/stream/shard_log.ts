@@ -13,7 +13,6 @@ import type {
   StateValue,
   Trim,
 } from "@felix/storage";
-import type { OnEvent } from "@felix/storage/internal";
 import { invariant } from "../core_error.ts";
 import { Envelope, HEADROOM_BYTES } from "./envelope.ts";
 import type { EncodeStats } from "./envelope.ts";
@@ -157,12 +156,7 @@ export class ShardLog {
 
   /** Bytes of the records from `base` on. */
   get storedBytes(): number {
-    return this.bytesFrom(this.base);
-  }
-
-  /** Estimated bytes of the records from `offset` on. */
-  bytesFrom(offset: number): number {
-    return this.#log.bytesFrom(offset);
+    return this.#log.bytesFrom(this.base);
   }
 
   /**
@@ -336,15 +330,6 @@ export class ShardLog {
       return new Envelope(first, count, payloadBytes, storage, stats, at, blocks, publisher);
     });
     return { envelopes, next };
-  }
-
-  /**
-   * Like `read`, for a reader that encodes each event itself, straight from the read buffer.
-   * Resolves to the offset to continue from.
-   */
-  async readEvents(from: number, limits: ReadLimits, visit: OnEvent): Promise<number> {
-    if (from < this.base) throw new TrimmedError(this.label, from, this.base);
-    return await this.#log.readEvents(from, limits, visit);
   }
 
   /** Reads records as they are stored, from `from` on. @throws {StorageError} */
