@@ -98,7 +98,9 @@ export function felixTaskIn(directory: string, env: Readonly<Record<string, stri
 /** Runs a command that must succeed; returns its output. */
 export async function done(felix: Felix, line: string, input?: string): Promise<string> {
   const { code, out, err } = await felix(line, input);
-  assertEquals([code, err], [0, ""], line);
+  // A backup or restore reports its progress if it takes seconds, as on a busy machine.
+  const problems = err.replaceAll(/^\d+ of \d+ shards, .* in .*\n/gm, "");
+  assertEquals([code, problems], [0, ""], line);
   return out;
 }
 
