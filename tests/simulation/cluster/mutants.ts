@@ -127,8 +127,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a Kafka coordinator returns offsets without confirming its leadership",
     file: "kafka/groups/offset_requests.ts",
-    from: "await shard.confirm()",
-    to: "0",
+    from: "? shard : await shard.confirm()",
+    to: "? shard : 0",
     profile: "a deposed coordinator",
   },
   // Safeguards of job queues.
