@@ -6,7 +6,7 @@ import type { LogAnswer, LogRequest } from "./messages.ts";
 /** Sends a request to a replica. Never rejects; `null`: no response, though it may have arrived. */
 export interface AskReplica {
   (node: string, request: LogRequest): Promise<LogAnswer | null>;
-  /** The same request without a promise, which the write path prefers. */
+  /** Sends a request without a promise. The write path uses it if present. */
   readonly send?: SendToReplica;
 }
 

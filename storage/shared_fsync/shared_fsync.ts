@@ -49,7 +49,7 @@ interface Member {
   readonly log: SharingLog;
   /** Its directory relative to the root, as it is stored. */
   readonly name: Uint8Array;
-  /** Makes its segment durable; set while that runs, and for good once it was replayed. */
+  /** Makes its segment durable; set while that runs, and permanently after a replay. */
   securing: Promise<void> | null;
 }
 

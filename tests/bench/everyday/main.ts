@@ -266,7 +266,7 @@ for (const [servers, start] of [[1, oneBroker], [3, threeServers]] as const) {
   for (const row of own) {
     await measure(row, row.kind === "work" ? systems : withBare, trials, smoke ? 100 : 1000);
   }
-  // Count last, because counting slows the brokers down for good.
+  // Count last, because counting slows the brokers down until they exit.
   const counted = own.find(({ name }) => name === "three-add-64x64");
   if (counted !== undefined) await countPromises(counted, ours!, smoke ? 100 : 5000);
 }
