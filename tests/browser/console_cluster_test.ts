@@ -79,9 +79,12 @@ testWith("chromium", "the console shows and manages a cluster", async (test) => 
     await reader.go("cluster");
     await reader.sees("Not allowed");
 
+    // Leave the page meanwhile: an open one may notice the revocation and forget the credential.
+    const page = reader.page.url();
+    await reader.page.goto("about:blank");
     await tab.act("Revoke", "felix credential delete reader --yes", { within: tab.row("reader") });
     await tab.row("reader").waitFor({ state: "detached" });
-    await reader.page.reload();
+    await reader.page.goto(page);
     await reader.sees("the credential is not valid");
   });
 

@@ -106,13 +106,17 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
     await kafka.ask("CreateTopics", { topics });
     await askAnywhere(brokers, (each) => each.produce("state", batchOf(["x".repeat(2e6)])));
   }
-  const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
-  // Add a sample for the lag metric, which a Prometheus recording rule derives from the committed
-  // offsets, with their labels.
-  const { labels } = samples.find(({ name }) => name === "felix_kafka_group_committed_offset")!;
-  samples.push({ name: "felix_kafka_group_lag", labels });
-  assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);
-  assertEquals(await faultsOfDashboard(samples), []);
+  // A new cluster is still rebalancing, and no broker reports a shard while it moves.
+  await poll(async () => {
+    const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
+    // Add a sample for the lag metric, which a Prometheus recording rule derives from the committed
+    // offsets, with their labels.
+    const committed = samples.find(({ name }) => name === "felix_kafka_group_committed_offset");
+    if (committed) samples.push({ name: "felix_kafka_group_lag", labels: committed.labels });
+    assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);
+    assertEquals(await faultsOfDashboard(samples), []);
+    return true;
+  }, { what: "a sample for every query", everyMs: 500 });
   assertEquals(await dev.launcher.stop(), 0);
 });
 

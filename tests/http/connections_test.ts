@@ -248,8 +248,12 @@ Deno.test("with FELIX_HTTP_API=false, plain HTTP requests get 426 Upgrade Requir
 Deno.test("a client that resets an upload can reconnect at once from the same port", async () => {
   await using broker = await startBroker();
   const open = async (localPort: number) => {
-    const tcp = connect({ host: "127.0.0.1", port: broker.port, localPort });
-    await once(tcp, "connect");
+    // The client's own kernel refuses the port until it has released the previous socket.
+    const tcp = await poll(async () => {
+      const tcp = connect({ host: "127.0.0.1", port: broker.port, localPort });
+      await once(tcp, "connect");
+      return tcp;
+    }, { what: "a free local port", everyMs: 1 });
     const socket = connectTls({ socket: tcp, servername: "localhost", ca: broker.ca });
     await once(socket, "secureConnect");
     return { tcp, socket: socket.on("error", () => {}) };
