@@ -1,9 +1,11 @@
 // Lists the queues of a namespace on the shards that this broker leads (spec/jobs.md §6). A client
-// sees only the queues that it may read, and listing creates nothing on disk.
+// sees only the queues that it may read, and listing creates nothing on disk. Rule: any shard may
+// hold a queue, so the request is refused while one is not served.
 
 import type { QueueEntry, QueueListMessage } from "@felix/wire";
 import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
+import { notServed } from "../redirect.ts";
 import type { Call, Reply } from "../request_types.ts";
 
 const PAGE_QUEUES = 500;
@@ -11,7 +13,7 @@ const PAGE_QUEUES = 500;
 /** Answers `deno.queue_list`. @throws {StorageError} */
 export async function listQueues(request: QueueListMessage, { context, client }: Call): Reply {
   const { tenant_id: tenant, namespace, after = "", request_id } = request;
-  const { catalog: { streams, groups }, cluster } = context;
+  const { streams, groups } = context.catalog;
   const found = new Map<string, QueueEntry>();
   const leaders = new Set<string>();
   for (const { definition, shards } of streams.list()) {
@@ -22,8 +24,10 @@ export async function listQueues(request: QueueListMessage, { context, client }:
     for (const shard of shards) {
       if (!shard.active) {
         const named = { tenant, namespace, name: stream, shard: shard.index };
-        const address = cluster?.ownerOf({ kind: "stream", ...named }).addr;
-        if (address) leaders.add(address);
+        const refusal = notServed(context, { kind: "stream", ...named });
+        if (refusal.leader?.addr) leaders.add(refusal.leader.addr);
+        // A shard that has never had a leader is empty.
+        else if (!refusal.leader && refusal.reason !== "not_assigned") return refusal;
         continue;
       }
       for (const group of (await groups?.existing(shard))?.queueNames() ?? []) {

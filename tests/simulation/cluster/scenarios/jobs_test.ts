@@ -176,6 +176,31 @@ export const SCENARIOS: Scenarios = {
       assertEquals(await old.result().catch(({ code }) => code), "job_unknown");
     },
   },
+  "the list of queues lacks none while their leaders fail and restart": {
+    async run(cluster) {
+      const names = ["a", "b", "c"];
+      await using client = await cluster.connect();
+      for (const name of names) await create(cluster, "stream", name);
+      for (const name of names) await client.queue(name).add(1);
+      const lists = new Set<string>();
+      let isRunning = true;
+      const listing = (async () => {
+        for (; isRunning; await sleep(50)) {
+          await client.queues().then(
+            (all) => lists.add(all.map(({ name }) => name).join()),
+            String,
+          );
+        }
+      })();
+      await failOver(cluster, "a");
+      for (const broker of cluster.brokers) broker.kill();
+      for (const broker of cluster.brokers) await sleep(2000).then(() => broker.start());
+      await cluster.settled();
+      isRunning = false;
+      await listing;
+      assertEquals([...lists], ["a,b,c"]);
+    },
+  },
   "steps and children survive failovers and worker faults": {
     async run(cluster) {
       for (const stream of [FLOWS, WORKED]) await create(cluster, "stream", stream);
