@@ -60,8 +60,9 @@ export async function salvageOf(
 }
 
 /**
- * Repairs a log and returns what was done. Fails without changing anything with `locked` if another
- * process holds the root, or `corruption` if the log should be rebuilt from a replica.
+ * Replays the root's shared fsync files, repairs a log and returns what was done. Drops no record
+ * if it fails with `locked`, because another process holds the root, or with `corruption`, because
+ * the log should be rebuilt from a replica.
  */
 export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
   const { disk, directory, settings, owner } = request;

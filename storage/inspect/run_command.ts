@@ -138,7 +138,14 @@ async function repair(
   { directory, json, isLastReplica }: Verb<"repair">,
 ): Promise<ExitCode> {
   checkLog(host, directory);
-  const result = await repairLog({ ...host, directory, settings: SETTINGS, isLastReplica });
+  const shared = sharedFiles(host.disk, rootOf(directory));
+  const result = await repairLog({ ...host, directory, settings: SETTINGS, isLastReplica })
+    // The replay comes first, so it also precedes a refusal.
+    .finally(() => {
+      for (const path of shared.filter((path) => host.disk.fileSize(path) === null)) {
+        host.err(`felix: wrote the records of ${visible(path)} back to their logs\n`);
+      }
+    });
   const inspection = await inspectLog(host.disk, directory, SETTINGS);
   if (json) {
     host.out(document({ ...result, after: inspection }));

@@ -27,7 +27,10 @@ Deno.test("after a power loss, a read names the shared file, and a repair replay
   const directory = store.directoryOf("streams", KEYS[0]!);
   assertStringIncludes(await run("verify", "/data"), "may be only in /data/shared-fsync/0");
   assert(!(await run("dump", directory)).includes("order 19"));
-  await run("repair", directory, "--yes");
+  assertStringIncludes(
+    await run("repair", directory, "--yes"),
+    "wrote the records of /data/shared",
+  );
   const dump = await run("dump", directory);
   assert(dump.includes("order 19") && !dump.includes("shared-fsync"), dump);
 });
