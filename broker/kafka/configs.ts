@@ -160,8 +160,7 @@ function ownConfigs(stream: Stream, call: Call): Configs {
   const { ownRetention = {}, isCompact, kafka } = policyOf(call.kafka.broker, stream);
   const { kafka_max_message_bytes: maxBytes, kafka_timestamp_type: type } = kafka ?? {};
   return {
-    "cleanup.policy": isCompact ? "compact" : "delete",
-    ...!isCompact && retentionConfigs(ownRetention),
+    ...isCompact ? { "cleanup.policy": "compact" } : retentionConfigs(ownRetention),
     ...typeof maxBytes === "number" && { "max.message.bytes": maxBytes },
     ...type && { "message.timestamp.type": type },
   };

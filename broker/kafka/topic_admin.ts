@@ -84,6 +84,8 @@ const ATTEMPT_TIMEOUT_MS = 10_000;
 const TOTAL_TIMEOUT_MS = 25_000;
 const DONE: Outcome = { kind: "done", message: "" };
 const MISSING: Outcome = { kind: "missing", message: "there is no such topic" };
+const TOO_OLD = "a control plane is too old for max.message.bytes and message.timestamp.type: " +
+  "finish the upgrade";
 
 /** The topic administration of a broker. `fetcher` must trust the control plane's CA. */
 export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): TopicAdmin {
@@ -100,7 +102,10 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
       const body = JSON.stringify(streamOf(topic));
       const answer = await send(fetcher, urls, token, streamsOf(topic), { method: "POST", body });
       const { status, code, message, isRetry } = answer;
-      if (status === 201 || (status === 200 && isRetry)) return DONE;
+      if (status === 201 || (status === 200 && isRetry)) {
+        if (isStored(topic, answer.body)) return DONE;
+        return { kind: "unsupported", message: `${TOO_OLD}, then set them on the new topic` };
+      }
       if (status === 200 || (status === 409 && code !== "not_finalized")) {
         return { kind: "exists", message: `topic ${topic.name} exists` };
       }
@@ -123,12 +128,8 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
       }
       const { status, body: stream } = answer;
       if (status !== 200) return status === 404 ? MISSING : failureOf(answer);
-      const isStored = Object.entries(kafka)
-        .every(([name, value]) => (stream![name as keyof KafkaSettings] ?? null) === value);
-      if (isStored) return { ...DONE, stream: stream! };
-      const message = "a control plane is too old for max.message.bytes and " +
-        "message.timestamp.type: finish the upgrade";
-      return { kind: "unsupported", message };
+      if (isStored(changes, stream)) return { ...DONE, stream: stream! };
+      return { kind: "unsupported", message: TOO_OLD };
     },
     async delete(token, topic) {
       if (!isAddressable(topic)) return MISSING;
@@ -178,6 +179,12 @@ function fieldsOf(settings: TopicSettings) {
       ..."timestampType" in settings && { kafka_timestamp_type: timestampType },
     },
   };
+}
+
+/** Whether the control plane kept Kafka's own settings, which release 0.3.0 silently drops. */
+function isStored(settings: TopicSettings, stream: StreamSettings | undefined): boolean {
+  return Object.entries(fieldsOf(settings).kafka)
+    .every(([name, value]) => (stream?.[name as keyof KafkaSettings] ?? null) === value);
 }
 
 function streamOf(topic: NewTopic) {

@@ -77,8 +77,9 @@ Deno.test("control plane replies map to topic results; a failed instance is skip
   }
 });
 
-Deno.test("an update that an earlier control plane drops is not reported as done", async () => {
-  const admin = topicAdminOf(MEMBER, mock(200).fetcher);
+Deno.test("a setting that an earlier control plane drops is not reported as done", async () => {
+  const admin = topicAdminOf(MEMBER, mock(201, 200).fetcher);
+  assertEquals((await admin.create("abc", { ...TOPIC, maxMessageBytes: 5 })).kind, "unsupported");
   assertEquals((await admin.update("abc", TOPIC, { maxMessageBytes: 5 })).kind, "unsupported");
 });
 

@@ -36,7 +36,7 @@ Deno.test("Kafka's administration requests", async (test) => {
     const { configs } = (await kafka.ask("DescribeConfigs", { resources })).results[0]!;
     assertEquals(
       configs.filter(({ configSource }) => configSource === 1).map(({ value }) => value),
-      ["delete", "60000", "1000000"],
+      ["60000", "1000000"],
     );
   });
 

@@ -64,7 +64,6 @@ export async function checkTools(world: World, java: string): Promise<void> {
   await configs("--alter --add-config max.message.bytes=5000,message.timestamp.type=LogAppendTime");
   await configs("--alter --delete-config retention.ms");
   assertEquals((await configs("--describe")).match(/(?<=^ +)\S+=\S+/gm)?.sort(), [
-    "cleanup.policy=delete",
     "max.message.bytes=5000",
     "message.timestamp.type=LogAppendTime",
   ]);
