@@ -530,6 +530,7 @@ export class Client implements FelixClient {
     this.#publisher.sweep(now);
     this.#cache.sweep(now);
     this.#groups.sweep(now);
+    this.#jobs.sweep(now);
     for (const broker of this.#brokers.brokers) broker.sweep(now);
   }
 

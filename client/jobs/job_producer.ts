@@ -15,7 +15,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
 import { microtask } from "../internal/microtask.ts";
-import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
 /** Maximum bytes of jobs per request; a single job may be larger. */
@@ -70,15 +70,25 @@ export class JobProducer {
   readonly #shard: number;
   readonly #routing: StreamRouting;
   readonly #queue = new Deque<Queued>();
+  readonly #running: Set<JobProducer>;
+  /** The batch in flight, and when `sweep` next checks deadlines. */
+  #batch: Batch | null = null;
+  #sweepMs = 0;
   #name = "";
   #sequence = 0;
-  #isRunning = false;
 
   /**
    * Creates a producer for one shard. With an empty `scope.group`, retention does not wait for any
-   * group to consume the jobs.
+   * group to consume the jobs. The producer is in `running` while it has jobs.
    */
-  constructor(groups: Groups, scope: GroupScope, shard: number, routing: StreamRouting) {
+  constructor(
+    groups: Groups,
+    scope: GroupScope,
+    shard: number,
+    routing: StreamRouting,
+    running: Set<JobProducer>,
+  ) {
+    this.#running = running;
     this.#routing = routing;
     this.#groups = groups;
     this.#scope = scope;
@@ -88,14 +98,24 @@ export class JobProducer {
   /** Queues job number `index` of a call. */
   push(job: JobContent, call: AddCall, index: number): void {
     this.#queue.push({ job, call, index });
-    if (this.#isRunning) return;
-    this.#isRunning = true;
+    if (this.#running.has(this)) return;
+    this.#running.add(this);
     microtask(() => void this.#run());
+  }
+
+  /** Fails the calls whose deadline has passed, if a request is taking long. */
+  sweep(nowMs: number): void {
+    if (this.#batch === null || nowMs < this.#sweepMs) return;
+    this.#sweepMs += SWEEP_MS;
+    for (const { call } of [...this.#batch.items, ...this.#queue]) {
+      if (!call.isOver && nowMs >= call.deadlineMs) call.expire();
+    }
   }
 
   async #run(): Promise<void> {
     for (let batch = this.#take(); batch.length > 0; batch = this.#take()) await this.#add(batch);
-    this.#isRunning = false;
+    this.#batch = null;
+    this.#running.delete(this);
   }
 
   /**
@@ -105,16 +125,10 @@ export class JobProducer {
   async #add(items: readonly Queued[]): Promise<void> {
     const batch = { items: items.filter(isWanted), inDoubt: 0 };
     if (batch.items.length === 0) return;
-    const sweep = (): void => {
-      const nowMs = monotonicMs();
-      for (const { call } of [...batch.items, ...this.#queue]) {
-        if (!call.isOver && nowMs >= call.deadlineMs) call.expire();
-      }
-      stopSweeping = backgroundTimeout(sweep, SWEEP_MS);
-    };
-    let stopSweeping = backgroundTimeout(sweep, SWEEP_MS);
+    this.#batch = batch;
+    this.#sweepMs = this.#groups.context.core.clock.now() + SWEEP_MS;
     try {
-      const { jobs: receipts, log_id } = await this.#send(batch).finally(() => stopSweeping());
+      const { jobs: receipts, log_id } = await this.#send(batch);
       batch.items.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
     } catch (error) {
       const calls = [...new Set(batch.items.map(({ call }) => call))];

@@ -100,6 +100,7 @@ export class Jobs {
   readonly groups: Groups;
   readonly results: ResultWaits = new ResultWaits();
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
+  readonly #running = new Set<JobProducer>();
   readonly #shardCounts = new Map<Route, Promise<number>>();
   readonly #refreshes = new Map<Route, Promise<number>>();
   /** Bytes of the adds that have no outcome yet. Every job counts, even an empty one. */
@@ -171,7 +172,8 @@ export class Jobs {
         // A schedule's run gets a producer of its own: an older broker that becomes the leader may
         // not recognize its retry, which must not affect other jobs.
         const own = job.schedule === undefined ? producers : [];
-        (own[shard] ??= new JobProducer(this.groups, scope, shard, routing)).push(job, call, index);
+        own[shard] ??= new JobProducer(this.groups, scope, shard, routing, this.#running);
+        own[shard].push(job, call, index);
       });
     }, (error) => call.fail(error));
     try {
@@ -181,6 +183,11 @@ export class Jobs {
       this.#pendingBytes -= bytes;
       if (this.#pendingBytes === 0) this.#onDrained?.();
     }
+  }
+
+  /** Fails the adds that have timed out. */
+  sweep(nowMs: number): void {
+    for (const producer of this.#running) producer.sweep(nowMs);
   }
 
   /** Called once, when the client closes. Resolves when every add has its outcome. */

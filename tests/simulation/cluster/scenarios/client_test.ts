@@ -230,6 +230,20 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     assertEquals((await group.describe()).shards[0]!.lag, 0n);
   },
 
+  async "an add times out at its own deadline, also behind an unanswered one"(cluster) {
+    await using client = await remoteClient(cluster);
+    const queue = client.queue(QUEUE);
+    await queue.add("before");
+    const heal = isolate(cluster, "reader");
+    const seconds = await Promise.all([0, 10_000].map(async (delayMs) => {
+      await sleep(delayMs);
+      const startMs = performance.now();
+      await assertRejects(() => queue.add("during"), Error, "30000 ms");
+      return (performance.now() - startMs) / 1000;
+    }));
+    heal();
+    assert(seconds.every((each) => each >= 30 && each < 32), `${seconds}`);
+  },
   async "calls succeed after the event loop was blocked"(cluster) {
     const client = await cluster.connect();
     const callAll = () => Promise.all(Object.values(CALLS).map((call) => call(client)));
