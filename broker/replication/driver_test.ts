@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { StorageError } from "@felix/storage";
 import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
-import type { LogRequest } from "./messages.ts";
+import { type LogRequest, refusal } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 
 const record = (text: string) => ({ payload: new TextEncoder().encode(text) });
@@ -189,6 +189,23 @@ Deno.test("driver: a follower whose write failed is left out of reports until fi
   assertEquals(a!.report?.offsets, { a: 2, b: 2 });
   await brokers.elapse();
   assertEquals(a!.report?.offsets, { a: 2, b: 2, c: 2 });
+});
+
+Deno.test("driver: a new generation of an empty log hides no failed follower", async () => {
+  for (const code of ["log_conflict", "storage_failed"] as const) {
+    const [brokers, a] = await three();
+    await brokers.assign({});
+    brokers.intercept = (node) => node === "c" ? refusal(code, "damaged") : undefined;
+    a!.leader!.probe();
+    await brokers.elapse();
+    const { halted } = a!.report!;
+    await brokers.assign({ generation: 2 });
+    assertEquals([halted.length, a!.report!.halted, a!.report!.caughtUp], [1, halted, ["b"]]);
+    brokers.intercept = () => undefined;
+    a!.leader!.probe();
+    await brokers.elapse();
+    assertEquals([a!.report!.halted, a!.report!.caughtUp], [[], ["b", "c"]]);
+  }
 });
 
 Deno.test("driver: a restarted leader refuses writes until it gets a new generation", async () => {

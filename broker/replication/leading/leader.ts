@@ -404,6 +404,7 @@ export class Leader implements ShardLeader {
       },
       onFenced: () => this.#events.onDeposed(),
     });
+    if (before !== undefined) shipper.inheritFailures(before.shipper);
     log.isFollowing = false;
     this.#logs.set(name, { replica: copy, shipper, waiters });
     return shipper;

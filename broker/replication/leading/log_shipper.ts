@@ -141,6 +141,20 @@ export class LogShipper {
     if (this.#followers.length > 0) setup.copy.log.onAppend = this.#onAppend;
   }
 
+  /**
+   * Takes over which voters have failed from the shipper of the previous generation, if the log is
+   * empty. No record would reveal it, and a voter that is reported well is not replaced.
+   */
+  inheritFailures(before: LogShipper): void {
+    if (this.inherited > 0) return;
+    for (const follower of this.#followers) {
+      const known = before.#followers.find(({ node }) => node === follower.node);
+      if (!known?.isVoter || !follower.isVoter) continue;
+      follower.cursor = { ...follower.cursor, halted: known.cursor.halted };
+      follower.isFailing = known.isFailing;
+    }
+  }
+
   /** One past the last record that a majority holds at this generation; 0: none. */
   get highWatermark(): number {
     return this.#watermark;
