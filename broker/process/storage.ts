@@ -80,6 +80,14 @@ export async function openStorage(
     fsync: settings.sharesFsync ? "shared" : settings.fsyncMode,
     verified_ms: Math.round(performance.now() - started),
   });
+  if (worker === 0 && settings.fsyncMode !== "on_commit") {
+    const writes = settings.fsyncMode === "periodic"
+      ? `the acknowledged writes of the last ${settings.fsyncIntervalMs} ms`
+      : "all acknowledged writes that the operating system has not flushed";
+    log.warn(`in a power loss, this broker can lose ${writes}`, {
+      setting: "FELIX_DURABLE_FSYNC_MODE",
+    });
+  }
   const stopTimers = startTimers(store, settings, clock, log);
   return {
     store,

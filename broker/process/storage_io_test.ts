@@ -39,3 +39,16 @@ Deno.test("fsync mode `shared` writes its file only once the cluster has enabled
   assertEquals(await filesAfterWrites(), ["0"]);
   assertEquals([await storage.close(), disk.list("/data/shared-fsync")], [true, null]);
 });
+
+Deno.test("a weaker fsync mode says at startup what a power loss can cost", async () => {
+  const rows = { on_commit: /^$/, shared: /^$/, periodic: /last 250 ms$/, none: /not flushed$/ };
+  for (const [mode, expected] of Object.entries(rows)) {
+    const env = { FELIX_DURABLE_STORAGE_DIR: "/data", FELIX_DURABLE_FSYNC_MODE: mode };
+    const args = { args: [], env: { ...env, FELIX_CONTROLPLANE_URL: "https://127.0.0.1:1" } };
+    const { settings } = loadConfig({ ...args, readFile: () => null }) as LoadedConfig;
+    const warnings: string[] = [];
+    const log = { info() {}, warn: (text: string) => warnings.push(text) };
+    await (await openStorage(settings, new SimulatedDisk(), "/data", log as never))!.close();
+    assertMatch(warnings.join(), expected);
+  }
+});
