@@ -50,6 +50,12 @@ interface ShardStatus extends AssignmentKey {
   readonly halted?: readonly { readonly node_id: string; readonly reason: string }[];
 }
 
+interface Pending {
+  readonly status: ShardStatus;
+  /** The part of the status whose changes are sent at once. */
+  readonly urgent: string;
+}
+
 interface Sent {
   readonly text: string;
   readonly urgent: string;
@@ -97,16 +103,14 @@ export class ReplicaReporter {
 
   /**
    * Reports only the changes that the control plane acts on at once: a new leadership, a halted
-   * follower, a drained shard.
+   * follower, a drained shard, a joining replica that has caught up.
    */
   async reportUrgent(signal: AbortSignal): Promise<void> {
     const changed = byName(this.#options.reported.takeReports());
-    await this.#send(
-      [...changed.values()].filter((status) =>
-        this.#sent.get(shardText(status))?.urgent !== urgentOf(status)
-      ),
-      signal,
+    const due = [...changed].filter(([name, { urgent }]) =>
+      this.#sent.get(name)?.urgent !== urgent
     );
+    await this.#send(due.map(([, pending]) => pending), signal);
   }
 
   /** Sends every changed report, and unchanged ones that are due for repetition. */
@@ -116,7 +120,7 @@ export class ReplicaReporter {
     const all = byName(reported.reports());
     // Forget shards that are no longer led here, so that a new leadership is reported in full.
     this.#sent = new Map([...this.#sent].filter(([name]) => all.has(name)));
-    const due = [...all].filter(([name, status]) => {
+    const due = [...all].filter(([name, { status }]) => {
       const sent = this.#sent.get(name);
       // Always resend a status without `leader_offset`, which means "this broker cannot lead the
       // shard". The broker's registration clears that status at the control plane, and may arrive
@@ -124,14 +128,15 @@ export class ReplicaReporter {
       if (status.leader_offset === undefined) return true;
       return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= this.#repeatMs;
     });
-    await this.#send(due.map(([, status]) => status), signal);
+    await this.#send(due.map(([, pending]) => pending), signal);
   }
 
-  async #send(statuses: readonly ShardStatus[], signal: AbortSignal): Promise<void> {
+  async #send(all: readonly Pending[], signal: AbortSignal): Promise<void> {
     const { node, controlPlane, log, nowMs } = this.#options;
     const path = `/v1/nodes/${encodeURIComponent(node)}/replica-status`;
-    for (let at = 0; at < statuses.length && !signal.aborted; at += MAX_SHARDS) {
-      const shards = statuses.slice(at, at + MAX_SHARDS);
+    for (let at = 0; at < all.length && !signal.aborted; at += MAX_SHARDS) {
+      const batch = all.slice(at, at + MAX_SHARDS);
+      const shards = batch.map(({ status }) => status);
       try {
         await controlPlane.ask("POST", path, { body: { shards }, timeoutMs: TIMEOUT_MS, signal });
       } catch (error) {
@@ -146,20 +151,21 @@ export class ReplicaReporter {
         }
       }
       this.#isUnreachable = false;
-      for (const status of shards) {
+      for (const { status, urgent } of batch) {
         const text = JSON.stringify(status);
-        this.#sent.set(shardText(status), { text, urgent: urgentOf(status), atMs: nowMs() });
+        this.#sent.set(shardText(status), { text, urgent, atMs: nowMs() });
       }
     }
   }
 }
 
-function byName(reports: readonly ReportedShard[]): Map<string, ShardStatus> {
-  return new Map(reports.map(statusOf).map((status) => [shardText(status), status]));
-}
-
-function urgentOf({ generation, drained, halted }: ShardStatus): string {
-  return JSON.stringify([generation, drained, halted]);
+function byName(reports: readonly ReportedShard[]): Map<string, Pending> {
+  return new Map(reports.map((reported) => {
+    const { generation, isDrained, halted, isAwaited, caughtUp } = reported.report;
+    const urgent = JSON.stringify([generation, isDrained, halted, isAwaited && caughtUp]);
+    const status = statusOf(reported);
+    return [shardText(status), { status, urgent }];
+  }));
 }
 
 function statusOf({ kind, report }: ReportedShard): ShardStatus {

@@ -138,6 +138,17 @@ Deno.test("replica reporter: only generation or drain changes are sent at once",
   assertEquals(reporter.shards(), [[0], [0], [0]]);
 });
 
+Deno.test("replica reporter: catching up is sent at once only while a replica joins", async () => {
+  for (const [awaited, requests] of [[{}, 1], [{ isAwaited: true }, 2]] as const) {
+    await using reporter = play();
+    for (const caughtUp of [["b"], ["b", "c"], ["b", "c"]]) {
+      reporter.state.changed = [report(0, { caughtUp, ...awaited })];
+      await reporter.reportUrgent();
+    }
+    assertEquals(reporter.shards().length, requests);
+  }
+});
+
 Deno.test("replica reporter: a report of over 256 shards is split across requests", async () => {
   await using reporter = play();
   reporter.state.reports = Array.from({ length: 300 }, (_, shard) => report(shard));

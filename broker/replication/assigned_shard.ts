@@ -25,6 +25,8 @@ export interface AssignedShard {
   readonly set: ReplicaSet;
   /** The destination of a move in progress; `null`: there is none. */
   readonly successor: string | null;
+  /** The replica that is being added or rebuilt, if any. */
+  readonly joining?: string;
   /** The id of the data directory that holds each replica, by broker. */
   readonly stores: Readonly<Record<string, string>>;
   /** By broker, the end offset of its main log as last reported to the control plane. */
@@ -53,6 +55,7 @@ export function assignedShard(
       isDraining: state === "draining",
     },
     successor: successor ?? null,
+    ...joining !== undefined && { joining },
     stores: stores ?? {},
     ...copies && {
       reported: Object.fromEntries(copies.map((each) => [each.node_id, each.durable_offset])),

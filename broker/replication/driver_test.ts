@@ -191,6 +191,14 @@ Deno.test("driver: a follower whose write failed is left out of reports until fi
   assertEquals(a!.report?.offsets, { a: 2, b: 2, c: 2 });
 });
 
+Deno.test("driver: a report is awaited while a replica joins", async () => {
+  const [brokers, a] = await three();
+  await brokers.assign({ joining: "c", joining_is_learner: true });
+  assertEquals(a!.report?.isAwaited, true);
+  await brokers.assign({ generation: 2 });
+  assertEquals(a!.report?.isAwaited, undefined);
+});
+
 Deno.test("driver: a new generation of an empty log hides no failed follower", async () => {
   for (const code of ["log_conflict", "storage_failed"] as const) {
     const [brokers, a] = await three();

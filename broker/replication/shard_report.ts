@@ -24,6 +24,8 @@ export interface ShardReport {
   /** Whether writes have stopped and the destination of a move, if any, has every record. */
   readonly isDrained: boolean;
   readonly halted: readonly HaltedReplica[];
+  /** Present while a replica joins: the control plane's next step then waits for `caughtUp`. */
+  readonly isAwaited?: true;
 }
 
 /** A report, and whether its shard is a stream's or a cache's. */
@@ -37,7 +39,7 @@ export interface ReportedShard {
  * `isIdle`: no request that the leader has accepted can still append.
  */
 export function reportOf(
-  { shard, successor }: AssignedShard,
+  { shard, successor, joining }: AssignedShard,
   { set, shippers, state }: Leader,
   isIdle: boolean,
 ): ShardReport {
@@ -53,12 +55,12 @@ export function reportOf(
     if (reason && halts.get(node)?.reason !== "diverged") halts.set(node, { node, reason });
   }
   // Omit a caught-up learner that may have lost data, so that it is not promoted until verified.
-  const isAwaited = (isUnverified: boolean | undefined, held: number): boolean =>
+  const awaitsProbe = (isUnverified: boolean | undefined, held: number): boolean =>
     isUnverified === true && held >= shippers[0]!.inherited;
   // List a follower only if it has also caught up on the shard's other logs, because the control
   // plane changes the replica set based on these offsets.
   const reached = followers.filter(({ node, isReached, isUnverified, cursor }) =>
-    !halts.has(node) && !isAwaited(isUnverified, cursor.confirmed) && cursor.halted === null &&
+    !halts.has(node) && !awaitsProbe(isUnverified, cursor.confirmed) && cursor.halted === null &&
     (isReached || kept === 0) &&
     shippers.slice(1).every((shipper) => shipper.holds(node, shipper.inherited))
   );
@@ -78,6 +80,7 @@ export function reportOf(
     leaderOffset: kept,
     isDrained: isDraining && isIdle && (successor === null || caughtUp.includes(successor)),
     halted: [...halts.values()],
+    ...joining !== undefined && { isAwaited: true },
   };
 }
 
