@@ -268,3 +268,19 @@ Deno.test("a client that resets an upload can reconnect at once from the same po
     socket.destroy();
   }
 });
+
+Deno.test("a first request that arrives during a stall is answered", async () => {
+  await using broker = await startBroker();
+  // Connection pools keep spare connections. This one's 5 s for a first request end in the stall.
+  using spare = await RawHttp.open(broker);
+  await (spare.socket as Deno.TlsConn).handshake();
+  await sleep(1000);
+  Deno.kill(broker.pid, "SIGSTOP");
+  try {
+    await spare.send(headOf(broker, "GET health"));
+    await sleep(5000);
+  } finally {
+    Deno.kill(broker.pid, "SIGCONT");
+  }
+  assertMatch(await spare.until(/}\n/), /^HTTP\/1.1 200/);
+});

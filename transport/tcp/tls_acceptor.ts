@@ -10,6 +10,12 @@ import { messageOf } from "../ended.ts";
 import { TransportError } from "../transport.ts";
 import { checkCertificate, MIN_TLS_VERSION } from "./tls_options.ts";
 
+/**
+ * The end of a handshake's time is a timer of its own. If this process has stalled meanwhile, it
+ * then still reads what the peer sent in time.
+ */
+const LAST_CHANCE_MS = 250;
+
 /** What a listener requires of its clients. */
 export interface PeerRequirements {
   /** CA in PEM that must have issued the clients' certificates. */
@@ -90,7 +96,9 @@ export class TlsAcceptor {
   /** Gives the arrival the full time for a handshake from now on. */
   startDeadline(arrival: Arrival): void {
     const reason = `no handshake within ${DEFAULT_HANDSHAKE_TIMEOUT_MS} ms`;
-    arrival.deadline = setTimeout(() => this.fail(arrival, reason), DEFAULT_HANDSHAKE_TIMEOUT_MS);
+    arrival.deadline = setTimeout(() => {
+      arrival.deadline = setTimeout(() => this.fail(arrival, reason), LAST_CHANCE_MS);
+    }, DEFAULT_HANDSHAKE_TIMEOUT_MS - LAST_CHANCE_MS);
   }
 
   /** Hands the socket over to the caller; returns whether it was still an arrival. */

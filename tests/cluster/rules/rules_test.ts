@@ -302,7 +302,9 @@ Deno.test("every way to write follows the same rules", async (test) => {
     test.step(name, async () => {
       const failures: string[] = [];
       const run = (row: Row) =>
-        check(site, row).catch((error) => void failures.push(`${row.name}: ${error.message}`));
+        check(site, row).catch(({ message, cause = "" }) =>
+          void failures.push(`${row.name}: ${message} ${cause}`)
+        );
       const rows = ROWS.filter((row) => !exemption(row));
       if (isSerial) { for (const row of rows) await run(row); }
       else await Promise.all(rows.map(run));
