@@ -117,6 +117,7 @@ export function allGrants(grants: Grants): AllGrants {
         grants.allows(ON_STREAM[action], `stream:${stream}`),
     readsGroup: (stream, group) => grants.readsGroup?.(stream, group) ?? false,
     keysOf: (action, cache) => grants.keysOf?.(action, cache) ?? [],
+    subjectsOf: (action, stream) => grants.subjectsOf?.(action, stream) ?? [],
     sees: (kind, name) => grants.sees?.(kind, name) ?? true,
   };
 }

@@ -68,6 +68,10 @@ export const FLAG: z.ZodType<boolean> = z.preprocess(
   z.boolean().default(false),
 );
 
+/** Schema of subject filters, the only query parameter that may be repeated. */
+export const SUBJECTS: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string()).optional()
+  .describe("Only records whose key matches one of these filters, such as `orders.*.paid`.");
+
 /** Returns `definition` unchanged; exists so that TypeScript infers its query and body types. */
 export function route<Query, Body>(definition: Route<Query, Body>): Route {
   return definition;
@@ -87,10 +91,11 @@ export function integer<Schema extends z.ZodType>(schema: Schema) {
 
 /** Validates the query of a request. @throws {Problem} */
 export function queryOf({ query }: Route, lists: Readonly<Record<string, string[]>>): object {
-  const given: Record<string, string | undefined> = {};
+  const given: Record<string, unknown> = {};
   for (const name in lists) {
-    if (lists[name]!.length > 1) throw invalid(`query.${name}: given more than once`);
-    given[name] = lists[name]![0];
+    const isList = (query as unknown as z.ZodObject).shape[name] === SUBJECTS;
+    if (!isList && lists[name]!.length > 1) throw invalid(`query.${name}: given more than once`);
+    given[name] = isList ? lists[name] : lists[name]![0];
   }
   return checked(query, given, "query") as object;
 }

@@ -5,3 +5,4 @@
 
 export { decodeRequest } from "./json/json_decode.ts";
 export { WORKER_RESERVE_MS, WORKER_START_MS } from "./messages/worker_times.ts";
+export { DENO_FEATURE_SUBJECTS, filtersProblem, subjectProblem } from "./subjects.ts";

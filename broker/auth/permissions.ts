@@ -10,6 +10,7 @@ import {
   splitPermission,
   VIEW_CLUSTER,
 } from "@felix/service";
+import { splitSubjects } from "@felix/service/internal";
 import type { Grants } from "./grants.ts";
 import { groupsOf } from "./object_path.ts";
 
@@ -42,7 +43,7 @@ export function grantsFrom(claims: GrantClaims): ParsedGrants {
       continue;
     }
     const known = patterns.get(action) ?? new ObjectPatterns();
-    known.add(object);
+    known.add(action, object);
     patterns.set(action, known);
   }
   return { grants: new TokenGrants(claims, patterns), unknown };
@@ -99,6 +100,11 @@ export class TokenGrants implements Grants {
     return this.#patterns.get(action)?.keys.get(`cache:${cache}`) ?? [];
   }
 
+  subjectsOf(action: "stream.read" | "stream.append", stream: string): readonly string[] {
+    return [action, IMPLIED_ACTIONS[action]]
+      .flatMap((each) => this.#patterns.get(each)?.keys.get(`stream:${stream}`) ?? []);
+  }
+
   sees(kind: "stream" | "cache", name: string): boolean {
     for (const patterns of this.#patterns.values()) {
       if (patterns.matches(`${kind}:${name}`)) return true;
@@ -132,17 +138,20 @@ export class TokenGrants implements Grants {
 
 /** The object patterns on which one action is granted. */
 class ObjectPatterns {
-  /** Granted keys and prefixes by cache. The cache name is compared exactly, without wildcards. */
+  /** Granted keys and prefixes by cache or stream, whose name is compared without wildcards. */
   readonly keys = new Map<string, string[]>();
   readonly #exact = new Set<string>();
   /** Patterns with wildcards, each split at its `*`s into two or more literal pieces. */
   readonly #globs: string[][] = [];
 
-  add(pattern: string): void {
+  add(action: string, pattern: string): void {
     if (pattern.includes("*")) this.#globs.push(pattern.split("*"));
     else this.#exact.add(pattern);
-    const [cache, keys] = splitKeys(pattern);
-    if (keys !== null) this.keys.set(cache, [...this.keys.get(cache) ?? [], keys]);
+    const subjects = splitSubjects(`${action}:${pattern}`);
+    const [whole, keys] = subjects === null
+      ? splitKeys(pattern)
+      : [splitPermission(subjects[0])[1], subjects[1]];
+    if (keys !== null) this.keys.set(whole, [...this.keys.get(whole) ?? [], keys]);
   }
 
   /**

@@ -3,6 +3,7 @@
 // `dev` needs no control plane process.
 
 import { ALL_BROKER_ACTIONS, STREAM_NAME } from "@felix/service";
+import { notOnData, splitSubjects } from "@felix/service/internal";
 import { checkJson } from "@felix/service/internal";
 import * as z from "zod";
 import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
@@ -112,17 +113,12 @@ function changedStream({ method, url }: Request, body: unknown): [Scope, string]
 /** Mints a user token, as a control plane would for a caller with full access to the tenant. */
 async function userToken(body: unknown, mint: MintToken): Promise<Response> {
   const { subject, permissions, ttl_seconds: ttlSeconds } = UserToken.parse(body);
-  const wrong = permissions.find((text) =>
-    !ALL_BROKER_ACTIONS.some((action) => text.startsWith(`${action}:`)) || !ON_DATA.test(text)
-  );
-  if (wrong !== undefined) {
-    const example = `stream.read:stream:${TENANT}/default/room-7`;
-    throw new Refused(
-      400,
-      "validation_error",
-      `${wrong} is no permission on data, such as ${example}`,
-    );
-  }
+  const wrong = permissions.find((text) => {
+    const whole = splitSubjects(text)?.[0] ?? text;
+    return !ALL_BROKER_ACTIONS.some((action) => text.startsWith(`${action}:`)) ||
+      !ON_DATA.test(whole);
+  });
+  if (wrong !== undefined) throw new Refused(400, "validation_error", notOnData(TENANT, wrong));
   const principal = `user:${subject}`;
   const felix_token = await mint({ tenant: TENANT, principal, permissions, ttlSeconds });
   return Response.json({ felix_token, expires_in: ttlSeconds, token_type: "Bearer" });

@@ -108,7 +108,9 @@ export class ClientConnection {
   readonly #connection: Connection;
   readonly #sessions = new Set<StreamSession>();
   /** Subscription ids in use, with the quota that each counts towards. */
-  readonly #reserved = new Map<bigint, ClientQuota | null>();
+  readonly #reserved = new Map<bigint, { quota: ClientQuota | null; weight: number }>();
+  /** The sum of their weights. */
+  #weight = 0;
   /** A publish budget for each principal, so that the users of a connection do not compete. */
   readonly #budgets = new Map<string, ConnectionBudget>();
   #seats: ConnectionSeats | null = null;
@@ -261,9 +263,9 @@ export class ClientConnection {
    * If the connection is at its subscription limit, writes to its event streams to detect and free
    * those that the client has closed.
    */
-  awaitCapacity({ grants }: ClientInfo): Promise<void> | null {
+  awaitCapacity({ grants }: ClientInfo, weight = 1): Promise<void> | null {
     const quota = this.#context.quotas?.of(grants);
-    const isFull = (): boolean => this.#isFull || quota?.isFull("maxSubscriptions") === true;
+    const isFull = (): boolean => !this.#fits(weight) || quota?.isFull("maxSubscriptions") === true;
     if (!isFull()) return null;
     // Probe at most once per `PROBE_MS`, so that repeated subscribe requests do not each probe
     // every reader.
@@ -275,8 +277,8 @@ export class ClientConnection {
     return this.#probing;
   }
 
-  get #isFull(): boolean {
-    return this.#reserved.size >= this.#context.settings.maxSubscriptionsPerConn;
+  #fits(weight: number): boolean {
+    return this.#weight + weight <= this.#context.settings.maxSubscriptionsPerConn;
   }
 
   async #probeAll(isFull: () => boolean): Promise<void> {
@@ -303,9 +305,9 @@ export class ClientConnection {
     }
   }
 
-  /** Reserves a subscription id, or returns the refusal. */
-  reserveSubscription(id: bigint, { grants }: ClientInfo): Refusal | null {
-    if (this.#isFull) {
+  /** Reserves the id of a subscription that counts `weight` times, or returns the refusal. */
+  reserveSubscription(id: bigint, { grants }: ClientInfo, weight = 1): Refusal | null {
+    if (!this.#fits(weight)) {
       this.#context.metrics.subscribe.connectionLimitRejected++;
       return REFUSAL.tooManySubscriptions;
     }
@@ -314,12 +316,16 @@ export class ClientConnection {
     }
     const quota = this.#context.quotas?.of(grants) ?? null;
     const refusal = quota?.take("maxSubscriptions") ?? null;
-    if (refusal === null) this.#reserved.set(id, quota);
-    return refusal;
+    if (refusal !== null) return refusal;
+    this.#reserved.set(id, { quota, weight });
+    this.#weight += weight;
+    return null;
   }
 
   releaseSubscription(id: bigint): void {
-    this.#reserved.get(id)?.release("maxSubscriptions");
+    const reserved = this.#reserved.get(id);
+    reserved?.quota?.release("maxSubscriptions");
+    this.#weight -= reserved?.weight ?? 0;
     this.#reserved.delete(id);
     this.subscriptions.delete(id);
   }

@@ -12,6 +12,7 @@ import type { Forwards } from "./forwarding/forwarder.ts";
 import type { WriterPool } from "./output/outbox.ts";
 import type { QuickRequest } from "./caches/cache_fast_path.ts";
 import type { Quotas } from "./quotas/quotas.ts";
+import type { Scans } from "./streams/scans.ts";
 import type { TurnQueue } from "./output/turn.ts";
 
 /** Health data about the broker's process, storage and certificates. Absent fields are unknown. */
@@ -42,6 +43,7 @@ export interface BrokerContext {
   /** `null` if no quota is configured. */
   readonly quotas: Quotas | null;
   readonly turn: TurnQueue;
+  readonly scans: Scans;
   readonly writers: WriterPool;
   /** Scratch object of the cache fast path, valid only within one event-loop turn. */
   readonly quickRequest: QuickRequest;

@@ -4,6 +4,7 @@
 
 import * as wire from "@felix/wire";
 import type { AuthMessage, AuthOkMessage } from "@felix/wire";
+import { DENO_FEATURE_SUBJECTS } from "@felix/wire/internal";
 import type { Grants } from "../auth/grants.ts";
 import { principalOf } from "./record_forms.ts";
 import type { FormContext } from "./record_forms.ts";
@@ -170,6 +171,8 @@ export function authOk(
   // only once, and a new cluster is about to enable them.
   const takesHeaders = client.readsHeaders &&
     (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
+  const deno_features = client.privateFeatures &
+    (DENO_FEATURE_SUBJECTS | (takesHeaders ? wire.DENO_FEATURE_JSON_BLOCKS : 0));
   return {
     type: "auth_ok",
     server_flags: takesHeaders ? flags | wire.FLAG_EXTENDED : flags,
@@ -177,7 +180,6 @@ export function authOk(
     ...(extended ? { server_features_hi: high } : {}),
     ...(takesHeaders ? { server_flags_ext: wire.EXTENSION_RECORD_HEADERS } : {}),
     ...(client.publishWindow > 0 ? { publish_window: client.publishWindow } : {}),
-    ...takesHeaders && (client.privateFeatures & wire.DENO_FEATURE_JSON_BLOCKS) !== 0 &&
-      { deno_features: wire.DENO_FEATURE_JSON_BLOCKS },
+    ...(deno_features === 0 ? {} : { deno_features }),
   };
 }

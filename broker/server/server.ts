@@ -32,6 +32,7 @@ import { QuickRequest } from "./caches/cache_fast_path.ts";
 import { forwardServer } from "./forwarding/serve_forward.ts";
 import { subscriptionsOf } from "./streams/subscription_info.ts";
 import { Quotas } from "./quotas/quotas.ts";
+import { Scans } from "./streams/scans.ts";
 import { TurnQueue } from "./output/turn.ts";
 import { within } from "./within.ts";
 import { HTTP_LOG_IDS } from "./log_identity.ts";
@@ -233,6 +234,7 @@ class BrokerServer implements RunningBroker {
       pipeline: this.#pipeline,
       quotas: Quotas.create(this.#options, nowMs),
       turn: new TurnQueue(pump),
+      scans: new Scans(),
       writers: new WriterPool(),
       quickRequest: new QuickRequest(),
       nowMs,

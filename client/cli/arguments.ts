@@ -17,6 +17,10 @@ export const SHARD: FlagTable = { shard: { takes: "N", summary: "only this shard
 export const FROM: FlagTable = {
   from: { takes: "POSITION", summary: "latest, earliest or an offset" },
 };
+/** The flag that filters records by subject. */
+export const SUBJECTS: FlagTable = {
+  subject: { takes: "FILTER", summary: "only matching subjects, as in orders.*; may be repeated" },
+};
 /** Flags that select the shard to write to. */
 export const KEY_OR_SHARD: FlagTable = {
   key: { takes: "KEY", summary: "the key that picks the shard" },
@@ -51,6 +55,11 @@ export function readClaim(text: string): ClaimReference {
 /** The shards selected by `--shard`. */
 export function shardsOf(flags: FlagValues): { readonly shards: "all" | number } {
   return { shards: flags.count("shard") ?? "all" };
+}
+
+/** The filters given with `--subject`, if any. */
+export function subjectsOf(flags: FlagValues): string[] | undefined {
+  return flags.has("subject") ? flags.all("subject") : undefined;
 }
 
 /** The shard selected by `--key` or `--shard`. @throws {InvalidArgumentError} */

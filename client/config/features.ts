@@ -2,6 +2,7 @@
 // §3.5, spec/client.md §2). It offers only bits whose messages it implements.
 
 import * as wire from "@felix/wire";
+import { DENO_FEATURE_SUBJECTS } from "@felix/wire/internal";
 
 /** An optional broker feature; see `FelixClient.supports`. */
 export type FeatureName =
@@ -181,6 +182,6 @@ export function offerOf(
     client_features: features >>> 0,
     client_features_hi: OFFERED_FEATURES_HIGH,
     client_flags_ext: wire.EXTENSION_RECORD_HEADERS,
-    deno_features: wire.DENO_FEATURE_JSON_BLOCKS,
+    deno_features: wire.DENO_FEATURE_JSON_BLOCKS | DENO_FEATURE_SUBJECTS,
   };
 }

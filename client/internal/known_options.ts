@@ -9,7 +9,7 @@ export const KAFKA_GROUPS = { ...OWNERS, topic: true } as const;
 export const DRAIN = { drainMs: true } as const;
 export const AT_SHARD = { ...CALL, shard: true } as const;
 export const STATE = { ...AT_SHARD, key: true } as const;
-export const PRODUCE = { ...STATE, recordKey: true, headers: true } as const;
+export const PRODUCE = { ...STATE, subject: true, recordKey: true, headers: true } as const;
 export const PUBLISH = {
   ...PRODUCE,
   ack: true,
@@ -24,6 +24,7 @@ export const COMMIT = { ...STATE, changes: true, expectedOffset: true, logId: tr
 export const TRIM = { ...AT_SHARD, expectedOffset: true, logId: true, headers: true } as const;
 export const READ = {
   ...AT_SHARD,
+  subjects: true,
   from: true,
   logId: true,
   end: true,
@@ -48,6 +49,7 @@ const FOLLOW = {
   ...CALL,
   ...READER,
   start: true,
+  subjects: true,
   queueCapacity: true,
   follow: true,
 } as const;

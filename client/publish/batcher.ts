@@ -1,7 +1,6 @@
 // Batches records per shard until a frame is full or its delay expires. Order within a shard is
 // preserved.
 
-import { routingKey } from "../internal/bytes.ts";
 import { Deque } from "../internal/deque.ts";
 import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
 import { captureContext } from "../runtime/tracing.ts";
@@ -12,7 +11,7 @@ import { ACK_BYTE, checkPublishOptions, resultOfRecord } from "./publish_options
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import type { Publisher } from "./publisher.ts";
 import type { PublishScope } from "./publish_call.ts";
-import { blocksOf, hasFields, payloadOf } from "./record_blocks.ts";
+import { blocksOf, hasFields, payloadOf, routingKeyOf } from "./record_blocks.ts";
 import type { KeyedRecord, RecordBlocks, RecordLike } from "./record_blocks.ts";
 
 /** Decodes binary keys to strings, one character per byte, for map lookups. */
@@ -100,7 +99,8 @@ export class RecordBatcher implements Batcher {
     }
     try {
       const block = blocksOf([record], {}, this.#publisher.tracing, "publish");
-      return this.#add(payloadOf(record, "publish"), routingKey(key, "publish"), block);
+      const routing = routingKeyOf(record, key === undefined ? {} : { key }, "publish");
+      return this.#add(payloadOf(record, "publish"), routing, block);
     } catch (error) {
       return Promise.reject(error);
     }

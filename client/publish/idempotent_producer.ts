@@ -1,7 +1,6 @@
 // The idempotent producer, and the set of producers that a client drains when it closes
 // (spec/client.md §6).
 
-import { routingKey } from "../internal/bytes.ts";
 import type { ByteBudget } from "../internal/byte_budget.ts";
 import { CallGuard, checkTimeout } from "../call/call_guard.ts";
 import {
@@ -30,7 +29,7 @@ import type { ProducerPublishOptions } from "./producer_types.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
 import type { PublishScope } from "./publish_call.ts";
-import { blocksOf, payloadOf } from "./record_blocks.ts";
+import { blocksOf, payloadOf, routingKeyOf } from "./record_blocks.ts";
 import type { RecordLike } from "./record_blocks.ts";
 
 /** Frame overhead per batch: header, producer id and sequence number. */
@@ -270,7 +269,7 @@ class Producer implements IdempotentProducer, ShardHost {
       throw new InvalidArgumentError({ message: "a batch must not be empty", operation });
     }
     const { settings, counters } = this.core;
-    const key = routingKey(options.key, operation);
+    const key = routingKeyOf(payloads[0]!, options, operation);
     const bytes = payloads.map((payload) => payloadOf(payload, operation));
     const named = namedShard(options, operation);
     const blocks = blocksOf(payloads, options, settings.tracing, operation);

@@ -20,7 +20,8 @@ export async function publishMany(
   const shared = { ...options, headers: headerPairs(options.headers, operation) };
   const frames = new Map<string | undefined, { key: Uint8Array | null; places: number[] }>();
   for (const [place, record] of records.entries()) {
-    const key = routingKey(hasFields(record) ? record.key : undefined, operation);
+    const own = hasFields(record) ? record.key ?? record.subject : undefined;
+    const key = routingKey(own ?? options.subject, operation);
     const name = key?.join();
     if (!frames.has(name)) frames.set(name, { key, places: [] });
     frames.get(name)!.places.push(place);

@@ -7,7 +7,7 @@ import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { AckMode, CallOptions, Offset } from "../types.ts";
 import type { RecordFields } from "./record_blocks.ts";
 
-/** Settings of `publish` and `publishBatch`; `recordKey` and `headers` apply to every record. */
+/** Settings of `publish` and `publishBatch`; those of `RecordFields` apply to every record. */
 export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
   /**
    * The ack mode, which decides when the call resolves; default `perMessage` for one record,

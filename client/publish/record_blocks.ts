@@ -4,8 +4,10 @@
 
 import { encodeRecordBlock, RESERVED_HEADER_PREFIX } from "@felix/wire";
 import type { RecordHeader } from "@felix/wire";
-import { requireName, requireText, toBytes } from "../internal/bytes.ts";
+import { subjectProblem } from "@felix/wire/internal";
+import { requireName, requireText, routingKey, toBytes } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
+import type { ShardChoice } from "../routing/shard_choice.ts";
 import { activeTrace } from "../runtime/tracing.ts";
 import type { BytesLike } from "../types.ts";
 
@@ -16,6 +18,11 @@ export type HeadersLike =
 
 /** A record's optional key and headers, which subscribers receive. */
 export interface RecordFields {
+  /**
+   * Tokens separated by dots, such as `orders.eu.7.paid`, that readers can filter by. It is stored
+   * as the `recordKey`, and selects the shard unless something else does.
+   */
+  readonly subject?: string | undefined;
   /** A key stored with the record. Unlike a routing key, it does not select a shard. */
   readonly recordKey?: BytesLike | undefined;
   /** Headers stored with the record. Names that begin with `felix.` are reserved. */
@@ -72,6 +79,34 @@ function headersOf(headers: HeadersLike | undefined, operation: string): RecordH
   });
 }
 
+function storedKey(
+  { subject, recordKey }: RecordFields,
+  operation: string,
+): Uint8Array | undefined {
+  if (subject !== undefined) {
+    const message = recordKey === undefined
+      ? subjectProblem(subject)
+      : "subject is stored as the recordKey: give only one of them";
+    if (message !== null) throw new InvalidArgumentError({ message, operation });
+  }
+  const key = subject ?? recordKey;
+  if (typeof key === "string") requireText(key, subject ? "subject" : "recordKey", operation);
+  return key === undefined ? undefined : toBytes(key, operation);
+}
+
+/**
+ * The routing key of a call: `key`, or else the subject of its first record, unless `shard` is
+ * given. @throws {InvalidArgumentError}
+ */
+export function routingKeyOf(
+  first: RecordLike,
+  { key, shard, subject }: ShardChoice & RecordFields,
+  operation: string,
+): Uint8Array | null {
+  if (key !== undefined || shard !== undefined) return routingKey(key, operation);
+  return routingKey(hasFields(first) ? first.subject ?? subject : subject, operation);
+}
+
 /**
  * Encodes each record's key and headers, `shared` ones first; `null` if there are none.
  * @throws {InvalidArgumentError}
@@ -84,15 +119,15 @@ export function blocksOf(
 ): RecordBlocks | null {
   const trace = tracing ? activeTrace() : undefined;
   const isPlain = trace === undefined && shared.headers === undefined &&
-    shared.recordKey === undefined && !records.some(hasFields);
+    shared.recordKey === undefined && shared.subject === undefined && !records.some(hasFields);
   if (isPlain) return null;
   const common = headersOf(shared.headers, operation);
   const traced = headersOf(trace, operation);
   let isTraceOnly = true;
-  const blockOf = ({ recordKey = shared.recordKey, headers: own }: RecordFields): Uint8Array => {
-    if (typeof recordKey === "string") requireText(recordKey, "recordKey", operation);
-    const key = recordKey === undefined ? undefined : toBytes(recordKey, operation);
-    const headers = [...common, ...headersOf(own, operation)];
+  const sharedKey = storedKey(shared, operation);
+  const blockOf = (own: RecordFields): Uint8Array => {
+    const key = storedKey(own, operation) ?? sharedKey;
+    const headers = [...common, ...headersOf(own.headers, operation)];
     if (key !== undefined || headers.length > 0) isTraceOnly = false;
     if (!headers.some(({ name }) => name === "traceparent")) headers.push(...traced);
     return encodeRecordBlock({ key, headers });

@@ -15,6 +15,7 @@ import type { FeatureName } from "../config/features.ts";
 import type { Broker } from "../connection/broker.ts";
 import { exchange } from "../connection/one_shot.ts";
 import { withRetries } from "../connection/retrier.ts";
+import { checkFiltersServed } from "../subscribe/subjects.ts";
 import type { CallOptions } from "../types.ts";
 import { askLeader, Redirect } from "./ask_leader.ts";
 import type { LeaderContext } from "./ask_leader.ts";
@@ -122,6 +123,7 @@ async function askBroker<T extends Message["type"]>(
       feature,
     });
   }
+  checkFiltersServed(link, message, about);
   const channel = await link.openChannel(request.offers);
   if (call.guard.signal.aborted) void channel.finish();
   call.guard.check();

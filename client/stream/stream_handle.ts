@@ -1,7 +1,6 @@
 // The public stream API. Handles are cheap and hold no connection; a missing stream is detected by
 // the first operation.
 
-import { routingKey } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { GroupHandle, StreamGroupOptions, StreamGroupShard } from "../groups/group_types.ts";
 import { listGroups } from "../groups/list_groups.ts";
@@ -20,7 +19,7 @@ import { commit, readState } from "../publish/commit.ts";
 import type { CommitOptions, CommitResult, StateOptions, StateValue } from "../publish/commit.ts";
 import { publishMany } from "../publish/publish_many.ts";
 import type { PublishManyOptions } from "../publish/publish_many.ts";
-import { blocksOf, payloadOf } from "../publish/record_blocks.ts";
+import { blocksOf, payloadOf, routingKeyOf } from "../publish/record_blocks.ts";
 import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
 import { trim } from "../publish/trim.ts";
 import type { TrimOptions, TrimResult } from "../publish/trim.ts";
@@ -290,7 +289,8 @@ export class FelixStream implements StreamHandle {
     ack: AckMode,
   ): Promise<PublishResult> {
     checkPublishOptions(options, ack, operation);
-    const key = routingKey(options.key, operation) ?? this.#spreadKey(options, operation);
+    const key = routingKeyOf(records[0]!, options, operation) ??
+      this.#spreadKey(options, operation);
     const shard = namedShard(options, operation);
     const payloads = records.map((record) => payloadOf(record, operation));
     const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);

@@ -9,12 +9,18 @@ import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";
 import { namedShard } from "../routing/shard_choice.ts";
+import { checkedFilters } from "../subscribe/subjects.ts";
 import type { CallOptions, Offset } from "../types.ts";
 
 /** Options of `StreamHandle.read`. */
 export interface ReadOptions extends CallOptions {
   /** The shard to read; default 0. */
   readonly shard?: number;
+  /**
+   * Only records whose subject matches one of these filters, as in `subscribe`. The log is scanned
+   * until a record matches, the log ends, or half of the call's timeout has passed.
+   */
+  readonly subjects?: readonly string[] | undefined;
   /** First offset to read; default: the oldest record. */
   readonly from?: Offset;
   /**
@@ -46,6 +52,8 @@ export interface StoredRecord {
   readonly isNull?: boolean | undefined;
   /** The publisher's identity, if the broker stored it. */
   readonly publisher?: string;
+  /** The record key as text, which filters match. */
+  readonly subject?: string | undefined;
   /**
    * The key stored with the record. Brokers before 0.3.0 return neither keys nor headers in pages.
    */
@@ -66,6 +74,8 @@ export interface StreamPage {
   readonly records: readonly StoredRecord[];
   /** Where the next page begins. */
   readonly next: Offset;
+  /** Only with `subjects`: whether the scan has reached the end. If not, a page can be empty. */
+  readonly isEnd?: boolean;
   /** Names the log that the offsets belong to; absent from brokers up to 0.3.0. */
   readonly logId?: string;
 }
@@ -75,6 +85,24 @@ export interface StreamPage {
  * @throws {CursorError} `from` is no longer, or not yet, in the log
  */
 export async function readPage(
+  context: LeaderContext,
+  route: Route,
+  options: ReadOptions,
+): Promise<StreamPage> {
+  const subjects = checkedFilters(options.subjects, "read");
+  const timeoutMs = options.timeoutMs ?? context.core.settings.requestTimeoutMs;
+  const startedMs = performance.now();
+  let page = await readFirst(context, route, { ...options, subjects });
+  while (page.records.length === 0 && page.isEnd === false) {
+    const leftMs = timeoutMs - (performance.now() - startedMs);
+    if (leftMs < timeoutMs / 2) break;
+    const rest = { ...options, subjects, logId: page.logId, timeoutMs: leftMs };
+    page = await readFrom(context, route, page.next, rest);
+  }
+  return page;
+}
+
+async function readFirst(
   context: LeaderContext,
   route: Route,
   options: ReadOptions,
@@ -96,7 +124,7 @@ async function readFrom(
   options: ReadOptions,
 ): Promise<StreamPage> {
   const operation = "read";
-  const { end, maxRecords = 0, maxBytes = 0 } = options;
+  const { end, subjects, maxRecords = 0, maxBytes = 0 } = options;
   for (const [name, value] of Object.entries({ maxRecords, maxBytes })) {
     if (Number.isSafeInteger(value) && value >= 0 && value < 2 ** 32) continue;
     throw new InvalidArgumentError({ message: `${name} must not be ${value}`, operation });
@@ -115,10 +143,16 @@ async function readFrom(
       max_bytes: BigInt(maxBytes),
       with_blocks: true,
       log_id: options.logId ?? "",
+      ...subjects && { subjects },
     }),
   }, options);
-  const { records, next_offset: next, log_id: logId } = answer;
-  return { records: records.map(recordOf), next, ...logId !== undefined && { logId } };
+  const { records, next_offset: next, log_id: logId, is_end: isEnd } = answer;
+  return {
+    records: records.map(recordOf),
+    next,
+    ...isEnd !== undefined && { isEnd },
+    ...logId !== undefined && { logId },
+  };
 }
 
 function recordOf(
@@ -128,6 +162,7 @@ function recordOf(
   return {
     offset,
     payload,
+    ...key && { subject: fromUtf8(key) },
     recordKey: key,
     headers: headers.map(({ name, value }) => [name, value]),
     header(wanted) {

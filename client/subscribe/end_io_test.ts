@@ -3,7 +3,13 @@
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { FEATURE_HI_SUBSCRIBE_END } from "@felix/wire";
-import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
+import {
+  AuthError,
+  ClosedError,
+  CursorError,
+  SubscriptionLostError,
+  UnsupportedError,
+} from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
@@ -112,4 +118,16 @@ Deno.test("a subscription cut off before its `end` offset resumes and reaches it
   assertEquals(await read(subscription, 3), ["a", "b"]);
   assertEquals(broker.starts, ["earliest", { offset: 1n }]);
   assertEquals(broker.of("subscribe").map(({ end }) => end), [2n, 2n]);
+});
+
+Deno.test("filters are never sent to a broker that would ignore them", async () => {
+  await using broker = await scripted((events) => events.texts(["unfiltered"], 0));
+  await using client = await connectTo(broker);
+  const subjects = ["a"];
+  for (
+    const call of [() => open(client, { subjects }), () => client.stream("a").read({ subjects })]
+  ) {
+    await assertRejects(call, UnsupportedError);
+  }
+  assertEquals(broker.starts, []);
 });

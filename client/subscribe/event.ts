@@ -19,7 +19,7 @@ export interface FelixEvent {
   readonly payload: Uint8Array;
   /** Position in the shard; `null` on a stream without a log. */
   readonly offset: Offset | null;
-  /** Number of offsets just before this one that carry no event. */
+  /** Number of offsets just before this one that carry no event, or none that matches. */
   readonly skippedBefore: bigint;
   /** Number of records lost just before this one; normally 0. */
   readonly droppedBefore: bigint;
@@ -31,6 +31,8 @@ export interface FelixEvent {
   readonly producerTime?: Date | undefined;
   /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
   readonly isNull?: boolean | undefined;
+  /** The record key as text, which filters match. */
+  readonly subject?: string | undefined;
   /** The record key; routing keys are not stored. */
   readonly recordKey: Uint8Array | undefined;
   /** The record's headers in order, in a form that `publish` accepts; a name may repeat. */
@@ -160,6 +162,11 @@ export class ReceivedEvent implements FelixEvent {
 
   get isNull(): boolean | undefined {
     return this.#block().isNull;
+  }
+
+  get subject(): string | undefined {
+    const { key } = this.#block();
+    return key && fromUtf8(key);
   }
 
   get recordKey(): Uint8Array | undefined {

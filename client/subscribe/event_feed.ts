@@ -71,6 +71,9 @@ export class EventFeed implements EventSink {
   #unreportedDrops = 0n;
   /** Set when the feed stopped reading its stream because records were missing. */
   #gapped = false;
+  /** The broker's latest position, and the latest one before which no event is buffered. */
+  #position = 0n;
+  #passed = 0n;
 
   /** Creates an unopened feed; `onEnded` is called once when it ends. */
   constructor(
@@ -102,6 +105,11 @@ export class EventFeed implements EventSink {
     return this.#ended;
   }
 
+  /** With filters, an offset below which every match has left the buffer; otherwise 0. */
+  get passed(): bigint {
+    return this.queue.size === 0 ? this.#passed = this.#position : this.#passed;
+  }
+
   /** Opens the subscription for the first time. @throws {FelixError} */
   async start(guard: CallGuard): Promise<void> {
     const open = await this.#openAt(this.#options.start, null, guard);
@@ -131,6 +139,7 @@ export class EventFeed implements EventSink {
 
   /** Ends the feed and discards its buffer. */
   close(): void {
+    this.#position = this.passed;
     this.queue.clear();
     this.stop();
   }
@@ -181,6 +190,13 @@ export class EventFeed implements EventSink {
     counters.subscribe.bytes += bytes;
     this.onChange();
     return true;
+  }
+
+  pass(next: bigint): void {
+    if (this.#ended) return;
+    this.#gaps.pass(next);
+    this.#position = next;
+    this.onChange();
   }
 
   capacity(): Promise<void> | null {
@@ -388,6 +404,7 @@ export class EventFeed implements EventSink {
       ...(policy === undefined ? {} : { policy }),
       moved: (error) => {
         this.#gaps.reset();
+        this.#position = this.#passed = 0n;
         if (error.available <= error.requested) return;
         this.#context.core.counters.subscribe.gaps++;
         this.#countDropped(error.available - error.requested, error.requested);

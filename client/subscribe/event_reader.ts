@@ -53,6 +53,8 @@ export interface EventSink {
   logId: string;
   /** Receives a batch of events; returns false to stop the reading of the stream. */
   take(batch: IncomingBatch): boolean;
+  /** Receives the offset below which the broker has sent every record that matches. */
+  pass(next: bigint): void;
   /** A promise to await before reading more; `null` if there is no backpressure. */
   capacity(): Promise<void> | null;
 }
@@ -118,6 +120,10 @@ export class EventReader {
     const logId = logIdIn(message);
     if (logId !== null) {
       sink.logId = logId;
+      return null;
+    }
+    if (message.type === "extension" && message.name === "position") {
+      sink.pass(BigInt(String(message.body)));
       return null;
     }
     switch (message.type) {

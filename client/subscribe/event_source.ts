@@ -58,6 +58,11 @@ export class EventSource {
     return behind;
   }
 
+  /** `EventFeed.passed` of a shard that is read. */
+  passed(shard: number): bigint {
+    return (this.only ?? this.#feeds[shard]!).passed;
+  }
+
   /** Takes the next event, of the next shard that has one. */
   take(): ReceivedEvent | undefined {
     const { length } = this.#feeds;

@@ -48,9 +48,16 @@ export class GapDetector {
     this.#floor = next;
   }
 
+  /** Expects offset `next`, because the offsets before it hold no event for this reader. */
+  pass(next: bigint): void {
+    if (next <= (this.next ?? -1n)) return;
+    this.resume(next);
+    this.#expected = next;
+  }
+
   /**
-   * Returns and resets the number of offsets that were missed because `resume` started past the
-   * next expected offset.
+   * Returns and resets the number of offsets that were missed because `resume` or `pass` went past
+   * the next expected offset.
    */
   takePassed(): bigint {
     const passed = this.#passed;

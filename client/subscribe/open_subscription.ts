@@ -8,6 +8,7 @@ import type { EventStream } from "../connection/event_router.ts";
 import type { Link } from "../connection/connection.ts";
 import { openEventStream } from "./open_event_stream.ts";
 import type { EventStreamRequest } from "./open_event_stream.ts";
+import { checkFiltersServed } from "./subjects.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 
 export interface OpenSubscription {
@@ -47,9 +48,10 @@ export async function openSubscription(
 function checkServed(link: Link, { message, route, shard }: OpenRequest): void {
   const { start = "latest", end } = message;
   const { broker, negotiated: with_ } = link;
+  const about = { operation: "subscribe", resource: `${route.resource}/${shard}`, broker };
+  checkFiltersServed(link, message, about);
   const need = (feature: FeatureName, lack: string): void => {
     if (with_ === null || serves(with_, feature)) return;
-    const about = { operation: "subscribe", resource: `${route.resource}/${shard}`, broker };
     throw new UnsupportedError({ message: `${broker} ${lack}`, ...about, feature });
   };
   if (start !== "latest") {

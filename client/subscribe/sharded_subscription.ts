@@ -40,8 +40,16 @@ interface Shard {
   next: bigint | null;
   /** The log that `next` belongs to, while the shard has no subscription; empty if unknown. */
   logId: string;
-  /** Last offset delivered. */
+  /** Last offset delivered or skipped by the filters. */
   position: bigint | null;
+}
+
+/** Brings a shard's offsets up to those of its subscription. */
+function advance(shard: Shard): void {
+  const position = shard.subscription?.position ?? null;
+  if (position === null) return;
+  shard.position = position;
+  shard.next = position + 1n;
 }
 
 function resumeFrom(
@@ -157,6 +165,7 @@ class MergedSubscription implements ShardedSubscription {
 
   positions(): Map<number, Offset> {
     const positions = new Map<number, Offset>();
+    this.#shards.forEach(advance);
     for (const { number, position } of this.#shards) {
       if (position !== null) positions.set(number, position);
     }
@@ -167,6 +176,7 @@ class MergedSubscription implements ShardedSubscription {
     const next: Record<string, string> = {};
     let logIds: Record<string, string> | undefined;
     for (const shard of this.#shards) {
+      advance(shard);
       if (shard.next === null) continue;
       next[shard.number] = String(shard.next);
       const { logId } = shard.subscription ?? shard;
@@ -239,16 +249,10 @@ class MergedSubscription implements ShardedSubscription {
     const { subscription } = shard;
     if (subscription === null) return undefined;
     const event = subscription.poll();
-    if (event !== undefined) {
-      const { offset } = event;
-      if (offset !== null) {
-        shard.position = offset;
-        shard.next = offset + 1n;
-      }
-      return { type: "event", shard: shard.number, event };
-    }
+    if (event !== undefined) return { type: "event", shard: shard.number, event };
     const outcome = subscription.outcome();
     if (outcome === null) return undefined;
+    advance(shard);
     shard.subscription = null;
     // Without offsets there is no position that another log could invalidate.
     if (shard.next !== null) shard.logId = subscription.logId;

@@ -54,7 +54,7 @@ export interface ShardedSubscription extends AsyncIterable<ShardItem>, AsyncDisp
   next(options?: CallOptions): Promise<ShardItem | null>;
   /** Yields only the events, without status items; rejects when a shard is lost. */
   events(): AsyncIterable<FelixEvent>;
-  /** Last offset delivered, for each shard that has delivered an event. */
+  /** Last offset delivered or, with `subjects`, skipped, for each shard that has one. */
   positions(): Map<number, Offset>;
   /** The resume position of every shard, including those that have delivered nothing. */
   checkpoint(): StreamCheckpoint;

@@ -13,7 +13,7 @@ export function subscribeMessage(
   context: LeaderContext,
   origin: EventOrigin,
   start: StartPosition,
-  { queueCapacity, end }: ShardOptions,
+  { queueCapacity, end, subjects }: ShardOptions,
 ): Readonly<SubscribeMessage> {
   const with_ = context.brokers.entry.negotiated;
   // A broker without offsets accepts only a request without `start`, which means "latest".
@@ -29,5 +29,6 @@ export function subscribeMessage(
     ...(origin.shard === 0 ? {} : { shard: origin.shard }),
     ...(asksQueue ? { queue_capacity: queueCapacity } : {}),
     ...(end === undefined ? {} : { end }),
+    ...subjects && { subjects },
   });
 }

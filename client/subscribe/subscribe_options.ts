@@ -4,6 +4,7 @@
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { requireOffset } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
+import { checkedFilters } from "./subjects.ts";
 
 /** The behavior when a subscription's client-side buffer is full. */
 export type OverflowPolicy = "block" | "dropNew" | "dropOld";
@@ -16,6 +17,11 @@ export interface SubscribeOptions extends CallOptions {
   readonly end?: Offset;
   /** Shard to read; default all, or 0 if `start` or `end` is an offset. */
   readonly shard?: number;
+  /**
+   * Only records whose subject matches one of these filters, such as `orders.*.paid`. `*` stands
+   * for one token between dots, and a final `>` for one or more.
+   */
+  readonly subjects?: readonly string[] | undefined;
   /** Asks the broker for a queue of this many batches. */
   readonly queueCapacity?: number;
   /**
@@ -47,6 +53,7 @@ export interface ResolvedSubscribe {
   readonly end: Offset | undefined;
   /** The shard to read; `null` = all shards. */
   readonly shard: number | null;
+  readonly subjects: readonly string[] | undefined;
   readonly queueCapacity: number | undefined;
   readonly maxEvents: number;
   readonly maxBytes: number;
@@ -110,6 +117,7 @@ export function resolveSubscribe(
     shard: options.shard === undefined && typeof start !== "bigint" && end === undefined
       ? null
       : count(options.shard, "shard", 0, 0),
+    subjects: checkedFilters(options.subjects, "subscribe"),
     queueCapacity: capacity === undefined ? undefined : count(capacity, "queueCapacity", 1, 1),
     maxEvents: count(buffer.maxEvents, "buffer.maxEvents", 256, 1),
     maxBytes: count(buffer.maxBytes, "buffer.maxBytes", 8 * 1024 * 1024, 1),

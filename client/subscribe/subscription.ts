@@ -44,7 +44,7 @@ export interface Subscription extends AsyncIterable<FelixEvent>, AsyncDisposable
    * subscription ends first.
    */
   readonly caughtUp: Promise<void>;
-  /** Last offset delivered; `null` if the subscription reads several shards. */
+  /** Last offset delivered or, with `subjects`, skipped; `null` if several shards are read. */
   readonly position: Offset | null;
   /** Counters. */
   readonly stats: SubscriptionStats;
@@ -93,8 +93,9 @@ export class EventSubscription implements Subscription {
     });
     this.caughtUp.catch(() => undefined);
     this.#behind = source.behind();
-    if (this.#behind.size === 0) this.#nowCaughtUp();
+    this.#checkPassed();
     source.onChange = () => {
+      this.#checkPassed();
       this.#serve();
       this.onReady();
     };
@@ -117,7 +118,10 @@ export class EventSubscription implements Subscription {
   }
 
   get position(): Offset | null {
-    return this.#source.only === null ? null : this.#last?.offset ?? null;
+    const { only } = this.#source;
+    if (only === null) return null;
+    const last = this.#last?.offset ?? null;
+    return only.passed > (last ?? -1n) + 1n ? only.passed - 1n : last;
   }
 
   /** The log that the offsets of its only shard belong to; empty if unknown. */
@@ -275,8 +279,16 @@ export class EventSubscription implements Subscription {
     const source = this.#source;
     if (source.end !== undefined && source.size === 0 && source.ended) return this.#nowCaughtUp();
     const end = behind.get(shard);
-    if (offset === null || end === undefined || offset + 1n < end) return;
-    behind.delete(shard);
+    if (offset !== null && end !== undefined && offset + 1n >= end) behind.delete(shard);
+    else if (source.passed(shard) === 0n) return;
+    this.#checkPassed();
+  }
+
+  /** Notes the shards whose remaining history has no match, and whether any history is left. */
+  #checkPassed(): void {
+    const behind = this.#behind;
+    if (behind === null) return;
+    for (const [shard, end] of behind) if (this.#source.passed(shard) >= end) behind.delete(shard);
     if (behind.size === 0) this.#nowCaughtUp();
   }
 

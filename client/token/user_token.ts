@@ -10,8 +10,9 @@ export interface CreateTokenOptions extends CallOptions {
   readonly subject: string;
   /**
    * Permissions, each of which the client must have itself: `ACTION:NAME` for a stream or cache of
-   * the client's namespace, `ACTION:CACHE/KEY` for a key, or `ACTION:KIND:TENANT/NAMESPACE/NAME`.
-   * A name or key that ends with `*` is a prefix. Separate several actions with commas.
+   * the client's namespace, `ACTION:CACHE/KEY` for a key, `ACTION:STREAM/SUBJECT` for a subject, or
+   * `ACTION:KIND:TENANT/NAMESPACE/NAME`. A name, key or subject that ends with `*` is a prefix.
+   * Separate several actions with commas.
    */
   readonly allow: readonly string[];
   /** The namespace of the names in `allow`; default the client's. */

@@ -2,6 +2,7 @@
 // Rule: at a broker, the user may do nothing that the caller may not.
 
 import { IMPLIED_ACTIONS } from "@felix/service";
+import { notOnData, splitSubjects } from "@felix/service/internal";
 import { allows, formatPermission, parsePermission } from "./permissions.ts";
 import type { Action, Permission } from "./permissions.ts";
 import { within } from "./rbac_object.ts";
@@ -25,18 +26,23 @@ export function userPermissions(
   held: readonly Permission[],
   wanted: readonly string[],
 ): Permission[] {
-  const granted = wanted.map((text) => {
-    const permission = parsePermission(tenant, text);
+  const granted: Permission[] = [];
+  const onSubjects: Permission[] = [];
+  for (const text of new Set(wanted)) {
+    const [whole, subjects] = splitSubjects(text) ?? [text, null];
+    const permission = parsePermission(tenant, whole);
     const isForData = permission !== null && OBJECT_KINDS.includes(permission.object.kind) &&
       OBJECT_KINDS.includes(permission.action.split(".")[0]!);
-    if (!isForData) {
-      const example = `stream.read:stream:${tenant}/default/room-7`;
-      throw new Refused("bad_request", `${text} is no permission on data, such as ${example}`);
+    if (!isForData) throw new Refused("bad_request", notOnData(tenant, text));
+    if (!mayGrant(held, permission)) {
+      throw new Refused("forbidden", `the caller does not have ${whole} itself`);
     }
-    if (mayGrant(held, permission)) return permission;
-    throw new Refused("forbidden", `the caller does not have ${text} itself`);
-  });
-  return withGroupLimits(held, granted);
+    const { action, object } = permission;
+    if (subjects === null) granted.push(permission);
+    else onSubjects.push({ action, object: { ...object, path: [...object.path, subjects] } });
+  }
+  // A permission on subjects covers no consumer group, so it needs none of their restrictions.
+  return [...withGroupLimits(held, granted), ...onSubjects];
 }
 
 /**

@@ -64,3 +64,17 @@ Deno.test("a caller may put group.read in a user token for groups it may read or
   assertEquals(pass([all, mine], [all]), [all, mine]);
   assertThrows(() => pass([all], ["group.consume:stream:t/ns/a"]), Refused);
 });
+
+Deno.test("a permission on subjects needs that on the stream, and passes on no group", () => {
+  const held = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
+  for (const subjects of ["users.7", "users.7.*", "a/b:c"]) {
+    const wanted = `stream.subscribe:stream:t/ns/a/${subjects}`;
+    assertEquals(pass(held, [wanted]), [wanted]);
+  }
+  assertEquals(pass(held, ["stream.read:stream:t/ns/a/x.>"]), ["stream.read:stream:t/ns/a/x.*"]);
+  assertThrows(() => pass(held, ["stream.append:stream:t/ns/a/x"]), Refused, "does not have");
+  const wrong = ["read:stream:t/ns/a/*.paid", "read:stream:t/ns/*/x", "trim:stream:t/ns/a/x"];
+  for (const text of wrong) {
+    assertThrows(() => pass(held, [`stream.${text}`]), Refused, "no permission on subjects");
+  }
+});

@@ -1,8 +1,10 @@
-// Chat backend: serves the page and issues tokens limited to one room each (docs/browser.md).
+// Chat backend: serves the page and issues tokens limited to one room each (docs/browser.md). All
+// rooms share one stream, and a room is a subject.
 
 import { connect } from "@felix/client";
 
 const client = await connect();
+await client.stream("chat", { create: true }).read({ maxRecords: 1 });
 const addresses = (Deno.env.get("BROKER_URLS") ?? "ws://127.0.0.1:5000").split(",");
 const flags = ["--quiet", "--platform=browser", "--import-map=../../client/browser_imports.json"];
 const bundler = { args: ["bundle", ...flags, "page.js"], cwd: import.meta.dirname! };
@@ -17,10 +19,9 @@ Deno.serve({ hostname: "127.0.0.1", port: Number(Deno.env.get("PORT") ?? 8000) }
   if (pathname === "/page.js") return file(script, "text/javascript");
   if (pathname !== "/session") return file(PAGE, "text/html");
   // A real backend takes the user from its own session, and checks that they may join the room.
-  const [subject, room] = [searchParams.get("user"), `room-${searchParams.get("room")}`];
-  if (!subject || !/^room-\d$/.test(room)) return new Response(null, { status: 403 });
-  await client.stream(room, { create: true }).read({ maxRecords: 1 });
-  const allow = [`stream.read:${room}`, `stream.append:${room}`];
-  const token = await client.createToken({ subject, allow });
+  const [user, room] = [searchParams.get("user"), `rooms.${searchParams.get("room")}`];
+  if (!user || !/^rooms\.\w+$/.test(room)) return new Response(null, { status: 403 });
+  const allow = [`stream.read,stream.append:chat/${room}`];
+  const token = await client.createToken({ subject: user, allow });
   return Response.json({ addresses, tenant: client.tenant, room, token });
 });

@@ -13,10 +13,11 @@ const client = globalThis.client = await connect({
   token: async () => (await session()).token,
   hooks: { onStatus: ({ state }) => status.textContent = state },
 });
+const chat = client.stream("chat");
 form.onsubmit = (event) => {
   event.preventDefault();
-  client.stream(room).publish(form.text.value).then(() => form.reset(), alert);
+  chat.publish(form.text.value, { subject: room }).then(() => form.reset(), alert);
 };
-for await (const event of await client.stream(room).subscribe({ start: "earliest" })) {
+for await (const event of await chat.subscribe({ subjects: [room], start: "earliest" })) {
   list.appendChild(document.createElement("li")).textContent = event.text();
 }

@@ -1,18 +1,21 @@
 // A stream as server-sent events (spec/http.md §5.1). Rule: an event's id is the position after it
 // in every shard, so that any broker can resume without a gap or a duplicate.
 
-import type { ShardedSubscription, StreamHandle } from "@felix/client";
+import type { ShardedSubscription, ShardItem, StreamHandle } from "@felix/client";
+import { TimeoutError } from "@felix/client/errors";
 import { z } from "zod";
 import { ENCODING } from "../content.ts";
 import { checkpointOf, EVENT_ID, eventIdOf } from "../event_id.ts";
 import { describe, invalid } from "../problem.ts";
 import { stringify } from "../reply.ts";
-import { FLAG, integer, query, type Route, route } from "../route.ts";
+import { FLAG, integer, query, type Route, route, SUBJECTS } from "../route.ts";
 import { recordOf, SHARD } from "./streams.ts";
 
 const POSITION = new RegExp(`^(?:earliest|latest|${EVENT_ID.source})$`);
 /** Limit on events buffered for a slow reader; the rest stay in the log. */
 const BUFFER = { maxBytes: 256 * 1024 };
+/** How often a reader whose filters match nothing is sent its position, if that has changed. */
+const POSITION_MS = 5000;
 
 export const EVENTS_ROUTE: Route = route({
   id: "followRecords",
@@ -24,6 +27,7 @@ export const EVENTS_ROUTE: Route = route({
     from: z.string().regex(POSITION).default("latest")
       .describe("`earliest`, `latest`, or the id of the last event that was handled."),
     shard: integer(SHARD.optional()).describe("Default: all shards."),
+    subject: SUBJECTS,
     encoding: ENCODING,
     position: FLAG.describe("Begins with an event `position`, whose id a script can see."),
     lastEventId: z.string().optional().describe("Replaces `from`; polyfills send it."),
@@ -34,7 +38,7 @@ export const EVENTS_ROUTE: Route = route({
   async handle({ felix, params, query, namesLogs, header, signal }) {
     const from = header("last-event-id") || query.lastEventId || query.from;
     if (!POSITION.test(from)) throw invalid("the last event id is not the id of an event");
-    const subscription = await subscribe(felix.stream(params["stream"]!), query.shard, from);
+    const subscription = await subscribe(felix.stream(params["stream"]!), query, from);
     return {
       status: 200,
       type: "text/event-stream",
@@ -43,12 +47,19 @@ export const EVENTS_ROUTE: Route = route({
   },
 });
 
+/** The query parameters that select records. */
+interface Selection {
+  readonly shard?: number | undefined;
+  readonly subject?: readonly string[] | undefined;
+}
+
 async function subscribe(
   stream: StreamHandle,
-  shard: number | undefined,
+  { shard, subject: subjects }: Selection,
   position: string,
 ): Promise<ShardedSubscription> {
-  const options = { shards: shard === undefined ? "all" as const : [shard], buffer: BUFFER };
+  const wanted = shard === undefined ? "all" as const : [shard];
+  const options = { shards: wanted, subjects, buffer: BUFFER };
   if (position === "earliest" || position === "latest") {
     return await stream.subscribeSharded({ ...options, start: position });
   }
@@ -59,7 +70,7 @@ async function subscribe(
 
 async function* eventsOf(
   subscription: ShardedSubscription,
-  { encoding, position }: { encoding: z.infer<typeof ENCODING>; position: boolean },
+  query: Selection & { encoding: z.infer<typeof ENCODING>; position: boolean },
   namesLogs: boolean,
   signal: AbortSignal,
 ): AsyncGenerator<string> {
@@ -73,15 +84,33 @@ async function* eventsOf(
     if (signal.aborted) return;
     // Send the position first, so that the reader can resume even if it gets no record. A
     // browser shows a script only events with data, but other readers take any data for a record.
-    yield `retry: 1000\n${idLine()}${position ? "event: position\ndata: {}\n" : ""}\n`;
-    for await (const item of subscription) {
-      if (item.type === "shardLost") return yield idLine() + problemEvent(item.error);
-      if (item.type !== "event") continue;
-      yield `${idLine()}data: ${stringify(recordOf(item.shard, item.event, encoding))}\n\n`;
+    const position = query.position ? "event: position\ndata: {}\n\n" : "\n";
+    let id = idLine();
+    yield `retry: 1000\n${id}${position}`;
+    for await (const item of query.subject ? withPauses(subscription) : subscription) {
+      if (item === "pause") {
+        if (id !== (id = idLine())) yield id + position;
+      } else if (item.type === "shardLost") return yield idLine() + problemEvent(item.error);
+      else if (item.type === "event") {
+        const record = recordOf(item.shard, item.event, query.encoding);
+        yield `${id = idLine()}data: ${stringify(record)}\n\n`;
+      }
     }
   } finally {
     signal.removeEventListener("abort", close);
     close();
+  }
+}
+
+/** Yields a subscription's items, and `pause` whenever there has been none for `POSITION_MS`. */
+async function* withPauses(subscription: ShardedSubscription): AsyncGenerator<ShardItem | "pause"> {
+  for (;;) {
+    const item = await subscription.next({ timeoutMs: POSITION_MS }).catch((error) => {
+      if (error instanceof TimeoutError) return "pause" as const;
+      throw error;
+    });
+    if (item === null) return;
+    yield item;
   }
 }
 

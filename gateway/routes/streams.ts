@@ -19,7 +19,7 @@ import {
 } from "../content.ts";
 import { describe, invalid, Problem, problemReply } from "../problem.ts";
 import { json, type Reply } from "../reply.ts";
-import { FLAG, integer, query, type Route, route, WHOLE } from "../route.ts";
+import { FLAG, integer, query, type Route, route, SUBJECTS, WHOLE } from "../route.ts";
 
 const PATH = "/v1/streams/{stream}/records";
 const MAX_RECORDS = 1000;
@@ -40,6 +40,7 @@ export const RECORD = z.object({
 const NEW_RECORD = z.strictObject({
   ...CONTENT,
   key: z.string().min(1).optional().describe("Chooses the shard, and is stored with the record."),
+  subject: z.string().optional().describe("A `key` that is checked to be a valid subject."),
   keyBase64: z.base64().min(1).optional().describe("`key` as bytes."),
   headers: HEADERS.optional(),
   headersBase64: BINARY_HEADERS.optional(),
@@ -79,7 +80,9 @@ const publish = route({
     const stream = felix.stream(params["stream"]!);
     const records = [body].flat().map((record) => {
       const [key, headers] = [keyIn(record), headersIn(record)];
-      return { payload: payloadOf(record), ...key && { key, recordKey: key }, headers };
+      const { subject } = record;
+      if (subject !== undefined && key) throw invalid('give "subject" or "key", not both');
+      return { payload: payloadOf(record), subject, ...key && { key, recordKey: key }, headers };
     });
     // Refuse the whole request if any record is too large. Otherwise a broker would reject only the
     // records that share that record's key, and store the rest.
@@ -105,7 +108,7 @@ async function publishByKey(
   spread: boolean,
   reply: (places: readonly object[]) => Reply,
 ): Promise<Reply> {
-  // Check every record's headers first, because each key's records are sent separately.
+  // Check every record's subject and headers first, because each key's records are sent separately.
   if (records.length > 1) blocksOf(records, {}, false, "publish");
   const outcomes = await stream.publishMany(records, { spread });
   const results = outcomes.map((each) =>
@@ -133,6 +136,7 @@ const read = route({
     shard: integer(SHARD.default(0)),
     from: integer(WHOLE.optional()).describe("First offset; default: the oldest record."),
     logId: LOG_ID.describe("Of the page that `from` is from: 409 in another log."),
+    subject: SUBJECTS,
     limit: integer(z.int().min(1).max(MAX_RECORDS).default(100)),
     encoding: ENCODING,
   }),
@@ -142,14 +146,19 @@ const read = route({
       z.object({
         records: z.array(RECORD),
         next: z.int().describe("`from` of the next page."),
+        isEnd: z.boolean().optional()
+          .describe(
+            "Only with `subject`: whether the scan has ended. If not, a page can be empty.",
+          ),
         logId: z.string().optional().describe("Names the log that the offsets belong to."),
       }).meta({ title: "RecordPage" }),
     ],
   },
-  async handle({ felix, params, query: { shard, from, logId, limit, encoding } }) {
+  async handle({ felix, params, query: { shard, from, logId, subject, limit, encoding }, signal }) {
     const { records, ...position } = await felix.stream(params["stream"]!).read({
       ...{ shard, logId, maxRecords: limit, maxBytes: PAGE_BYTES },
       ...from !== undefined && { from: BigInt(from) },
+      ...subject && { subjects: subject, signal: signal() },
     });
     return json(200, {
       records: records.map((each) => recordOf(shard, each, encoding)),

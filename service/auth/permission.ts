@@ -59,3 +59,30 @@ export function splitKeys(object: string): readonly [object: string, keys: strin
   const found = /^(cache:[^/*]+\/[^/*]+\/[^/*]+)\/([^*]+|[^*]*\*)$/.exec(object);
   return found === null ? [object, null] : [found[1]!, found[2]!];
 }
+
+/**
+ * Splits a permission on subjects, such as `stream.read:stream:t1/ns/events/users.7.*`, into that
+ * on the whole stream and the subject or `prefix*`; `null` for any other text. A final token `>`,
+ * as in a filter, stands for `*`.
+ */
+export function splitSubjects(text: string): readonly [whole: string, subjects: string] | null {
+  const found = ON_SUBJECTS.exec(text);
+  return found && [found[1]!, found[2]!.replace(/(?<=^|\.)>$/, "*")];
+}
+
+const ON_SUBJECTS =
+  /^(stream\.(?:read|subscribe|append|publish):stream:[^/*]+\/[^/*]+\/[^/*]+)\/([^*]+|[^*]*\*)$/;
+
+/** The message for a permission that a user's token cannot have. */
+export function notOnData(tenant: string, text: string): string {
+  if (!namesSubjects(text)) {
+    return `${text} is no permission on data, such as stream.read:stream:${tenant}/default/room-7`;
+  }
+  return `${text} is no permission on subjects: that is stream.read or stream.append on one ` +
+    "stream and a subject, or a prefix that ends with *";
+}
+
+/** Whether a permission's object has a part after the stream's name, valid or not. */
+export function namesSubjects(text: string): boolean {
+  return /^[^:]*:stream:([^/]*\/){3}/.test(text);
+}

@@ -10,6 +10,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
     .map((name) => [name, `${name}/main.ts`] as const),
   ["backup", "backup.ts"],
   ["chat", "chat/main.ts"],
+  ["subjects", "subjects/main.ts"],
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],

@@ -1,6 +1,6 @@
 // The chat example in Chromium, behind nginx, against three servers with their default settings.
 
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { chromium, type WebSocket } from "playwright-core";
 import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
@@ -20,7 +20,7 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   const origin = `http://localhost:${(await freePorts(1))[0]}`;
   await using machines = await Machines.create();
   await machines.launch([1, 2, 3], { env: `FELIX_WEB_ORIGINS=${origin}` });
-  const allow = "stream.manage,stream.read,stream.append:room-*";
+  const allow = "stream.manage,stream.read,stream.append:chat";
   await machines.felix(`credential create chat --allow '${allow}'`);
   const credentials = `${machines.folder}/chat.credentials.json`;
   const { brokers, ca } = JSON.parse(await Deno.readTextFile(credentials));
@@ -33,11 +33,11 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   );
   await using _nginx = nginx.process;
   await using link = new CuttableLink(nginx.port);
-  // The page connects first to the room's leader, so it knows that broker both by URL and by
+  // The page connects first to the stream's leader, so it knows that broker both by URL and by
   // advertised address.
-  await machines.felix("stream create room-7");
+  await machines.felix("stream create chat");
   const leader = await poll(async () => {
-    return JSON.parse(await machines.felix("topology room-7 --json")).shards[0].address;
+    return JSON.parse(await machines.felix("topology chat --json")).shards[0].address;
   }, LONG_WAIT);
   const urls = [...new Set<string>([leader, ...brokers].map(hostOf))]
     .map((host) => `wss://127.0.0.1:${link.port}/${host}`);
@@ -64,13 +64,16 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   await page.fill("input", "hello");
   await page.keyboard.press("Enter");
   await page.getByText("hello").waitFor();
-  const other = `Promise.all(["publish", "read"].map((call) =>
-    client.stream("room-8")[call](call === "read" ? {} : "x").then(() => "done", (e) => e.code)))`;
+  const other = `Promise.all([
+    client.stream("chat").publish("x", { subject: "rooms.8" }),
+    ...[["rooms.8"], ["rooms.*"], undefined].map((subjects) =>
+      client.stream("chat").read({ subjects })),
+  ].map((call) => call.then(() => "done", (error) => error.code)))`;
   const codes = await poll(async () => {
     const seen: string[] = await page.evaluate(other);
     return !seen.some((code) => ["timeout", "connection"].includes(code)) && seen;
   }, LONG_WAIT);
-  assert(codes.every((code) => ["forbidden", "not_found"].includes(code)), `${codes}`);
+  assertEquals(codes, new Array(4).fill("forbidden"));
   // Check for duplicates only among open sockets, because the client repeats a slow connection
   // attempt.
   await poll(() => {
@@ -82,7 +85,8 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   link.cut();
   await page.context().setOffline(true);
   const offline = sleep(1000 * OFFLINE_SECONDS);
-  await machines.felix("pub room-7 missed");
+  await machines.felix("pub chat elsewhere --subject rooms.8");
+  await machines.felix("pub chat missed --subject rooms.7");
   await page.getByText("disconnected").waitFor();
   await offline;
   link.mend();

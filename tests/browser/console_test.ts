@@ -63,8 +63,20 @@ async function streams({ tab, client }: Setting): Promise<void> {
   await tab.sees(/^Live$/);
   await orders.publish("just now");
   await tab.sees("just now", tab.row("0:30"));
+  await tab.enter("Subject", "eu.*");
+  await tab.sees("Waiting for records");
+  await tab.sees(/^Live$/);
+  await orders.publishBatch(["eu.1", "us.1", "eu.2"].map((subject) => ({ payload: "", subject })));
+  await tab.lists(["0:33", "0:31"]);
+  await tab.go("streams/orders");
+  await tab.sees("just now");
+  await tab.enter("Subject", "*.1");
+  await tab.lists(["0:32", "0:31"]);
+  await tab.sees("Searched 34 of 34 records");
+  await tab.enter("Subject", "eu..1");
+  await tab.sees("has an empty token");
   await tab.go("streams/orders/shards");
-  await tab.sees(/^31$/, tab.row("serving"));
+  await tab.sees(/^34$/, tab.row("serving"));
 
   await tab.act("Edit", "--max-age-seconds 7200", { fields: { "Maximum age in seconds": "7200" } });
   await tab.sees(/^2 h$/);

@@ -105,6 +105,17 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   }),
 
+  "the CLI publishes and reads by subject": needingPermissions(async (broker, namespace) => {
+    const felix = felixOn(broker, namespace);
+    for (const name of ["a.1", "b.1", "c"]) {
+      await done(felix, `pub events ${name} --subject ${name}`);
+    }
+    const filters = "--subject a.* --subject c";
+    assertEquals(await done(felix, `sub events --from 0 --count 2 ${filters}`), "a.1\nc\n");
+    assertEquals(await done(felix, `stream read events ${filters}`), "a.1\nc\n");
+    await fails(felix, 2, "sub events --subject a..b");
+  }),
+
   "the CLI publishes headers and trims a stream": needingPermissions(async (broker, namespace) => {
     const felix = felixOn(broker, namespace);
     await done(felix, "pub events a --count 3 --header h=1=2 --header h= --record-key k");

@@ -219,3 +219,30 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     });
   });
 });
+
+Deno.test("records and events can be filtered by subject", async () => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  const publish = (...subjects: string[]) =>
+    api("POST streams/events/records?shard=0", subjects.map((subject) => ({ subject, text: "x" })));
+  await publish("a.1", "b.1", "c", "a.2.x");
+  const { json } = await api("GET streams/events/records?subject=a.%3E&subject=c");
+  const keys = json.records.map(({ key }: { key: string }) => key);
+  assertEquals([keys, json.next, json.isEnd], [["a.1", "c", "a.2.x"], 4, true]);
+  for (const route of ["records", "events"]) {
+    assertEquals(
+      codeOf(await api(`GET streams/events/${route}?subject=a.`)),
+      "400 invalid_argument",
+    );
+  }
+  assertEquals(codeOf(await publish("a.3", "a.*")), "400 invalid_argument");
+
+  using raw = await RawHttp.open(broker);
+  await raw.send(headOf(broker, "GET streams/events/events?from=earliest&subject=b.*"));
+  assertMatch(await raw.until(/data: .*\n\n/), /"offset":1,.*"key":"b.1"/);
+  await publish("c");
+  const quiet = await raw.until(/id: 5-.*\n\n/);
+  assertEquals(quiet.includes("data:"), false, "the id advances without a match");
+  await publish("b.2");
+  assertMatch(await raw.until(/data: .*\n\n/), /"offset":5,.*"key":"b.2"/);
+});

@@ -23,6 +23,8 @@ export interface SubscribeMessage extends AboutStream {
    * detects a replaced log. An empty string requests the id.
    */
   readonly log_id?: string;
+  /** This implementation only: subject filters, one of which a record's key must match. */
+  readonly subjects?: readonly string[];
 }
 
 /** Accepts a subscribe. */
@@ -198,6 +200,8 @@ export interface StreamReadMessage extends AboutShard, WithRequestId {
   readonly with_blocks?: boolean;
   /** This implementation only: the log that `from` belongs to; empty if unknown. */
   readonly log_id?: string;
+  /** This implementation only: subject filters, one of which a record's key must match. */
+  readonly subjects?: readonly string[];
 }
 
 /** A page of records. */
@@ -210,6 +214,8 @@ export interface StreamRecordsMessage extends WithRequestId {
   readonly next_offset: bigint;
   /** This implementation only: the log that the offsets belong to, if asked for. */
   readonly log_id?: string;
+  /** This implementation only, with `subjects`: whether the scan has reached the end. */
+  readonly is_end?: boolean;
 }
 
 /** Asks for the first offset at or after a time. */

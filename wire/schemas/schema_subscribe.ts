@@ -31,6 +31,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     optional("queue_capacity", U32),
     optional("end", U64),
     optional("log_id", TEXT),
+    optional("subjects", list(TEXT)),
   ),
   message(
     "subscribed",
@@ -120,6 +121,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     optional("with_blocks", BOOL),
     optional("log_id", TEXT),
+    optional("subjects", list(TEXT)),
   ),
   message(
     "stream_records",
@@ -127,6 +129,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     required("next_offset", U64),
     required("request_id", U64),
     optional("log_id", TEXT),
+    optional("is_end", BOOL),
   ),
   message(
     "offset_for_time",

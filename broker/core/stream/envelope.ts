@@ -67,6 +67,8 @@ export class Envelope implements Delivery {
     readonly blocks: Uint8Array | null = null,
     /** The publisher of all its records; `null`: not recorded. */
     readonly publisher: string | null = null,
+    /** The offset of each record if they are not consecutive, which only `select` causes. */
+    readonly offsets: readonly number[] | null = null,
   ) {}
 
   /** Returns `this`, so that a whole batch can be used as a `Delivery`. */
@@ -91,6 +93,46 @@ export class Envelope implements Delivery {
     const { stats, timestampMicros: micros, publisher } = this;
     const blocks = blocksFrom(this.blocks, base - this.base, count);
     return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
+  }
+
+  /**
+   * Copies some records into a new envelope. It has a buffer of its own, so that a queue of rare
+   * matches retains no other records. `records` has three numbers for each: its offset, and its
+   * positions in `storage` and in `blocks`.
+   */
+  select(records: readonly number[], blocks: Uint8Array): Envelope {
+    const { storage, stats, timestampMicros: micros, publisher } = this;
+    const count = records.length / 3;
+    let bodyEnd = HEADROOM_BYTES;
+    let blockBytes = 0;
+    for (let at = 0; at < records.length; at += 3) {
+      bodyEnd += skipRecords(storage, records[at + 1]!, 1) - records[at + 1]!;
+      blockBytes += skipRecords(blocks, records[at + 2]!, 1) - records[at + 2]!;
+    }
+    const own = new Uint8Array(bodyEnd + blockBytes);
+    for (let at = 0, bodyAt = HEADROOM_BYTES, blockAt = bodyEnd; at < records.length; at += 3) {
+      bodyAt = copyRecord(storage, records[at + 1]!, own, bodyAt);
+      blockAt = copyRecord(blocks, records[at + 2]!, own, blockAt);
+    }
+    const base = records[0]!;
+    const isConsecutive = records[records.length - 3] === base + count - 1;
+    const offsets = isConsecutive ? null : records.filter((_, at) => at % 3 === 0);
+    const bytes = bodyEnd - HEADROOM_BYTES - RECORD_PREFIX_BYTES * count;
+    const [body, keys] = [own.subarray(0, bodyEnd), own.subarray(bodyEnd)];
+    return new Envelope(base, count, bytes, body, stats, micros, keys, publisher, offsets);
+  }
+
+  /** Splits an envelope that has `offsets` into envelopes of consecutive records. */
+  runs(): Envelope[] {
+    const { storage, blocks, offsets } = this;
+    const runs: number[][] = [];
+    for (let index = 0, bodyAt = HEADROOM_BYTES, blockAt = 0; index < this.count; index++) {
+      if (index === 0 || offsets![index] !== offsets![index - 1]! + 1) runs.push([]);
+      runs.at(-1)!.push(offsets![index]!, bodyAt, blockAt);
+      bodyAt = skipRecords(storage, bodyAt, 1);
+      blockAt = skipRecords(blocks!, blockAt, 1);
+    }
+    return runs.map((run) => this.select(run, blocks!));
   }
 
   /**
@@ -127,6 +169,13 @@ export class Envelope implements Delivery {
     else this.offsetsFrame = frame;
     return frame;
   }
+}
+
+/** Copies the length-prefixed record at `start` to `at`, and returns the position after it. */
+function copyRecord(from: Uint8Array, start: number, to: Uint8Array, at: number): number {
+  const end = skipRecords(from, start, 1);
+  to.set(from.subarray(start, end), at);
+  return at + end - start;
 }
 
 /** A view of a batch without its first records, for a replay that starts inside the batch. */

@@ -7,6 +7,7 @@ import { blockOf, eventOf, originOf } from "./event_of.ts";
 import type { RecordOrigin } from "./event_of.ts";
 import { NO_BLOCK } from "./record_batch.ts";
 import type { StreamShard } from "./stream_shard.ts";
+import { blockMatcher } from "./subject_readers.ts";
 
 /** Payload bytes of one page; a single record may be larger. */
 export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
@@ -22,6 +23,8 @@ export interface PageRequest {
   readonly maxBytes: number;
   /** Whether records get their keys and headers, which then count as payload. */
   readonly withBlocks?: boolean;
+  /** Valid subject filters. The page then has the matches within `MAX_PAGE_BYTES` of the log. */
+  readonly subjects?: readonly string[] | undefined;
 }
 
 export interface ReadRecord extends RecordOrigin {
@@ -37,6 +40,8 @@ export type PageResult =
     readonly records: readonly ReadRecord[];
     /** Where the next page begins. */
     readonly next: number;
+    /** Whether no record is left between `next` and the requested end, or the shard's. */
+    readonly isEnd: boolean;
   }
   | {
     /** The page would begin before the oldest record (`too_old`) or after the end (`in_future`). */
@@ -61,29 +66,35 @@ export async function readPage(shard: StreamShard, request: PageRequest): Promis
 
 async function read(
   { log }: StreamShard,
-  { from, maxRecords, maxBytes, withBlocks }: PageRequest,
+  { from, maxRecords, maxBytes, withBlocks, subjects }: PageRequest,
   until: number,
 ): Promise<PageResult & { kind: "page" }> {
   invariant(log !== null, "B12: a durable stream has a log");
+  const matches = subjects && blockMatcher(subjects);
+  const limits = matches ? { until, maxBytes: MAX_PAGE_BYTES } : { until, maxRecords, maxBytes };
   const records: ReadRecord[] = [];
+  const pageTo = (next: number) => ({ kind: "page", records, next, isEnd: next >= until } as const);
   let next = from;
   // Skip offsets without an event, because an empty page means that there is nothing more.
   while (next < until && records.length === 0) {
-    const page = await log.readRecords(next, { until, maxRecords, maxBytes });
+    const page = await log.readRecords(next, limits);
     if (page.next === next) break;
     let bytes = 0;
     for (const record of page.records) {
+      if (matches && !matches(blockOf(record))) continue;
       const payload = eventOf(record, log.label);
       if (payload === null) continue;
       const block = withBlocks ? blockOf(record) : NO_BLOCK;
       bytes += payload.length + block.length;
       const { offset } = record;
-      if (bytes > maxBytes && records.length > 0) return { kind: "page", records, next: offset };
+      const isFull = records.length >= maxRecords || bytes > maxBytes && records.length > 0;
+      if (isFull) return pageTo(offset);
       records.push({ offset, payload, ...originOf(record), ...block.length > 0 && { block } });
     }
     next = page.next;
+    if (matches) break;
   }
-  return { kind: "page", records, next };
+  return pageTo(next);
 }
 
 /**

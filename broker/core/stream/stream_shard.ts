@@ -17,6 +17,7 @@ import { ShardLog } from "./shard_log.ts";
 import type { AppendDone } from "./shard_log.ts";
 import { Slab } from "../slab.ts";
 import type { RegisteredStream } from "./stream_definition.ts";
+import { SubjectReaders } from "./subject_readers.ts";
 import { Subscriber } from "./subscriber.ts";
 import type { DeliveryCounters, SubscribedShard, SubscriberOptions } from "./subscriber.ts";
 
@@ -72,7 +73,10 @@ export class StreamShard implements SubscribedShard {
   readonly #options: ShardOptions;
   readonly #slab = new Slab();
   readonly #recent: RecentEnvelopes;
+  /** The live subscribers without subject filters. */
   #subscribers: Subscriber[] = [];
+  /** The live subscribers with subject filters, once there has been one. */
+  #filtered: SubjectReaders<Subscriber> | null = null;
   /** `tail` minus any trailing records without events, which readers must not wait for. */
   #eventsEnd = 0;
   /** The runs of records without events that were published here and reach `base`, oldest first. */
@@ -157,7 +161,7 @@ export class StreamShard implements SubscribedShard {
 
   /** The current number of live subscribers. */
   get subscribers(): number {
-    return this.#subscribers.length;
+    return this.#subscribers.length + (this.#filtered?.size ?? 0);
   }
 
   /** Bytes of the recent records in memory. */
@@ -284,18 +288,21 @@ export class StreamShard implements SubscribedShard {
     const until = Math.min(this.tail, subscriber.end);
     const { envelopes, next } = await this.log.read(from, until, subscriber.isTimed);
     if (!subscriber.open) return;
-    for (const envelope of envelopes) subscriber.addBacklog(envelope);
+    addBacklog(subscriber, envelopes);
     subscriber.historyFrom = next;
   }
 
   #join(subscriber: Subscriber): void {
-    const { historyFrom, end } = subscriber;
+    const { historyFrom, end, subjects } = subscriber;
     const first = historyFrom!;
-    if (first < this.tail) this.#recent.replay(first, end, (each) => subscriber.addBacklog(each));
+    if (first < this.tail) addBacklog(subscriber, this.recentFrom(first, end));
     subscriber.historyFrom = null;
     if (end !== Infinity && end <= this.end) {
       subscriber.isComplete = true;
       return;
+    }
+    if (subjects !== null) {
+      return (this.#filtered ??= new SubjectReaders()).add(subscriber, subjects);
     }
     subscriber.slot = this.#subscribers.length;
     this.#subscribers.push(subscriber);
@@ -305,8 +312,7 @@ export class StreamShard implements SubscribedShard {
   unsubscribe(subscriber: Subscriber): void {
     if (!subscriber.open) return;
     subscriber.close();
-    if (this.#fanningOut) this.#leftWhileFanningOut = true;
-    else this.#forget(subscriber);
+    this.#forget(subscriber);
   }
 
   /** Stops serving the shard: frees its recent records and refuses blocked publishes. */
@@ -325,7 +331,7 @@ export class StreamShard implements SubscribedShard {
     if (this.log === null) return false;
     invariant(this.#fanningOut, "B5: a subscriber leaves for history when it is offered something");
     subscriber.historyFrom = from;
-    this.#leftWhileFanningOut = true;
+    this.#forget(subscriber);
     return true;
   }
 
@@ -379,6 +385,7 @@ export class StreamShard implements SubscribedShard {
     this.#fanningOut = true;
     try {
       for (let at = 0; at < count; at++) subscribers[at]!.offer(envelope);
+      if (this.#filtered?.size) this.#filtered.offer(envelope, offerTo);
     } finally {
       this.#fanningOut = false;
       if (this.#leftWhileFanningOut) this.#forgetLeft();
@@ -386,6 +393,8 @@ export class StreamShard implements SubscribedShard {
   }
 
   #forget(subscriber: Subscriber): void {
+    if (subscriber.subjects !== null) return this.#filtered?.remove(subscriber);
+    if (this.#fanningOut) return void (this.#leftWhileFanningOut = true);
     // Nothing to remove: a subscriber that is still reading history is not in the list of live
     // subscribers.
     if (subscriber.slot < 0) return;
@@ -408,4 +417,16 @@ export class StreamShard implements SubscribedShard {
     this.#subscribers = this.#subscribers.filter(live);
     this.#subscribers.forEach((subscriber, slot) => subscriber.slot = slot);
   }
+}
+
+function offerTo(subscriber: Subscriber, envelope: Envelope): void {
+  subscriber.offer(envelope);
+}
+
+/** Queues replayed records, or those of them that match the subscriber's filters. */
+function addBacklog(subscriber: Subscriber, history: readonly Delivery[]): void {
+  if (subscriber.subjects === null) return history.forEach((each) => subscriber.addBacklog(each));
+  const alone = new SubjectReaders<Subscriber>();
+  alone.add(subscriber, subscriber.subjects);
+  for (const each of history) alone.offer(each, (_, selected) => subscriber.addBacklog(selected));
 }

@@ -48,6 +48,8 @@ export interface SubscriberOptions {
   readonly end?: number;
   /** Whether batches read from the log carry their append times too. Needs a durable stream. */
   readonly isTimed?: boolean;
+  /** Valid subject filters: only records that match one are offered. Absent: all records. */
+  readonly subjects?: readonly string[] | undefined;
 }
 
 /** Counted over all subscribers (spec/operations.md §9.2). */
@@ -123,6 +125,8 @@ export class Subscriber {
   readonly end: number;
   /** Whether batches read from the log carry their append times. */
   readonly isTimed: boolean;
+  /** The subscription's subject filters; `null` if it reads every record. */
+  readonly subjects: readonly string[] | null;
   readonly #endsAtDrop: boolean;
   readonly #queue = new Ring<Delivery>();
   readonly #counters: DeliveryCounters;
@@ -153,6 +157,7 @@ export class Subscriber {
     this.budgetBytes = budgetBytes;
     this.end = options.end ?? Infinity;
     this.isTimed = options.isTimed ?? false;
+    this.subjects = options.subjects ?? null;
     this.#endsAtDrop = options.endsAtDrop ?? false;
     this.#counters = counters;
   }

@@ -2,8 +2,8 @@
 
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { TransportError } from "@felix/transport";
-import { ByteWriter, FEATURE_REDIRECT } from "@felix/wire";
-import { json, publish, readAck } from "../../../tests/conformance/frames.ts";
+import { ByteWriter, encodeRecordBlock, FEATURE_REDIRECT } from "@felix/wire";
+import { json, publish, readAck, utf8 } from "../../../tests/conformance/frames.ts";
 import { NO_OFFER, offerWithout } from "../../../tests/conformance/raw_client.ts";
 import type { RawStream } from "../../../tests/conformance/raw_client.ts";
 import { poll } from "../../../tests/support/poll.ts";
@@ -149,6 +149,22 @@ Deno.test("forwarding: the leader authorizes the client's token [RO6]", async ()
     assertEquals(get["type"], token === "late" ? "error" : "cache_value");
   }
   assertEquals([shardOf(b).tail, a.link.counters.forwards.refused], [0, 5]);
+});
+
+Deno.test("forwarding: the leader checks the subject of each record", async () => {
+  await using all = await ledByB();
+  all.a.map.features = new Set(["record_headers"]);
+  await using client = await clientOf(all.a, "keys");
+  const publishTo = async (...subjects: string[]) => {
+    const blocks = subjects.map((key) => encodeRecordBlock({ key: utf8(key), headers: [] }));
+    const records = { payloads: subjects.map(valueOf), blocks: blocks.map((it) => it.toBase64()) };
+    const request = { type: "publish_batch", ...SCOPE, ...RECORD, ack: "per_batch", request_id: 1 };
+    const answer = await (await client.stream()).ask({ ...request, ...records });
+    return answer["code"] ?? answer["type"];
+  };
+  assertEquals(await publishTo("own.1", "other.1"), "forbidden");
+  assertEquals(await publishTo("own.1", "own.2"), "publish_ok");
+  assertEquals(shardOf(all.b).tail, 2);
 });
 
 Deno.test("forwarding: the leader enforces key-scoped permissions", async () => {

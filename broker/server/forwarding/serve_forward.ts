@@ -3,7 +3,6 @@
 
 import { AuthRefused } from "../../auth/grants.ts";
 import type { Grants } from "../../auth/grants.ts";
-import { objectPath } from "../../auth/object_path.ts";
 import { CacheLimitError, CommitUnknownError, RECORD_PREFIX_BYTES } from "../../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
@@ -20,6 +19,7 @@ import type {
   ServeForward,
 } from "./types.ts";
 import { submitAlone } from "../streams/publish_request.ts";
+import { deniedSubject, subjectPermissions } from "../streams/subject_permissions.ts";
 import { quotaBytes } from "../streams/write_steps.ts";
 import {
   batchRefusal,
@@ -65,8 +65,10 @@ async function servePublish(
   { tenant, namespace, name, shard: index }: NamedShard,
   { isAcked: acked, count, bodies, blocks }: PublishForward,
 ): Promise<Served> {
-  const object = `stream:${objectPath(tenant, namespace, name)}`;
-  if (!grants.allows("stream.append", object)) return refused("unauthorized", "stream.publish");
+  const allowed = subjectPermissions(context, grants, "stream.append", { tenant, namespace, name });
+  if (deniedSubject(allowed, { count, blocks: blocks?.[0] ?? null }) !== null) {
+    return refused("unauthorized", "stream.publish");
+  }
   const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
   if (shard === undefined) return MOVED;
   const body = bodies[0] ?? new Uint8Array(0);

@@ -46,6 +46,8 @@ function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
 export interface FrameContent {
   /** Whether frames include the offset of their first event. */
   readonly offsets: boolean;
+  /** Whether frames include the number of offsets without an event before their first event. */
+  readonly skips: boolean;
   /** Whether frames include each event's append time. */
   readonly times: boolean;
   /** Whether frames include the publisher, if it is known. */
@@ -65,8 +67,9 @@ export function sharedFrame(batch: readonly Delivery[], content: FrameContent): 
 }
 
 /**
- * Appends the events of consecutive deliveries. If publishers are included, each change of
- * publisher starts a new frame. A nonzero `skipped` is written into the first frame.
+ * Appends the events of deliveries between which no event was dropped. A new frame starts at each
+ * change of publisher and each gap in the offsets, if frames include those. `skipped` is the gap
+ * before the first.
  */
 export function appendEvents(
   out: ByteWriter,
@@ -74,16 +77,20 @@ export function appendEvents(
   content: FrameContent,
   skipped: number,
 ): void {
-  let flags = skipped > 0 ? FLAG_EVENT_BATCH_SKIPPED : 0;
+  let flags = 0;
   for (let from = 0, to = 1; to <= batch.length; to++) {
-    const { envelope } = batch[to - 1]!;
+    const { envelope, base, count } = batch[to - 1]!;
+    const next = batch[to];
+    const gap = next !== undefined && content.offsets ? next.base - base - count : 0;
     flags |= flagsOf(envelope, content);
-    const continues = to < batch.length &&
-      (!content.publishers || batch[to]!.envelope.publisher === envelope.publisher);
+    const continues = next !== undefined && gap === 0 &&
+      (!content.publishers || next.envelope.publisher === envelope.publisher);
     if (continues) continue;
+    if (skipped > 0 && content.skips) flags |= FLAG_EVENT_BATCH_SKIPPED;
     appendFrame(out, to - from === batch.length ? batch : batch.slice(from, to), flags, skipped);
     from = to;
     flags = 0;
+    skipped = gap;
   }
 }
 

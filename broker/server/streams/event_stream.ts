@@ -28,10 +28,11 @@ const MIN_DELAY_US = 1000;
 /** The longest interval between probes of an idle reader. */
 const MAX_QUIET_MS = 30_000;
 
+/** How often a subscriber whose filters match nothing learns that the shard has advanced. */
+const POSITION_MS = 5000;
+
 /** The optional fields and messages that a subscription's client supports. */
 export interface EventStreamContent extends FrameContent {
-  /** Frames may include the number of offsets without an event before their first event. */
-  readonly skips: boolean;
   /** Whether dropping an event ends the stream with `subscription_lagged`. */
   readonly lagged: boolean;
 }
@@ -40,6 +41,8 @@ export interface EventStreamOptions extends EventStreamContent {
   readonly id: bigint;
   /** The offset at which the subscription starts. */
   readonly start: number;
+  /** The offset from which records were appended after the subscription began. */
+  readonly live: number;
   readonly client: ClientInfo;
   /** The identity of the shard's log; present only if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;
@@ -66,8 +69,10 @@ export class EventStream implements Deliverer, Feed {
   #active = false;
   #reportedDrops = 0;
   #dropLog: LogGate | null = null;
-  /** The offset after the last event written, or the start offset. */
+  /** The offset after the last event written, the last position written, or the start offset. */
   #next: number;
+  /** When a subscriber with filters is next owed its position. */
+  #positionDueMs: number;
   /** Whether events were backed up at the last write. If so, the next may wait to fill a batch. */
   #behind = false;
   #delay: ReturnType<typeof setTimeout> | undefined;
@@ -91,6 +96,7 @@ export class EventStream implements Deliverer, Feed {
     this.#tenant = context.metrics.tenants.row(subscriber.shard.stream.definition.tenant);
     this.#onEnd = onEnd;
     this.#sinceMs = context.nowMs();
+    this.#positionDueMs = this.#sinceMs + POSITION_MS;
     subscriber.onReady = (): void => {
       if (!this.#busy) context.turn.deliverLater(this);
     };
@@ -142,8 +148,12 @@ export class EventStream implements Deliverer, Feed {
     this.#onEnd();
   }
 
-  /** Probes an idle reader if a probe is due, and returns whether it did. */
+  /** Sends an idle reader its position or a probe if one is due, and returns whether it did. */
   probeIfIdle(nowMs: number): boolean {
+    if (!this.#busy && this.#duePosition() !== null) {
+      this.deliver();
+      return true;
+    }
     const isDue = this.#quiet.due(nowMs, this.#active || this.#busy);
     this.#active = false;
     return isDue && this.probe() !== null;
@@ -204,15 +214,46 @@ export class EventStream implements Deliverer, Feed {
   #take(): readonly Delivery[] {
     const { eventBatchMaxEvents, eventBatchMaxBytes } = this.#context.settings;
     const { end } = this.#subscriber;
-    const batch = this.#next < end
+    let batch = this.#next < end
       ? this.#subscriber.take(eventBatchMaxEvents, eventBatchMaxBytes)
       : [];
+    if (this.#isSparse) {
+      batch = batch.flatMap((each) => each.envelope.offsets ? each.envelope.runs() : each);
+    }
     const last = batch.at(-1);
     if (last === undefined || last.base + last.count <= end) return batch;
     const cut = upTo(batch, end);
     // If even the first event is at or past the end offset, mark the subscription as complete.
     if (cut.length === 0) this.#next = end;
     return cut;
+  }
+
+  /** Whether the client reads offsets, and filters leave gaps in them. */
+  get #isSparse(): boolean {
+    return this.#subscriber.subjects !== null && this.#options.offsets;
+  }
+
+  /**
+   * The offset below which a subscriber with filters has been sent every match, if it is time to
+   * send that: at the end of its history, at its end offset, and at intervals. Otherwise `null`.
+   */
+  #duePosition(): number | null {
+    if (!this.#isSparse || this.#ending) return null;
+    const { historyFrom, shard, end, queuedEnvelopes, dropped } = this.#subscriber;
+    const position = Math.min(historyFrom ?? shard.tail, end);
+    if (position <= this.#next || queuedEnvelopes > 0 || dropped > 0) return null;
+    const { live } = this.#options;
+    const isDue = this.#next < live && position >= live || position === end ||
+      this.#context.nowMs() >= this.#positionDueMs;
+    return isDue ? position : null;
+  }
+
+  #positionMessage(): Message | null {
+    const position = this.#duePosition();
+    if (position === null) return null;
+    this.#next = position;
+    this.#positionDueMs = this.#context.nowMs() + POSITION_MS;
+    return { type: "extension", name: "position", body: String(position) };
   }
 
   #lagged(resumeFrom: number): Message {
@@ -226,8 +267,9 @@ export class EventStream implements Deliverer, Feed {
    */
   #fetchHistory(): void {
     this.#fetching = true;
-    const { shard } = this.#subscriber;
-    shard.replay(this.#subscriber).then(() => {
+    const { shard, subjects } = this.#subscriber;
+    const replay = () => shard.replay(this.#subscriber);
+    (subjects === null ? replay() : this.#context.scans.run(replay)).then(() => {
       this.#fetching = false;
       this.deliver();
     }, (error) => this.#historyLost(error));
@@ -286,7 +328,7 @@ export class EventStream implements Deliverer, Feed {
     const { settings, writers } = this.#context;
     const { subMaxBytesPerWrite } = settings;
     const subscriber = this.#subscriber;
-    const update = this.#options.identity?.update();
+    const update = this.#options.identity?.update() ?? this.#positionMessage();
     if (update) {
       encodeMessage(update, this.#scratch = writers.borrow());
       return this.#scratch.written();
@@ -317,15 +359,17 @@ export class EventStream implements Deliverer, Feed {
   }
 
   /**
-   * The number of offsets before a batch that hold control records rather than events. It is 0
-   * after a drop, because they then cannot be distinguished from lost events.
+   * The number of offsets before a batch that hold no event for this subscriber: control records
+   * and other subjects. It is 0 from the first drop on, because they then cannot be distinguished
+   * from lost events.
    */
   #skippedBefore(batch: readonly Delivery[]): number {
     const { base } = batch[0]!;
     const last = batch.at(-1)!;
     const expected = this.#next;
     this.#next = last.base + last.count;
-    return this.#options.skips && this.#subscriber.dropped === 0 ? base - expected : 0;
+    const { dropped, firstDroppedAt } = this.#subscriber;
+    return this.#options.skips && (dropped === 0 || base < firstDroppedAt) ? base - expected : 0;
   }
 
   #count(batch: readonly Delivery[]): void {

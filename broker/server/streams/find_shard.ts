@@ -8,6 +8,7 @@ import { namesOf, notServed } from "../redirect.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
+import { filtersRefusal } from "./subject_permissions.ts";
 
 /** The request fields that identify a shard. */
 export interface ShardNames {
@@ -18,18 +19,29 @@ export interface ShardNames {
   readonly shard?: number;
   /** Without a shard or a key, shard 0 is used. */
   readonly key?: Uint8Array;
+  /** The subject filters of a read, which then needs permission only for those. */
+  readonly subjects?: readonly string[];
 }
 
-/** Returns the shard if the client may perform `action` on it here, or else the refusal. */
+/**
+ * Returns the shard if the client may perform `action` on it here, or else the refusal. Without an
+ * action, the caller has checked the permission.
+ */
 export function findShard(
   context: BrokerContext,
   client: ClientInfo,
-  action: "stream.read" | "stream.append" | "stream.publish" | "stream.trim",
-  { tenant_id, namespace, stream, key, shard: index }: ShardNames,
+  action: "stream.read" | "stream.append" | "stream.publish" | "stream.trim" | null,
+  { tenant_id, namespace, stream, key, shard: index, subjects }: ShardNames,
 ): StreamShard | Refusal {
   if (tenant_id !== client.tenant) return REFUSAL.tenantMismatch;
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
-  if (!client.grants.allows(action, object)) return forbidden(client, action, object);
+  if (subjects !== undefined) {
+    const named = { tenant: tenant_id, namespace, name: stream };
+    const refusal = filtersRefusal(context, client, named, subjects);
+    if (refusal !== null) return refusal;
+  } else if (action !== null && !client.grants.allows(action, object)) {
+    return forbidden(client, action, object);
+  }
   const found = context.catalog.streams.find(tenant_id, namespace, stream);
   if (found === undefined) {
     return unlessStale(context, streamNotFound(tenant_id, namespace, stream));

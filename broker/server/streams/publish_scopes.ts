@@ -3,11 +3,13 @@
 // byte comparison. Created and deleted streams are noticed at the next publish.
 
 import type { PublishFrame } from "@felix/wire";
-import { objectPath } from "../../auth/object_path.ts";
 import type { Stream, StreamRegistry } from "../../core/mod.ts";
+import type { KeyPermissions } from "../caches/cache_permissions.ts";
+import type { BrokerContext } from "../context.ts";
 import type { ClientInfo } from "../negotiation.ts";
-import { forbidden, REFUSAL } from "../refusal.ts";
+import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
+import { subjectForbidden, subjectPermissions } from "./subject_permissions.ts";
 
 /** Scopes remembered per client stream. */
 const MAX_SCOPES = 256;
@@ -23,6 +25,8 @@ export class PublishScope {
     readonly name: string,
     /** Why this client may not publish to the stream; `null` if it may. */
     readonly refusal: Refusal | null,
+    /** The subjects that this client may publish to. */
+    readonly subjects: KeyPermissions,
   ) {}
 
   /** The stream, if it exists now. */
@@ -35,14 +39,14 @@ export class PublishScope {
 
 /** The Felix streams that one transport stream publishes to, with their permission checks. */
 export class PublishScopes {
-  readonly #streams: StreamRegistry;
+  readonly #context: BrokerContext;
   readonly #client: ClientInfo;
   readonly #known = new Map<string, PublishScope>();
   #lastBytes: Uint8Array = new Uint8Array(0);
   #last: PublishScope | null = null;
 
-  constructor(streams: StreamRegistry, client: ClientInfo) {
-    this.#streams = streams;
+  constructor(context: BrokerContext, client: ClientInfo) {
+    this.#context = context;
     this.#client = client;
   }
 
@@ -58,23 +62,21 @@ export class PublishScopes {
     const key = `${tenant.length}:${tenant}${namespace.length}:${namespace}${name}`;
     const known = this.#known.get(key);
     if (known !== undefined) return known;
-    const scope = new PublishScope(
-      this.#streams,
-      tenant,
-      namespace,
-      name,
-      this.#refusal(tenant, namespace, name),
-    );
+    const scope = this.#check(tenant, namespace, name);
     if (this.#known.size >= MAX_SCOPES) this.#known.clear();
     this.#known.set(key, scope);
     return scope;
   }
 
-  #refusal(tenant: string, namespace: string, name: string): Refusal | null {
-    if (tenant !== this.#client.tenant) return REFUSAL.tenantMismatch;
-    const object = `stream:${objectPath(tenant, namespace, name)}`;
-    if (this.#client.grants.allows("stream.append", object)) return null;
-    return forbidden(this.#client, "stream.append", object);
+  #check(tenant: string, namespace: string, name: string): PublishScope {
+    const [context, client, named] = [this.#context, this.#client, { tenant, namespace, name }];
+    const subjects = subjectPermissions(context, client.grants, "stream.append", named);
+    const refusal = tenant !== client.tenant
+      ? REFUSAL.tenantMismatch
+      : subjects !== true && subjects.length === 0
+      ? subjectForbidden(client, "stream.append", named, "")
+      : null;
+    return new PublishScope(context.catalog.streams, tenant, namespace, name, refusal, subjects);
   }
 }
 

@@ -37,6 +37,7 @@ import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
+import { deniedSubject, subjectForbidden } from "./subject_permissions.ts";
 import { chargeWrite, quotaBytes } from "./write_steps.ts";
 
 /**
@@ -118,7 +119,7 @@ export class Publisher {
     this.budget = budget;
     this.#outbox = outbox;
     this.#order = new PublishOrder(client, (answer) => this.#write(answer));
-    this.#scopes = new PublishScopes(context.catalog.streams, client);
+    this.#scopes = new PublishScopes(context, client);
     this.#tenant = context.metrics.tenants.row(client.tenant);
     this.#quota = context.quotas?.of(client.grants) ?? null;
     this.#sendsOffsets = (client.flags & FLAG_BINARY_PUBLISH_ACK_OFFSET) !== 0;
@@ -186,7 +187,7 @@ export class Publisher {
       : { requestId, binary: false, acked: true, condition: { producerId, sequence: sequence! } };
     if (key !== null && this.#shardCount.isStale(scope)) {
       this.#reject(head, REFUSAL.staleShardCount);
-    } else this.#submit(head, publish, this.#target(scope, key, undefined, head.acked));
+    } else this.#submit(head, scope, publish, this.#target(scope, key, undefined, head.acked));
     return "taken";
   }
 
@@ -224,7 +225,7 @@ export class Publisher {
     if ("code" in batch) this.#reject(head, batch);
     else if (isRouted && this.#shardCount.isStale(scope)) {
       this.#reject(head, REFUSAL.staleShardCount);
-    } else this.#submit(head, batch, this.#target(scope, key ?? null, shard, acked));
+    } else this.#submit(head, scope, batch, this.#target(scope, key ?? null, shard, acked));
     return "taken";
   }
 
@@ -247,9 +248,14 @@ export class Publisher {
 
   #submit(
     head: PublishHead,
+    scope: PublishScope,
     publish: PublishFrame | RecordBatch,
     shard: StreamShard | Refusal,
   ): void {
+    const denied = deniedSubject(scope.subjects, publish);
+    if (denied !== null) {
+      return this.#reject(head, subjectForbidden(this.client, "stream.append", scope, denied));
+    }
     if ("code" in shard) return this.#reject(head, shard);
     const { count, payloadBytes, blocks = null } = publish;
     const body = "body" in publish ? publish.body : publish.records;

@@ -10,6 +10,7 @@ import type {
   StreamReadMessage,
   StreamRecordsMessage,
 } from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
 import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
 import type { PageResult, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
@@ -30,8 +31,9 @@ export function readBytes(request: ReadRequest): number {
  * Answers a request to a durable shard that is served here.
  * @throws {StorageError} @throws {CommitUnknownError} another broker may lead the shard by now
  */
-export function answerRead(request: ReadRequest, { shard, client }: LogCall): Reply {
-  return confirmed(shard, read(shard, request, client));
+export function answerRead(request: ReadRequest, { context, shard, client }: LogCall): Reply {
+  const start = () => read(shard, request, client);
+  return confirmed(shard, "subjects" in request ? context.scans.run(start) : start());
 }
 
 async function read(
@@ -58,7 +60,7 @@ async function read(
       request_id,
     };
   }
-  const { from, end, max_records, log_id } = request;
+  const { from, end, max_records, log_id, subjects } = request;
   const identity = log_id === undefined ? undefined : LogIdentity.of(shard);
   const otherLog = identity?.refusal(log_id!, from, client.readsCodes);
   if (otherLog) return otherLog;
@@ -68,9 +70,14 @@ async function read(
     maxRecords: max_records || Infinity,
     maxBytes: maxBytesOf(request),
     withBlocks: request.with_blocks ?? false,
+    subjects,
   });
   if (result.kind !== "page") return cursorError(result, shard, client);
-  return { ...pageMessage(result, request_id), ...identity && { log_id: identity.id } };
+  return {
+    ...pageMessage(result, request_id),
+    ...identity && { log_id: identity.id },
+    ...subjects && { is_end: result.isEnd },
+  };
 }
 
 function maxBytesOf({ max_bytes }: StreamReadMessage): number {
@@ -80,10 +87,12 @@ function maxBytesOf({ max_bytes }: StreamReadMessage): number {
 /** The response to a start offset outside the shard's range. */
 export function cursorError(
   { kind, requested, available }: Exclude<PageResult, { kind: "page" }>,
-  { log }: StreamShard,
+  { log, stream: { definition: { tenant, namespace, stream } } }: StreamShard,
   client: ClientInfo,
 ): Message {
+  // A trim's headers have no subject, so a permission on subjects does not cover them.
   const headers = kind === "too_old" && offersHigh(client, FEATURE_HI_HEAD_TRIM) &&
+    client.grants.allows("stream.read", `stream:${objectPath(tenant, namespace, stream)}`) &&
     log?.trimHeaders;
   return {
     type: "subscribe_cursor_error",

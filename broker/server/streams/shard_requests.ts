@@ -14,7 +14,7 @@ import type { ReadRequest } from "./read_requests.ts";
 import { errorMessage, publishErrorMessage, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
-import type { WriteRequest } from "./write_requests.ts";
+import { mayAppendAll, type WriteRequest } from "./write_requests.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { HandlerRow, LogRow, Reply } from "../request_types.ts";
 
@@ -78,7 +78,8 @@ export class ShardRequests {
     const disabled = featureRefusal(context, row.feature);
     if (row.owner === "handler") return disabled ?? row.handle(request, { context, client });
     const names = "entity_key" in request ? { ...request, key: request.entity_key } : request;
-    const shard = findShard(context, client, row.permission, names);
+    const isAllowed = request.type === "publish_if" && mayAppendAll(context, client, request);
+    const shard = findShard(context, client, isAllowed ? null : row.permission, names);
     if ("code" in shard) return shard;
     if (shard.log !== null) {
       return disabled ?? row.handle(request, { context, client, shard, budget });

@@ -13,6 +13,7 @@ import {
   FLAG_EVENT_BATCH_TIMESTAMPS,
 } from "@felix/wire";
 import type { Message, SubscribedMessage, SubscribeMessage } from "@felix/wire";
+import { filtersProblem } from "@felix/wire/internal";
 import type { StreamShard, Subscriber, SubscribeStart } from "../../core/mod.ts";
 import { CLOSE_SHUTDOWN } from "../connection.ts";
 import type { ClientConnection } from "../connection.ts";
@@ -52,7 +53,8 @@ export async function subscribe(
   request: SubscribeMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const ready = connection.awaitCapacity(client);
+  const weight = weightOf(request);
+  const ready = connection.awaitCapacity(client, weight);
   if (ready !== null) await ready;
   const shard = shardFor(context, client, request);
   if ("code" in shard) return refuse(context, client, outbox, shard);
@@ -61,13 +63,14 @@ export async function subscribe(
   const otherLog = identity?.refusal(request.log_id!, next, client.readsCodes);
   if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const refusal = connection.reserveSubscription(id, client);
+  const refusal = connection.reserveSubscription(id, client, weight);
   if (refusal !== null) return refuse(context, client, outbox, refusal);
   const content = contentFor(client, shard, request);
   const { offsets } = content;
   const result = shard.subscribe(startOf(request), {
     endsAtDrop: content.lagged,
     isTimed: content.times,
+    subjects: request.subjects,
     end: request.end === undefined ? Infinity : Number(request.end),
     policy: context.settings.subQueuePolicy,
     capacityEnvelopes: capacityOf(context, request),
@@ -96,6 +99,7 @@ export async function subscribe(
   const events = new EventStream(context, stream, subscriber, {
     id,
     start: result.start,
+    live: result.live,
     ...content,
     identity,
     client,
@@ -117,6 +121,15 @@ export async function subscribe(
   outbox.flush();
   events.start();
   if (!shard.active) onGone();
+}
+
+/**
+ * How many subscriptions a request counts as on its connection: one for every 16 tokens of its
+ * filters, because the broker keeps a branch in memory for each token.
+ */
+function weightOf({ subjects }: SubscribeMessage): number {
+  if (subjects === undefined || filtersProblem(subjects) !== null) return 1;
+  return Math.ceil(subjects.join(".").split(".").length / 16);
 }
 
 function shardFor(

@@ -10,11 +10,13 @@ import type { BrokerContext } from "../context.ts";
 import { isRedirectedForShutdown } from "../redirect.ts";
 import { keyRefusal } from "../key_limit.ts";
 import { LogIdentity } from "../log_identity.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
 import { batchRefusal, featureRefusal, jsonBatchOf, publisherOn } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { LogCall, Reply } from "../request_types.ts";
+import { deniedSubject, subjectPermissions } from "./subject_permissions.ts";
 import { chargeWrite, countWrite, quotaBytes } from "./write_steps.ts";
 
 /** Maximum size of a trim's headers. Every shard keeps the headers of its latest trim in memory. */
@@ -35,6 +37,18 @@ export function writeBytes(request: WriteRequest): number {
     (sum, change) => sum + change.key.length + (change.op === "put" ? change.value.length : 0),
     request.event.length,
   );
+}
+
+/** Whether the client may append to the stream, or to the subject of each of the records. */
+export function mayAppendAll(
+  context: BrokerContext,
+  { grants }: ClientInfo,
+  { tenant_id: tenant, namespace, stream: name, payloads, blocks }: PublishIfMessage,
+): boolean {
+  const allowed = subjectPermissions(context, grants, "stream.append", { tenant, namespace, name });
+  if (allowed === true) return true;
+  const batch = allowed.length === 0 ? REFUSAL.forbidden : jsonBatchOf(payloads, blocks);
+  return !("code" in batch) && deniedSubject(allowed, batch) === null;
 }
 
 /** Writes to a durable shard that is served here. @throws {CommitUnknownError} see `confirmed` */

@@ -2,7 +2,7 @@
 
 import type { StreamHandle } from "../../stream/stream_handle.ts";
 import type { Offset } from "../../types.ts";
-import { readPosition, SHARD } from "../arguments.ts";
+import { readPosition, SHARD, SUBJECTS, subjectsOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
@@ -46,11 +46,12 @@ async function read(call: Call): Promise<void> {
       const page = await stream.read({
         shard,
         maxRecords,
+        subjects: subjectsOf(flags),
         ...(from === undefined ? {} : { from }),
       });
-      for (const { offset, payload, time, publisher } of page.records) {
+      for (const { offset, payload, time, publisher, subject } of page.records) {
         const label = flags.has("offsets") ? `${shard}:${offset}` : null;
-        call.printRecord({ shard, offset, time, publisher }, "payload", payload, label);
+        call.printRecord({ shard, offset, time, publisher, subject }, "payload", payload, label);
       }
       left -= page.records.length;
       // Stop only when the offset does not advance: a page can also be empty because its offsets
@@ -68,6 +69,7 @@ export const READ_COMMAND: Command = {
     from: { takes: "POSITION", summary: "earliest (default) or an offset" },
     since: { takes: "TIME", summary: "start at the first record at or after this time" },
     ...SHARD,
+    ...SUBJECTS,
     count: { takes: "N", summary: "stop after N" },
     offsets: { summary: "prefix each record with SHARD:OFFSET" },
   },

@@ -4,7 +4,16 @@
 import type { FelixClient } from "../../client_types.ts";
 import type { PublishResult } from "../../publish/publish_options.ts";
 import type { FelixEvent } from "../../subscribe/event.ts";
-import { FROM, KEY_OR_SHARD, pairsOf, readPosition, SHARD, shardChoiceOf } from "../arguments.ts";
+import {
+  FROM,
+  KEY_OR_SHARD,
+  pairsOf,
+  readPosition,
+  SHARD,
+  shardChoiceOf,
+  SUBJECTS,
+  subjectsOf,
+} from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
@@ -43,6 +52,7 @@ async function publish(call: Call): Promise<void> {
   const options = {
     ...shardChoiceOf(flags),
     headers: pairsOf(flags, "header"),
+    subject: flags.text("subject"),
     recordKey: flags.text("record-key"),
   };
   await using client = await call.connect();
@@ -92,7 +102,8 @@ async function subscribe(call: Call): Promise<void> {
   await using client = await call.connect();
   if (typeof start === "bigint" && shard === undefined) await checkStart(client, name);
   const shards = shard === undefined ? "all" : [shard];
-  await using subscription = await client.stream(name).subscribeSharded({ start, shards });
+  const options = { start, shards, subjects: subjectsOf(flags) } as const;
+  await using subscription = await client.stream(name).subscribeSharded(options);
   if (left === 0) return;
   for await (const event of subscription.events()) {
     const { offset, payload, droppedBefore } = event;
@@ -114,6 +125,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
       raw: { summary: "publish the lines byte for byte; otherwise they are text, stored as UTF-8" },
       ...KEY_OR_SHARD,
       header: { takes: "NAME=VALUE", summary: "a header of every record; may be repeated" },
+      subject: { takes: "SUBJECT", summary: "the subject of every record, such as orders.eu.7" },
       "record-key": { takes: "KEY", summary: "a key to store with every record" },
       count: { takes: "N", summary: "publish it N times" },
       ack: { takes: "WHEN", summary: "message (default) or none" },
@@ -134,12 +146,14 @@ export const STREAM_COMMANDS: readonly Command[] = [
     flags: {
       ...FROM,
       ...SHARD,
+      ...SUBJECTS,
       count: { takes: "N", summary: "stop after N" },
       format: { takes: "FORMAT", summary: "raw (default), offsets or json" },
     },
     examples: [
       "sub events",
       "sub events --from earliest --count 10 --format offsets",
+      "sub events --subject 'orders.*.7' --subject 'refunds.>'",
       "sub events --from 17 --shard 0 --json",
     ],
     run: subscribe,

@@ -1,10 +1,13 @@
 // One page of records from several shards, merged by time. Rule: brokers send only whole records,
 // so the batch size adapts to the record size, and a page ends after `PAGE_BYTES`.
 
-import type { FelixEvent, StreamHandle } from "@felix/client";
+import type { FelixEvent, StreamHandle, SubscribeOptions } from "@felix/client";
 import { includes } from "../ui/format.ts";
 import { MAX_SCANNED, PAGE_BYTES, PAGE_ROWS } from "../ui/page_size.ts";
 import { boundsOf } from "./offsets.ts";
+
+/** A search by subject, which the brokers do, covers at most this many offsets for one page. */
+const MAX_OFFSETS = 100_000;
 
 /**
  * Where a page of records lies: it ends `before` the given offsets (one per shard), or starts
@@ -27,12 +30,16 @@ export interface RecordPage {
   readonly bounds: readonly { readonly oldest: bigint; readonly tail: bigint }[];
 }
 
-/** Reads a page of records at `position` whose payload or key contains `filter`. */
+/**
+ * Reads a page of records at `position` whose payload or key contains `filter`, and whose subject
+ * matches one of `subjects`.
+ */
 export async function readPage(
   stream: StreamHandle,
   shards: readonly number[],
   position: Position,
   filter: string,
+  subjects?: readonly string[],
 ): Promise<RecordPage> {
   const isForward = position !== null && "from" in position;
   const wanted = isForward ? position.from : position?.before;
@@ -40,8 +47,9 @@ export async function readPage(
     const { oldest, tail } = await boundsOf(stream, shard);
     const offset = wanted instanceof Date ? await stream.offsetAt(wanted, { shard }) : wanted?.[at];
     const origin = clamp(offset ?? tail, oldest, tail);
-    const limit = isForward ? tail : oldest;
-    const rest = walk(stream, shard, origin, limit, shards.length);
+    const reach = subjects ? BigInt(Math.ceil(MAX_OFFSETS / shards.length)) : tail;
+    const limit = clamp(isForward ? origin + reach : origin - reach, oldest, tail);
+    const rest = walk(stream, { shard, subjects }, origin, limit, shards.length);
     const head: FelixEvent | undefined = (await rest.next()).value;
     return { oldest, tail, origin, limit, rest, head };
   }));
@@ -65,7 +73,7 @@ export async function readPage(
   const [before, from] = isForward ? [origins, reached] : [reached, origins];
   return {
     records: isForward ? records.reverse() : records,
-    scanned,
+    scanned: subjects ? from.reduce((sum, to, at) => sum + Number(to - before[at]!), 0) : scanned,
     newer: readers.some(({ tail }, at) => from[at]! < tail) ? { from } : undefined,
     older: readers.some(({ oldest }, at) => before[at]! > oldest) ? { before } : undefined,
     bounds: readers.map(({ oldest, tail }) => ({ oldest, tail })),
@@ -75,7 +83,7 @@ export async function readPage(
 /** Yields a shard's records from offset `origin` towards offset `limit`, forwards or backwards. */
 async function* walk(
   stream: StreamHandle,
-  shard: number,
+  selection: Pick<SubscribeOptions, "shard" | "subjects">,
   origin: bigint,
   limit: bigint,
   shards: number,
@@ -84,7 +92,7 @@ async function* walk(
     const next = clamp(limit, at - BigInt(size), at + BigInt(size));
     const [start, end] = next > at ? [at, next] : [next, at];
     // Subscribe instead of reading, because only a subscription returns record keys and headers.
-    const batch = await Array.fromAsync(await stream.subscribe({ shard, start, end }));
+    const batch = await Array.fromAsync(await stream.subscribe({ ...selection, start, end }));
     yield* next > at ? batch : batch.reverse();
     const largest = Math.max(1, ...batch.map(({ payload }) => payload.length));
     size = Math.ceil(Math.min(size * 5, MAX_SCANNED / shards, PAGE_BYTES / 2 / shards / largest));

@@ -2,7 +2,7 @@
 
 import type { FelixEvent } from "@felix/client";
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { useScope } from "../scope.ts";
 import { useFeed } from "../ui/feed.ts";
 import { count, type PayloadFormat, payloadText, plural, time } from "../ui/format.ts";
@@ -24,19 +24,22 @@ export function Records(
   const [shard, setShard] = useState(shards > MAX_SHARDS ? "0" : "all");
   const [position, setPosition] = useState<Position>(null);
   const [filter, setFilter] = useState("");
+  const [subjects, subjectControl] = useSubjects();
   const [format, formatControl] = useFormat();
   const all = Array.from({ length: shards }, (_, at) => at);
   const chosen = shard === "all" ? all : [Number(shard)];
   const page = useQuery(
-    async () => readPage((await data()).stream(name), chosen, position, filter),
-    [shard, position, filter],
+    async () => readPage((await data()).stream(name), chosen, position, filter, subjects),
+    [shard, position, filter, subjects?.join()],
     null,
   );
   useEffect(() => void (published > 0 && page.reload()), [published]);
   const newest = (): void => position === null ? page.reload() : setPosition(null);
   const summary = ({ bounds, scanned }: RecordPage): string => {
     const retained = bounds.reduce((sum, { oldest, tail }) => sum + tail - oldest, 0n);
-    if (filter !== "") return `Searched ${count(scanned)} of ${plural(retained, "record")}`;
+    if (filter !== "" || subjects) {
+      return `Searched ${count(scanned)} of ${plural(retained, "record")}`;
+    }
     if (bounds.length > 1) return `${plural(retained, "record")} in ${bounds.length} shards`;
     return `Offsets ${count(bounds[0]!.oldest)} to ${count(bounds[0]!.tail - 1n)} are retained`;
   };
@@ -72,6 +75,7 @@ export function Records(
           onChange={({ currentTarget: { value } }) =>
             setPosition(value ? { from: new Date(value) } : null)}
         />
+        {subjectControl}
         <input
           type="search"
           aria-label="Filter records"
@@ -86,7 +90,7 @@ export function Records(
             <RecordTable records={found.records} format={format}>
               <Empty
                 title="No records here"
-                advice="Publish one, or choose another shard, position or filter."
+                advice="Publish one, or choose another shard, position, subject or filter."
               />
             </RecordTable>
             {found.bounds.some(({ oldest, tail }) => oldest < tail) && (
@@ -109,17 +113,19 @@ export function LiveTail({ name }: { name: string }): JSX.Element {
   const { data } = useScope();
   const [format, formatControl] = useFormat();
   const [paused, setPaused] = useState<readonly FelixEvent[] | null>(null);
-  const newest = useRef<FelixEvent[]>([]).current;
+  const [subjects, subjectControl] = useSubjects();
+  const newest = useMemo<FelixEvent[]>(() => [], [subjects?.join()]);
+  // If the page is slow, drop records rather than block a publisher.
+  const options = { subjects, buffer: { overflow: "dropOld" }, onGap: "report" } as const;
   const { isOpen, error } = useFeed(
-    async () =>
-      // If the page is slow, drop records rather than block a publisher.
-      (await data()).stream(name).subscribe({ buffer: { overflow: "dropOld" }, onGap: "report" }),
+    async () => (await data()).stream(name).subscribe(options),
     (event) => newest.length = Math.min(newest.unshift(event), LIVE_ROWS),
-    [],
+    [subjects?.join()],
   );
   const tools = (
     <>
       {isOpen && !paused && <Badge tone="good">Live</Badge>}
+      {subjectControl}
       <button type="button" onClick={() => setPaused(paused ? null : [...newest])}>
         {paused ? "Resume" : "Pause"}
       </button>
@@ -136,6 +142,20 @@ export function LiveTail({ name }: { name: string }): JSX.Element {
       </RecordTable>
     </Card>
   );
+}
+
+/** The subject filter that the user has entered, if any, and the field for it. */
+function useSubjects(): [readonly string[] | undefined, JSX.Element] {
+  const [subject, setSubject] = useState("");
+  const control = (
+    <input
+      type="search"
+      aria-label="Subject"
+      placeholder="Subject, as orders.*"
+      onChange={({ currentTarget }) => setSubject(currentTarget.value.trim())}
+    />
+  );
+  return [subject === "" ? undefined : [subject], control];
 }
 
 function RecordTable({ records, format, children }: {

@@ -1,6 +1,7 @@
 // Credentials, and their exchange for tokens (spec/auth.md §15). Rule: a secret appears in one
 // response, the one that creates it; its hash appears in none.
 
+import { namesSubjects } from "@felix/service/internal";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { randomBytes } from "node:crypto";
@@ -203,7 +204,9 @@ async function catchUp(store: MetadataStore): Promise<boolean> {
 function checkPermissions(tenant: string, permissions: readonly string[]): void {
   const wrong = permissions.find((text) => parsePermission(tenant, text) === null);
   if (wrong === undefined) return;
-  const advice = ACTIONS.some((action) => wrong.startsWith(`${action}:`))
+  const advice = namesSubjects(wrong)
+    ? "only a user's token (createToken) can be limited to subjects"
+    : ACTIONS.some((action) => wrong.startsWith(`${action}:`))
     ? `write ACTION:OBJECT, as stream.publish:stream:${tenant}/default/orders`
     : `it starts with one of ${ACTIONS.join(", ")}`;
   throw new ApiError(400, "validation_error", `${wrong} is not a permission: ${advice}`);

@@ -1,7 +1,7 @@
-// Keeps many chat users connected, each with its own token, through one nginx to three `felix
-// server` nodes, set up as in docs/browser.md. Fails unless every user receives its room's message
-// and stays connected. Run with `deno task bench-chat [USERS] [SECONDS]`; needs `nginx` on the
-// PATH.
+// Keeps many chat users on one stream, each with its own token, through one nginx to three `felix
+// server` nodes, set up as in docs/browser.md. Fails unless every user receives its room's message,
+// is refused another room, and stays connected. Run with `deno task bench-chat [USERS] [SECONDS]`;
+// needs `nginx` on the PATH.
 
 import { connect } from "@felix/client";
 import { assertEquals } from "@std/assert";
@@ -15,7 +15,7 @@ import { metricIn } from "../../support/servers.ts";
 import { Child } from "../child.ts";
 import type { ChatCounts, ChatSession } from "./users.ts";
 
-const ROOMS = 10;
+const ROOMS = 1000;
 const STEP_USERS = 1000;
 const PROCESSES = 2;
 const MEBIBYTE = 1024 * 1024;
@@ -47,7 +47,7 @@ async function hold(users: number, seconds: number): Promise<void> {
   await machines.launch([1, 2, 3], { env: "FELIX_WEB_TRUSTED_PROXIES=127.0.0.0/8" });
   const read = async (name: string) =>
     JSON.parse(await Deno.readTextFile(`${machines.folder}/${name}`));
-  await machines.felix("credential create chat --allow 'stream.read,stream.append:room-*'");
+  await machines.felix("credential create chat --allow 'stream.read,stream.append:chat'");
   const credentials = await read("chat.credentials.json");
   const { brokers, tenant, ca } = credentials;
   const { brokerMetrics } = (await read("prod/node-1/cluster.json")).ports;
@@ -56,9 +56,9 @@ async function hold(users: number, seconds: number): Promise<void> {
   const nginx = await startNginx(`${machines.folder}/nginx`, brokers, caFile, hostOf, true);
   await using _nginx = nginx.process;
   const addresses = brokers.map((at: string) => `wss://localhost:${nginx.port}/${hostOf(at)}`);
-  const rooms = Array.from({ length: ROOMS }, (_, at) => `room-${at}`);
+  const rooms = Array.from({ length: ROOMS }, (_, at) => `rooms.${at}`);
   await using admin = await connect(machines.admin);
-  for (const room of rooms) await admin.stream(room, { create: true }).read({ maxRecords: 1 });
+  await admin.stream("chat", { create: true }).read({ maxRecords: 1 });
   await using backend = await connect({ credentials });
   await printBrokers("before", brokers, brokerMetrics);
 
@@ -70,9 +70,9 @@ async function hold(users: number, seconds: number): Promise<void> {
   const sessions: ChatSession[] = [];
   for (let user = 0; user < users; user++) {
     const room = rooms[user % ROOMS]!;
-    const allow = [`stream.read:${room}`, `stream.append:${room}`];
+    const allow = [`stream.read,stream.append:chat/${room}`];
     const token = await backend.createToken({ subject: `user-${user}`, allow, ttlMs: 3_600_000 });
-    sessions.push({ addresses, tenant, room, token });
+    sessions.push({ addresses, tenant, room, other: rooms[(user + 1) % ROOMS]!, token });
   }
   lap(`${users} tokens created`);
   await using stack = new AsyncDisposableStack();
@@ -107,7 +107,7 @@ async function hold(users: number, seconds: number): Promise<void> {
   });
   await sleep(1000 * seconds);
   startMs = performance.now();
-  await Promise.all(rooms.map((room) => backend.stream(room).publish(room)));
+  await Promise.all(rooms.map((subject) => backend.stream("chat").publish(subject, { subject })));
   await poll(async () => (await ask()).received >= users, { ...LONG_WAIT, everyMs: 20 });
   lap(`after ${seconds} s idle, every user received its room's message`);
   await printBrokers("with users", brokers, brokerMetrics);

@@ -9,6 +9,8 @@ export interface ChatSession {
   readonly addresses: readonly string[];
   readonly tenant: string;
   readonly room: string;
+  /** A room that the user must not be able to read or write. */
+  readonly other: string;
   readonly token: string;
 }
 
@@ -16,7 +18,7 @@ export interface ChatSession {
 export interface ChatCounts {
   /** Users that received the message of their own room. */
   readonly received: number;
-  /** Messages received from the wrong room, plus subscriptions that ended. */
+  /** Messages from the wrong room, calls accepted for it, and subscriptions that ended. */
   readonly failures: number;
   readonly disconnects: number;
 }
@@ -46,7 +48,7 @@ function slowHousekeeping(): void {
 
 const counts = { received: 0, failures: 0, disconnects: 0 };
 
-async function join({ addresses, tenant, room, token }: ChatSession): Promise<void> {
+async function join({ addresses, tenant, room, other, token }: ChatSession): Promise<void> {
   const client = await connect({
     addresses,
     webSocketUrl: ({ host }) => addresses.find((url) => url.endsWith(host))!,
@@ -54,7 +56,13 @@ async function join({ addresses, tenant, room, token }: ChatSession): Promise<vo
     token,
     hooks: { onStatus: ({ state }) => void (state === "disconnected" && counts.disconnects++) },
   });
-  const events = await client.stream(room).subscribe({ start: "earliest" });
+  const chat = client.stream("chat");
+  const events = await chat.subscribe({ subjects: [room], start: "earliest" });
+  for (
+    const call of [chat.read({ subjects: [other] }), chat.publish("", { subject: other })].map(
+      (each) => each.catch((error) => error),
+    )
+  ) if ((await call).code !== "forbidden") counts.failures++;
   const read = async () => {
     for await (const event of events) counts[event.text() === room ? "received" : "failures"]++;
   };

@@ -10,7 +10,7 @@ import { freeKafkaPorts, Machines } from "../../support/clusters/machines.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { metricIn } from "../../support/servers.ts";
-import { type Login, type Outcome, outcomeOf, type Server, User } from "./user.ts";
+import { accepted, type Login, type Outcome, outcomeOf, type Server, User } from "./user.ts";
 import {
   NOT_WRITES,
   type Protocol,
@@ -116,6 +116,44 @@ async function needsPermission(site: Site, row: Row): Promise<void> {
   await using reader = await userOf(site, READ);
   await expect(write(reader, row, "forbidden"), "forbidden");
   assertEquals(await timesStored(site, row, "forbidden"), 0);
+}
+
+function ownerOfSubjects(site: Site, { name }: Row): Promise<User> {
+  return userOf(site, [`stream.subscribe,stream.publish:${name}/ada.*`]);
+}
+
+async function staysWithinSubjects(site: Site, row: Row): Promise<void> {
+  await using user = await ownerOfSubjects(site, row);
+  const writeTo = (subject: string) => row.write({ user, name: row.name, subject }, subject);
+  await expect(write(user, row, "no subject"), "forbidden");
+  await expect(writeTo("bob.1"), "forbidden");
+  await expect(writeTo("ada.1"), row.bySubject ? "done" : "forbidden");
+  const stored = ["no subject", "bob.1", "ada.1"].map((value) => timesStored(site, row, value));
+  assertEquals(await Promise.all(stored), [0, 0, row.bySubject ? 1 : 0]);
+}
+
+async function readsOnlySubjects(site: Site): Promise<void> {
+  const [row] = ROWS as [Row];
+  const { name } = row;
+  await site.felix.stream(name).publish("secret", { subject: "bob.1" });
+  await using user = await ownerOfSubjects(site, row);
+  const stream = (await user.felix()).stream(name);
+  const { records } = await stream.read({ subjects: ["ada.>"] });
+  assertEquals(records.map(({ subject }) => subject), ["ada.1"]);
+  const { json } = await user.http(`GET streams/${name}/records?subject=ada.*`);
+  assertEquals(json.records.map(({ key }: { key: string }) => key), ["ada.1"]);
+  for (const subjects of [undefined, ["bob.1"], ["ada.1", "*.1"], [">"]]) {
+    await expect(stream.read({ subjects }), "forbidden");
+    await expect(stream.subscribe({ subjects }), "forbidden");
+    const query = new URLSearchParams(subjects?.map((filter) => ["subject", filter]));
+    for (const route of ["records", "events"]) {
+      await expect(user.http(`GET streams/${name}/${route}?${query}`), "forbidden");
+    }
+  }
+  await expect(stream.group("workers").poll(), "forbidden");
+  await expect(user.http(`GET queues/${name}/jobs/0@0`), "forbidden");
+  await expect(user.http(`POST queues/${name}/claims`, {}), "forbidden");
+  await expect((await user.kafka()).fetch(name, 0).then(accepted), "forbidden");
 }
 
 async function isBounded(site: Site, row: Row): Promise<void> {
@@ -318,6 +356,8 @@ Deno.test("every way to write follows the same rules", async (test) => {
 
   await test.step("the table lists every request", () => listsEveryRequest(site));
   await rule("a write needs permission", needsPermission);
+  await rule("a permission on subjects allows only records with those", staysWithinSubjects);
+  await test.step("no protocol reads beyond the permitted subjects", () => readsOnlySubjects(site));
   await rule("an input out of bounds is refused", isBounded, { isSerial: true });
   await rule("a write is charged to the one quota, and refused over it", isCharged);
   await rule("a write is counted and timed", isCounted, { exemption: notAppended, isSerial: true });

@@ -3,6 +3,8 @@
 
 import type { AddedJob } from "@felix/client";
 import { JobError } from "@felix/client/errors";
+import { encodeRecordBlock } from "@felix/wire";
+import { utf8 } from "../../conformance/frames.ts";
 import type { Answer } from "../../http/api.ts";
 import { batchOf } from "../../kafka/client.ts";
 import { accepted, type User } from "./user.ts";
@@ -13,6 +15,8 @@ export type Protocol = "native" | "http" | "kafka";
 export interface Writer {
   readonly user: User;
   readonly name: string;
+  /** The subject or key of a record or job, for the requests that can store one. */
+  readonly subject?: string;
 }
 
 /**
@@ -30,6 +34,8 @@ export interface WritePath {
   readonly stores: "record" | "job" | "entry" | "counter" | "schedule" | "value";
   /** Stores `value` as the JSON of a record or job, or as a key or a schedule's or value's name. */
   write(writer: Writer, value: string): Promise<unknown>;
+  /** Whether a permission on the record's subject is enough. */
+  readonly bySubject?: true;
   /** HTTP: the route, for bodies that are out of bounds. */
   readonly route?: (name: string) => string;
   /** The position that the request takes or returns, or why that does not name its log. */
@@ -124,12 +130,12 @@ function http(
   request: string,
   stores: WritePath["stores"],
   route: string,
-  body: (value: string) => unknown,
+  body: (value: string, subject?: string) => unknown,
   { headers, ...more }: Partial<WritePath> & { readonly headers?: object } = {},
 ): WritePath {
   const line = (name: string, key = "key") => route.replace("NAME", name).replace("KEY", key);
-  const write = ({ user, name }: Writer, value: string) =>
-    user.http(line(name, value.slice(0, 200)), body(value), headers);
+  const write = ({ user, name, subject }: Writer, value: string) =>
+    user.http(line(name, value.slice(0, 200)), body(value, subject), headers);
   return { protocol: "http", request, stores, route: line, write, ...more };
 }
 
@@ -137,30 +143,32 @@ const [RECORDS, JOBS] = ["POST streams/NAME/records", "POST queues/NAME/jobs"];
 const ENTRY = "PUT caches/NAME/entries/KEY";
 
 export const WRITE_PATHS: readonly WritePath[] = [
-  native("publish_batch", "record", async (w, value) => (await stream(w)).publish(quoted(value)), {
-    form: "binary",
-  }),
-  native("publish_batch", "record", ({ user, name: stream }, value) => {
+  native("publish_batch", "record", async (w, value) => {
+    await (await stream(w)).publish(quoted(value), { subject: w.subject });
+  }, { form: "binary", bySubject: true }),
+  native("publish_batch", "record", ({ user, name: stream, subject }, value) => {
     const payloads = [base64(value)];
-    return user.native({ type: "publish_batch", stream, payloads, ack: "per_batch" });
-  }, { form: "json" }),
+    const blocks = subject && [encodeRecordBlock({ key: utf8(subject), headers: [] }).toBase64()];
+    return user.native({ type: "publish_batch", stream, payloads, blocks, ack: "per_batch" });
+  }, { form: "json", bySubject: true }),
   native("publish", "record", ({ user, name: stream }, value) => {
     return user.native({ type: "publish", stream, payload: base64(value), ack: "per_message" });
   }, { form: "json" }),
   native("publish_idempotent", "record", async (w, value) => {
     await using producer = await (await stream(w)).producer();
-    await producer.publish(quoted(value));
-  }),
+    await producer.publish(quoted(value), { subject: w.subject });
+  }, { bySubject: true }),
   native("publish_if", "record", async (w, value) => {
     const log = await stream(w);
-    await atEnd(w.name, (end) => log.publish(quoted(value), { expectedOffset: BigInt(end) }));
-  }, { position: offsetFor("publish") }),
+    const { name, subject } = w;
+    await atEnd(name, (at) => log.publish(quoted(value), { expectedOffset: BigInt(at), subject }));
+  }, { position: offsetFor("publish"), bySubject: true }),
   native("commit", "record", async (w, value) => (await stream(w)).commit(quoted(value)), {
     position: offsetFor("commit"),
   }),
-  native("deno.job_add", "job", async (w, value) => (await queue(w)).add(value), {
-    position: POSITIONS.job,
-  }),
+  native("deno.job_add", "job", async (w, value) => {
+    return await (await queue(w)).add(value, w.subject ? { key: w.subject } : {});
+  }, { position: POSITIONS.job }),
   native("deno.job_send", "value", async (w, value) => {
     await (await queue(w)).job(receiverOf(value)).send(value.slice(0, 128), value);
   }, { position: POSITIONS.receiver }),
@@ -184,17 +192,18 @@ export const WRITE_PATHS: readonly WritePath[] = [
     await (await counters(w)).add(key, 1, { ttlMs: HOURLY.everyMs });
   }),
 
-  http("publish", "record", RECORDS, (data) => ({ data })),
+  http("publish", "record", RECORDS, (data, subject) => ({ data, subject }), { bySubject: true }),
   http("publish", "record", RECORDS, (data) => ({ data }), {
     form: "conditional",
     position: POSITIONS.page,
-    write: ({ user, name }, data) =>
+    bySubject: true,
+    write: ({ user, name, subject: key }, data) =>
       atEnd(
         name,
-        (end) => user.http(`POST streams/${name}/records?expectedOffset=${end}`, { data }),
+        (end) => user.http(`POST streams/${name}/records?expectedOffset=${end}`, { data, key }),
       ),
   }),
-  http("addJobs", "job", JOBS, (data) => ({ data }), { position: BARE_JOB_ID }),
+  http("addJobs", "job", JOBS, (data, key) => ({ data, key }), { position: BARE_JOB_ID }),
   http("addJobs", "job", JOBS, (data) => [{ data }, { data: 0, delayMs: HOURLY.everyMs }], {
     form: "array",
     position: BARE_JOB_ID,
@@ -225,10 +234,12 @@ export const WRITE_PATHS: readonly WritePath[] = [
     request: "Produce",
     position: POSITIONS.topicId,
     stores: "record",
-    write: async ({ user, name }, value) =>
-      accepted(
-        await (await user.kafka()).produce(name, batchOf([quoted(value)]), 0, user.timeoutMs),
-      ),
+    async write({ user, name, subject }, value) {
+      const key = subject === undefined ? null : utf8(subject);
+      const records = [{ timestampMs: 1, key, value: utf8(quoted(value)), headers: [] }];
+      const batch = batchOf([], { records });
+      accepted(await (await user.kafka()).produce(name, batch, 0, user.timeoutMs));
+    },
   },
 ];
 

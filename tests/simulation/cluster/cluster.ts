@@ -29,6 +29,8 @@ export const LIMITED = "limited";
 export const WORKED = "worked";
 /** The queue of parent and child jobs (`FlowJobs`). */
 export const FLOWS = "flows";
+/** The stream whose records have subjects (`FilteredReaders`). */
+export const TAGGED = "tagged";
 /**
  * The retention size limit: two minimum-size segments. With a smaller limit, retention could remove
  * the newest records.
@@ -97,7 +99,7 @@ export class SimulatedCluster {
 
   /** Creates the streams and the cache of the random workload. */
   async createResources(): Promise<void> {
-    for (const stream of [...STREAMS, SCRATCH, TIMED]) await this.createStream(stream);
+    for (const stream of [...STREAMS, SCRATCH, TIMED, TAGGED]) await this.createStream(stream);
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
     await this.createStream(LIMITED, { retention });

@@ -51,6 +51,7 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
       allows: (action) => node === "a" || allows(action),
       allowsGroup: allows,
       keysOf: (action) => token !== "keys" ? [] : [action === "cache.read" ? "own:1" : "own:*"],
+      subjectsOf: () => token === "keys" ? ["own.*"] : [],
       sees: () => true,
     });
   },

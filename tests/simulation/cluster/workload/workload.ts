@@ -14,6 +14,7 @@ import { poll, sleep, within } from "../../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "../cluster.ts";
 import { KafkaWorkload } from "../kafka/kafka_workload.ts";
+import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
 import type { JobWorkers } from "./job_workers.ts";
 import { LimitedJobs } from "./limited_jobs.ts";
@@ -46,6 +47,7 @@ export class Workload {
   /** The cache as its watcher has seen it; `null` once the watch has ended. */
   #watched: Map<string, string | null> | null = new Map();
   #jobs: readonly (TimedJobs | LimitedJobs | WorkedJobs | FlowJobs)[] = [];
+  #filtered!: FilteredReaders;
   #workers: JobWorkers | null = null;
   #values = 0;
   #isRunning = true;
@@ -74,6 +76,9 @@ export class Workload {
       });
     }
     void this.#keepWatching(observer);
+    this.#filtered = new FilteredReaders(this.#cluster, observer.client);
+    await this.#filtered.start();
+    this.#repeat(800, () => this.#filtered.step());
     for (let index = 0; index < WRITERS; index++) {
       const writer = await this.#connect(`writer${index}`);
       const producers = new Producers(writer);
@@ -139,7 +144,9 @@ export class Workload {
     await Promise.all(this.#jobs.map((jobs) => jobs.finish()));
     this.#workers?.close();
     await this.kafka?.finish();
-    this.signsOfLoss.push(...this.#jobs.flatMap(({ problems }) => problems.slice(0, 3)));
+    await this.#filtered.finish();
+    const parts = [...this.#jobs, this.#filtered];
+    this.signsOfLoss.push(...parts.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 
   /** Checks that stream subscribers and the cache watch have caught up; call it after `finish`. */

@@ -1,0 +1,112 @@
+// Selects records by subject for the readers of one shard (spec/semantics.md §4.10). Each record is
+// looked up once, however many readers there are, and readers with equal filters share one copy.
+
+import type { Delivery, Envelope } from "./envelope.ts";
+import { RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
+import { SubjectTree } from "./subject_tree.ts";
+
+/** The readers that have the same filters. */
+interface Audience<Reader> {
+  readonly filters: readonly string[];
+  readonly readers: Set<Reader>;
+  /** The matches in the current batch, as `Envelope.select` takes them. */
+  matches: number[] | null;
+}
+
+/** Readers with subject filters. */
+export class SubjectReaders<Reader> {
+  readonly #tree = new SubjectTree<Audience<Reader>>();
+  readonly #audiences = new Map<string, Audience<Reader>>();
+  readonly #audienceOf = new Map<Reader, Audience<Reader>>();
+  /** The audiences with matches in the current batch. */
+  #matched: Audience<Reader>[] = [];
+  /** The record that is being looked up: its offset, and where its payload and its block begin. */
+  #offset = 0;
+  #bodyAt = 0;
+  #blockAt = 0;
+
+  get size(): number {
+    return this.#audienceOf.size;
+  }
+
+  add(reader: Reader, filters: readonly string[]): void {
+    const name = JSON.stringify(filters);
+    let audience = this.#audiences.get(name);
+    if (audience === undefined) {
+      this.#audiences.set(name, audience = { filters, readers: new Set(), matches: null });
+      for (const filter of filters) this.#tree.add(filter, audience);
+    }
+    audience.readers.add(reader);
+    this.#audienceOf.set(reader, audience);
+  }
+
+  /** Removes a reader, if it was added. May be called during `offer`. */
+  remove(reader: Reader): void {
+    const audience = this.#audienceOf.get(reader);
+    if (audience === undefined) return;
+    this.#audienceOf.delete(reader);
+    audience.readers.delete(reader);
+    if (audience.readers.size > 0) return;
+    this.#audiences.delete(JSON.stringify(audience.filters));
+    for (const filter of audience.filters) this.#tree.remove(filter, audience);
+  }
+
+  /** Calls `take` for each reader that has matches in `delivery`, with one batch of all of them. */
+  offer(delivery: Delivery, take: (reader: Reader, selected: Envelope) => void): void {
+    const { envelope, blocks, base, count } = delivery;
+    if (blocks === null) return;
+    this.#bodyAt = delivery.bodyStart;
+    this.#blockAt = 0;
+    for (this.#offset = base; this.#offset < base + count; this.#offset++) {
+      const blockEnd = skipRecords(blocks, this.#blockAt, 1);
+      matchBlock(this.#tree, blocks, this.#blockAt + RECORD_PREFIX_BYTES, blockEnd, this.#note);
+      this.#bodyAt = skipRecords(envelope.storage, this.#bodyAt, 1);
+      this.#blockAt = blockEnd;
+    }
+    const matched = this.#matched;
+    if (matched.length > 0) this.#matched = [];
+    for (const audience of matched) {
+      const selected = envelope.select(audience.matches!, blocks);
+      audience.matches = null;
+      for (const reader of audience.readers) take(reader, selected);
+    }
+  }
+
+  readonly #note = (audience: Audience<Reader>): void => {
+    const { matches } = audience;
+    if (matches === null) {
+      audience.matches = [this.#offset, this.#bodyAt, this.#blockAt];
+      this.#matched.push(audience);
+    } else if (matches[matches.length - 3] !== this.#offset) {
+      matches.push(this.#offset, this.#bodyAt, this.#blockAt);
+    }
+  };
+}
+
+/** Returns a test of whether the key in a record's block matches one of `filters`. */
+export function blockMatcher(filters: readonly string[]): (block: Uint8Array) => boolean {
+  const tree = new SubjectTree<null>();
+  for (const filter of filters) tree.add(filter, null);
+  let isMatch = false;
+  const note = () => void (isMatch = true);
+  return (block) => {
+    isMatch = false;
+    matchBlock(tree, block, 0, block.length, note);
+    return isMatch;
+  };
+}
+
+/** Looks up the key of the block in `bytes[start, end)`, if it has one (spec/wire.md §5.7). */
+function matchBlock<Value>(
+  tree: SubjectTree<Value>,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  visit: (value: Value) => void,
+): void {
+  if (start === end || bytes[start] !== 1) return;
+  const keyEnd = Math.min(end, skipRecords(bytes, start + 1, 1));
+  if (keyEnd > start + 1 + RECORD_PREFIX_BYTES) {
+    tree.match(bytes, start + 1 + RECORD_PREFIX_BYTES, keyEnd, visit);
+  }
+}

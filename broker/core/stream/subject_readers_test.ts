@@ -1,0 +1,94 @@
+// Selection by subject agrees with a regular expression for each filter, while readers come and go.
+
+import { encodeRecordBlock } from "@felix/wire";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { newShard, subscribed } from "../testing/core_fixture.ts";
+import { HEADROOM_BYTES } from "./envelope.ts";
+import type { Envelope } from "./envelope.ts";
+import { recordBatchOf, recordsAt } from "./record_batch.ts";
+import type { RecordBatch } from "./record_batch.ts";
+import { SubjectReaders } from "./subject_readers.ts";
+import { SubjectTree } from "./subject_tree.ts";
+
+const bytes = (text: string) => new TextEncoder().encode(text);
+/** Two tokens with the same hash. */
+const COLLIDING = ["costarring", "liquid"];
+const words = fc.constantFrom("a", "b", ...COLLIDING);
+const filters = fc.tuple(
+  fc.array(fc.oneof(words, fc.constant("*")), { maxLength: 2 }),
+  fc.oneof(words, fc.constantFrom("*", ">")),
+).map((tokens) => tokens.flat().join("."));
+const keys = fc.option(
+  fc.array(fc.oneof(words, words, fc.constant("")), { maxLength: 4 }).map((each) => each.join(".")),
+);
+
+function matches(filter: string, key: string | null): boolean {
+  const pattern = filter.replaceAll(".", "\\.").replaceAll("*", "[^.]+")
+    .replace(">", "[^.]+(\\.[^.]+)*");
+  return key !== null && new RegExp(`^${pattern}$`).test(key);
+}
+
+/** Records whose payload is their key. */
+function keyed(...all: (string | null)[]): RecordBatch {
+  const blocks = all.map((key) =>
+    encodeRecordBlock({ key: key === null ? undefined : bytes(key), headers: [] })
+  );
+  return {
+    ...recordBatchOf(all.map((key) => bytes(`${key}`))),
+    blocks: recordBatchOf(blocks).body,
+  };
+}
+
+function textsOf(selected: Envelope): string[] {
+  return (selected.offsets ? selected.runs() : [selected]).flatMap(({ storage, base, count }) =>
+    recordsAt(storage, HEADROOM_BYTES, count)
+      .map((payload, at) => `${base + at}:${new TextDecoder().decode(payload)}`)
+  );
+}
+
+Deno.test("each reader gets its matches once, in one batch, and a removed reader nothing", () => {
+  const readers = fc.array(
+    fc.tuple(fc.array(filters, { minLength: 1, maxLength: 3 }), fc.boolean()),
+  );
+  fc.assert(fc.property(readers, fc.array(keys, { minLength: 1 }), (all, published) => {
+    const index = new SubjectReaders<number>();
+    all.forEach(([own], reader) => index.add(reader, own));
+    all.forEach(([, leaves], reader) => leaves && index.remove(reader));
+    const seen = all.map((): string[] => []);
+    index.offer(newShard().append([keyed(...published)]), (reader, selected) => {
+      assertEquals(seen[reader], []);
+      seen[reader] = textsOf(selected);
+    });
+    const expected = all.map(([own, leaves]) =>
+      published.flatMap((key, at) =>
+        !leaves && own.some((filter) => matches(filter, key)) ? `${at}:${key}` : []
+      )
+    );
+    assertEquals(seen, expected);
+  }));
+});
+
+Deno.test("a tree frees every branch once its filters are removed", () => {
+  fc.assert(fc.property(fc.array(filters), (all) => {
+    const tree = new SubjectTree<number>();
+    all.forEach((filter, value) => tree.add(filter, value));
+    all.forEach((filter, value) => tree.remove(filter, value));
+    assert(tree.isEmpty);
+  }));
+});
+
+Deno.test("only matches take up a subscriber's queue, and they retain no other record", () => {
+  const shard = newShard();
+  const options = { subjects: ["a"], capacityEnvelopes: 1 };
+  const [one, other] = [subscribed(shard, "latest", options), subscribed(shard, "latest", options)];
+  for (let at = 0; at < 10; at++) shard.append([keyed("b")]);
+  shard.append([keyed("a", "b".repeat(10_000), "a")]);
+  assertEquals([one.queuedEnvelopes, one.queuedRecords, one.dropped], [1, 2, 0]);
+  const [selected] = one.take(64, 1000);
+  assert(selected!.envelope.storage.buffer.byteLength < 100);
+  assert(selected === other.take(64, 1000)[0], "equal filters share the batch");
+  assertEquals(shard.subscribers, 2);
+  shard.unsubscribe(one);
+  assertEquals(shard.subscribers, 1);
+});

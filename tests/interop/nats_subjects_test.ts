@@ -1,0 +1,119 @@
+// Subject filters select the same records as in a real nats-server (spec/semantics.md §4.10): live,
+// in a replay and in pages, for generated subjects and filters.
+
+import type { FelixClient, Subscription } from "@felix/client";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { locate, testWith } from "../deploy/program.ts";
+import { connectTo } from "../support/dev_client.ts";
+import { freePorts } from "../support/free_ports.ts";
+import { poll } from "../support/poll.ts";
+import { print } from "../support/print.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const [FILTERS, SUBJECTS] = [200, 1500];
+/** Matches `LAST`, so that every reader knows when it has seen all records. */
+const LAST = "last";
+
+/** Mostly a few letters, so that many pairs match, and tokens that only look like wildcards. */
+const token = (wildcards: number) =>
+  fc.oneof(
+    { weight: 24, arbitrary: fc.constantFrom("a", "b") },
+    { weight: wildcards, arbitrary: fc.constantFrom("*", "*", ">") },
+    { weight: 4, arbitrary: fc.constantFrom("A", "ab", "é", "a*", ">a", "**", "a/b", "$", "") },
+  );
+
+function sample(wildcards: number, count: number, seed: number): string[] {
+  const tokens = fc.array(token(wildcards), { minLength: 1, maxLength: 5, size: "max" });
+  const texts = tokens.map((each) => each.join(".")).filter((text) => text !== "");
+  return fc.sample(texts, { seed, numRuns: count, unbiased: true });
+}
+
+/** For each filter, the indexes of the subjects that NATS delivers; `null` if it is refused. */
+async function askNats(filters: string[], subjects: string[]): Promise<(number[] | null)[]> {
+  const [port] = await freePorts(1);
+  const args = ["-a", "127.0.0.1", "-p", `${port}`];
+  await using _server = new Deno.Command(locate("nats-server")!, { args, stderr: "null" }).spawn();
+  const socket = await poll(() => Deno.connect({ hostname: "127.0.0.1", port: port! }));
+  // Each subscription is followed by a ping, whose answer tells which one an error belongs to.
+  const commands = [
+    'CONNECT {"verbose":false}',
+    ...filters.flatMap((filter, id) => [`SUB ${filter} ${id}`, "PING"]),
+    ...subjects.flatMap((subject, at) => [`PUB ${subject} ${`${at}`.length}`, `${at}`]),
+    "PING\r\n",
+  ];
+  const sending = ReadableStream.from([new TextEncoder().encode(commands.join("\r\n"))])
+    .pipeTo(socket.writable, { preventClose: true });
+  let text = "";
+  for await (const part of socket.readable.pipeThrough(new TextDecoderStream())) {
+    if ((text += part).split("PONG\r\n").length > filters.length + 1) break;
+  }
+  await sending;
+  const answers = text.split("PONG\r\n");
+  const delivered = filters.map((_, id): number[] | null => /-ERR/.test(answers[id]!) ? null : []);
+  for (const [, id, at] of text.matchAll(/^MSG \S+ (\d+) \d+\r\n(\d+)/gm)) {
+    delivered[Number(id)]!.push(Number(at));
+  }
+  return delivered;
+}
+
+async function drain(subscription: Subscription): Promise<number[]> {
+  const seen: number[] = [];
+  for await (const event of subscription) {
+    if (event.subject === LAST) break;
+    seen.push(Number(event.text()));
+  }
+  return seen;
+}
+
+async function pages(client: FelixClient, filter: string): Promise<number[]> {
+  const seen: number[] = [];
+  const options = { subjects: [filter], end: BigInt(SUBJECTS), maxRecords: 400 };
+  for (let from = 0n;;) {
+    const page = await client.stream("events").read({ ...options, from });
+    seen.push(...page.records.map((record) => Number(record.text())));
+    if (page.isEnd) return seen;
+    from = page.next;
+  }
+}
+
+testWith("nats-server", "filters match the same subjects as in NATS", async () => {
+  const seed = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1e6);
+  const [filters, subjects] = [sample(14, FILTERS, seed), sample(1, SUBJECTS, seed + 1)];
+  const expected = await askNats(filters, subjects);
+  const valid = expected.filter((each) => each !== null);
+  const matches = valid.flat().length;
+  print(`seed ${seed}: ${valid.length * SUBJECTS} pairs, of which ${matches} match`);
+  assert(valid.length < FILTERS && valid.length > 50 && matches > 1000);
+
+  const streams = [{ name: "passing", shards: 1, durable: false }];
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  await using client = await connectTo(broker, { transport: "tcp" });
+  const open = (stream: string, start: "latest" | "earliest") =>
+    Promise.all(
+      filters.map((filter) =>
+        client.stream(stream).subscribe({ subjects: [filter, LAST], start }).catch((error) => {
+          assertEquals(error.code, "invalid_argument");
+          return null;
+        })
+      ),
+    );
+  const check = (how: string, actual: (number[] | null)[]) =>
+    filters.forEach((filter, at) => assertEquals(actual[at], expected[at], `${how}: ${filter}`));
+  const all = (readers: (Subscription | null)[]) =>
+    Promise.all(readers.map((each) => each && drain(each)));
+
+  for (const stream of ["passing", "events"]) {
+    const live = all(await open(stream, "latest"));
+    const records = [...subjects, LAST].map((recordKey, at) => ({ payload: `${at}`, recordKey }));
+    while (records.length > 0) await client.stream(stream).publishBatch(records.splice(0, 70));
+    check(`live on ${stream}`, await live);
+  }
+  check("replay", await all(await open("events", "earliest")));
+  const read: (number[] | null)[] = [];
+  for (const [at, filter] of filters.entries()) {
+    read.push(expected[at] && await pages(client, filter));
+  }
+  check("pages", read);
+});
