@@ -4,7 +4,7 @@
 import { requireName } from "./internal/bytes.ts";
 import { CacheEngine } from "./cache/cache_engine.ts";
 import { FelixCache } from "./cache/cache_handle.ts";
-import type { CacheHandle } from "./cache/cache_handle.ts";
+import type { LockingCacheHandle } from "./cache/cache_handle.ts";
 import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
@@ -260,7 +260,7 @@ export class Client implements FelixClient {
     );
   }
 
-  cache(name: string, options: HandleOptions = {}): CacheHandle {
+  cache(name: string, options: HandleOptions = {}): LockingCacheHandle {
     this.#core.hooks.optionNames.check("cache", options, known.HANDLE);
     const cache = requireName(name, "cache", "cache");
     const scope = this.#cache.scope(this.#namespace(options), cache);
@@ -443,11 +443,13 @@ export class Client implements FelixClient {
     this.#core.closed = true;
     this.#core.hooks.setStatus("closed");
     this.#creator.close();
+    this.#cache.locks.close();
     for (const stop of this.#stops) stop();
     const drained = Promise.all([
       this.#publisher.drained(),
       this.#producers.drained(),
       this.#cache.drained(),
+      this.#cache.locks.drained(),
       this.#jobs.drained(),
       this.#groups.drained(drainMs),
     ]);

@@ -33,7 +33,9 @@ export type {
   CacheLoadOptions,
   CachePutOptions,
   CacheWriteOptions,
+  LockingCacheHandle,
 } from "./cache/cache_handle.ts";
+export type { HeldLock, LockContext, LockOptions } from "./cache/locks.ts";
 export type { CacheEntry, VersionOptions } from "./cache/versioned.ts";
 export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";

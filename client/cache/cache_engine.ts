@@ -19,6 +19,7 @@ import { CachePieces } from "./cache_frames.ts";
 import { CacheStream } from "./cache_stream.ts";
 import type { CacheStreamHost } from "./cache_stream.ts";
 import { FailFast } from "./fail_fast.ts";
+import { Locks } from "./locks.ts";
 import { SharedLoads } from "./shared_loads.ts";
 
 /** Number of outstanding requests at which a stream counts as busy. */
@@ -36,6 +37,7 @@ export class CacheEngine implements CacheStreamHost {
   readonly stallMs: number;
   /** The `getOrSet` calls in flight. */
   readonly loads: SharedLoads = new SharedLoads();
+  readonly locks: Locks;
   readonly failFast: FailFast;
   readonly #core: ClientCore;
   readonly #brokers: BrokerSet;
@@ -54,6 +56,7 @@ export class CacheEngine implements CacheStreamHost {
     this.#core = core;
     this.#brokers = brokers;
     this.#routes = routes;
+    this.locks = new Locks(core);
     this.failFast = new FailFast(core, brokers);
     this.stallMs = Math.max(STALL_MS, core.settings.requestTimeoutMs);
   }

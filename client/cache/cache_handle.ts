@@ -20,6 +20,7 @@ import { type KeyPage, type KeysOptions, listKeys } from "./cache_keys.ts";
 import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
+import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
 import { deleteIf, getEntry, putIf } from "./versioned.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 import { resolveWatch } from "./watch_options.ts";
@@ -50,6 +51,10 @@ export interface CacheLoadOptions extends CallOptions {
 }
 
 const DEFAULT_LOCK_MS = 10_000;
+const DEFAULT_LEASE_MS = 15_000;
+const MIN_LEASE_MS = 100;
+/** Keeps a lock apart from the key of its name and from that key's `getOrSet` lock. */
+const MUTEX_SUFFIX = "\u001fmutex";
 
 /** A cache. */
 export interface CacheHandle {
@@ -154,8 +159,40 @@ export interface CacheHandle {
   shards(options?: CallOptions): Promise<number>;
 }
 
-/** What the HTTP API uses of a cache handle, beyond its public methods. */
-export interface VersionedCache extends CacheHandle {
+/** A cache with its locks. A program's own implementation of `CacheHandle` needs none. */
+export interface LockingCacheHandle extends CacheHandle {
+  /**
+   * Waits for the lock `name`, runs `run` while renewing the lock, and releases it. Without
+   * `timeoutMs` or `signal`, it waits as long as the lock is held. Locks are not re-entrant.
+   *
+   * @example
+   * ```ts
+   * import type { FelixClient } from "@felix/client";
+   *
+   * async function bill(client: FelixClient, url: string): Promise<void> {
+   *   await client.cache("locks").withLock("invoice-7", async ({ signal, fence }) => {
+   *     await fetch(url, { method: "POST", headers: { fence: `${fence}` }, signal });
+   *   }, { timeoutMs: 5000 });
+   * }
+   * ```
+   * @throws {LockLostError} the lock was lost before `run` ended, whatever `run` returned or threw
+   * @throws {TimeoutError} the lock was not taken within `timeoutMs`; `run` was not called
+   * @throws {UnsupportedError} the cache is not durable
+   */
+  withLock<Result>(
+    name: string,
+    run: (lock: LockContext) => Result | Promise<Result>,
+    options?: LockOptions,
+  ): Promise<Result>;
+  /**
+   * Takes the lock `name` and renews it until it is released; `null` if it is held.
+   * @throws {UnsupportedError} the cache is not durable
+   */
+  tryLock(name: string, options?: LockOptions): Promise<HeldLock | null>;
+}
+
+/** What the HTTP API and locks use of a cache handle, beyond its public methods. */
+export interface VersionedCache extends LockingCacheHandle {
   /** Like `putIf`, and also returns the `logId` of the new version. */
   putVersioned(...args: Parameters<CacheHandle["putIf"]>): Promise<EntryVersion | null>;
 }
@@ -284,6 +321,23 @@ export class FelixCache implements VersionedCache {
     return await loads.join({ cache: this, failFast, key, load, ttlMs, lockMs }, options);
   }
 
+  async withLock<Result>(
+    name: string,
+    run: (lock: LockContext) => Result | Promise<Result>,
+    options: LockOptions = {},
+  ): Promise<Result> {
+    const operation = "cache.withLock";
+    if (typeof run !== "function") {
+      const message = "the second argument must be the function to run; options come third";
+      throw new InvalidArgumentError({ message, operation });
+    }
+    return await this.#engine.locks.with(this.#lock(operation, name, options), run, options);
+  }
+
+  async tryLock(name: string, options: LockOptions = {}): Promise<HeldLock | null> {
+    return await this.#engine.locks.try(this.#lock("cache.tryLock", name, options), options);
+  }
+
   async getMany(
     keys: readonly string[],
     options: CallOptions = {},
@@ -336,6 +390,17 @@ export class FelixCache implements VersionedCache {
     } finally {
       guard.dispose();
     }
+  }
+
+  #lock(operation: string, name: string, options: LockOptions): LockRequest {
+    this.#core.hooks.optionNames.check(operation, options, known.LOCK);
+    requireKey(name, "name", operation);
+    const leaseMs = wholeTtl(options.leaseMs, operation, "leaseMs") ?? DEFAULT_LEASE_MS;
+    if (leaseMs < MIN_LEASE_MS) {
+      const message = `leaseMs must be at least ${MIN_LEASE_MS}, not ${leaseMs}`;
+      throw new InvalidArgumentError({ message, operation });
+    }
+    return { operation, cache: this, key: name + MUTEX_SUFFIX, leaseMs };
   }
 
   #ask(request: CacheRequest, options: CallOptions): Promise<Uint8Array | null> {

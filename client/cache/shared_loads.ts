@@ -4,31 +4,18 @@
 
 import { watchCall } from "../call/call_guard.ts";
 import { TimeoutError } from "../errors/classes.ts";
-import { fromUtf8, toBytes } from "../internal/bytes.ts";
-import { startTimeout } from "../internal/timeout.ts";
+import { toBytes } from "../internal/bytes.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 import type { FailFast } from "./fail_fast.ts";
-import type { CacheEntry } from "./versioned.ts";
+import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
 
 const OPERATION = "cache.getOrSet";
 /** The lock key is the key plus a suffix, so a permission on a key prefix covers the lock too. */
 const LOCK_SUFFIX = "\u001flock";
-const FIRST_POLL_MS = 10;
-const MAX_POLL_MS = 250;
 
 /** The cache methods that a load uses. */
-interface LoadCache {
-  readonly namespace: string;
-  readonly name: string;
+interface LoadCache extends LockCache {
   get(key: string): Promise<Uint8Array | null>;
-  entry(key: string): Promise<CacheEntry | null>;
-  putIf(
-    key: string,
-    value: BytesLike,
-    condition: bigint | "absent",
-    options: { readonly ttlMs?: number },
-  ): Promise<bigint | null>;
-  deleteIf(key: string, version: bigint): Promise<boolean>;
 }
 
 /** The validated arguments of a `getOrSet` call. */
@@ -97,17 +84,13 @@ export class SharedLoads {
   }
 }
 
-function idOf({ namespace, name }: LoadCache, key: string): string {
-  return JSON.stringify([namespace, name, key]);
-}
-
 function failingFast({ cache, failFast }: LoadRequest): LoadCache {
   return {
     namespace: cache.namespace,
     name: cache.name,
     get: (key) => failFast.run(OPERATION, () => cache.get(key)),
-    entry: (key) => failFast.run(OPERATION, () => cache.entry(key)),
-    putIf: (...args) => failFast.run(OPERATION, () => cache.putIf(...args)),
+    entry: (...args) => failFast.run(OPERATION, () => cache.entry(...args)),
+    putVersioned: (...args) => failFast.run(OPERATION, () => cache.putVersioned(...args)),
     deleteIf: (...args) => failFast.run(OPERATION, () => cache.deleteIf(...args)),
   };
 }
@@ -119,24 +102,27 @@ async function getOrLoad(
 ): Promise<Uint8Array> {
   const { key, load, ttlMs, lockMs } = request;
   const cache = failingFast(request);
-  const lock = new Lock(cache, key + LOCK_SUFFIX, lockMs);
-  for (let delayMs = FIRST_POLL_MS;; delayMs = Math.min(2 * delayMs, MAX_POLL_MS)) {
-    const cached = await cache.get(key);
-    if (cached !== null) return cached;
-    signal.throwIfAborted();
-    if (await lock.acquire()) break;
-    await unlessAborted(new Promise((resolve) => setTimeout(resolve, delayMs)), signal);
-  }
+  const lock = new Lock(cache, key + LOCK_SUFFIX, lockMs, OPERATION);
   try {
+    for (let polls = 0;; polls++) {
+      const cached = await cache.get(key);
+      if (cached !== null) return cached;
+      signal.throwIfAborted();
+      if (await lock.acquire()) break;
+      await unlessAborted(
+        new Promise((resolve) => setTimeout(resolve, pollDelayMs(polls))),
+        signal,
+      );
+    }
     // Check the cache again: the lock's previous holder may have stored a value just before it
     // released the lock.
     const cached = await cache.get(key);
     if (cached !== null) return cached;
     signal.throwIfAborted();
     const value = toBytes(await unlessAborted(load(signal), signal), OPERATION);
-    if (!await lock.isHeld() || !isWanted()) return value;
-    const version = await cache.putIf(key, value, "absent", ttlMs === null ? {} : { ttlMs });
-    return version === null ? await cache.get(key) ?? value : value;
+    if (await lock.read() === null || !isWanted()) return value;
+    const stored = await cache.putVersioned(key, value, "absent", ttlMs === null ? {} : { ttlMs });
+    return stored === null ? await cache.get(key) ?? value : value;
   } finally {
     await lock.release();
   }
@@ -150,69 +136,4 @@ function unlessAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T>
     Promise.resolve(work).then(resolve, reject)
       .finally(() => signal.removeEventListener("abort", stop));
   });
-}
-
-/**
- * A lock stored as a cache entry. Its value identifies the holder, so the holder still recognizes
- * the lock after a renewal with an unknown outcome.
- */
-class Lock {
-  readonly #cache: LoadCache;
-  readonly #key: string;
-  readonly #ttlMs: number;
-  #holder = "";
-  #cancelRenewal: (() => void) | null = null;
-  #renewal: Promise<void> | null = null;
-
-  constructor(cache: LoadCache, key: string, ttlMs: number) {
-    this.#cache = cache;
-    this.#key = key;
-    this.#ttlMs = ttlMs;
-  }
-
-  /** Takes the lock if it is free, and renews it until `release`. */
-  async acquire(): Promise<boolean> {
-    this.#holder ||= crypto.getRandomValues(new Uint32Array(4)).join("-");
-    if (await this.#put("absent") === null) return false;
-    this.#scheduleRenewal();
-    return true;
-  }
-
-  async isHeld(): Promise<boolean> {
-    return await this.#version() !== null;
-  }
-
-  /** Releases the lock. Never rejects: if the delete fails, the lock expires on its own. */
-  async release(): Promise<void> {
-    this.#cancelRenewal?.();
-    this.#cancelRenewal = null;
-    await this.#renewal;
-    await this.#ifHeld((version) => this.#cache.deleteIf(this.#key, version));
-  }
-
-  #scheduleRenewal(): void {
-    this.#cancelRenewal = startTimeout(() => {
-      this.#renewal = this.#ifHeld((version) => this.#put(version)).then(() => {
-        if (this.#cancelRenewal !== null) this.#scheduleRenewal();
-      });
-    }, this.#ttlMs / 3);
-  }
-
-  async #ifHeld(write: (version: bigint) => Promise<unknown>): Promise<void> {
-    try {
-      const version = await this.#version();
-      if (version !== null) await write(version);
-    } catch {
-      // The next renewal tries again, or the lock expires.
-    }
-  }
-
-  async #version(): Promise<bigint | null> {
-    const entry = await this.#cache.entry(this.#key);
-    return entry !== null && fromUtf8(entry.value) === this.#holder ? entry.version : null;
-  }
-
-  #put(condition: bigint | "absent"): Promise<bigint | null> {
-    return this.#cache.putIf(this.#key, this.#holder, condition, { ttlMs: this.#ttlMs });
-  }
 }

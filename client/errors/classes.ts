@@ -230,6 +230,16 @@ export class StaleClaimError extends FelixError {
   }
 }
 
+/** A lock's lease ran out, or its entry was removed; another caller may hold the lock. */
+export class LockLostError extends FelixError {
+  /** Name of the class. */
+  override readonly name = "LockLostError";
+  /** Creates the error. */
+  constructor(init: FelixErrorInit) {
+    super("lock_lost", init);
+  }
+}
+
 /** An argument or option was refused before anything was sent. */
 export class InvalidArgumentError extends FelixError {
   /** Name of the class. */

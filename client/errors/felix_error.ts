@@ -24,6 +24,7 @@ export type FelixErrorCode =
   | "job_result_unusable"
   | "job_unknown"
   | "limit_exceeded"
+  | "lock_lost"
   | "not_found"
   | "not_leader"
   | "offset_mismatch"

@@ -68,6 +68,7 @@ export const DELETE_IF = { ...CALL, logId: true } as const;
 export const PUT_IF = { ...DELETE_IF, ttlMs: true } as const;
 export const COUNTER_ADD = { ...CALL, ttlMs: true } as const;
 export const GET_OR_SET = { ...CALL, ttlMs: true, lockMs: true } as const;
+export const LOCK = { ...CALL, leaseMs: true } as const;
 export const MIRROR = { ...CALL, prefix: true } as const;
 export const WATCH = {
   ...MIRROR,

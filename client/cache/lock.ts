@@ -1,0 +1,190 @@
+// A lock stored as a cache entry, for `withLock`, `tryLock` and `getOrSet` (spec/client.md §9.1).
+// Rule: the holder counts its lease from when a write was sent, so it gives the lock up before the
+// broker does, and it never takes a lost lock again.
+
+import { LockLostError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import { startTimeout } from "../internal/timeout.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import type { VersionedCache } from "./cache_handle.ts";
+import type { EntryVersion } from "./versioned.ts";
+
+/** The part of a lease that its holder relies on; the rest allows for clock skew. */
+const TRUSTED = 0.9;
+/** How often a write whose outcome is unknown is tried. */
+const ATTEMPTS = 3;
+const MIN_REQUEST_MS = 1000;
+
+/** The cache methods that a lock uses. */
+export type LockCache = Pick<
+  VersionedCache,
+  "namespace" | "name" | "entry" | "putVersioned" | "deleteIf"
+>;
+
+/** Identifies a key among all caches of a client. */
+export function idOf({ namespace, name }: LockCache, key: string): string {
+  return JSON.stringify([namespace, name, key]);
+}
+
+/** The wait after a lock was found held `polls` times: at most 10 ms, doubling up to 250 ms. */
+export function pollDelayMs(polls: number): number {
+  return Math.min(10 * 2 ** polls, 250) * (1 - Math.random() / 2);
+}
+
+const isUnknown = (error: unknown): boolean => error instanceof FelixError && error.outcomeUnknown;
+
+/** One hold of a lock. The entry's value names the holder, which resolves unknown outcomes. */
+export class Lock {
+  /** The version of the put that took the lock. */
+  fence = 0n;
+  readonly #cache: LockCache;
+  readonly #key: string;
+  readonly #leaseMs: number;
+  readonly #operation: string;
+  /** Short enough that a renewal which is not answered leaves time for another. */
+  readonly #requestMs: number;
+  readonly #lost = new AbortController();
+  /** Empty unless the entry may be ours. */
+  #holder = "";
+  #written: EntryVersion | null = null;
+  #trustedUntilMs = Infinity;
+  #failure: unknown;
+  /** Set while the lock is held and renewed. */
+  #stopRenewal: (() => void) | null = null;
+  #stopExpiry: (() => void) | null = null;
+  #released: Promise<void> | null = null;
+
+  constructor(cache: LockCache, key: string, leaseMs: number, operation: string) {
+    this.#cache = cache;
+    this.#key = key;
+    this.#leaseMs = leaseMs;
+    this.#operation = operation;
+    this.#requestMs = Math.max(leaseMs / 3, MIN_REQUEST_MS);
+  }
+
+  /** Fires when the lock is lost. Reads the clock, because timers are late after a stall. */
+  get signal(): AbortSignal {
+    if (this.#stopRenewal !== null && monotonicMs() >= this.#trustedUntilMs) this.#expire();
+    return this.#lost.signal;
+  }
+
+  /** Takes the lock if it is free, and renews it. Call `release` also if this rejects. */
+  async acquire(): Promise<boolean> {
+    for (let attempt = 1;; attempt++) {
+      // A new name for each put, so that one which arrives late is not mistaken for this hold.
+      this.#holder = crypto.getRandomValues(new Uint32Array(4)).join("-");
+      const sentMs = monotonicMs();
+      try {
+        this.#written = await this.#put("absent", {});
+      } catch (error) {
+        if (!isUnknown(error)) this.#holder = "";
+        if (this.#holder === "" || attempt === ATTEMPTS) throw error;
+        this.#written = await this.read();
+        if (this.#written === null) continue;
+      }
+      if (this.#written === null) this.#holder = "";
+      else {
+        this.fence = this.#written.version;
+        this.#extend(sentMs);
+      }
+      return this.#written !== null;
+    }
+  }
+
+  /** The entry's version, or `null` if the entry is not this holder's. */
+  async read(limit: { timeoutMs?: number } = {}): Promise<EntryVersion | null> {
+    const holder = this.#holder;
+    const entry = await this.#cache.entry(this.#key, limit);
+    return entry?.text() === holder ? entry : null;
+  }
+
+  /** Fires the signal and stops renewing. */
+  lose(why: string, cause?: unknown): void {
+    this.#stop();
+    const { namespace, name } = this.#cache;
+    const message = `the lock ${JSON.stringify(this.#key.split("\u001f")[0])} is lost: ${why}`;
+    const about = { operation: this.#operation, resource: `${namespace}/${name}` };
+    this.#lost.abort(new LockLostError({ message, ...about, cause }));
+  }
+
+  /** Releases the lock. Never rejects: if the delete fails, the lock expires on its own. */
+  release(): Promise<void> {
+    return this.#released ??= this.#release();
+  }
+
+  async #release(): Promise<void> {
+    let known = this.signal.aborted ? null : this.#written;
+    let mustBeOurs = known !== null;
+    this.#stop();
+    const endMs = monotonicMs() + this.#requestMs;
+    const limit = () => ({ timeoutMs: Math.max(1, endMs - monotonicMs()) });
+    // A renewal in flight can change the version, so a refused delete is followed by a read.
+    for (let attempt = 0; attempt < ATTEMPTS && this.#holder !== ""; attempt++, known = null) {
+      try {
+        known ??= await this.read(limit());
+        if (known === null) {
+          if (mustBeOurs && monotonicMs() < this.#trustedUntilMs) this.#taken();
+          return;
+        }
+        const options = { ...limit(), logId: known.logId };
+        if (await this.#cache.deleteIf(this.#key, known.version, options)) return;
+      } catch (error) {
+        if (!isUnknown(error)) return;
+        mustBeOurs = false;
+      }
+    }
+  }
+
+  #extend(sentMs: number): void {
+    this.#stop();
+    this.#failure = undefined;
+    this.#trustedUntilMs = sentMs + TRUSTED * this.#leaseMs;
+    this.#stopExpiry = at(this.#trustedUntilMs, () => this.#expire());
+    this.#stopRenewal = at(sentMs + this.#leaseMs / 3, () => this.#renew());
+  }
+
+  async #renew(): Promise<void> {
+    const limit = { timeoutMs: this.#requestMs };
+    try {
+      const own = await this.read(limit);
+      if (!this.#isHeld) return;
+      if (own === null) return this.#taken();
+      const sentMs = monotonicMs();
+      const written = await this.#put(own.version, { ...limit, logId: own.logId });
+      if (written !== null && this.#isHeld) {
+        this.#written = written;
+        return this.#extend(sentMs);
+      }
+    } catch (error) {
+      this.#failure = error;
+    }
+    if (this.#isHeld) this.#stopRenewal = startTimeout(() => this.#renew(), this.#leaseMs / 30);
+  }
+
+  get #isHeld(): boolean {
+    return !this.signal.aborted && this.#stopRenewal !== null;
+  }
+
+  #expire(): void {
+    this.lose(`its lease of ${this.#leaseMs} ms was not renewed in time`, this.#failure);
+  }
+
+  #taken(): void {
+    this.lose("its entry was removed or replaced");
+  }
+
+  #stop(): void {
+    this.#stopExpiry?.();
+    this.#stopRenewal?.();
+    this.#stopRenewal = null;
+  }
+
+  #put(condition: bigint | "absent", options: object): Promise<EntryVersion | null> {
+    const ttlMs = this.#leaseMs;
+    return this.#cache.putVersioned(this.#key, this.#holder, condition, { ...options, ttlMs });
+  }
+}
+
+function at(timeMs: number, run: () => void): () => void {
+  return startTimeout(run, Math.max(0, timeMs - monotonicMs()));
+}

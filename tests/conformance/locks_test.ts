@@ -1,0 +1,238 @@
+// `withLock` and `tryLock` with two clients of one broker (spec/client.md §9.1).
+
+import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import type { FelixClient, LockContext, LockingCacheHandle, LockOptions } from "@felix/client";
+import {
+  AuthError,
+  ClosedError,
+  ConnectionError,
+  InvalidArgumentError,
+  LockLostError,
+  OutcomeUnknownError,
+  TimeoutError,
+  UnsupportedError,
+} from "@felix/client/errors";
+import type { VersionedCache } from "@felix/client/internal";
+import { connectTo } from "../support/dev_client.ts";
+import { poll, within } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const keyOf = (name: string) => `${name}\u001fmutex`;
+const about = { message: "injected", operation: "test" };
+const unused = () => assert(false, "the function must not run");
+
+/** Holds a lock until the test calls `finish`. */
+async function hold(cache: LockingCacheHandle, name: string, options: LockOptions = {}) {
+  const entered = Promise.withResolvers<LockContext>();
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const call = cache.withLock(name, (lock) => (entered.resolve(lock), promise), options);
+  call.catch(entered.reject);
+  return { lock: await entered.promise, finish: () => (resolve(), call) };
+}
+
+/** A handle whose conditional puts go through `around`, which gets their number, from 1. */
+function intercepted(
+  client: FelixClient,
+  around: (put: () => Promise<unknown>, count: number) => Promise<unknown>,
+): LockingCacheHandle {
+  const cache = client.cache("wide") as VersionedCache;
+  const put = cache.putVersioned.bind(cache);
+  let count = 0;
+  cache.putVersioned = (...args) => around(() => put(...args), ++count) as ReturnType<typeof put>;
+  return cache;
+}
+
+Deno.test("locks", async (test) => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using first = await connectTo(broker);
+  await using second = await connectTo(broker);
+  const [a, b] = [first.cache("wide"), second.cache("wide")];
+  const isFree = async (name: string) => await b.get(keyOf(name)) === null;
+
+  await test.step("callers hold a lock one at a time, with rising fences", async () => {
+    const fences: bigint[] = [];
+    const add = async ({ fence }: LockContext) => {
+      fences.push(fence);
+      await a.put("sum", `${Number(await a.getText("sum")) + 1}`);
+    };
+    await Promise.all([a, b, a, b, a, b, a, b].map((cache) => cache.withLock("sum", add)));
+    assertEquals(await a.getText("sum"), "8");
+    assert(fences.every((fence, at) => at === 0 || fence > fences[at - 1]!));
+    assertEquals((await a.keys()).keys, ["sum"]);
+  });
+
+  await test.step("a lock is apart from the key of its name and from getOrSet", async () => {
+    assertEquals((await a.withLock("k", () => a.getOrSet("k", () => "four"))).length, 4);
+    assertEquals(await a.withLock("k", () => a.getText("k")), "four");
+  });
+
+  await test.step("tryLock returns null while the lock is held", async () => {
+    {
+      await using lock = await a.tryLock("try");
+      assertEquals(lock!.fence, (await a.entry(keyOf("try")))!.version);
+      assertEquals([await a.tryLock("try"), await b.tryLock("try")], [null, null]);
+      await lock!.release();
+      await using next = await b.tryLock("try");
+      await lock!.release();
+      assert(!await isFree("try") && !lock!.signal.aborted && next!.fence > lock!.fence);
+    }
+    assert(await isFree("try"));
+  });
+
+  await test.step("a function's error is passed on, and frees the lock", async () => {
+    await assertRejects(() => a.withLock("e", () => Promise.reject(new RangeError())), RangeError);
+    assert(await isFree("e"));
+  });
+
+  await test.step("a renewal keeps the fence, also after unknown outcomes", async () => {
+    let puts = 0;
+    const cache = intercepted(first, async (put, count) => {
+      const answer = await put();
+      if ((puts = count) <= 2) throw new OutcomeUnknownError(about);
+      return answer;
+    });
+    const { lock, finish } = await hold(cache, "renewed", { leaseMs: 3000 });
+    const { fence } = lock;
+    await poll(() => puts >= 3);
+    assert(lock.fence === fence && fence < (await a.entry(keyOf("renewed")))!.version);
+    await finish();
+    assert(await isFree("renewed"));
+  });
+
+  await test.step("a put of unknown outcome that was not applied is sent again", async () => {
+    const lose = () => Promise.reject(new OutcomeUnknownError(about));
+    const cache = intercepted(first, (put, count) => count === 1 ? lose() : put());
+    await (await cache.tryLock("again"))!.release();
+    await assertRejects(() => intercepted(first, lose).tryLock("again"), OutcomeUnknownError);
+  });
+
+  await test.step("a lock that cannot be renewed is lost, with the cause", async () => {
+    const cause = new ConnectionError("dial", about);
+    const cache = intercepted(first, (put, count) => count > 1 ? Promise.reject(cause) : put());
+    const { lock, finish } = await hold(cache, "cut", { leaseMs: 1500 });
+    const fired = new Promise((resolve) => lock.signal.addEventListener("abort", resolve));
+    // The function still runs, and does not block the next caller of its client.
+    assert(await a.withLock("cut", ({ fence }) => lock.signal.aborted && fence > lock.fence));
+    await fired;
+    const error = await assertRejects(finish, LockLostError);
+    assertEquals([error.code, error.cause], ["lock_lost", cause]);
+  });
+
+  await test.step("a stall past the lease loses the lock before any timer runs", async () => {
+    let isAborted = false;
+    const stall = (lock: LockContext) => {
+      for (const endMs = performance.now() + 450; performance.now() < endMs;);
+      isAborted = lock.signal.aborted;
+    };
+    await assertRejects(() => a.withLock("stall", stall, { leaseMs: 500 }), LockLostError);
+    assert(isAborted);
+  });
+
+  await test.step("an answer that comes after the lease does not start the function", async () => {
+    const cache = intercepted(first, async (put, count) => {
+      const answer = await put();
+      if (count === 1) await poll(() => isFree("late"));
+      return answer;
+    });
+    assertEquals(await cache.withLock("late", () => isFree("late"), { leaseMs: 1000 }), false);
+  });
+
+  await test.step("a removed entry loses the lock, and the next holder's stays", async () => {
+    for (const isRenewed of [true, false]) {
+      const { lock, finish } = await hold(a, "gone", { leaseMs: isRenewed ? 1500 : 600_000 });
+      await b.delete(keyOf("gone"));
+      await using _next = await b.tryLock("gone");
+      if (isRenewed) await poll(() => lock.signal.aborted);
+      await assertRejects(finish, LockLostError);
+      assert(!await isFree("gone"));
+    }
+  });
+
+  await test.step("timeoutMs and signal end a wait, and the next caller continues", async () => {
+    const { finish } = await hold(b, "wait");
+    const abort = new AbortController();
+    const ended = [
+      assertRejects(() => a.withLock("wait", unused, { signal: abort.signal }), RangeError),
+      assertRejects(() => a.withLock("wait", unused, { timeoutMs: 20 }), TimeoutError),
+    ];
+    const last = a.withLock("wait", () => "ran");
+    await ended[1];
+    abort.abort(new RangeError());
+    await ended[0];
+    await finish();
+    assertEquals(await last, "ran");
+  });
+
+  await test.step("signal reaches a running function, which keeps the lock", async () => {
+    const abort = new AbortController();
+    const { lock, finish } = await hold(a, "stop", { signal: abort.signal });
+    abort.abort("deploy");
+    assertEquals([lock.signal.reason, await b.tryLock("stop")], ["deploy", null]);
+    await finish();
+  });
+
+  await test.step("a caller that gives up during its put releases the lock", async () => {
+    const abort = new AbortController();
+    const applied = Promise.withResolvers<unknown>();
+    const cache = intercepted(first, (put) => {
+      abort.abort(new RangeError());
+      return put().finally(() => applied.resolve(null));
+    });
+    const options = { signal: abort.signal, leaseMs: 600_000 };
+    await assertRejects(() => cache.withLock("up", unused, options), RangeError);
+    await applied.promise;
+    await poll(() => isFree("up"));
+  });
+
+  await test.step("the waiters of one client share its requests and their failure", async () => {
+    let puts = 0;
+    const cache = intercepted(first, (put, count) => (puts = count, put()));
+    await Promise.all(Array.from({ length: 20 }, () => cache.withLock("many", () => {})));
+    assertEquals(puts, 20);
+    const down = intercepted(first, () => Promise.reject(new ConnectionError("dial", about)));
+    const calls = [down, a, a].map((each) => each.withLock("many", unused));
+    await Promise.all(calls.map((call) => assertRejects(() => call, ConnectionError)));
+  });
+
+  await test.step("closing the client ends waits and holds; the lock then expires", async () => {
+    const client = await connectTo(broker);
+    const cache = client.cache("wide");
+    const { lock, finish } = await hold(cache, "closed", { leaseMs: 600_000 });
+    const waiter = assertRejects(() => cache.withLock("closed", unused), ClosedError);
+    await client.close();
+    assert(lock.signal.aborted && !await isFree("closed"));
+    await waiter;
+    await within(assertRejects(finish, LockLostError), "the end of the call");
+    await assertRejects(() => cache.tryLock("closed"), ClosedError);
+  });
+
+  await test.step("a grant on a key prefix covers the locks under it", async () => {
+    const grant = (action: string) => `cache.${action}:cache:t1/default/wide/ann:*`;
+    const token = await broker.mintToken(["read", "write"].map(grant));
+    await using client = await connectTo(broker, { token });
+    assertEquals(await client.cache("wide").withLock("ann:1", () => 1), 1);
+    await assertRejects(() => client.cache("wide").withLock("bob:1", unused), AuthError);
+  });
+
+  await test.step("invalid arguments are refused, and unknown options reported", async () => {
+    const invalid = [{ leaseMs: 99 }, { leaseMs: NaN }, { leaseMs: Infinity }, { timeoutMs: 0 }];
+    for (const options of invalid) {
+      await assertRejects(() => a.withLock("x", unused, options), InvalidArgumentError);
+    }
+    await assertRejects(() => a.tryLock(undefined as never), InvalidArgumentError);
+    await assertRejects(() => a.withLock("x", {} as never), InvalidArgumentError);
+    const warnings: string[] = [];
+    const ignore = () => {};
+    const warn = (message: string) => void warnings.push(message);
+    const logger = { debug: ignore, info: ignore, error: ignore, warn };
+    await using client = await connectTo(broker, { logger });
+    await client.cache("wide").withLock("x", ignore, { lease: 1 } as LockOptions);
+    assertStringIncludes(warnings.join(), "cache.withLock ignores the unknown option lease");
+  });
+});
+
+Deno.test("a cache in memory, which evicts entries, has no locks", async () => {
+  await using broker = await DevBroker.start();
+  await using client = await connectTo(broker);
+  await assertRejects(() => client.cache("wide").withLock("x", unused), UnsupportedError);
+});
