@@ -101,13 +101,17 @@ export class Nemesis {
   readonly #startMs = performance.now();
   /** Waits until the cluster serves the test's clients again; throws if it does not. */
   readonly #served: () => Promise<void>;
+  /** The streams and caches whose leaders are targeted. */
+  readonly #objects: readonly string[];
 
   constructor(
     cluster: ReplicatedCluster,
     name: NemesisName,
     random: Random,
     served: () => Promise<void>,
+    objects = OBJECTS,
   ) {
+    this.#objects = objects;
     this.#cluster = cluster;
     this.#names = NEMESES[name].faults;
     this.#random = random;
@@ -148,15 +152,17 @@ export class Nemesis {
 
   /** Picks a random broker to inject the fault into, preferring one that leads a shard. */
   async #pickTarget({ needsLeader = false }: Fault): Promise<ClusterBroker> {
-    const object = this.#random.pick(needsLeader ? LISTS : OBJECTS);
+    const object = this.#random.pick(needsLeader ? LISTS : this.#objects);
     const other = this.#random.pick(this.#cluster.brokers);
     const isLeader = this.#random.chance(0.75) || needsLeader;
     return isLeader ? await this.#cluster.leaderOf(object) : other;
   }
 
   async #ledBy(broker: ClusterBroker): Promise<string[]> {
-    const leaders = await Promise.all(OBJECTS.map((object) => this.#cluster.leaderOf(object)));
-    return OBJECTS.filter((_, at) => leaders[at] === broker);
+    const leaders = await Promise.all(
+      this.#objects.map((object) => this.#cluster.leaderOf(object)),
+    );
+    return this.#objects.filter((_, at) => leaders[at] === broker);
   }
 }
 

@@ -48,7 +48,7 @@ const TIMING_OF_BROKERS = {
 };
 
 /** Client options with which a dead broker is detected within seconds. */
-const TIMING_OF_CLIENTS = {
+export const TIMING_OF_CLIENTS = {
   transport: TEST_TRANSPORT,
   idleTimeoutMs: 3000,
   keepAliveMs: 800,
