@@ -13,6 +13,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["subjects", "subjects/main.ts"],
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],
+  ["locks", "locks.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
   ["steady-memory", "steady_memory.ts"],
