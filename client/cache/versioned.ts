@@ -59,6 +59,7 @@ async function ask<T extends Message["type"]>(
     idempotent,
     feature: "cacheConditional",
     offers: FEATURE_CACHE_CONDITIONAL,
+    reusesStream: true,
     answers: [request.answer],
     message: ({ stream: cache, shard: _, ...names }) =>
       message({ ...names, cache, key, log_id: options.logId ?? "" }),

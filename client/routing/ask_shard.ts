@@ -39,6 +39,8 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly alsoNeeds?: readonly FeatureName[];
   /** Features to offer on top of the client's; default none. */
   readonly offers?: number;
+  /** Whether the stream may then serve another request with the same `offers`. */
+  readonly reusesStream?: boolean;
   /** The accepted response types. */
   readonly answers: readonly T[];
   /** Whether the request is safe to send twice. */
@@ -135,7 +137,8 @@ async function askBroker<T extends Message["type"]>(
     if (request.idempotent || !lost) throw error;
     throw new OutcomeUnknownError({ message: error.message, ...context, cause: error });
   });
-  void channel.finish();
+  if (request.reusesStream) link.reuse(channel, request.offers!);
+  else void channel.finish();
   if (answer.type === "not_leader") return new Redirect(answer);
   if (answer.type === "subscribe_cursor_error") throw cursorError(answer, context);
   const wanted = (message as { request_id?: bigint }).request_id;

@@ -236,3 +236,19 @@ Deno.test("a cache in memory, which evicts entries, has no locks", async () => {
   await using client = await connectTo(broker);
   await assertRejects(() => client.cache("wide").withLock("x", unused), UnsupportedError);
 });
+
+Deno.test("conditional requests in quick succession share a stream, which then ends", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  // Each new stream asks for a token.
+  let tokens = 0;
+  await using client = await connectTo(broker, {
+    token: { token: () => (tokens++, Promise.resolve(broker.token)) },
+  });
+  const streams = () => client.connections().reduce((sum, each) => sum + each.streams, 0);
+  await poll(async () => {
+    const before = tokens;
+    await client.cache("wide").withLock("x", () => {});
+    return tokens === before;
+  }, { what: "a lock without a new stream" });
+  await poll(() => streams() === 0, { what: "the end of the idle stream" });
+});
