@@ -42,7 +42,8 @@ export class Locks {
   readonly #queues = new Map<string, Map<CallGuard, () => void>>();
   readonly #waiting = new Set<CallGuard>();
   readonly #held = new Set<Lock>();
-  readonly #releasing = new Set<Promise<void>>();
+  /** The puts and releases in flight. */
+  readonly #pending = new Set<Promise<void>>();
 
   constructor(core: ClientCore) {
     this.#core = core;
@@ -101,9 +102,9 @@ export class Locks {
     for (const lock of this.#held) lock.lose("the client is closed");
   }
 
-  /** Resolves once the releases in flight have ended. */
+  /** Resolves once the puts and releases in flight have ended. */
   async drained(): Promise<void> {
-    while (this.#releasing.size > 0) await Promise.all(this.#releasing);
+    while (this.#pending.size > 0) await Promise.all(this.#pending);
   }
 
   async #hold<Result>(
@@ -146,11 +147,12 @@ export class Locks {
       const lock = new Lock(request.cache, request.key, request.leaseMs, request.operation);
       // The put is not cancelled with the call, because the release must come after it.
       const taking = lock.acquire();
+      const settled = this.#track(taking);
       try {
         if (!await guard.wait(taking)) return null;
         guard.check();
       } catch (error) {
-        void this.#release(lock, taking.catch(() => undefined));
+        void this.#track(settled.then(() => lock.release()));
         throw error;
       }
       if (!lock.signal.aborted) {
@@ -163,11 +165,16 @@ export class Locks {
     }
   }
 
-  #release(lock: Lock, after?: Promise<unknown>): Promise<void> {
+  #release(lock: Lock): Promise<void> {
     this.#held.delete(lock);
-    const released = after?.then(() => lock.release()) ?? lock.release();
-    this.#releasing.add(released);
-    return released.then(() => void this.#releasing.delete(released));
+    return this.#track(lock.release());
+  }
+
+  #track(work: Promise<unknown>): Promise<void> {
+    const forget = (): void => void this.#pending.delete(settled);
+    const settled = work.then(forget, forget);
+    this.#pending.add(settled);
+    return settled;
   }
 
   #begin({ operation }: LockRequest, options: CallOptions, defaultMs: number): CallGuard {

@@ -206,6 +206,19 @@ Deno.test("locks", async (test) => {
     await assertRejects(() => cache.tryLock("closed"), ClosedError);
   });
 
+  await test.step("closing the client during a put releases the lock", async () => {
+    const client = await connectTo(broker);
+    const cache = intercepted(client, async (put) => {
+      const answer = await put();
+      void client.close();
+      await poll(async () => !await isFree("closing"));
+      return answer;
+    });
+    await assertRejects(() => cache.tryLock("closing", { leaseMs: 600_000 }), ClosedError);
+    await client.close();
+    assert(await isFree("closing"));
+  });
+
   await test.step("a grant on a key prefix covers the locks under it", async () => {
     const grant = (action: string) => `cache.${action}:cache:t1/default/wide/ann:*`;
     const token = await broker.mintToken(["read", "write"].map(grant));
