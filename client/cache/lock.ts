@@ -6,8 +6,8 @@ import { LockLostError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import type { VersionedCache } from "./cache_handle.ts";
-import type { EntryVersion } from "./versioned.ts";
+import type { CallOptions } from "../types.ts";
+import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 
 /** The part of a lease that its holder relies on; the rest allows for clock skew. */
 const TRUSTED = 0.9;
@@ -16,10 +16,18 @@ const ATTEMPTS = 3;
 const MIN_REQUEST_MS = 1000;
 
 /** The cache methods that a lock uses. */
-export type LockCache = Pick<
-  VersionedCache,
-  "namespace" | "name" | "entry" | "putVersioned" | "deleteIf"
->;
+export interface LockCache {
+  readonly namespace: string;
+  readonly name: string;
+  entry(key: string, options: CallOptions): Promise<CacheEntry | null>;
+  putVersioned(
+    key: string,
+    value: string | Uint8Array,
+    condition: bigint | "absent",
+    options: VersionOptions & { readonly ttlMs?: number },
+  ): Promise<EntryVersion | null>;
+  deleteIf(key: string, version: bigint, options: VersionOptions): Promise<boolean>;
+}
 
 /** Identifies a key among all caches of a client. */
 export function idOf({ namespace, name }: LockCache, key: string): string {
@@ -92,7 +100,7 @@ export class Lock {
   }
 
   /** The entry's version, or `null` if the entry is not this holder's. */
-  async read(limit: { timeoutMs?: number } = {}): Promise<EntryVersion | null> {
+  async read(limit: CallOptions = {}): Promise<EntryVersion | null> {
     const holder = this.#holder;
     const entry = await this.#cache.entry(this.#key, limit);
     return entry?.text() === holder ? entry : null;
@@ -179,7 +187,7 @@ export class Lock {
     this.#stopRenewal = null;
   }
 
-  #put(condition: bigint | "absent", options: object): Promise<EntryVersion | null> {
+  #put(condition: bigint | "absent", options: VersionOptions): Promise<EntryVersion | null> {
     const ttlMs = this.#leaseMs;
     return this.#cache.putVersioned(this.#key, this.#holder, condition, { ...options, ttlMs });
   }
