@@ -2,6 +2,7 @@
 // ES modules and as CommonJS, against the development broker of the current folder.
 
 import { once } from "node:events";
+import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -11,6 +12,8 @@ import express from "express";
 import { rateLimit } from "express-rate-limit";
 import session from "express-session";
 import Keyv from "keyv";
+import { Server } from "socket.io";
+import { io as connectSocket } from "socket.io-client";
 import * as vitest from "vitest";
 
 const { afterAll, describe, expect, onTestFinished, test } = vitest;
@@ -34,6 +37,7 @@ for (const [form, load] of Object.entries(FORMS)) {
   const { keyvStore } = await load("@felix/client/keyv");
   const { sessionStore } = await load("@felix/client/express-session");
   const { rateLimitStore } = await load("@felix/client/express-rate-limit");
+  const { socketIoAdapter } = await load("@felix/client/socket-io");
   const cache = client.cache(`adapters-${form}`, { create: true });
   await cache.shards();
   afterAll(() => client.close());
@@ -104,5 +108,34 @@ for (const [form, load] of Object.entries(FORMS)) {
 
     const writeOnly = { addWithExpiry: () => Promise.resolve({ value: 1n, remainingMs: null }) };
     await expect(rateLimitStore(writeOnly).increment("ada")).rejects.toThrow("cache.read");
+  });
+
+  // `tests/interop/socket_io/` has the comparison with Redis, and the faults.
+  test(`Socket.IO, ${form}`, { timeout: 20_000 }, async () => {
+    const base = await load("socket.io-adapter");
+    const stream = client.stream(`sockets-${form}`, { create: true });
+    const sessions = client.cache(`sockets-${form}`, { create: true });
+    const start = async () => {
+      const http = createServer();
+      const io = new Server(http, { connectionStateRecovery: {} });
+      io.adapter(await socketIoAdapter(base, stream, { sessions }));
+      await once(http.listen(0, "127.0.0.1"), "listening");
+      return [io, `http://127.0.0.1:${http.address().port}`];
+    };
+    const [[a, urlOfA], [b, urlOfB]] = [await start(), await start()];
+    const socket = connectSocket(urlOfA, { reconnection: false, forceNew: true });
+    onTestFinished(() => (socket.disconnect(), b.close()));
+    const received = [];
+    socket.on("news", (value) => received.push(value));
+    await once(a, "connection");
+    b.emit("news", Buffer.of(1));
+    await expect.poll(() => received.length, { timeout: 10_000 }).toBe(1);
+    await a.close();
+    await expect.poll(() => socket.connected, { timeout: 10_000 }).toBe(false);
+    b.emit("news", "missed");
+    socket.io.uri = urlOfB;
+    socket.connect();
+    await expect.poll(() => received, { timeout: 10_000 }).toEqual([Buffer.of(1), "missed"]);
+    expect(socket.recovered).toBe(true);
   });
 }

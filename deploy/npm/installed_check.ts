@@ -231,6 +231,9 @@ const ADAPTED = [
   "express-session@1.19.0",
   "@types/express-session@1.19.0",
   "express-rate-limit@8.7.6",
+  "socket.io@4.8.4",
+  "socket.io-adapter@2.5.9",
+  "socket.io-client@4.8.4",
   "@types/node@20.19.43",
   "typescript@5.9.3",
 ];
@@ -240,17 +243,22 @@ import type { FelixClient } from "@felix/client";
 import { rateLimitStore } from "@felix/client/express-rate-limit";
 import { sessionStore } from "@felix/client/express-session";
 import { keyvStore } from "@felix/client/keyv";
+import { socketIoAdapter } from "@felix/client/socket-io";
 import { rateLimit } from "express-rate-limit";
 import session from "express-session";
 import type { KeyvStoreAdapter } from "keyv";
+import { Server } from "socket.io";
+import * as base from "socket.io-adapter";
 
 declare const client: FelixClient;
 export const store: KeyvStoreAdapter = keyvStore(client.cache("a"));
 session({ secret: "s", store: sessionStore(session, client.cache("a")) });
 rateLimit({ store: rateLimitStore(client.counters("a")) });
+const sessions = client.cache("a");
+new Server().adapter(await socketIoAdapter(base, client.stream("a"), { sessions }));
 `;
 
-Deno.test("the adapters work with Keyv, express-session and express-rate-limit", async () => {
+Deno.test("the adapters work with Keyv, Express and Socket.IO", async () => {
   await using folder = await temporaryFolder();
   const { path } = folder;
   // Skip install scripts: Keyv's test suite depends on sqlite3, but does not use its native add-on.

@@ -384,7 +384,7 @@ export class ReplicatedCluster implements AsyncDisposable {
       ? await poll(sendToEach, { what: `${method} ${path}` })
       : await send(await this.#plane.reachableApi());
     if (status >= 300) throw new ServerFailed(`${method} ${path}: ${status} ${text}`);
-    return JSON.parse(text);
+    return text === "" ? null : JSON.parse(text);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
