@@ -16,6 +16,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["locks", "locks.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
+  ["sockets", "sockets/main.ts"],
   ["steady-memory", "steady_memory.ts"],
   ["flows", "queue/flows.ts"],
   ["timer-burst", "queue/timer_burst.ts"],
