@@ -129,6 +129,7 @@ const JOB = {
   replace: true,
 } as const;
 export const ADD = { ...CALL, ...JOB } as const;
+export const REQUEST = { ...CALL, key: true, priority: true, headers: true, name: true } as const;
 export const NEW_JOB = { ...JOB, data: true } as const;
 export const JOBS = { ...CALL, newestFirst: true, previewBytes: true } as const;
 export const JOB_INFO = { ...CALL, steps: true } as const;

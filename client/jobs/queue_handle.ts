@@ -34,6 +34,7 @@ import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
 import type { ChildQueue } from "./steps/children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
+import { request } from "./request.ts";
 import { batching } from "./work_batch.ts";
 
 export const JOB_STATES: readonly types.JobState[] = [
@@ -86,6 +87,14 @@ export class FelixQueue<Data, Result, Input = Data>
     refuse(isList ? null : "jobs must be an array of { data, ...options }", operation);
     for (const job of jobs) optionNames.check<NewJob<Input>>(operation, job, known.NEW_JOB);
     return await this.#add(operation, jobs, options);
+  }
+
+  async request(data: Input, options: types.RequestOptions = {}): Promise<Result> {
+    const operation = "queue.request";
+    this.#core.hooks.optionNames.check(operation, options, known.REQUEST);
+    const add = async (fields: types.JobOptions<types.JobName>, call: CallOptions) =>
+      (await this.#add(operation, [{ ...fields, data }], call))[0]!;
+    return await request(this.#link, add, options);
   }
 
   work(
@@ -357,7 +366,7 @@ export class FelixQueue<Data, Result, Input = Data>
 
   #add(operation: string, jobs: readonly NewJob<Input>[], options: CallOptions) {
     if (!isTraced(this.#link)) return this.#send(operation, jobs, options);
-    const isSingle = operation === "queue.add";
+    const isSingle = operation !== "queue.addMany";
     const span = startAddSpan(this.#link, isSingle ? undefined : jobs.length);
     const adding = span.run(() => this.#send(operation, jobs, options));
     adding.then(

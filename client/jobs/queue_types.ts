@@ -109,6 +109,10 @@ export interface JobFields<Name extends JobName = string> {
   readonly backoff?: JobBackoff | undefined;
 }
 
+/** Options of `QueueHandle.request`; `timeoutMs` defaults to the client's `requestTimeoutMs`. */
+export interface RequestOptions
+  extends CallOptions, Pick<JobFields<JobName>, "key" | "priority" | "headers" | "name"> {}
+
 /** A queue from `client.queue`, of which `job.children` needs the types of data and results. */
 export interface ChildTarget<Input, Result> {
   /** See `QueueHandle.add`. */
@@ -641,6 +645,13 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     jobs: readonly (JobOptions<JobName> & { readonly data: Input })[],
     options?: CallOptions,
   ): Promise<AddedJob<Data, Result>[]>;
+  /**
+   * Adds a job with one attempt, and resolves to its handler's result. If the call fails, the job
+   * is cancelled.
+   * @throws {JobError} `dead`, with the handler's message, if the handler threw or its worker died
+   * @throws {TimeoutError} no result arrived in time; the handler may have run
+   */
+  request(data: Input, options?: RequestOptions): Promise<Result>;
   /**
    * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
    */

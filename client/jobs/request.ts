@@ -1,0 +1,40 @@
+// `queue.request`: a job with one attempt, whose caller waits for the result (spec/jobs.md §7).
+// Rule: a request that fails for its caller is cancelled, so it neither runs later nor stays dead.
+
+import { CallGuard } from "../call/call_guard.ts";
+import { OutcomeUnknownError } from "../errors/classes.ts";
+import type { CallOptions } from "../types.ts";
+import type { QueueLink } from "./queue_link.ts";
+import type { AddedJob, JobName, JobOptions, RequestOptions } from "./queue_types.ts";
+
+/** How long a failed call waits for its cancellation, which then continues in the background. */
+const CANCEL_WAIT_MS = 250;
+
+export async function request<Result>(
+  { core, jobs }: QueueLink,
+  add: (fields: JobOptions<JobName>, call: CallOptions) => Promise<AddedJob<unknown, Result>>,
+  options: RequestOptions,
+): Promise<Result> {
+  const operation = "queue.request";
+  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
+  const { key, priority, headers, name } = options;
+  const fields = { key, priority, headers, name, id: jobs.newId(), attempts: 1 };
+  const { signal } = guard;
+  let job: AddedJob<unknown, Result> | undefined;
+  try {
+    job = await add(fields, { signal });
+    return await job.result({ signal });
+  } catch (error) {
+    const failure = signal.aborted ? signal.reason : error;
+    if (job !== undefined || error instanceof OutcomeUnknownError) {
+      // An add in doubt may still arrive. Repeating it waits for that, and finds the job by its id.
+      const cancel = async () => await (job ?? await add(fields, {})).cancel({ force: true });
+      const brief = new CallGuard(operation, {}, CANCEL_WAIT_MS);
+      await brief.wait(cancel()).catch(() => {});
+      brief.dispose();
+    }
+    throw failure;
+  } finally {
+    guard.dispose();
+  }
+}

@@ -1,0 +1,74 @@
+// `queue.request` on a real broker (spec/jobs.md §7).
+
+import type { QueueHandle } from "@felix/client";
+import { InvalidArgumentError, JobError, TimeoutError } from "@felix/client/errors";
+import { assertEquals, assertRejects } from "@std/assert";
+import { connectTo, onQueue } from "../support/dev_client.ts";
+import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
+import { poll, within } from "../support/poll.ts";
+
+/** Waits until the queue holds one cancelled job and nothing else. */
+async function oneIsCancelled(queue: QueueHandle): Promise<void> {
+  await poll(async () => (await Array.fromAsync(queue.jobs("cancelled"))).length === 1);
+  assertEquals(await queue.counts(), { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 });
+}
+
+testsOnOneBroker("requests", { durable: true }, {
+  "each caller gets its handler's result": onQueue(async (queue) => {
+    await using _worker = queue.work((job) => [job.data, job.header("lang")], { concurrency: 8 });
+    const numbers = Array.from({ length: 100 }, (_, at) => at);
+    const results = numbers.map((number) => queue.request(number, { headers: { lang: "en" } }));
+    assertEquals(await Promise.all(results), numbers.map((number) => [number, "en"]));
+  }),
+
+  "a failure is passed back after one attempt, and leaves no dead job": onQueue(async (queue) => {
+    let runs = 0;
+    await using _worker = queue.work(() => Promise.reject(new Error(`sold out ${++runs}`)));
+    const error = await assertRejects(() => queue.request(1), JobError, "sold out 1");
+    await oneIsCancelled(queue);
+    assertEquals([error.code, runs], ["job_dead", 1]);
+  }),
+
+  "without a worker, a request times out and is cancelled": onQueue(async (queue) => {
+    await queue.counts();
+    await assertRejects(() => queue.request(1, { timeoutMs: 1000 }), TimeoutError, "queue.request");
+    await oneIsCancelled(queue);
+  }),
+
+  "an abort fires the running handler's signal": onQueue(async (queue) => {
+    const [caller, stopped] = [new AbortController(), Promise.withResolvers<void>()];
+    await using _worker = queue.work(({ signal }) => {
+      signal.addEventListener("abort", () => stopped.resolve());
+      caller.abort(new RangeError("gone"));
+      return stopped.promise;
+    }, { visibilityMs: 1000 });
+    await assertRejects(() => queue.request(1, { signal: caller.signal }), RangeError, "gone");
+    await within(stopped.promise, "the handler's signal");
+    await oneIsCancelled(queue);
+  }),
+
+  "an invalid or aborted request adds nothing": onQueue(async (queue) => {
+    await assertRejects(() => queue.request(1, { timeoutMs: 0 }), InvalidArgumentError);
+    await assertRejects(() => queue.request(1, { priority: 8 }), InvalidArgumentError);
+    await assertRejects(() => queue.request(1, { signal: AbortSignal.abort() }), DOMException);
+    assertEquals((await queue.add(2)).id, "0@0");
+  }),
+
+  "a request that a stalled broker adds after the timeout is cancelled": needingPermissions(
+    async (broker, namespace) => {
+      await using client = await connectTo(broker, { namespace });
+      const queue = client.queue("events");
+      {
+        await using _worker = queue.work(() => 0);
+        await queue.request(0);
+      }
+      broker.signal("SIGSTOP");
+      try {
+        await assertRejects(() => queue.request(1, { timeoutMs: 500 }), TimeoutError);
+      } finally {
+        broker.signal("SIGCONT");
+      }
+      await oneIsCancelled(queue);
+    },
+  ),
+});
