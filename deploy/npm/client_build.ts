@@ -90,12 +90,10 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     .filter(([name]) => name !== "./internal")
     .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
   await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
-  const declarations = await declarationsFrom(folder, entries.map(([, path]) => `${path}.d.ts`));
-  for (const file of files) {
-    if (file.endsWith(".d.ts") && !declarations.includes(file)) {
-      await Deno.remove(join(folder, file));
-    }
-  }
+  const paths = entries.map(([, path]) => path);
+  const substitutes = Object.values(browser).map((script) => join(script.replace(/\.js$/, "")));
+  await keepReached(folder, files, [...paths, ...substitutes], ".js");
+  const declarations = await keepReached(folder, files, paths, ".d.ts");
   await rewrite(
     folder,
     declarations,
@@ -145,15 +143,26 @@ async function bundleCli(folder: string, scripts: readonly string[]): Promise<vo
   await rewrite(folder, [main], (text) => text.replaceAll(`"${outside}/`, '"../../'));
 }
 
-/** Returns the declaration files `entries` and all files that they import, transitively. */
-async function declarationsFrom(folder: string, entries: readonly string[]): Promise<string[]> {
-  const reached = new Set(entries);
+/**
+ * Of the `files` that end with `suffix`, removes those that no entry point imports, even
+ * transitively. Returns the others.
+ */
+async function keepReached(
+  folder: string,
+  files: readonly string[],
+  entries: readonly string[],
+  suffix: string,
+): Promise<string[]> {
+  const reached = new Set(entries.map((entry) => entry + suffix));
   for (const file of reached) {
     const text = await Deno.readTextFile(join(folder, file));
     for (const [, path] of text.matchAll(RELATIVE_MODULE)) {
-      const target = join(dirname(file), `${path}.d.ts`);
+      const target = join(dirname(file), path + suffix);
       if (existsSync(join(folder, target))) reached.add(target);
     }
+  }
+  for (const file of files) {
+    if (file.endsWith(suffix) && !reached.has(file)) await rm(join(folder, file), { force: true });
   }
   return [...reached];
 }

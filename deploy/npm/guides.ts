@@ -8,21 +8,26 @@ import { posix } from "node:path";
 const IMAGE = /!\[[^\][]*\]\((?![a-z]+:)[^)\s]+\)\n*/g;
 const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 
-/** Server and CLI documentation pages, which the client package omits. */
+/** The pages on the servers, the CLI and other protocols, which the client package omits. */
 export const SERVER_PAGES: readonly string[] = [
   "architecture",
   "backup",
   "certificates",
+  "cluster",
   "cluster-manual",
   "commands",
   "configuration",
+  "console",
   "dependencies",
   "deployment",
+  "http",
+  "kafka",
   "metrics",
   "operations",
   "performance",
   "quotas",
   "sizing",
+  "standalone",
 ].map((name) => `${name}.md`);
 
 /** Writes `readme`, a path in the repository `root`, and the guides into the package `folder`. */
