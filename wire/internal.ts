@@ -3,6 +3,7 @@
  * @module
  */
 
+export { writeRecordBlock } from "./binary/record_block.ts";
 export { decodeRequest } from "./json/json_decode.ts";
 export { WORKER_RESERVE_MS, WORKER_START_MS } from "./messages/worker_times.ts";
 export { DENO_FEATURE_SUBJECTS, filtersProblem, subjectProblem } from "./subjects.ts";

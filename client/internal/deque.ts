@@ -23,7 +23,9 @@ export class Deque<T> {
     const item = this.#items[this.#head];
     this.#items[this.#head++] = undefined;
     if (this.#head === this.#items.length) {
-      this.#items.length = 0;
+      // Setting the length to 0 frees the array's storage, which the next push would allocate again.
+      if (this.#head === 1) this.#items.pop();
+      else this.#items.length = 0;
       this.#head = 0;
     } else if (this.#head >= 1024 && this.#head * 2 >= this.#items.length) {
       this.#items.splice(0, this.#head);

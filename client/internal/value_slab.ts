@@ -1,9 +1,9 @@
-// Allocates small cache values and jobs as views of shared buffers, because a separate buffer costs
+// Allocates small cache values, jobs and events as views of shared buffers, because a separate buffer costs
 // more than its bytes. A value that the application retains pins at most one buffer.
 
 const SLAB_BYTES = 8 * 1024;
 /** Values of at least this size get their own buffer; applications may rely on `value.buffer`. */
-const OWN_BYTES = 1024;
+export const OWN_BYTES = 1024;
 
 /** A bump allocator; memory is never reused. */
 export class ValueSlab {

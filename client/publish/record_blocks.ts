@@ -2,9 +2,9 @@
 // headers are published or the call fails; the automatic trace context is omitted if it would make
 // a publish fail.
 
-import { encodeRecordBlock, RESERVED_HEADER_PREFIX } from "@felix/wire";
+import { ByteWriter, RESERVED_HEADER_PREFIX } from "@felix/wire";
 import type { RecordHeader } from "@felix/wire";
-import { subjectProblem } from "@felix/wire/internal";
+import { subjectProblem, writeRecordBlock } from "@felix/wire/internal";
 import { requireName, requireText, routingKey, toBytes } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
@@ -82,7 +82,7 @@ function headersOf(headers: HeadersLike | undefined, operation: string): RecordH
 function storedKey(
   { subject, recordKey }: RecordFields,
   operation: string,
-): Uint8Array | undefined {
+): Uint8Array | string | undefined {
   if (subject !== undefined) {
     const message = recordKey === undefined
       ? subjectProblem(subject)
@@ -90,8 +90,8 @@ function storedKey(
     if (message !== null) throw new InvalidArgumentError({ message, operation });
   }
   const key = subject ?? recordKey;
-  if (typeof key === "string") requireText(key, subject ? "subject" : "recordKey", operation);
-  return key === undefined ? undefined : toBytes(key, operation);
+  if (typeof key !== "string") return key === undefined ? key : toBytes(key, operation);
+  return requireText(key, subject ? "subject" : "recordKey", operation);
 }
 
 /**
@@ -125,12 +125,16 @@ export function blocksOf(
   const traced = headersOf(trace, operation);
   let isTraceOnly = true;
   const sharedKey = storedKey(shared, operation);
+  // All blocks share one buffer, because a buffer for each would cost more than encoding it.
+  const out = new ByteWriter(64 * records.length);
   const blockOf = (own: RecordFields): Uint8Array => {
     const key = storedKey(own, operation) ?? sharedKey;
     const headers = [...common, ...headersOf(own.headers, operation)];
     if (key !== undefined || headers.length > 0) isTraceOnly = false;
     if (!headers.some(({ name }) => name === "traceparent")) headers.push(...traced);
-    return encodeRecordBlock({ key, headers });
+    const start = out.length;
+    writeRecordBlock(out, key, headers);
+    return out.buffer.subarray(start, out.length);
   };
   let usual: Uint8Array | undefined;
   const each = records.map((record) => hasFields(record) ? blockOf(record) : usual ??= blockOf({}));

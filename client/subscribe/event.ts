@@ -64,7 +64,7 @@ export interface EventRun {
   readonly prefixBytes: number;
   readonly count: number;
   /** Key and headers of each event; absent if none has any. */
-  readonly eventBlocks?: readonly Uint8Array[];
+  readonly eventBlocks?: readonly Uint8Array[] | undefined;
 }
 
 export interface QueuedBatch {

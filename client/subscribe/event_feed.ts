@@ -4,6 +4,7 @@
 
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
+import type { ValueSlab } from "../internal/value_slab.ts";
 import { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, CursorError, TimeoutError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -57,6 +58,7 @@ export class EventFeed implements EventSink {
   readonly #context: LeaderContext;
   readonly #route: Route;
   readonly #options: ShardOptions;
+  readonly #slab: ValueSlab;
   readonly #onEnded: (feed: EventFeed) => void;
   readonly #gaps = new GapDetector();
   #open: OpenSubscription | null = null;
@@ -80,11 +82,13 @@ export class EventFeed implements EventSink {
     context: LeaderContext,
     route: Route,
     options: ShardOptions,
+    slab: ValueSlab,
     onEnded: (feed: EventFeed) => void,
   ) {
     this.#context = context;
     this.#route = route;
     this.#options = options;
+    this.#slab = slab;
     this.#onEnded = onEnded;
     this.origin = {
       tenant: context.core.settings.tenant,
@@ -262,7 +266,13 @@ export class EventFeed implements EventSink {
   async #run(first: OpenSubscription): Promise<void> {
     let open: OpenSubscription | null = first;
     while (open !== null && !this.#ended) {
-      const reader = new EventReader(open.source, open.id, open.link.broker, this.#options.end);
+      const reader = new EventReader(
+        open.source,
+        open.id,
+        open.link.broker,
+        this.#slab,
+        this.#options.end,
+      );
       this.#open = open;
       this.logId = open.logId;
       this.#reader = reader;

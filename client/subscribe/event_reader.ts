@@ -7,9 +7,11 @@ import {
   decodeMessage,
   FLAG_BINARY_EVENT_BATCH,
   FLAG_BINARY_EVENT_BATCH_SHARED,
+  FLAG_EXTENDED,
   recordViews,
 } from "@felix/wire";
 import type { EventStream } from "../connection/event_router.ts";
+import { OWN_BYTES, type ValueSlab } from "../internal/value_slab.ts";
 import type { EventRun } from "./event.ts";
 import { endOf, logIdIn, readEventStream, violation } from "./read_event_stream.ts";
 import type { StreamContext, StreamEnd } from "./read_event_stream.ts";
@@ -18,24 +20,33 @@ const SLAB_BYTES = 256 * 1024;
 
 /** Memory for delivered payloads. A slab is garbage-collected once no payload refers to it. */
 class PayloadSlab {
+  /** For small frames. All subscriptions share it, so that a quiet one holds no memory. */
+  readonly #shared: ValueSlab;
   #slab = new Uint8Array(0);
   #used = 0;
   #slabBytes = 256;
 
-  /** A copy of `bytes` that is never overwritten. */
-  copy(bytes: Uint8Array): Uint8Array {
-    const { length } = bytes;
-    // Give a large payload its own buffer. Unlike `slice`, the constructor does not zero it first.
-    if (length * 4 > SLAB_BYTES) return new Uint8Array(bytes);
+  constructor(shared: ValueSlab) {
+    this.#shared = shared;
+  }
+
+  /** Memory that is never overwritten. */
+  readonly take = (length: number): Uint8Array => {
+    if (length < OWN_BYTES || length * 4 > SLAB_BYTES) return this.#shared.take(length);
     if (this.#used + length > this.#slab.length) {
       // The first slabs are small, so that a low-traffic subscription holds little memory.
       this.#slab = new Uint8Array(Math.max(this.#slabBytes, length));
       this.#slabBytes = Math.min(SLAB_BYTES, this.#slabBytes * 2);
       this.#used = 0;
     }
-    const view = this.#slab.subarray(this.#used, this.#used + length);
+    return this.#slab.subarray(this.#used, this.#used += length);
+  };
+
+  copy(bytes: Uint8Array): Uint8Array {
+    // Give a large payload its own buffer. Unlike `slice`, the constructor does not zero it first.
+    if (bytes.length * 4 > SLAB_BYTES) return new Uint8Array(bytes);
+    const view = this.take(bytes.length);
     view.set(bytes);
-    this.#used += length;
     return view;
   }
 }
@@ -63,12 +74,13 @@ export class EventReader {
   readonly #source: EventStream;
   readonly #id: bigint;
   readonly #context: StreamContext;
-  readonly #slab = new PayloadSlab();
+  readonly #slab: PayloadSlab;
   /** An end offset was requested, and the broker has not yet reported reaching it. */
   #owesEnd: boolean;
 
   /** Reads `source`, the stream of subscription `id`, which may have an `end`. */
-  constructor(source: EventStream, id: bigint, broker: string, end?: bigint) {
+  constructor(source: EventStream, id: bigint, broker: string, slab: ValueSlab, end?: bigint) {
+    this.#slab = new PayloadSlab(slab);
     this.#owesEnd = end !== undefined;
     this.#source = source;
     this.#id = id;
@@ -97,7 +109,9 @@ export class EventReader {
       if (flags !== 0) throw violation(this.#context, `frame flags ${flags} on an event stream`);
       return this.#message(payload, sink);
     }
-    const batch = decodeEventRecords(flags, this.#slab.copy(payload));
+    // Decoding copies the events of an extended frame.
+    const frame = (flags & FLAG_EXTENDED) === 0 ? this.#slab.copy(payload) : payload;
+    const batch = decodeEventRecords(flags, frame, this.#slab.take);
     if (batch.subscriptionId !== undefined && batch.subscriptionId !== this.#id) {
       throw violation(
         this.#context,
@@ -105,9 +119,9 @@ export class EventReader {
       );
     }
     if (batch.count === 0) return null;
-    const { blocks, count } = batch;
+    const { records, prefixBytes, count, blocks } = batch;
     const taken = sink.take({
-      run: blocks === undefined ? batch : { ...batch, eventBlocks: recordViews(blocks, count) },
+      run: { records, prefixBytes, count, eventBlocks: blocks && recordViews(blocks, count) },
       base: batch.baseOffset ?? null,
       skippedBefore: batch.skippedBefore,
       publisher: batch.publisher,

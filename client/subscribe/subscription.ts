@@ -68,6 +68,20 @@ interface Waiter {
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
 
+/** The waiter of a `for await` loop. */
+class IteratorWaiter implements Waiter {
+  readonly max = 1;
+
+  constructor(
+    readonly settle: (result: IteratorResult<FelixEvent, undefined>) => void,
+    readonly reject: (error: unknown) => void,
+  ) {}
+
+  resolve(events: ReceivedEvent[]): void {
+    this.settle(events.length === 0 ? DONE : { done: false, value: events[0]! });
+  }
+}
+
 export class EventSubscription implements Subscription {
   readonly caughtUp: Promise<void>;
   /** Called when `poll` has an event, or the subscription has ended. */
@@ -193,14 +207,12 @@ export class EventSubscription implements Subscription {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<FelixEvent, undefined> {
-    const wrap = (event: FelixEvent | null): IteratorResult<FelixEvent, undefined> =>
-      event === null ? DONE : { done: false, value: event };
     return {
       next: () => {
         const event = this.#waiters.size === 0 ? this.#take() : undefined;
-        // Fast path: a buffered event costs only one promise.
+        // An event costs only one promise, whether it is buffered or awaited.
         if (event !== undefined) return Promise.resolve({ done: false, value: event });
-        return this.#wait(1, undefined).then((events) => wrap(events[0] ?? null));
+        return new Promise((resolve, reject) => this.#enqueue(new IteratorWaiter(resolve, reject)));
       },
       return: async () => {
         await this.close();
@@ -229,23 +241,21 @@ export class EventSubscription implements Subscription {
   }
 
   #wait(max: number, options: CallOptions | undefined): Promise<ReceivedEvent[]> {
-    const waiting = this.#enqueue(max);
-    if (options?.signal === undefined && options?.timeoutMs === undefined) return waiting.promise;
+    let waiter!: Waiter;
+    const events = new Promise<ReceivedEvent[]>((resolve, reject) => {
+      this.#enqueue(waiter = { max, resolve, reject });
+    });
+    if (options?.signal === undefined && options?.timeoutMs === undefined) return events;
     const guard = new CallGuard("next", options, Infinity);
-    return guard.wait(waiting.promise).catch((error) => {
-      this.#waiters.remove(waiting.waiter);
+    return guard.wait(events).catch((error) => {
+      this.#waiters.remove(waiter);
       throw error;
     }).finally(() => guard.dispose());
   }
 
-  #enqueue(max: number): { promise: Promise<ReceivedEvent[]>; waiter: Waiter } {
-    let waiter!: Waiter;
-    const promise = new Promise<ReceivedEvent[]>((resolve, reject) => {
-      waiter = { max, resolve, reject };
-    });
+  #enqueue(waiter: Waiter): void {
     this.#waiters.push(waiter);
     this.#serve();
-    return { promise, waiter };
   }
 
   #serve(): void {

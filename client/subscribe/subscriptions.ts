@@ -4,6 +4,7 @@
 import { CallGuard } from "../call/call_guard.ts";
 import { ClosedError } from "../errors/classes.ts";
 import { withRetries } from "../connection/retrier.ts";
+import { ValueSlab } from "../internal/value_slab.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
@@ -18,6 +19,7 @@ export class Subscriptions {
   readonly #context: LeaderContext;
   readonly #queries: Queries;
   readonly #feeds = new Set<EventFeed>();
+  readonly #slab = new ValueSlab();
 
   constructor(context: LeaderContext, queries: Queries) {
     this.#context = context;
@@ -48,7 +50,7 @@ export class Subscriptions {
       const { shard } = resolved;
       const shards = shard === null ? await this.#allShards(route, guard) : [shard];
       const feeds = optionsOfShards(resolved, shards).map((one) => {
-        const feed = new EventFeed(this.#context, route, one, (ended) => {
+        const feed = new EventFeed(this.#context, route, one, this.#slab, (ended) => {
           this.#feeds.delete(ended);
         });
         if (onMoved !== undefined) feed.onMoved = onMoved;

@@ -113,7 +113,7 @@ testWith("nats-server", "filters match the same subjects as in NATS", async () =
   check("replay", await all(await open("events", "earliest")));
   const read: (number[] | null)[] = [];
   for (const [at, filter] of filters.entries()) {
-    read.push(expected[at] && await pages(client, filter));
+    read.push(expected[at]! && await pages(client, filter));
   }
   check("pages", read);
 });

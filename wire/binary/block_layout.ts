@@ -92,6 +92,7 @@ export function splitRecords(
   start: number,
   count: number,
   timeBytes: 0 | 8,
+  allocate = (bytes: number): Uint8Array => new Uint8Array(bytes),
 ): { records: Uint8Array; blocks: Uint8Array | null } {
   let end = start;
   let blockBytes = 0;
@@ -103,7 +104,7 @@ export function splitRecords(
     walkBlock(payload, block + 4, record);
     blockBytes += record - block;
   }
-  const apart = new Uint8Array(end - start);
+  const apart = allocate(end - start);
   const recordBytes = apart.length - blockBytes;
   for (let at = start, toRecords = 0, toBlocks = recordBytes; at < end;) {
     for (let left = timeBytes; left > 0; left--) apart[toRecords++] = payload[at++]!;

@@ -161,10 +161,14 @@ export function writeEventHeader(
 
 /**
  * Decodes an event batch and checks every length, without splitting it into events. Only the events
- * of an extended frame are copied, into the plain layout.
+ * of an extended frame are copied, into the plain layout, in memory from `allocate` if it is given.
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
-export function decodeEventRecords(flags: number, payload: Uint8Array): EventRecords {
+export function decodeEventRecords(
+  flags: number,
+  payload: Uint8Array,
+  allocate?: (bytes: number) => Uint8Array,
+): EventRecords {
   const has = (flag: number): boolean => (flags & flag) !== 0;
   const legacy = has(FLAG_BINARY_EVENT_BATCH);
   if (legacy === has(FLAG_BINARY_EVENT_BATCH_SHARED) || has(~SERVED_FLAGS)) {
@@ -198,19 +202,22 @@ export function decodeEventRecords(flags: number, payload: Uint8Array): EventRec
   }
   const timed = has(FLAG_EVENT_BATCH_TIMESTAMPS);
   const prefixBytes = timed ? 12 : 4;
-  const apart = extended ? splitRecords(payload, at, count, timed ? 8 : 0) : undefined;
+  const apart = extended ? splitRecords(payload, at, count, timed ? 8 : 0, allocate) : undefined;
   const records = apart?.records ?? payload.subarray(at, endOfEvents(view, at, count, prefixBytes));
-  return {
-    ...(subscriptionId === undefined ? {} : { subscriptionId }),
-    ...(baseOffset === undefined ? {} : { baseOffset }),
+  const payloadBytes = records.length - count * prefixBytes;
+  // Assign the optional members, because spreading them costs more than decoding a small batch.
+  const batch: { -readonly [Name in keyof EventRecords]: EventRecords[Name] } = {
     skippedBefore,
-    ...(publisher === undefined ? {} : { publisher }),
     count,
     records,
     prefixBytes,
-    payloadBytes: records.length - count * prefixBytes,
-    ...(apart?.blocks ? { blocks: apart.blocks } : undefined),
+    payloadBytes,
   };
+  if (subscriptionId !== undefined) batch.subscriptionId = subscriptionId;
+  if (baseOffset !== undefined) batch.baseOffset = baseOffset;
+  if (publisher !== undefined) batch.publisher = publisher;
+  if (apart?.blocks) batch.blocks = apart.blocks;
+  return batch;
 }
 
 function endOfEvents(view: DataView, at: number, count: number, prefixBytes: number): number {

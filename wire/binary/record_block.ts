@@ -36,10 +36,24 @@ export function encodeRecordBlock({ key, headers }: RecordBlock): Uint8Array {
   let maxBytes = 9 + (key?.length ?? 0);
   for (const { name, value } of headers) maxBytes += 6 + 3 * name.length + value.length;
   const out = new ByteWriter(maxBytes);
+  writeRecordBlock(out, key, headers);
+  return out.written();
+}
+
+/** Appends a block to `out`; a key that is text is encoded as UTF-8. @throws {RangeError} */
+export function writeRecordBlock(
+  out: ByteWriter,
+  key: Uint8Array | string | undefined,
+  headers: readonly RecordHeader[],
+): void {
+  if (key === undefined && headers.length === 0) return;
   out.u8(key === undefined ? 0 : 1);
   if (key !== undefined) {
-    out.u32(key.length);
-    out.bytes(key);
+    const at = out.length;
+    out.u32(0);
+    if (typeof key === "string") out.utf8(key);
+    else out.bytes(key);
+    out.u32At(at, out.length - at - 4);
   }
   out.u32(headers.length);
   for (const { name, value } of headers) {
@@ -52,7 +66,6 @@ export function encodeRecordBlock({ key, headers }: RecordBlock): Uint8Array {
     out.u32(value.length);
     out.bytes(value);
   }
-  return out.written();
 }
 
 /** Decodes a block; the key and values are views of `bytes`. @throws {WireError} `malformed` */

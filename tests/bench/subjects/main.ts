@@ -18,8 +18,8 @@ interface System {
   readonly name: string;
   /** Sends a record to each of the users, without waiting for it to be stored. */
   send(users: readonly number[]): void;
-  /** Subscribes to what `send` publishes for one user. */
-  follow(user: number, onRecord: () => void): Promise<void>;
+  /** Subscribes to what `send` publishes for one user, or with `*` for all. */
+  follow(user: number | "*", onRecord: () => void): Promise<void>;
   /** Stores a record for each of the users. */
   store(users: readonly number[]): Promise<unknown>;
   /** Reads the first `count` stored records of one user. */
@@ -33,7 +33,7 @@ const PAYLOAD = new Uint8Array(128);
 const BATCH = 256;
 /** Records that are sent and not yet delivered. Neither system drops any below this. */
 const WINDOW = 8192;
-const subjectOf = (user: number) => `users.${user}`;
+const subjectOf = (user: number | "*") => `users.${user}`;
 const range = (from: number, count: number) => Array.from({ length: count }, (_, at) => from + at);
 
 async function felix(resources: AsyncDisposableStack, transport: "tcp" | "quic"): Promise<System> {
@@ -96,12 +96,13 @@ async function nats(resources: AsyncDisposableStack): Promise<System[]> {
   }];
 }
 
-/** Each of `readers` subscribes to one subject, and the subjects get records in turn. */
-const live = (readers: number, records: number): Prepare => async (system) => {
+/** The users get records in turn. Each has a subscription, unless one wildcard reads for all. */
+const live = (users: number, records: number, isWildcard = false): Prepare => async (system) => {
   let [sent, delivered] = [0, 0];
   let wake = () => {};
   const onRecord = () => void (++delivered % BATCH === 0 && wake());
-  for (let from = 0; from < readers; from += 100) {
+  if (isWildcard) await system.follow("*", onRecord);
+  for (let from = 0; from < users && !isWildcard; from += 100) {
     await Promise.all(range(from, 100).map((user) => system.follow(user, onRecord)));
   }
   const until = async (count: number) => {
@@ -109,7 +110,7 @@ const live = (readers: number, records: number): Prepare => async (system) => {
   };
   return async () => {
     for (const end = sent + records; sent < end; await until(sent - WINDOW)) {
-      system.send(range(sent, BATCH).map((at) => at % readers));
+      system.send(range(sent, BATCH).map((at) => at % users));
       sent += BATCH;
     }
     await until(sent);
@@ -130,6 +131,7 @@ const { rows, trials, transport } = readCommandLine(Deno.args, {
   usage: "deno task bench subjects [ROW...] [--rounds N] [--transport quic] [--smoke]",
   rows: (smoke) => [
     { name: "live", prepare: smoke ? live(100, 4 * BATCH) : live(10_000, 1000 * BATCH) },
+    { name: "wildcard", prepare: live(10_000, (smoke ? 4 : 1000) * BATCH, true) },
     { name: "replay", prepare: replay(smoke ? 10_000 : 1_000_000) },
   ],
   trials: ["rounds", 5],
