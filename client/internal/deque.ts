@@ -23,7 +23,7 @@ export class Deque<T> {
     const item = this.#items[this.#head];
     this.#items[this.#head++] = undefined;
     if (this.#head === this.#items.length) {
-      // Setting the length to 0 frees the array's storage, which the next push would allocate again.
+      // Setting the length to 0 frees the storage, which the next push would allocate again.
       if (this.#head === 1) this.#items.pop();
       else this.#items.length = 0;
       this.#head = 0;

@@ -1,5 +1,5 @@
-// Allocates small cache values, jobs and events as views of shared buffers, because a separate buffer costs
-// more than its bytes. A value that the application retains pins at most one buffer.
+// Allocates small cache values, jobs and events as views of shared buffers, because a separate
+// buffer costs more than its bytes. A value that the application retains pins at most one buffer.
 
 const SLAB_BYTES = 8 * 1024;
 /** Values of at least this size get their own buffer; applications may rely on `value.buffer`. */

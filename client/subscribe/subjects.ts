@@ -2,7 +2,7 @@
 // applies them, because another one would ignore them and deliver every record.
 
 import { DENO_FEATURE_SUBJECTS, filtersProblem } from "@felix/wire/internal";
-import type { Link } from "../connection/connection.ts";
+import type { Negotiated } from "../config/features.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 
 /** A copy of the option `subjects`, if it is given. @throws {InvalidArgumentError} */
@@ -18,7 +18,7 @@ export function checkedFilters(
 
 /** @throws {UnsupportedError} `request` has filters, and the broker does not apply them */
 export function checkFiltersServed(
-  { broker, negotiated }: Link,
+  { broker, negotiated }: { readonly broker: string; readonly negotiated: Negotiated | null },
   request: object,
   about: { readonly operation: string; readonly resource: string },
 ): void {

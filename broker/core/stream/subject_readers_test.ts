@@ -1,12 +1,11 @@
 // Selection by subject agrees with a regular expression for each filter, while readers come and go.
 
-import { encodeRecordBlock } from "@felix/wire";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { newShard, subscribed } from "../testing/core_fixture.ts";
 import { HEADROOM_BYTES } from "./envelope.ts";
 import type { Envelope } from "./envelope.ts";
-import { recordBatchOf, recordsAt } from "./record_batch.ts";
+import { NO_BLOCK, recordBatchOf, recordsAt } from "./record_batch.ts";
 import type { RecordBatch } from "./record_batch.ts";
 import { SubjectReaders } from "./subject_readers.ts";
 import { SubjectTree } from "./subject_tree.ts";
@@ -32,7 +31,7 @@ function matches(filter: string, key: string | null): boolean {
 /** Records whose payload is their key. */
 function keyed(...all: (string | null)[]): RecordBatch {
   const blocks = all.map((key) =>
-    encodeRecordBlock({ key: key === null ? undefined : bytes(key), headers: [] })
+    key === null ? NO_BLOCK : Uint8Array.of(1, ...recordBatchOf([bytes(key)]).body, 0, 0, 0, 0)
   );
   return {
     ...recordBatchOf(all.map((key) => bytes(`${key}`))),

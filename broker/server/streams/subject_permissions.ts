@@ -49,7 +49,7 @@ export function filtersRefusal(
   return denied === undefined ? null : subjectForbidden(client, "stream.read", stream, denied);
 }
 
-/** The first subject in `batch` that `permissions` do not cover, `""` for none at all, or `null`. */
+/** The first subject in `batch` that is not permitted (`""` for a missing one), or `null`. */
 export function deniedSubject(
   permissions: KeyPermissions,
   { blocks, count }: Pick<RecordBatch, "blocks" | "count">,

@@ -1,5 +1,5 @@
-// `deno task bench subjects [ROW...] [--smoke]`: readers that filter by subject, beside NATS and its
-// JavaScript client, both with TLS. One process publishes and reads, and every delivery is counted.
+// `deno task bench subjects [ROW...] [--smoke]`: readers that filter by subject, beside NATS and
+// its JavaScript client, both with TLS. One process publishes and reads, and counts every delivery.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { connect as connectToNats } from "@nats-io/transport-node";
@@ -79,7 +79,9 @@ async function nats(resources: AsyncDisposableStack): Promise<System[]> {
     name: "NATS",
     send: (users) => users.forEach((user) => writer.publish(subjectOf(user), PAYLOAD)),
     follow(user, onRecord) {
-      reader.subscribe(subjectOf(user), { callback: (_, { data }) => data.length && onRecord() });
+      reader.subscribe(subjectOf(user), {
+        callback: (_, { data }) => data.length > 0 ? onRecord() : undefined,
+      });
       return reader.flush();
     },
     store(users) {
