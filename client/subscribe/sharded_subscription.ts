@@ -144,12 +144,17 @@ class MergedSubscription implements ShardedSubscription {
     const ready = this.#poll();
     if (ready !== undefined) return ready;
     const guard = new CallGuard("next", options ?? {}, Infinity);
+    let wake: (() => void) | undefined;
     try {
       for (;;) {
-        await guard.wait(new Promise<void>((resolve) => this.#wake.push(resolve)));
+        await guard.wait(new Promise<void>((resolve) => this.#wake.push(wake = resolve)));
         const item = this.#poll();
         if (item !== undefined) return item;
       }
+    } catch (error) {
+      // On an idle stream, nothing else would remove the callbacks of calls that timed out.
+      this.#wake = this.#wake.filter((each) => each !== wake);
+      throw error;
     } finally {
       guard.dispose();
     }
