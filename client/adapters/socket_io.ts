@@ -55,7 +55,7 @@ interface Namespace {
 interface ClusterAdapter {
   readonly nsp: Namespace;
   onMessage(message: Message, cursor: string): void;
-  broadcast(packet: object, options: object): unknown;
+  broadcast(packet: object, options: object): Promise<void>;
   addAll(id: string, rooms: Set<string>): void;
   delAll(id: string): void;
   close(): void | Promise<void>;
@@ -121,6 +121,11 @@ export async function socketIoAdapter<Adapter extends object>(
       // In Deno, the library's heartbeat timer can fire once more after it was cleared.
       const isLate = message.type === HEARTBEAT && !adapters.get(this.nsp.name)?.has(this);
       return isLate ? Promise.resolve("") : log.publish(message);
+    }
+
+    /** Socket.IO ignores the promise, so an event that cannot be encoded would end the process. */
+    override broadcast(packet: object, options: object): Promise<void> {
+      return super.broadcast(packet, options).catch(report);
     }
 
     doPublishResponse(_requester: string, response: Message): Promise<string> {

@@ -2,19 +2,28 @@
 // subscription to follow new records.
 
 import type { StreamRecord as WireRecord } from "@felix/wire";
-import { fromUtf8, timeOf } from "../internal/bytes.ts";
+import { subjectProblem } from "@felix/wire/internal";
+import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
 import { storedBlock } from "../internal/stored_block.ts";
 import { CursorError, InvalidArgumentError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
+import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
 import { namedShard } from "../routing/shard_choice.ts";
+import { shardOfKey } from "../routing/stream_routing.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { checkedFilters } from "../subscribe/subjects.ts";
 import type { CallOptions, Offset } from "../types.ts";
 
+type ReadContext = LeaderContext & { readonly queries: Queries };
+
 /** Options of `StreamHandle.read`. */
 export interface ReadOptions extends CallOptions {
-  /** The shard to read; default 0. */
+  /**
+   * The shard to read; default 0. With `subjects`, the default is the shard that they all select,
+   * and a wildcard on a stream with several shards needs this option.
+   */
   readonly shard?: number;
   /**
    * Only records whose subject matches one of these filters, as in `subscribe`. The log is scanned
@@ -74,6 +83,8 @@ export interface StreamPage {
   readonly records: readonly StoredRecord[];
   /** Where the next page begins. */
   readonly next: Offset;
+  /** Only with `subjects`: the shard that was read. */
+  readonly shard?: number;
   /** Only with `subjects`: whether the scan has reached the end. If not, a page can be empty. */
   readonly isEnd?: boolean;
   /** Names the log that the offsets belong to; absent from brokers up to 0.3.0. */
@@ -85,21 +96,41 @@ export interface StreamPage {
  * @throws {CursorError} `from` is no longer, or not yet, in the log
  */
 export async function readPage(
-  context: LeaderContext,
+  context: ReadContext,
   route: Route,
   options: ReadOptions,
 ): Promise<StreamPage> {
   const subjects = checkedFilters(options.subjects, "read");
+  if (subjects === undefined) return await readFirst(context, route, options);
   const timeoutMs = options.timeoutMs ?? context.core.settings.requestTimeoutMs;
-  const startedMs = performance.now();
-  let page = await readFirst(context, route, { ...options, subjects });
-  while (page.records.length === 0 && page.isEnd === false) {
-    const leftMs = timeoutMs - (performance.now() - startedMs);
+  const startedMs = monotonicMs();
+  const shard = options.shard ?? await shardOfFilters(context, route, subjects, options);
+  const scan = { ...options, subjects, shard };
+  let page = await readFirst(context, route, scan);
+  while (page.records.length === 0 && !page.isEnd) {
+    const leftMs = timeoutMs - (monotonicMs() - startedMs);
     if (leftMs < timeoutMs / 2) break;
-    const rest = { ...options, subjects, logId: page.logId, timeoutMs: leftMs };
+    const rest = { ...scan, logId: page.logId, timeoutMs: leftMs };
     page = await readFrom(context, route, page.next, rest);
   }
-  return page;
+  return { ...page, shard };
+}
+
+/** The shard to which `publish` sends every subject that the filters match. */
+async function shardOfFilters(
+  context: ReadContext,
+  route: Route,
+  filters: readonly string[],
+  options: CallOptions,
+): Promise<number> {
+  const operation = "read";
+  const shard = await shardOfKey(context, route, toBytes(filters[0]!, operation), options);
+  const isThere = (filter: string) =>
+    subjectProblem(filter) === null && route.shardOf(toBytes(filter, operation)) === shard;
+  if (route.shardCount === 1 || filters.every(isThere)) return shard;
+  const message = `the subjects can be in several of the ${route.shardCount} shards: ` +
+    "read each with the option shard, or subscribe";
+  throw new InvalidArgumentError({ message, operation, resource: route.resource });
 }
 
 async function readFirst(

@@ -125,7 +125,10 @@ Deno.test("filters are never sent to a broker that would ignore them", async () 
   await using client = await connectTo(broker);
   const subjects = ["a"];
   for (
-    const call of [() => open(client, { subjects }), () => client.stream("a").read({ subjects })]
+    const call of [
+      () => open(client, { subjects }),
+      () => client.stream("a").read({ subjects, shard: 0 }),
+    ]
   ) {
     await assertRejects(call, UnsupportedError);
   }

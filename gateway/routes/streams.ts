@@ -133,7 +133,7 @@ const read = route({
   path: PATH,
   summary: "Read a page of one shard of a durable stream",
   query: query({
-    shard: integer(SHARD.default(0)),
+    shard: integer(SHARD.optional()).describe("Default: 0, or the shard of `subject`."),
     from: integer(WHOLE.optional()).describe("First offset; default: the oldest record."),
     logId: LOG_ID.describe("Of the page that `from` is from: 409 in another log."),
     subject: SUBJECTS,
@@ -155,13 +155,15 @@ const read = route({
     ],
   },
   async handle({ felix, params, query: { shard, from, logId, subject, limit, encoding }, signal }) {
-    const { records, ...position } = await felix.stream(params["stream"]!).read({
-      ...{ shard, logId, maxRecords: limit, maxBytes: PAGE_BYTES },
+    const stream = felix.stream(params["stream"]!);
+    const { records, shard: read = shard ?? 0, ...position } = await stream.read({
+      ...{ logId, maxRecords: limit, maxBytes: PAGE_BYTES },
+      ...shard !== undefined && { shard },
       ...from !== undefined && { from: BigInt(from) },
       ...subject && { subjects: subject, signal: signal() },
     });
     return json(200, {
-      records: records.map((each) => recordOf(shard, each, encoding)),
+      records: records.map((each) => recordOf(read, each, encoding)),
       ...position,
     });
   },

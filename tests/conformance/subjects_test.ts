@@ -190,7 +190,7 @@ testsOnOneBroker("subjects", { durable: true }, {
   "a permission on subjects allows only filters and records within it": permissions,
 });
 
-Deno.test("a subject selects the shard, in every way to publish", async () => {
+Deno.test("a subject selects the shard, in every way to publish and in a read", async () => {
   const streams = [{ name: "wide", shards: 8, durable: true }];
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
   await using broker = await DevBroker.start({ durable: true, catalog });
@@ -210,6 +210,11 @@ Deno.test("a subject selects the shard, in every way to publish", async () => {
   await batcher.add({ payload, subject });
   await stream.publish(payload, { subject, delayMs: 1 });
   assertEquals((await take(reader, 7)).map((event) => event.shard), new Array(7).fill(shard));
+  const page = await stream.read({ subjects: [subject] });
+  assertEquals([page.shard, page.records.length], [shard, 7]);
+  for (const subjects of [["orders.*"], [subject, "orders.8", "orders.9"]]) {
+    assertEquals(await codeOf(stream.read({ subjects })), "invalid_argument");
+  }
   await stream.publish(payload, { subject, shard: 0 });
   assertEquals((await reader.next())!.shard, 0);
 });

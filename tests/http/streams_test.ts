@@ -237,6 +237,9 @@ Deno.test("records and events can be filtered by subject", async () => {
   }
   assertEquals(codeOf(await publish("a.3", "a.*")), "400 invalid_argument");
 
+  const { shard } = (await api("POST streams/wide/records", { subject: "a.1", text: "x" })).json;
+  assertEquals((await api("GET streams/wide/records?subject=a.1")).json.records[0].shard, shard);
+
   using raw = await RawHttp.open(broker);
   await raw.send(headOf(broker, "GET streams/events/events?from=earliest&subject=b.*"));
   assertMatch(await raw.until(/data: .*\n\n/), /"offset":1,.*"key":"b.1"/);

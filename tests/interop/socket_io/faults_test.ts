@@ -137,6 +137,14 @@ testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
     assertEquals(codes(), ["protocol", "invalid_argument"]);
   }),
 
+  "an event that cannot be encoded is reported": scene(async ({ world, io, codes }) => {
+    const browser = await world.browser(0);
+    io.emit("unencodable", 1n);
+    io.emit("after");
+    await browser.receives("after");
+    assertEquals([namesOf(browser), codes().length > 0], [["after"], true]);
+  }),
+
   "an in-memory stream broadcasts, and recovers nothing": scene(async (scene) => {
     assertEquals(await (await away(scene)).connect(scene.io), false);
     assertEquals(scene.codes(), []);

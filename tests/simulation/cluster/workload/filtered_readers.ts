@@ -44,7 +44,7 @@ export class FilteredReaders {
     for (const selection of SELECTIONS) await this.#open(selection);
   }
 
-  /** Publishes a few batches at once, which overflow the shortest queue. */
+  /** Publishes a few batches in quick succession, which can overflow the shortest queue. */
   async step(): Promise<void> {
     const { random } = this.#cluster.scheduler;
     const some = <T>(make: () => T) => Array.from({ length: 1 + random.below(4) }, make);
@@ -52,8 +52,11 @@ export class FilteredReaders {
       subject: random.chance(0.01) ? "rare" : random.pick(SUBJECTS),
       payload: `v${this.#values++}`,
     });
-    const send = () => this.#stream.publishBatch(some(record), { timeoutMs: CALL_MS });
-    await Promise.all(some(() => send().catch(ignoreFailedCall)));
+    const send = async () => {
+      await sleep(random.below(6));
+      await this.#stream.publishBatch(some(record), { timeoutMs: CALL_MS }).catch(ignoreFailedCall);
+    };
+    await Promise.all(some(send));
   }
 
   /** Adds a reader that replays the whole log, and compares all of them with the plain one. */
