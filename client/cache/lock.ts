@@ -147,8 +147,11 @@ export class Lock {
     this.#stop();
     this.#failure = undefined;
     this.#trustedUntilMs = sentMs + TRUSTED * this.#leaseMs;
-    this.#stopExpiry = at(this.#trustedUntilMs, () => this.#expire());
-    this.#stopRenewal = at(sentMs + this.#leaseMs / 3, () => this.#renew());
+    // Most holds end before their first renewal, and so need only one timer.
+    this.#stopRenewal = at(sentMs + this.#leaseMs / 3, () => {
+      this.#stopExpiry = at(this.#trustedUntilMs, () => this.#expire());
+      if (this.#isHeld) void this.#renew();
+    });
   }
 
   async #renew(): Promise<void> {
