@@ -5,7 +5,7 @@
 const FIRST_SLAB_BYTES = 4 * 1024;
 const LARGEST_SLAB_BYTES = 256 * 1024;
 /** An allocation of at least this size gets its own buffer instead of a shared one. */
-const OWN_BUFFER_BYTES = 64 * 1024;
+export const OWN_BUFFER_BYTES: number = 64 * 1024;
 
 /** Allocates views of shared buffers. Memory is never reused. */
 export class Slab {

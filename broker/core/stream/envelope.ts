@@ -6,7 +6,7 @@ import { BODY_HEADROOM_BYTES } from "@felix/storage";
 import { invariant } from "../core_error.ts";
 import { blocksFrom, RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
 import type { RecordBatch } from "./record_batch.ts";
-import type { Slab } from "../slab.ts";
+import { OWN_BUFFER_BYTES, type Slab } from "../slab.ts";
 
 /**
  * Free bytes in front of an envelope's body, where an event frame's header is written in place. Log
@@ -98,11 +98,12 @@ export class Envelope implements Delivery {
   /**
    * Copies some records into a new envelope. It has a buffer of its own, so that a queue of rare
    * matches retains no other records. `records` has three numbers for each: its offset, and its
-   * positions in `storage` and in `blocks`.
+   * positions in `storage` and in `blocks`. A large envelope that is selected whole is not copied.
    */
   select(records: readonly number[], blocks: Uint8Array): Envelope {
     const { storage, stats, timestampMicros: micros, publisher } = this;
     const count = records.length / 3;
+    if (count === this.count && storage.length >= OWN_BUFFER_BYTES) return this;
     let bodyEnd = HEADROOM_BYTES;
     let blockBytes = 0;
     for (let at = 0; at < records.length; at += 3) {

@@ -91,3 +91,12 @@ Deno.test("only matches take up a subscriber's queue, and they retain no other r
   shard.unsubscribe(one);
   assertEquals(shard.subscribers, 1);
 });
+
+Deno.test("a large append that matches whole is not copied for each filter", () => {
+  const shard = newShard();
+  const readers = ["a.*", "a.>"].map((filter) =>
+    subscribed(shard, "latest", { subjects: [filter] })
+  );
+  const envelope = shard.append([keyed(`a.${"b".repeat(70_000)}`)]);
+  for (const reader of readers) assert(reader.take(1, 1)[0] === envelope);
+});

@@ -268,7 +268,8 @@ export class EventStream implements Deliverer, Feed {
   #fetchHistory(): void {
     this.#fetching = true;
     const { shard, subjects } = this.#subscriber;
-    const replay = () => shard.replay(this.#subscriber);
+    // While a scan waits for its turn, the log may start to follow another leader.
+    const replay = () => this.#ending ? Promise.resolve() : shard.replay(this.#subscriber);
     (subjects === null ? replay() : this.#context.scans.run(replay)).then(() => {
       this.#fetching = false;
       this.deliver();
