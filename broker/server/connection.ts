@@ -50,8 +50,8 @@ const MAX_PROBES = 1000;
  * readers. Also the minimum interval between probes.
  */
 const PROBE_MS = 1_000;
-/** How long to wait after a probe for clients to signal that they have stopped reading. */
-const ANSWER_MS = 100;
+/** How long to wait after a probe for clients, also distant or busy ones, to signal a stop. */
+const ANSWER_MS = 500;
 
 /** Authenticated identities cached per connection; beyond this they are verified again. */
 const MAX_CLIENTS = 64;

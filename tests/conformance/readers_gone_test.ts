@@ -2,7 +2,7 @@
 // to send. Live readers are unaffected (spec/wire.md §1.5).
 
 import { assertEquals } from "@std/assert";
-import { poll } from "../support/poll.ts";
+import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { publish, readEvents, textOf } from "./frames.ts";
 import type { RawFrame } from "./frames.ts";
@@ -84,4 +84,15 @@ Deno.test("cancelled subscriptions do not count toward a connection's limit", as
   const stream = await connection.stream(FULL_OFFER);
   assertEquals((await stream.ask(WATCH))["code"], "limit_exceeded");
   await stream.finish();
+});
+
+Deno.test("a cancellation that takes 150 ms to arrive still frees its place in time", async () => {
+  const env = { FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "1" };
+  await using dev = await DevBroker.start({ durable: true, env });
+  await poll(async () => {
+    await using connection = await RawConnection.connect(dev);
+    const [events, stream] = [await watch(connection), await connection.stream(FULL_OFFER)];
+    const [answer] = await Promise.all([stream.ask(WATCH), sleep(150).then(() => stop(events))]);
+    return answer["type"] === "cache_watch_started";
+  }, { what: "a watch in the place of the cancelled one" });
 });
