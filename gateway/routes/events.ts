@@ -89,11 +89,14 @@ async function* eventsOf(
     yield `retry: 1000\n${id}${position}`;
     for await (const item of query.subject ? withPauses(subscription) : subscription) {
       if (item === "pause") {
-        if (id !== (id = idLine())) yield id + position;
+        const sent = id;
+        id = idLine();
+        if (id !== sent) yield id + position;
       } else if (item.type === "shardLost") return yield idLine() + problemEvent(item.error);
       else if (item.type === "event") {
         const record = recordOf(item.shard, item.event, query.encoding);
-        yield `${id = idLine()}data: ${stringify(record)}\n\n`;
+        id = idLine();
+        yield `${id}data: ${stringify(record)}\n\n`;
       }
     }
   } finally {
