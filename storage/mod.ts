@@ -7,7 +7,7 @@ export type { DiskReserve, ReserveSettings, ReserveStatus } from "./disk_reserve
 export { RealDisk } from "./disk/real_disk.ts";
 export { CRASH_SHAPES, SimulatedCrash, SimulatedDisk } from "./disk/simulated_disk.ts";
 export type { CrashShape, DiskOperation, Fault } from "./disk/simulated_disk.ts";
-export type { DataShape } from "./disk/simulated_file.ts";
+export type { BadRange, DataShape } from "./disk/simulated_file.ts";
 export { readWhole } from "./disk/whole_file.ts";
 export { decodeCommitEvent, encodeCommitBody } from "./format/commit_body.ts";
 export type { CommitBody, CommitBodyFault, CommitOperation } from "./format/commit_body.ts";

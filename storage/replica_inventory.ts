@@ -51,11 +51,17 @@ export class ReplicaInventory {
     const foreign = recorded.filter((name) => name !== this.#identity);
     const marker = `${this.#root}/${RESTORED}`;
     if (foreign.length === 0 && !this.#exists(marker)) return 0;
-    const logs = [...directories].filter((each) => this.#exists(`${each}/${BALLOT_FILE}`));
-    for (const directory of logs) await this.markUnverified(directory);
+    const count = await this.distrust(directories);
     await this.#createInventory();
     for (const name of foreign) await this.#remove(`${this.#path}/${name}`);
     await this.#remove(marker);
+    return count;
+  }
+
+  /** Marks the replicated logs among `directories` as unverified, and resolves to their number. */
+  async distrust(directories: Iterable<string>): Promise<number> {
+    const logs = [...directories].filter((each) => this.#exists(`${each}/${BALLOT_FILE}`));
+    for (const directory of logs) await this.markUnverified(directory);
     return logs.length;
   }
 

@@ -11,7 +11,7 @@ import { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 import type { ShardKey } from "./format/shard_directory.ts";
 import { EncodeBuffer } from "./log/encode_buffer.ts";
 import { OpenSegments } from "./log/open_segments.ts";
-import { finishRemovals, INCOMING, removeLog } from "./log/remove_log.ts";
+import { finishRemoval, finishRemovals, INCOMING, removeLog } from "./log/remove_log.ts";
 import { partBytes } from "./log/retention.ts";
 import type { RetentionGuard, RetentionPolicy } from "./log/retention.ts";
 import { SegmentLog } from "./log/segment_log.ts";
@@ -26,7 +26,8 @@ import { planDirectory } from "./recovery/recover.ts";
 import { ReplicaInventory } from "./replica_inventory.ts";
 import { Scrubber } from "./scrubber.ts";
 import type { ScrubLimits } from "./scrubber.ts";
-import { recoverSharedFiles, removeGuard } from "./shared_fsync/replay.ts";
+import { DeferredFiles } from "./shared_fsync/deferred_files.ts";
+import { guardDirectory, recoverSharedFiles, removeGuard } from "./shared_fsync/replay.ts";
 import { SharedFsync, type SharedFsyncOptions } from "./shared_fsync/shared_fsync.ts";
 import { StorageError } from "./storage_error.ts";
 
@@ -104,6 +105,7 @@ export class LogStore {
   readonly #fsyncOf: Partial<Record<LogKind, FsyncMode>>;
   readonly #root: string;
   readonly #lock: DiskLock | null;
+  readonly #deferred: DeferredFiles;
   readonly #slots = new Map<string, Slot>();
   /** Directories of logs that are damaged and do not open. */
   readonly #damaged = new Set<string>();
@@ -117,7 +119,9 @@ export class LogStore {
       StoreOptions,
     lock: DiskLock | null,
     files: RestingFiles,
+    deferred: DeferredFiles,
   ) {
+    this.#deferred = deferred;
     this.replicas = new ReplicaInventory(files, root);
     this.reserve = new DiskReserve(() => disk.space?.(root), reserve, environment.counters);
     this.syncs = files.syncs;
@@ -130,7 +134,7 @@ export class LogStore {
 
   /** Locks the root and opens the store. Throws `locked` if another process holds it. */
   static async open(options: StoreOptions): Promise<LogStore> {
-    const { disk, root, nowMicros, owner, warn } = options;
+    const { disk, root, owner } = options;
     const settings = { ...DEFAULT_LOG_SETTINGS, ...options.settings };
     checkLogSettings(settings);
     await disk.makeDirectory(root);
@@ -140,11 +144,21 @@ export class LogStore {
     const lock = owner === null ? null : lockRoot(disk, root, owner + OWNER_SUFFIX);
     try {
       if (lock !== null) await finishRemovals(disk, KINDS.map((kind) => rootOf(root, kind)));
-      if (lock !== null) await recoverSharedFiles(disk, root);
+      if (lock !== null) await recoverSharedFiles(options, true);
+      return await LogStore.#openLocked(options, settings, lock, lastOwner);
     } catch (error) {
       lock?.release();
       throw error;
     }
+  }
+
+  static async #openLocked(
+    options: StoreOptions,
+    settings: LogSettings,
+    lock: DiskLock | null,
+    lastOwner: string,
+  ): Promise<LogStore> {
+    const { disk, root, nowMicros, warn } = options;
     const files = new RestingFiles(disk);
     const common = {
       disk: files,
@@ -164,10 +178,12 @@ export class LogStore {
       plans: new Map(),
       ...(warn === undefined ? {} : { warn }),
     };
-    const store = new LogStore(environment, options, lock, files);
+    const deferred = await DeferredFiles.open({ disk: files, root, warn });
+    const store = new LogStore(environment, options, lock, files, deferred);
     if (lock === null) return store;
     for (const name of disk.list(`${root}/${INCOMING}`) ?? []) {
-      await removeLog(disk, `${root}/${INCOMING}/${name}`);
+      const directory = `${root}/${INCOMING}/${name}`;
+      if (!guardDirectory(root).startsWith(`${directory}/`)) await removeLog(disk, directory);
     }
     if (!lastOwner.endsWith(OWNER_SUFFIX)) await store.replicas.forgetBases(store.directories());
     const restored = await store.replicas.detectRestore(store.directories());
@@ -213,6 +229,7 @@ export class LogStore {
     const { disk, settings, plans } = this.#environment;
     const refusals: UnopenedLog[] = [];
     for (const directory of this.directories()) {
+      if (this.#deferred.has(directory)) continue;
       try {
         const plan = await planDirectory(disk, directory, settings, directory);
         await readBallotAndCommit(disk, directory, plan.newest?.next ?? 0, directory);
@@ -251,12 +268,8 @@ export class LogStore {
     const directory = this.directoryOf(kind, key);
     const held = this.#slots.get(directory);
     if (held !== undefined) return held.opening;
-    const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
-    const open = () =>
-      SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
     const slot: Slot = {
-      // A log that failed may have acknowledged records that only the shared file has.
-      opening: this.#environment.sharedFsync?.release(directory).then(open) ?? open(),
+      opening: this.#openLog(kind, key, directory),
       key,
       log: null,
       retention,
@@ -272,6 +285,15 @@ export class LogStore {
     return slot.opening;
   }
 
+  async #openLog(kind: LogKind, key: ShardKey, directory: string): Promise<SegmentLog> {
+    await this.#deferred.check(directory);
+    // A log that failed may have acknowledged records that only the shared file has.
+    await this.#environment.sharedFsync?.release(directory);
+    await finishRemoval(this.#environment.disk, directory);
+    const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
+    return await SegmentLog.open(this.#of(kind, key), directory, label, 0, kind === "streams");
+  }
+
   /** Starts restoring a log from a backup, in a staging directory. */
   async receiveLog(
     kind: LogKind,
@@ -279,6 +301,7 @@ export class LogStore {
     base: number,
     retention: RetentionPolicy,
   ): Promise<IncomingLog> {
+    await this.#deferred.check(this.directoryOf(kind, key));
     const name = `${kind}.${shardDirectoryName(key)}.${this.#incomingLogs++}`;
     const directory = `${this.#root}/${INCOMING}/${name}`;
     const label = `${kind}/${shardLabel(key)}`;
@@ -335,6 +358,7 @@ export class LogStore {
   /** Closes a log and permanently removes its files, if it exists. */
   async removeLog(kind: LogKind, key: ShardKey): Promise<void> {
     const directory = await this.#release(kind, key);
+    this.#environment.sharedFsync?.noteRemoval(directory);
     await this.replicas.unregister(directory);
     await removeLog(this.#environment.disk, directory);
   }
@@ -382,6 +406,20 @@ export class LogStore {
     this.onRetained?.();
   }
 
+  /**
+   * Removes the shared fsync files that should not stay: one with copies of removed records, and
+   * those for whose records the disk had no space at the start. Call it every few seconds; what
+   * fails is retried on the next call.
+   */
+  async checkpoint(): Promise<void> {
+    const ignoreDiskError = (error: unknown): void => {
+      if (!(error instanceof StorageError)) throw error;
+    };
+    if (this.#closed) return;
+    if (this.#lock !== null) await this.#deferred.replay().catch(ignoreDiskError);
+    await this.#environment.sharedFsync?.eraseRemoved().catch(ignoreDiskError);
+  }
+
   /** Closes every log and releases the lock, then throws an `AggregateError` of any failures. */
   async close(): Promise<void> {
     if (this.#closed) return;
@@ -398,8 +436,9 @@ export class LogStore {
     this.#slots.clear();
     const { disk, sharedFsync } = this.#environment;
     try {
+      await this.#deferred.idle();
       await sharedFsync?.close();
-      if (sharedFsync && this.#lock !== null) await removeGuard(disk, this.#root);
+      if (this.#lock !== null) await removeGuard(disk, this.#root);
     } catch (error) {
       failures.push(error);
     }

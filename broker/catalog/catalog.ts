@@ -93,6 +93,8 @@ export class ListedCatalog implements Catalog {
   readonly #policyByStream = new Map<string, StreamPolicy>();
   readonly #durableCaches: DurableCaches | null;
   readonly #serves: (shard: CatalogShard) => boolean;
+  /** The last list, if a storage error kept some of its streams or caches from opening. */
+  #unopened: CatalogFile | null = null;
   #hasKafkaGroups = false;
 
   /**
@@ -148,6 +150,13 @@ export class ListedCatalog implements Catalog {
     return Object.assign(done.then(() => change), change);
   }
 
+  /** Applies the last list again if some of its logs did not open, and resolves to those added. */
+  async openRest(): Promise<readonly string[]> {
+    const change: Change = { added: [], removed: [], refused: [] };
+    if (this.#unopened !== null) await this.#applyToLogs(this.#unopened, change);
+    return change.added;
+  }
+
   #applyInMemory(file: CatalogFile, change: Change): void {
     this.#dropStreams(file, change.removed);
     this.#dropCaches(file, change.removed);
@@ -164,6 +173,7 @@ export class ListedCatalog implements Catalog {
     for (const definition of file.deleted ?? []) await this.#removeFiles(definition, change);
     for (const listed of file.streams) await this.#addStream(listed, change);
     for (const definition of file.caches) await this.#addCache(definition, change);
+    this.#unopened = change.refused.some(({ isTransient }) => isTransient) ? file : null;
     this.#setTenants(file);
   }
 

@@ -27,6 +27,9 @@ import { storeIdOf } from "./store_id.ts";
 import { VERSION } from "./version.ts";
 import { Workers } from "./workers/workers.ts";
 
+/** How often a standalone broker tries again to open the logs that met a disk error. */
+const REOPEN_MS = 5000;
+
 const LAST_SCRAPE_MS = 1000;
 
 /** Runs until shutdown is requested; resolves with the exit code. */
@@ -242,6 +245,12 @@ async function stopped(
     resolve(shutdown);
   };
   let reloading = Promise.resolve();
+  const reopening = cluster !== null ? undefined : setInterval(() => {
+    reloading = reloading.then(async () => {
+      if (shutdown !== null) return;
+      for (const name of await catalog.openRest()) log.info("opened after a disk error", { name });
+    });
+  }, REOPEN_MS);
   requests.handle({
     stop,
     reload: () => {
@@ -263,5 +272,6 @@ async function stopped(
     if (shutdown === null) stop("membership refused");
   }, kafkaPort);
   await (await promise).done;
+  clearInterval(reopening);
   return code;
 }

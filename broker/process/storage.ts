@@ -16,6 +16,8 @@ export const SHARED_FSYNC = "deno_shared_fsync";
 const DISK_WATCH_MS = 1000;
 /** Interval between retention passes while the disk is full. */
 const FULL_RETENTION_MS = 5000;
+/** The longest that removed records stay in a shared fsync file, and a deferred replay waits. */
+const CHECKPOINT_MS = 5000;
 
 export interface OpenStorage {
   readonly store: LogStore;
@@ -180,6 +182,7 @@ function startTimers(
   every(FULL_RETENTION_MS, async () => {
     if (store.reserve.status?.isLow) await retain();
   });
+  every(CHECKPOINT_MS, () => store.checkpoint());
   const scrub = {
     budgetBytes: Math.ceil(settings.scrubBytesPerSecond / settings.workers),
     intervalMs: settings.scrubIntervalSeconds * 1000,

@@ -2,7 +2,7 @@
 // without its records. It is fsynced before it is reported, because a directory that lost it would
 // be mistaken for an empty one.
 
-import type { Disk } from "@felix/storage";
+import { type Disk, readWhole, writeFileSynced } from "@felix/storage";
 
 const NAME = "store-id";
 const ID_BYTES = 32;
@@ -10,22 +10,14 @@ const ID_BYTES = 32;
 /** Reads the id of directory `root`, creating it if needed. @throws {StorageError} */
 export async function storeIdOf(disk: Disk, root: string): Promise<string> {
   const path = `${root}/${NAME}`;
-  if (disk.fileSize(path) === ID_BYTES) {
-    const file = disk.open(path, "read");
-    const bytes = new Uint8Array(ID_BYTES);
-    file.readSync(bytes, 0);
-    file.close();
-    return new TextDecoder().decode(bytes);
+  let bytes = await readWhole(disk, path);
+  if (bytes?.length !== ID_BYTES) {
+    await disk.makeDirectory(root);
+    bytes = new TextEncoder().encode(crypto.getRandomValues(new Uint8Array(ID_BYTES / 2)).toHex());
+    await writeFileSynced(disk, `${path}.new`, bytes);
+    disk.rename(`${path}.new`, path);
   }
-  await disk.makeDirectory(root);
-  const id = crypto.getRandomValues(new Uint8Array(ID_BYTES / 2)).toHex();
-  const draft = `${path}.new`;
-  if (disk.fileSize(draft) !== null) disk.unlink(draft);
-  const file = disk.open(draft, "create");
-  file.write(new TextEncoder().encode(id), 0, ID_BYTES, 0);
-  await file.sync();
-  file.close();
-  disk.rename(draft, path);
+  // Also for an existing id, since the process that created it may have failed here.
   await disk.syncDirectory(root);
-  return id;
+  return new TextDecoder().decode(bytes);
 }

@@ -17,7 +17,7 @@ export interface DiskFile {
   write(bytes: Uint8Array, start: number, end: number, position: number): number;
   /** Writes all of `bytes` on another thread, for bulk data. If absent, use `write`. */
   writeInBackground?(bytes: Uint8Array, position: number): Promise<void>;
-  /** Reads into `buffer` from `position`; resolves to the byte count, 0 at the end of the file. */
+  /** Reads into `buffer` from `position`; resolves to the count, which may be less. 0: the end. */
   read(buffer: Uint8Array, position: number): Promise<number>;
   /** Synchronous `read`, for small reads. */
   readSync(buffer: Uint8Array, position: number): number;

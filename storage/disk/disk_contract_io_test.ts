@@ -7,6 +7,7 @@ import type { Disk } from "./disk.ts";
 import { diskFailure, RealDisk } from "./real_disk.ts";
 import { RestingFiles } from "./resting_files.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";
+import { readWhole } from "./whole_file.ts";
 import { writeInBackground } from "./write_all.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -188,4 +189,56 @@ Deno.test("the simulated disk fails every operation from its scheduled crash on"
   await assertRejects(() => file.sync(), Error, "before a sync");
   assertThrows(() => file.write(bytes("a"), 0, 1, 0), Error, "before a write");
   assert(disk.crashed);
+});
+
+Deno.test("the simulated disk: what a failed fsync covered is readable but not stored", async () => {
+  const disk = new SimulatedDisk();
+  const file = disk.open("/f", "create");
+  await disk.syncDirectory("/");
+  const text = (of: SimulatedDisk) => new TextDecoder().decode(of.bytes("/f"));
+  file.write(bytes("abc"), 0, 3, 0);
+  disk.fail({ operation: "sync", code: "io" });
+  await assertRejects(() => file.sync(), StorageError);
+  file.write(bytes("Bd"), 0, 1, 1);
+  file.write(bytes("Bd"), 1, 2, 3);
+  await file.sync();
+  assertEquals([text(disk), text(disk.afterKill())], ["aBcd", "aBcd"]);
+  assertEquals(text(disk.afterCrash({ names: "kept", data: "kept" })), "\0B\0d");
+  disk.dropCache();
+  assertEquals(text(disk), "\0B\0d");
+});
+
+Deno.test("the simulated disk: a read stops before a bad page, and fails only on it", async () => {
+  const disk = new SimulatedDisk();
+  disk.setBytes("/f", bytes("abcdef"));
+  const file = disk.open("/f", "write");
+  const buffer = new Uint8Array(6);
+  for (const failures of [1, Infinity]) {
+    disk.makeUnreadable("/f", { start: 2, end: 4, failures });
+    assertEquals([file.readSync(buffer, 0), file.readSync(buffer, 4)], [2, 2]);
+    await assertRejects(() => readWhole(disk, "/f"), StorageError, "EIO");
+    if (failures > 1) {
+      failsWith("io", () => file.readSync(buffer, 3));
+      file.write(bytes("cd"), 0, 2, 2);
+    }
+    assertEquals(file.readSync(buffer, 0), 6);
+  }
+  disk.maxReadBytes = 1;
+  assertEquals(await readWhole(disk, "/f"), bytes("abcdef"));
+});
+
+Deno.test("the real disk repeats a failed fsync of a new directory's parent", async () => {
+  await using folder = await temporaryFolder();
+  await Deno.writeTextFile(`${folder.path}/other`, "");
+  const synced: string[] = [];
+  const disk = new class extends RealDisk {
+    override async syncDirectory(path: string): Promise<void> {
+      if (synced.push(path) === 1) throw new StorageError("io", "EIO");
+      await super.syncDirectory(path);
+    }
+  }();
+  await assertRejects(() => disk.makeDirectory(`${folder.path}/a/b`), StorageError);
+  await disk.makeDirectory(`${folder.path}/a/b`);
+  await disk.makeDirectory(`${folder.path}/a`);
+  assertEquals(synced, [folder.path, folder.path, `${folder.path}/a`]);
 });

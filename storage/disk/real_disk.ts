@@ -81,6 +81,22 @@ function inodeOf(descriptor: number): bigint {
   return fstatSync(descriptor, { bigint: true }).ino;
 }
 
+/**
+ * Whether a directory may come from a `makeDirectory` that failed or has not ended: it is empty,
+ * is no mount point, and this process may open its parent.
+ */
+function mayBeUnsynced(path: string): boolean {
+  try {
+    const { nlink, dev } = statSync(path);
+    // More than two links mean subdirectories, which saves listing a large directory.
+    if (nlink > 2 || readdirSync(path).length > 0) return false;
+    closeSync(openSync(dirname(path), "r"));
+    return statSync(dirname(path)).dev === dev;
+  } catch {
+    return false;
+  }
+}
+
 class RealFile implements DiskFile {
   #open = true;
   /**
@@ -244,10 +260,11 @@ export class RealDisk implements Disk {
   }
 
   async makeDirectory(path: string): Promise<void> {
-    if (existsSync(path)) return;
     const parent = dirname(path);
-    await this.makeDirectory(parent);
-    attempt("making", path, () => mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE }));
+    if (!existsSync(path)) {
+      await this.makeDirectory(parent);
+      attempt("making", path, () => mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE }));
+    } else if (!mayBeUnsynced(path)) return;
     await this.syncDirectory(parent);
   }
 

@@ -4,8 +4,8 @@
 
 import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
-import { SimulatedFile, surviving } from "./simulated_file.ts";
-import type { Content, DataShape, FileHost } from "./simulated_file.ts";
+import { contentOf, SimulatedFile, surviving } from "./simulated_file.ts";
+import type { BadRange, Content, DataShape, FileHost } from "./simulated_file.ts";
 
 /** A mutating disk operation, and thus a possible crash point. */
 export type DiskOperation =
@@ -54,6 +54,12 @@ export class SimulatedDisk implements Disk, FileHost {
   capacityBytes = Infinity;
   /** Maximum bytes accepted by one write. */
   maxWriteBytes = Infinity;
+  /** Maximum bytes returned by one read. */
+  maxReadBytes = Infinity;
+  /** Called before each call but a read; may throw, or inject a fault with `fail`. */
+  beforeCall: ((call: DiskOperation | "lookup") => void) | null = null;
+  /** Called before `length` bytes are read, e.g. to `makeUnreadable` some of them. */
+  beforeRead: ((path: string, position: number, length: number) => void) | null = null;
   /** Awaited before a file's sync takes effect. */
   beforeSync: (() => Promise<void>) | null = null;
   /** Called by every file sync, to advance test time. `isNow`: the sync is blocking. */
@@ -86,11 +92,40 @@ export class SimulatedDisk implements Disk, FileHost {
     this.#faults.push(fault);
   }
 
+  /** Gives a file a range that cannot be read, also after a power loss; `null` removes it. */
+  makeUnreadable(path: string, range: BadRange | null): void {
+    const content = this.#names.get(path);
+    if (content !== undefined) content.bad = range;
+  }
+
+  /** Evicts the clean pages from the page cache, so that what a failed sync left there is gone. */
+  dropCache(): void {
+    for (const content of this.#names.values()) {
+      if (content.hasUnwritten) content.bytes = surviving(content, "kept");
+    }
+  }
+
+  /** The disk as the next process would find it after a kill now: unsynced changes stay so. */
+  afterKill(): SimulatedDisk {
+    const after = new SimulatedDisk();
+    const copies = new Map<Content, Content>();
+    const copy = ([path, content]: [string, Content]): [string, Content] => {
+      if (!copies.has(content)) copies.set(content, { ...content, pending: [...content.pending] });
+      return [path, copies.get(content)!];
+    };
+    after.#names = new Map([...this.#names].map(copy));
+    after.#durableNames = new Map([...this.#durableNames].map(copy));
+    after.#directories = new Set(this.#directories);
+    return after;
+  }
+
   /** The disk as a restart would find it after a power loss now. */
   afterCrash(shape: CrashShape): SimulatedDisk {
     const after = new SimulatedDisk();
     const names = shape.names === "kept" ? this.#names : this.#durableNames;
-    for (const [path, content] of names) after.#put(path, surviving(content, shape.data));
+    for (const [path, content] of names) {
+      after.#put(path, contentOf(surviving(content, shape.data), content.bad));
+    }
     after.#directories = new Set(this.#directories);
     return after;
   }
@@ -102,11 +137,10 @@ export class SimulatedDisk implements Disk, FileHost {
 
   /** Creates or replaces a file durably. */
   setBytes(path: string, bytes: Uint8Array): void {
-    this.#put(path, bytes.slice());
+    this.#put(path, contentOf(bytes.slice()));
   }
 
-  #put(path: string, bytes: Uint8Array): void {
-    const content: Content = { bytes, durable: bytes, pending: [] };
+  #put(path: string, content: Content): void {
     this.#names.set(path, content);
     this.#durableNames.set(path, content);
   }
@@ -119,18 +153,22 @@ export class SimulatedDisk implements Disk, FileHost {
   open(path: string, mode: OpenMode): DiskFile {
     this.#alive("create");
     const known = this.#names.get(path);
-    if (mode !== "create") return new SimulatedFile(path, this.#content(path), this);
+    if (mode !== "create") {
+      this.beforeCall?.("lookup");
+      return new SimulatedFile(path, this.#content(path), this);
+    }
     if (known !== undefined) throw new StorageError("io", `creating ${path}: EEXIST`);
     if (!this.#directories.has(parentOf(path))) {
       throw new StorageError("io", `creating ${path}: ENOENT`);
     }
     this.step("create");
-    const content: Content = { bytes: new Uint8Array(0), durable: new Uint8Array(0), pending: [] };
+    const content = contentOf(new Uint8Array(0));
     this.#names.set(path, content);
     return new SimulatedFile(path, content, this);
   }
 
   list(path: string): string[] | null {
+    this.beforeCall?.("lookup");
     if (!this.#directories.has(path)) return null;
     const names: string[] = [];
     for (const paths of [this.#names.keys(), this.#directories]) {
@@ -143,6 +181,7 @@ export class SimulatedDisk implements Disk, FileHost {
   }
 
   fileSize(path: string): number | null {
+    this.beforeCall?.("lookup");
     return this.#names.get(path)?.bytes.length ?? null;
   }
 
@@ -185,6 +224,9 @@ export class SimulatedDisk implements Disk, FileHost {
     }
     this.step("removeDirectory");
     this.#directories.delete(path);
+    for (const file of this.#durableNames.keys()) {
+      if (isIn(path, file)) this.#durableNames.delete(file);
+    }
   }
 
   async syncDirectory(path: string): Promise<void> {
@@ -213,6 +255,7 @@ export class SimulatedDisk implements Disk, FileHost {
   step(operation: DiskOperation): void {
     this.#alive(operation);
     this.beforeOperation?.();
+    this.beforeCall?.(operation);
     if (this.operations >= this.#lastOperation) {
       this.#crashed = new SimulatedCrash(operation);
       throw this.#crashed;

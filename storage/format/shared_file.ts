@@ -12,6 +12,8 @@ export const SHARED_HEADER_BYTES = 16;
 const FRAME_HEADER_BYTES = 16;
 /** An entry's fields other than its name and bytes. */
 const ENTRY_BYTES = 22;
+/** A log's directory, directly in the root or in the directory of its kind. */
+const LOG_NAME = /^([a-z-]{1,16}\/)?[\w-][^\0/\uFFFD]{0,254}$/;
 const FIRST_BYTES = 64 * 1024;
 const RETAINED_BYTES = 1024 * 1024;
 
@@ -22,6 +24,15 @@ export interface SharedEntry {
   readonly segment: number;
   readonly position: number;
   readonly bytes: Uint8Array;
+  /** Whether it lies in or before damage, so that it may be wrong, or void by a lost entry. */
+  isDoubtful: boolean;
+}
+
+/** What can be read of a file. */
+export interface SharedContents {
+  readonly entries: readonly SharedEntry[];
+  /** Where bytes that had been fsynced are damaged; `null` if none are. */
+  readonly damagedAt: number | null;
 }
 
 /** The header of a file. `salt` seeds the checksums, so that no record can pose as a frame. */
@@ -90,53 +101,74 @@ export class FrameWriter {
 }
 
 /**
- * The entries of a file's whole frames, as views of `bytes`. A damaged last frame counts as a torn
- * write. @throws {StorageError} `corruption` if a damaged frame or header had been fsynced
+ * The entries of a file, as views of `bytes`. A damaged last frame counts as a torn write.
+ * @throws {StorageError} `corruption` if the file is from a newer release
  */
-export function decodeSharedFile(bytes: Uint8Array, path: string): SharedEntry[] {
-  const corrupt = (what: string): StorageError => {
-    const remedy = "remove it to start without the last writes before the power loss";
-    return new StorageError("corruption", `${path} ${what}; ${remedy}`);
-  };
+export function decodeSharedFile(bytes: Uint8Array, path: string): SharedContents {
   // The header is fsynced before a frame is written.
-  if (bytes.length <= SHARED_HEADER_BYTES) return [];
+  if (bytes.length <= SHARED_HEADER_BYTES) return { entries: [], damagedAt: null };
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (view.getUint32(0) !== MAGIC || view.getUint32(12) !== crc32(bytes, 0, 12)) {
-    throw corrupt("has a corrupt header");
-  }
-  if (view.getUint16(4) !== VERSION) {
+  const hasHeader = view.getUint32(0) === MAGIC && view.getUint32(12) === crc32(bytes, 0, 12);
+  if (hasHeader && view.getUint16(4) !== VERSION) {
     throw new StorageError("corruption", `${path} is from a newer release; start that one once`);
   }
   const salt = view.getUint32(8);
   const isFrameAt = (at: number): boolean =>
     at + FRAME_HEADER_BYTES <= bytes.length && view.getUint32(at) === at &&
     view.getUint32(at + 12) === crc32(bytes, at, at + 12, salt);
-  const decoder = new TextDecoder();
   const entries: SharedEntry[] = [];
-  let frame = SHARED_HEADER_BYTES;
-  while (isFrameAt(frame)) {
-    const end = frame + view.getUint32(frame + 4);
-    let at = frame + FRAME_HEADER_BYTES;
-    if (end < at || end > bytes.length || view.getUint32(frame + 8) !== crc32(bytes, at, end)) {
-      break;
+  let damagedAt = hasHeader ? null : 0;
+  let doubtful = 0;
+  for (let frame = SHARED_HEADER_BYTES; frame + FRAME_HEADER_BYTES <= bytes.length;) {
+    const start = frame + FRAME_HEADER_BYTES;
+    let end = frame + view.getUint32(frame + 4);
+    // The salt may be what is damaged. A frame that follows an intact one needs none.
+    const isWhole = (!hasHeader || isFrameAt(frame)) && end > start && end <= bytes.length &&
+      view.getUint32(frame + 8) === crc32(bytes, start, end);
+    if (!isWhole) {
+      end = frame + 1;
+      while (end < bytes.length && !isFrameAt(end)) end++;
+      // A frame is written only once the one before it is fsynced.
+      if (end === bytes.length) break;
     }
-    while (at < end) {
-      const start = at + ENTRY_BYTES > end ? Infinity : at + ENTRY_BYTES + view.getUint16(at);
-      const next = start > end ? Infinity : start + view.getUint32(at + 18);
-      if (next > end) throw corrupt(`has an invalid entry at byte ${at}`);
-      const name = decoder.decode(bytes.subarray(at + ENTRY_BYTES, start));
-      const [segment, position] = [getU64(view, at + 2), getU64(view, at + 10)];
-      if (name.split("/").includes("..") || segment < 0 || position < 0) {
-        throw corrupt(`has an invalid entry at byte ${at}`);
-      }
-      entries.push({ name, segment, position, bytes: bytes.subarray(start, next) });
-      at = next;
+    if (!readEntries(bytes, view, start, end, entries) || !isWhole) {
+      damagedAt ??= frame;
+      doubtful = entries.length;
     }
     frame = end;
   }
-  // A frame is written only once the one before it is fsynced.
-  for (let at = frame + 1; at < bytes.length; at++) {
-    if (isFrameAt(at)) throw corrupt(`is corrupt at byte ${frame}`);
+  for (let at = 0; at < doubtful; at++) entries[at]!.isDoubtful = true;
+  return { entries, damagedAt };
+}
+
+const decoder = new TextDecoder();
+
+/** Adds the entries in `[at, end)` up to the first invalid one; returns whether all are valid. */
+function readEntries(
+  bytes: Uint8Array,
+  view: DataView,
+  at: number,
+  end: number,
+  entries: SharedEntry[],
+): boolean {
+  while (at < end) {
+    const start = at + ENTRY_BYTES > end ? Infinity : at + ENTRY_BYTES + view.getUint16(at);
+    const next = start > end ? Infinity : start + view.getUint32(at + 18);
+    if (next > end) return false;
+    const name = decoder.decode(bytes.subarray(at + ENTRY_BYTES, start));
+    const [segment, position] = [getU64(view, at + 2), getU64(view, at + 10)];
+    // A position of 0, and only that, belongs to an entry without bytes.
+    const isValid = LOG_NAME.test(name) && segment >= 0 && position >= 0 &&
+      (position === 0) === (next === start);
+    if (!isValid) return false;
+    entries.push({
+      name,
+      segment,
+      position,
+      bytes: bytes.subarray(start, next),
+      isDoubtful: false,
+    });
+    at = next;
   }
-  return entries;
+  return true;
 }

@@ -35,6 +35,8 @@ export interface RepairRequest {
   readonly owner: string;
   /** No other broker has a replica of the log. */
   readonly isLastReplica: boolean;
+  /** Receives warnings about damage to other files than the log's. */
+  readonly warn?: (what: string) => void;
 }
 
 export interface RepairedLog {
@@ -75,7 +77,7 @@ export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
     throw new StorageError("locked", held);
   }
   try {
-    await recoverSharedFiles(disk, root);
+    await recoverSharedFiles({ disk, root, warn: request.warn });
     const salvage = await salvageOf(disk, await inspectLog(disk, directory, settings));
     if (salvage !== null) {
       if (!request.isLastReplica && disk.fileSize(`${directory}/${REPLICA_FILE}`) !== null) {

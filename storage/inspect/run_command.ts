@@ -22,6 +22,7 @@ import {
 import { isLogDirectory, logDirectories, rootOf } from "./log_directories.ts";
 import { recordJson, recordLine } from "./record_text.ts";
 import { repairLog, salvageOf } from "./repair_log.ts";
+import { replayedDisk } from "./replayed_disk.ts";
 import { visible } from "./visible_text.ts";
 
 export interface CommandHost {
@@ -53,7 +54,7 @@ export async function runCommand(host: CommandHost, args: readonly string[]): Pr
   }
   try {
     if (command.verb !== "help" && !("apply" in command && command.apply)) {
-      noteSharedFiles(host, command.directory);
+      host = await withSharedFiles(host, command.directory);
     }
     switch (command.verb) {
       case "help":
@@ -139,11 +140,12 @@ async function repair(
 ): Promise<ExitCode> {
   checkLog(host, directory);
   const shared = sharedFiles(host.disk, rootOf(directory));
-  const result = await repairLog({ ...host, directory, settings: SETTINGS, isLastReplica })
+  const warn = warnOf(host);
+  const result = await repairLog({ ...host, directory, settings: SETTINGS, isLastReplica, warn })
     // The replay comes first, so it also precedes a refusal.
     .finally(() => {
       for (const path of shared.filter((path) => host.disk.fileSize(path) === null)) {
-        host.err(`felix: wrote the records of ${visible(path)} back to their logs\n`);
+        warn(`wrote the records of ${path} back to their logs`);
       }
     });
   const inspection = await inspectLog(host.disk, directory, SETTINGS);
@@ -161,13 +163,15 @@ async function repair(
   return inspection.sound ? 0 : 1;
 }
 
-/** Warns that the segments, which are all that is read, may lack acknowledged records. */
-function noteSharedFiles({ disk, err }: CommandHost, directory: string): void {
+/** The host for a command that only reads, whose disk has the shared fsync files' records too. */
+async function withSharedFiles(host: CommandHost, directory: string): Promise<CommandHost> {
+  const { disk } = host;
   const root = isLogDirectory(disk, directory) ? rootOf(directory) : directory;
-  const [path] = sharedFiles(disk, root);
-  if (path === undefined) return;
-  const remedy = "starting the broker, or `felix log repair --yes`, writes them back";
-  err(`felix: after a power loss, the newest records may be only in ${visible(path)}; ${remedy}\n`);
+  return { ...host, disk: await replayedDisk({ disk, root, warn: warnOf(host) }) };
+}
+
+function warnOf(host: CommandHost): (what: string) => void {
+  return (what) => host.err(`felix: ${visible(what)}\n`);
 }
 
 /** Throws unless `directory` is the directory of a single log. */

@@ -10,6 +10,7 @@ import { PRODUCERS_FILE } from "../log/metadata/producer_state.ts";
 import { SNAPSHOT_FILE } from "../log/metadata/snapshot_file.ts";
 import { writeAll } from "../disk/write_all.ts";
 import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
+import { StorageError } from "../storage_error.ts";
 import type { SalvagePlan, SavedPart, SavedSegment } from "./salvage_plan.ts";
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -76,6 +77,7 @@ async function append(
     let filled = Math.min(bytes.length, size - done);
     if (part.kind === "bytes") {
       filled = await from.read(bytes.subarray(0, filled), part.from + done);
+      if (filled === 0) throw new StorageError("io", "a segment was shortened during its repair");
     } else {
       const first = part.from + done / unit;
       for (let at = 0; at < filled; at += unit) {

@@ -8,7 +8,7 @@ import { textRecord } from "./testing/log_fixture.ts";
 
 const KEYS = [0, 1].map((shard) => ({ tenant: "t", namespace: "n", name: "s", shard }));
 
-Deno.test("after a power loss, a read names the shared file, and a repair replays it", async () => {
+Deno.test("after a power loss, a read includes the shared file, and a repair replays it", async () => {
   const common = { nowMicros: () => 1, owner: "test" };
   const before = new SimulatedDisk();
   const store = await LogStore.open({ ...common, disk: before, root: "/data", sharedFsync: {} });
@@ -16,7 +16,8 @@ Deno.test("after a power loss, a read names the shared file, and a repair replay
   for (let order = 0; order < 20; order++) {
     await Promise.all(logs.map((log) => log.append([textRecord(`order ${order}`)])));
   }
-  const disk = before.afterCrash({ names: "lost", data: "lost" });
+  // The segments end in zeroes, which alone would be reported as torn.
+  const disk = before.afterCrash({ names: "lost", data: "sized" });
   const run = async (...args: string[]) => {
     let text = "";
     const write = (more: string) => void (text += more);
@@ -25,8 +26,9 @@ Deno.test("after a power loss, a read names the shared file, and a repair replay
     return text;
   };
   const directory = store.directoryOf("streams", KEYS[0]!);
-  assertStringIncludes(await run("verify", "/data"), "may be only in /data/shared-fsync/0");
-  assert(!(await run("dump", directory)).includes("order 19"));
+  assertStringIncludes(await run("verify", "/data"), "logs: 2, damaged: 0");
+  assertStringIncludes(await run("dump", directory), "order 19");
+  assertEquals(disk.operations, 0);
   assertStringIncludes(
     await run("repair", directory, "--yes"),
     "wrote the records of /data/shared",

@@ -27,8 +27,11 @@ export async function truncateLog(state: LogState, offset: number): Promise<void
     // Retain the segment with the last surviving record, or else the emptied first segment, so that
     // the base offset is never lost.
     const kept = state.segmentOf(Math.max(offset - 1, state.base));
+    const length = await positionOf(state, kept, offset);
+    // With a mark short of the new end, opening the log fsyncs a truncation that was interrupted.
+    await state.mark.limit({ segment: kept.id, syncedBytes: length - 1 });
     await removeAfter(state, kept);
-    const firstMark = await reopenCut(state, kept, offset);
+    const firstMark = await reopenCut(state, kept, offset, length);
     // Truncate the generation history last: after a crash before this point, opening the log drops
     // the generations beyond the tail.
     await state.generations.cut(offset);
@@ -104,6 +107,7 @@ async function removeAfter(state: LogState, kept: Segment | null): Promise<void>
 /** Unlinks one segment and its index, durably. */
 export async function removeSegment(state: LogState, segment: Segment): Promise<void> {
   const { disk, openSegments } = state.environment;
+  state.environment.sharedFsync?.noteRemoval(state.directory);
   openSegments.drop(segment.path);
   if (disk.fileSize(segment.indexPath) !== null) disk.unlink(segment.indexPath);
   if (disk.fileSize(segment.path) !== null) disk.unlink(segment.path);
@@ -114,12 +118,12 @@ async function reopenCut(
   state: LogState,
   kept: Segment,
   offset: number,
+  length: number,
 ): Promise<number | null> {
   const { environment, label } = state;
   const { disk, openSegments, settings } = environment;
   const wasActive = kept === state.active;
   const file = wasActive ? state.active.file : disk.open(kept.path, "write");
-  const length = await positionOf(state, kept, offset);
   openSegments.drop(kept.path);
   file.truncate(length);
   await file.sync();

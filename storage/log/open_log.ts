@@ -3,6 +3,7 @@
 
 import { applyPlan, planOf } from "../recovery/recover.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
+import { rewriteUnsynced } from "../recovery/rewrite_unsynced.ts";
 import { Generations, readBallotAndCommit } from "./metadata/generations.ts";
 import { openLandmarks } from "./metadata/landmark_state.ts";
 import { LogState } from "./log_state.ts";
@@ -45,11 +46,13 @@ export async function openLog(
     };
   let mark: MarkFile | null = null;
   try {
-    if (!plan.isSettled) {
-      // A killed process may have left unsynced data; fsync it before it is recorded as fsynced.
-      await active.file.sync();
-      await disk.syncDirectory(directory);
+    const mayBeUnsynced = newest !== null && !plan.isSettled;
+    if (mayBeUnsynced && !await rewriteUnsynced(active, plan.syncedBytes ?? 0)) {
+      active.file.close();
+      return await openLog(environment, directory, label, base, producers);
     }
+    // The last process may have replaced a replica's ballot or history without making that durable.
+    if (mayBeUnsynced || promises.generation > 0) await disk.syncDirectory(directory);
     const synced = { segment: active.id, syncedBytes: active.bytes };
     mark = await MarkFile.open(disk, directory, synced, plan.isSettled);
     const sealed = plan.sealed.map((found) => segmentOf(found, directory));

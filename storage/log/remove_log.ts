@@ -21,12 +21,14 @@ export async function removeLog(disk: Disk, directory: string): Promise<void> {
   await disk.syncDirectory(directory.slice(0, directory.lastIndexOf("/")));
 }
 
-/** Finishes the removals that a crash interrupted under each of `roots`. */
+/** Finishes the removal of a log, if a crash or an error interrupted one. */
+export async function finishRemoval(disk: Disk, directory: string): Promise<void> {
+  if (disk.fileSize(`${directory}/${MARK}`) !== null) await removeLog(disk, directory);
+}
+
+/** Finishes the interrupted removals under each of `roots`. */
 export async function finishRemovals(disk: Disk, roots: readonly string[]): Promise<void> {
   for (const root of roots) {
-    for (const name of disk.list(root) ?? []) {
-      const directory = `${root}/${name}`;
-      if (disk.list(directory)?.includes(MARK)) await removeLog(disk, directory);
-    }
+    for (const name of disk.list(root) ?? []) await finishRemoval(disk, `${root}/${name}`);
   }
 }

@@ -80,6 +80,7 @@ export async function shortenOldest(
       openSegments.drop(segment.path);
       state.sealed[0] = { ...segment, base: first.offset, bytes };
       state.forgetRemoved();
+      state.environment.sharedFsync?.noteRemoval(directory);
       await writeIndex(state, segment.indexPath, index);
       await disk.syncDirectory(directory);
       return segment.bytes - bytes;

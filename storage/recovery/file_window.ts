@@ -2,7 +2,7 @@
 // length has been checked against the file, and shrinks back after it (spec/storage.md §1 P6).
 
 import type { DiskFile } from "../disk/disk.ts";
-import { SMALL_BYTES } from "../disk/whole_file.ts";
+import { readAll, readAllSync, SMALL_BYTES } from "../disk/whole_file.ts";
 import { StorageError } from "../storage_error.ts";
 
 /** Usual size of a scan's window. */
@@ -35,14 +35,9 @@ export class FileWindow {
     this.view = new DataView(this.bytes.buffer);
     // In a recovery scan, do small reads synchronously.
     const atOnce = this.windowBytes === SCAN_WINDOW_BYTES && size <= SMALL_BYTES;
-    let filled = 0;
-    while (filled < size) {
-      const rest = this.bytes.subarray(filled);
-      const at = position + filled;
-      const got = atOnce ? this.file.readSync(rest, at) : await this.file.read(rest, at);
-      if (got === 0) break;
-      filled += got;
-    }
+    const { length: filled } = atOnce
+      ? readAllSync(this.file, this.bytes, position)
+      : await readAll(this.file, this.bytes, position);
     this.start = position;
     this.end = position + filled;
     if (filled < count) {

@@ -2,6 +2,7 @@
 // steps are ordered so that, after a crash at any point, recovery reaches the same result.
 
 import type { Disk } from "../disk/disk.ts";
+import { syncedThrough } from "../format/durable_mark.ts";
 import type { StorageCounters } from "../log/storage_counters.ts";
 import { MARK_FILE, readMark } from "../log/metadata/mark_file.ts";
 import { writeFileSynced } from "../log/segment.ts";
@@ -38,7 +39,8 @@ export async function planDirectory(
   const mark = await readMark(disk, directory);
   try {
     const plan = await planRecovery(view, mark, settings, label);
-    return { ...plan, isSettled: isSettled(plan, mark) };
+    const syncedBytes = syncedThrough(mark, plan.newest?.id ?? Infinity);
+    return { ...plan, isSettled: isSettled(plan, mark), syncedBytes };
   } finally {
     view.close();
   }

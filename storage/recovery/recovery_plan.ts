@@ -2,6 +2,7 @@
 // Read-only. A directory that cannot be proved intact is rejected with the segment, position and
 // kind of the corruption.
 
+import { readAllSync } from "../disk/whole_file.ts";
 import { syncedThrough, unsyncedFrom } from "../format/durable_mark.ts";
 import type { DurableMark } from "../format/durable_mark.ts";
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
@@ -47,7 +48,11 @@ export interface RecoveryPlan {
 }
 
 /** A recovery plan; `isSettled` if opening the log needs no writes. */
-export type DirectoryPlan = RecoveryPlan & { readonly isSettled: boolean };
+export type DirectoryPlan = RecoveryPlan & {
+  readonly isSettled: boolean;
+  /** How many bytes of the newest segment are known to be fsynced. Default: none. */
+  readonly syncedBytes?: number;
+};
 
 /** Whether no repair is needed and the whole newest segment is already recorded as fsynced. */
 export function isSettled(plan: RecoveryPlan, mark: DurableMark | null): boolean {
@@ -145,8 +150,7 @@ class Planner {
   #blank(segment: number): boolean {
     if (this.#view.length(segment) < SEGMENT_HEADER_BYTES) return true;
     const bytes = new Uint8Array(SEGMENT_HEADER_BYTES);
-    this.#view.file(segment).readSync(bytes, 0);
-    return bytes.every((byte) => byte === 0);
+    return readAllSync(this.#view.file(segment), bytes, 0).every((byte) => byte === 0);
   }
 
   /** Recovery step C: removes files that a failed roll left between two contiguous segments. */

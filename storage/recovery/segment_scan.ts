@@ -3,6 +3,7 @@
 // corruption.
 
 import type { DiskFile } from "../disk/disk.ts";
+import { readAllSync } from "../disk/whole_file.ts";
 import { RECORD_HEADER_BYTES, RecordCursor, RecordKind } from "../format/record.ts";
 import { decodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import type { SegmentHeader } from "../format/segment_header.ts";
@@ -65,8 +66,7 @@ export function readSegmentHeader(
   segment: number,
 ): SegmentHeader {
   const bytes = new Uint8Array(Math.min(SEGMENT_HEADER_BYTES, length));
-  if (bytes.length > 0) file.readSync(bytes, 0);
-  const header = decodeSegmentHeader(bytes);
+  const header = decodeSegmentHeader(readAllSync(file, bytes, 0));
   if (typeof header === "string") throw new CorruptionError(header, label, segment, 0);
   return header;
 }

@@ -1,14 +1,25 @@
 // Where a root's shared fsync files are, and how their entries return to the segments
 // (spec/storage.md §8.5). Rule: a file is removed only after its segments are fsynced, and before
-// any log is opened, so recovery finds the logs as if each had fsynced its own segment.
+// its logs are opened, so recovery finds them as if each had fsynced its own segment.
 
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Disk } from "../disk/disk.ts";
-import { readWhole } from "../disk/whole_file.ts";
 import { writeAll } from "../disk/write_all.ts";
-import { decodeSharedFile, type SharedEntry } from "../format/shared_file.ts";
+import { logDirectories } from "../inspect/log_directories.ts";
 import { INCOMING, removeLog } from "../log/remove_log.ts";
-import { segmentFileName } from "../recovery/directory_view.ts";
+import { ReplicaInventory } from "../replica_inventory.ts";
+import { StorageError } from "../storage_error.ts";
+import { patchesOf, readSharedLogs, type SharedLogs } from "./replay_plan.ts";
+
+/** A storage root. */
+export interface Root {
+  readonly disk: Disk;
+  readonly root: string;
+  readonly warn?: ((what: string) => void) | undefined;
+}
+
+/** Suffix of a file that a start could not replay, because the disk was full. */
+export const DEFERRED = ".deferred";
 
 /** The directory of a root's shared fsync files; one for each worker that has needed one. */
 export function sharedDirectory(root: string): string {
@@ -30,13 +41,61 @@ export function sharedFiles(disk: Disk, root: string): string[] {
   return (disk.list(directory) ?? []).map((name) => `${directory}/${name}`);
 }
 
-/** Replays and removes the files that an unclean stop left. The caller holds the root's lock. */
-export async function recoverSharedFiles(disk: Disk, root: string): Promise<void> {
-  for (const path of sharedFiles(disk, root)) {
-    await replay(disk, root, path);
-    disk.unlink(path);
+/** The empty file that exists while the file at `path` must, so that its loss is noticed. */
+export function witnessOf(root: string, path: string): string {
+  return `${guardDirectory(root)}/${basename(path)}`;
+}
+
+/** Durably removes the witness of the file at `path`, before that is removed or renamed. */
+export async function removeWitness({ disk, root }: Root, path: string): Promise<void> {
+  const witness = witnessOf(root, path);
+  if (disk.fileSize(witness) !== null) disk.unlink(witness);
+  if (disk.list(dirname(witness)) !== null) await disk.syncDirectory(dirname(witness));
+}
+
+/**
+ * Replays and removes the files that an unclean stop left. The caller holds the root's lock. With
+ * `mayDefer`, a file for whose records there is no space gets the suffix `DEFERRED`.
+ * @throws {StorageError}
+ */
+export async function recoverSharedFiles(at: Root, mayDefer = false): Promise<void> {
+  const { disk, root } = at;
+  const paths = sharedFiles(disk, root);
+  for (const name of disk.list(guardDirectory(root)) ?? []) {
+    const path = `${sharedDirectory(root)}/${name}`;
+    if (!/^\d+$/.test(name) || paths.includes(path)) continue;
+    await distrust(at, `${path} is missing`, logDirectories(disk, root));
+    await removeWitness(at, path);
+  }
+  for (const path of paths) {
+    const shared = await readSharedLogs(disk, root, path);
+    if (shared.damagedAt !== null) {
+      await distrust(at, damageOf(path, shared), logDirectories(disk, root));
+    }
+    try {
+      await replayAndRemove(at, path, shared);
+    } catch (error) {
+      const isFull = error instanceof StorageError && error.code === "full";
+      if (!isFull || !mayDefer) throw error;
+      await defer(at, path);
+    }
   }
   await removeGuard(disk, root);
+}
+
+/** Writes a file's entries to their segments, fsyncs those, and durably removes the file. */
+export async function replayAndRemove(at: Root, path: string, shared: SharedLogs): Promise<void> {
+  for (const directory of shared.logs.keys()) await replay(at.disk, shared, directory);
+  await removeWitness(at, path);
+  at.disk.unlink(path);
+  await at.disk.syncDirectory(dirname(path));
+}
+
+/** Writes the entries of one log to its segment again, while the file is in use. */
+export async function replayLog(at: Root, path: string, directory: string): Promise<void> {
+  const shared = await readSharedLogs(at.disk, at.root, path);
+  if (shared.damagedAt !== null) await distrust(at, damageOf(path, shared), [directory]);
+  await replay(at.disk, shared, directory);
 }
 
 /** Removes the directories of shared fsyncs, unless a file is left. */
@@ -54,25 +113,40 @@ export async function removeGuard(disk: Disk, root: string): Promise<void> {
   }
 }
 
-/** Writes a file's entries to their segments and fsyncs those; with `only`, of that log alone. */
-export async function replay(disk: Disk, root: string, path: string, only?: string): Promise<void> {
-  const logs = new Map<string, SharedEntry[]>();
-  for (const entry of decodeSharedFile(await readWhole(disk, path) ?? new Uint8Array(), path)) {
-    if (entry.bytes.length === 0) logs.delete(entry.name);
-    else if (logs.has(entry.name)) logs.get(entry.name)!.push(entry);
-    else if (entry.name === (only ?? entry.name)) logs.set(entry.name, [entry]);
-  }
-  for (const [name, entries] of logs) {
-    // A roll voids the log's entries, so all that are left belong to one segment.
-    const segment = `${root}/${name}/${segmentFileName(entries[0]!.segment)}`;
-    // A missing or shortened segment was changed by hand; recovery reports what it lacks.
-    if ((disk.fileSize(segment) ?? -1) < entries[0]!.position) continue;
-    const file = disk.open(segment, "write");
+async function replay(disk: Disk, shared: SharedLogs, directory: string): Promise<void> {
+  for (const [path, patches] of await patchesOf(disk, shared, directory)) {
+    const file = disk.open(path, "write");
     try {
-      for (const { bytes, position } of entries) writeAll(file, bytes, bytes.length, position);
+      for (const { bytes, position } of patches) writeAll(file, bytes, bytes.length, position);
       await file.syncData();
     } finally {
       file.close();
     }
   }
+}
+
+async function defer(at: Root, path: string): Promise<void> {
+  const { disk } = at;
+  if (path.endsWith(DEFERRED)) return;
+  const target = (number: number): string => `${dirname(path)}/${number}${DEFERRED}`;
+  let number = 0;
+  while (disk.fileSize(target(number)) !== null) number++;
+  await removeWitness(at, path);
+  disk.rename(path, target(number));
+  await disk.syncDirectory(dirname(path));
+}
+
+/** Says where the file at `path` is damaged. */
+export function damageOf(path: string, { damagedAt }: SharedLogs): string {
+  return `${path} is damaged at byte ${damagedAt}`;
+}
+
+/** Keeps the replicas among `directories` from voting, since records may be lost with a file. */
+async function distrust(
+  { disk, root, warn }: Root,
+  reason: string,
+  directories: Iterable<string>,
+): Promise<void> {
+  await new ReplicaInventory(disk, root).distrust(directories);
+  warn?.(`${reason}; after a power loss, logs may lack their newest records`);
 }

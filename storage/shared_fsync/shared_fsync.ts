@@ -9,7 +9,7 @@ import { startSync, writeAll } from "../disk/write_all.ts";
 import { encodeSharedHeader, FrameWriter, SHARED_HEADER_BYTES } from "../format/shared_file.ts";
 import type { StorageCounters } from "../log/storage_counters.ts";
 import type { WriteLoop } from "../log/write_loop.ts";
-import { guardDirectory, replay, sharedDirectory } from "./replay.ts";
+import { guardDirectory, removeWitness, replayLog, sharedDirectory, witnessOf } from "./replay.ts";
 
 /** A log that has more to make durable than this fsyncs its own segment. */
 export const MAX_SHARED_BYTES = 32 * 1024;
@@ -69,6 +69,10 @@ type OnDurable = (isDurable: boolean) => void;
 export class SharedFsync {
   readonly #setup: Setup;
   readonly #members = new Map<string, Member>();
+  /** Directories of the logs whose bytes are in the file, void or not. */
+  readonly #copied = new Set<string>();
+  /** Whether some of those logs have removed records since. */
+  #holdsRemoved = false;
   readonly #frame = new FrameWriter();
   /** The callbacks of the entries in `#frame`. */
   #waiting: OnDurable[] = [];
@@ -110,8 +114,9 @@ export class SharedFsync {
         this.#freeBytes -= size;
         return false;
       }
-      const name = new TextEncoder().encode(this.#nameOf(log));
+      const name = new TextEncoder().encode(log.directory.slice(this.#setup.root.length + 1));
       this.#members.set(log.directory, member = { log, name, securing: null });
+      this.#copied.add(log.directory);
     }
     const before = this.#frame.length;
     this.#frame.add(member.name, segment, position, chunks, size);
@@ -140,6 +145,16 @@ export class SharedFsync {
     }
     // If the file has failed, only its removal voids the entries.
     while (this.#members.get(directory) === member) await this.#change(() => this.#checkpoint());
+  }
+
+  /** Notes that the log in `directory` has removed records, whose copies must not stay. */
+  noteRemoval(directory: string): void {
+    this.#holdsRemoved ||= this.#copied.has(directory);
+  }
+
+  /** Removes the file if it may hold copies of removed records. @throws {StorageError} */
+  async eraseRemoved(): Promise<void> {
+    if (this.#holdsRemoved && !this.#isClosed) await this.#change(() => this.#checkpoint());
   }
 
   /** Removes the file. Call it after closing the logs. @throws {StorageError} */
@@ -219,15 +234,18 @@ export class SharedFsync {
       for (const member of left) await this.#secure(member).catch((error) => failures.push(error));
     }));
     if (failures.length > 0) throw failures[0];
-    while (this.#isFlushing) await new Promise<void>((resolve) => this.#onIdle = resolve);
     const open = this.#open;
     if (open !== null) {
+      await removeWitness(this.#setup, open.path);
+      while (this.#isFlushing) await new Promise<void>((resolve) => this.#onIdle = resolve);
       disk.unlink(open.path);
       this.#open = null;
       open.file.close();
     }
-    if (open !== null || this.#members.size > 0) await disk.syncDirectory(sharedDirectory(root));
+    if (open !== null || this.#copied.size > 0) await disk.syncDirectory(sharedDirectory(root));
     this.#members.clear();
+    this.#copied.clear();
+    this.#holdsRemoved = false;
   }
 
   async #create(): Promise<void> {
@@ -245,6 +263,9 @@ export class SharedFsync {
     writeAll(file, encodeSharedHeader(salt), SHARED_HEADER_BYTES, 0);
     await file.sync();
     await disk.syncDirectory(directory);
+    const witness = witnessOf(root, path);
+    if (disk.fileSize(witness) === null) disk.open(witness, "create").close();
+    await disk.syncDirectory(guardDirectory(root));
     this.#freeBytes = fileBytes;
     this.#retryMicros = -Infinity;
   }
@@ -254,21 +275,16 @@ export class SharedFsync {
    * acknowledged, so for a failed log they are written again from the file.
    */
   #secure(member: Member): Promise<void> {
-    const { disk, root } = this.#setup;
     if (this.#members.get(member.log.directory) !== member) return Promise.resolve();
     return member.securing ??= member.log.syncSegment().then(() => {
       member.securing = null;
     }, async () => {
       try {
-        await replay(disk, root, this.#open!.path, this.#nameOf(member.log));
+        await replayLog(this.#setup, this.#open!.path, member.log.directory);
       } catch (error) {
         member.securing = null;
         throw error;
       }
     });
-  }
-
-  #nameOf({ directory }: SharingLog): string {
-    return directory.slice(this.#setup.root.length + 1);
   }
 }

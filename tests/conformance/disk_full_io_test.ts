@@ -1,34 +1,19 @@
 // A really full disk, on a 2 MB file system. Publishes are refused with a specific error, reads
 // continue, and publishes resume without a restart once space is freed (spec/storage.md §16).
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
+import { LogStore, SimulatedDisk } from "@felix/storage";
+import { dirname } from "@std/path";
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { connectTo, readTexts } from "../support/dev_client.ts";
+import { mayMount, succeeds } from "../support/mounts.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const RECORD = "x".repeat(20_000);
-
-async function succeeds(command: string, args: string[]): Promise<boolean> {
-  try {
-    const { success } = await new Deno.Command(command, { args, stderr: "null" }).output();
-    return success;
-  } catch {
-    return false;
-  }
-}
-
-/** Whether this process may mount a file system, which only some environments allow. */
-async function mayMount(): Promise<boolean> {
-  const path = await Deno.makeTempDir();
-  const mounted = await succeeds("mount", ["-t", "tmpfs", "-o", "size=64k", "tmpfs", path]);
-  if (mounted) await succeeds("umount", [path]);
-  await Deno.remove(path);
-  return mounted;
-}
 
 async function readAll(felix: FelixClient, count: number): Promise<void> {
   await using subscription = await felix.stream("events").subscribe({ start: "earliest" });
@@ -110,5 +95,45 @@ Deno.test({
       "disk_full",
     ]);
     assert(await broker.metric("felix_storage_disk_free_bytes") > 0);
+  },
+});
+
+Deno.test({
+  name: "records that only the shared fsync file has are served once the disk has space for them",
+  // Mounting needs privileges that not every machine grants.
+  ignore: !await mayMount(),
+  fn: async () => {
+    const env = { FELIX_DURABLE_RESERVE_BYTES: "0", FELIX_DURABLE_FSYNC_MODE: "shared" };
+    await using broker = await DevBroker.start({ durable: true, env });
+    await broker.stop();
+    const data = `${broker.state}/data`;
+    const keys = ["events", "other"]
+      .map((name) => ({ tenant: "t1", namespace: "default", name, shard: 0 }));
+    const options = { disk: new SimulatedDisk(), root: "/data", nowMicros: () => 1, owner: "test" };
+    const store = await LogStore.open({ ...options, sharedFsync: {} });
+    const logs = await Promise.all(keys.map((key) => store.openLog("streams", key)));
+    const payload = new TextEncoder().encode(RECORD);
+    for (let round = 0; round < 10; round++) {
+      await Promise.all(logs.map((log) => log.append([{ payload }])));
+    }
+    const left = options.disk.afterCrash({ names: "lost", data: "lost" });
+    assert(await succeeds("mount", ["-t", "tmpfs", "-o", "size=2m", "tmpfs", data]));
+    try {
+      for (const path of left.paths()) {
+        await Deno.mkdir(dirname(broker.state + path), { recursive: true });
+        await Deno.writeFile(broker.state + path, left.bytes(path));
+      }
+      const { bavail, bsize } = statfsSync(data);
+      await Deno.writeFile(`${data}/ballast`, new Uint8Array((bavail - 4) * bsize));
+      await broker.restart();
+      assertMatch(broker.stdout, /too full to write back/);
+      await Deno.remove(`${data}/ballast`);
+      await using felix = await connectTo(broker);
+      await poll(() => felix.stream("events").read(), { everyMs: 200 });
+      await readAll(felix, 10);
+    } finally {
+      await broker.kill();
+      await succeeds("umount", [data]);
+    }
   },
 });

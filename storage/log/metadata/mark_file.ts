@@ -8,6 +8,7 @@ import {
   decodeDurableMark,
   DURABLE_MARK_BYTES,
   encodeDurableMark,
+  syncedThrough,
 } from "../../format/durable_mark.ts";
 import type { DurableMark } from "../../format/durable_mark.ts";
 import { StorageError } from "../../storage_error.ts";
@@ -48,8 +49,13 @@ export class MarkFile {
     const file = disk.open(path, disk.fileSize(path) === null ? "create" : "write", true);
     const opened = new MarkFile(file, mark);
     if (isThere) return opened;
-    await opened.moveBack(mark);
-    await disk.syncDirectory(directory);
+    try {
+      await opened.moveBack(mark);
+      await disk.syncDirectory(directory);
+    } catch (error) {
+      file.close();
+      throw error;
+    }
     return opened;
   }
 
@@ -67,6 +73,11 @@ export class MarkFile {
     this.#write(mark);
     await this.#file.sync();
     this.#isSynced = true;
+  }
+
+  /** Durably lowers the mark to `mark`, if it is higher. */
+  async limit(mark: DurableMark): Promise<void> {
+    if (syncedThrough(this.#latest, mark.segment) > mark.syncedBytes) await this.moveBack(mark);
   }
 
   /** Writes and fsyncs the latest position up to which the log is known to be fsynced. */

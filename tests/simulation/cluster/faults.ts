@@ -184,7 +184,7 @@ const TABLE = {
       target.volume.failureRate = random.pick([0.05, 1]);
       note(`failure rate ${target.volume.failureRate}`);
       return async () => {
-        target.volume.failureRate = 0;
+        target.volume.mend(random.chance(0.5));
         // If shards have only one replica, restart the broker: after a failed fsync, its log is
         // only guaranteed to recover on a restart.
         if (cluster.profile.replicas === 1) await target.stop().then(() => target.start());

@@ -3,7 +3,6 @@
 
 import { SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
 import type { CrashShape, Disk, DiskFile } from "@felix/storage";
-import { dirname } from "@std/path";
 import { sleep } from "../../support/poll.ts";
 import { currentProcess } from "./scheduler.ts";
 
@@ -20,7 +19,7 @@ export class Volume {
   slowMs = 0;
   /** While true, fsyncs and asynchronous reads hang. */
   isHung = false;
-  /** Probability that a write, sync or directory change fails with EIO. */
+  /** Probability that a change or sync fails with EIO, or that a read meets a bad page. */
   failureRate = 0;
   /** Called before each change that the broker makes. */
   beforeChange: (() => void) | null = null;
@@ -46,11 +45,14 @@ export class Volume {
 
   /** Simulates a power loss, discarding unsynced changes according to `shape`. */
   losePower(shape: CrashShape): void {
-    const disk = this.disk.afterCrash(shape);
-    // Remove files whose directory is gone: the simulated disk may restore them, but no real file
-    // system does.
-    for (const path of disk.paths()) if (disk.list(dirname(path)) === null) disk.unlink(path);
-    this.disk = disk.afterCrash({ names: "kept", data: "kept" });
+    this.disk = this.disk.afterCrash(shape);
+  }
+
+  /** Ends the failures. With `isEvicted`, what failed fsyncs left in the page cache is gone. */
+  mend(isEvicted: boolean): void {
+    this.failureRate = 0;
+    for (const path of this.disk.paths()) this.disk.makeUnreadable(path, null);
+    if (isEvicted) this.disk.dropCache();
   }
 
   /** The disk as the calling process sees it. */
@@ -72,6 +74,12 @@ export class Volume {
       this.beforeChange?.();
       if (process.isDead) throw new SimulatedCrash("write");
       if (Math.random() < this.failureRate) throw new StorageError("io", "simulated EIO");
+    };
+    disk.beforeRead = (path, position, length) => {
+      if (this.failureRate === 0 || currentProcess() !== process) return;
+      if (Math.random() >= this.failureRate) return;
+      const start = position + Math.floor(Math.random() * length);
+      disk.makeUnreadable(path, { start, end: start + 1, failures: 1 });
     };
     const withSlowReads = (file: DiskFile): DiskFile => {
       const read = file.read.bind(file);

@@ -33,7 +33,7 @@ Deno.test("a failed fsync stops appends, and unsynced records cannot be read [CD
   assertEquals(await texts(log), ["kept"]);
   await assertRejects(() => log.read(1, { until: 3 }), StorageError);
   assertEquals(store.counters.syncFailures, 1);
-  const restarted = await open(disk.afterCrash({ names: "kept", data: "kept" }));
+  const restarted = await open(disk.afterKill());
   assertEquals((await restarted.log.append([record("after")])).first, 3);
 });
 
@@ -205,4 +205,32 @@ Deno.test("opening a cleanly closed log does not change the disk", async () => {
   assertEquals([await texts(again.log), disk.operations], [["kept"], operations]);
   await again.store.close();
   assertEquals(disk.operations, operations);
+});
+
+Deno.test("a log opens without the records of a failed fsync, if they leave the cache", async () => {
+  const disk = new SimulatedDisk();
+  const { store, log } = await open(disk);
+  await log.append([record("kept")]);
+  disk.fail({ operation: "sync", code: "io" });
+  await assertRejects(() => log.append([record("failed")]), StorageError);
+  await store.closeLog("streams", KEY);
+  // The scan still sees the record.
+  await store.verify();
+  disk.dropCache();
+  await (await store.openLog("streams", KEY)).append([record("after")]);
+  const restarted = await open(disk.afterCrash({ names: "lost", data: "lost" }));
+  assertEquals(await texts(restarted.log), ["kept", "after"]);
+});
+
+Deno.test("megabytes of a failed fsync are durable once the log is open again", async () => {
+  const disk = new SimulatedDisk();
+  const { store, log } = await open(disk);
+  await log.append([record("kept")]);
+  disk.fail({ operation: "sync", code: "io" });
+  const records = [300_000, 900_000, 10, 1_500_000, 70_000].map((size) => record("x".repeat(size)));
+  await assertRejects(() => log.append(records), StorageError);
+  await store.closeLog("streams", KEY);
+  assertEquals((await store.openLog("streams", KEY)).durable, 6);
+  const restarted = await open(disk.afterCrash({ names: "lost", data: "lost" }));
+  assertEquals(restarted.log.tail, 6);
 });

@@ -1,7 +1,7 @@
 // Logs that share an fsync (spec/storage.md §8.5): power losses at every point of seeded programs,
 // and failures of the disk. Nothing acknowledged is lost, and nothing removed returns.
 
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { LogStore, type SegmentLog, SimulatedDisk, StorageError } from "@felix/storage";
 import { everyCrash, everyWay } from "../crash_points.ts";
 import { Random } from "../random.ts";
@@ -190,8 +190,7 @@ Deno.test("shared fsync: a segment whose fsync fails gets its records back", asy
   await assertRejects(() => logs[0]!.append(recordOf("alone")), StorageError, "an fsync failed");
   await store.closeLog("streams", keyOf(0));
   // The kernel drops the pages that it could not write.
-  const segment = `${store.directoryOf("streams", keyOf(0))}/${"0".repeat(20)}.log`;
-  disk.setBytes(segment, disk.afterCrash(LOST).bytes(segment));
+  disk.dropCache();
   assertEquals(await textsOf(await store.openLog("streams", keyOf(0))), ["first", "second"]);
   assertEquals((await afterPowerLoss(disk))[0], ["first", "second"]);
 });
@@ -213,17 +212,137 @@ Deno.test("shared fsync: a hung segment delays no other log", async () => {
   assertEquals(lengths, [2, 3, 22]);
 });
 
-Deno.test("shared fsync: a flipped bit before the last frame is reported", async () => {
+/** Flips a bit of the shared file, at byte `at`. */
+function flipped(disk: SimulatedDisk, at: number): SimulatedDisk {
+  disk.setBytes(FILE, disk.bytes(FILE).map((byte, index) => index === at ? byte ^ 4 : byte));
+  return disk;
+}
+
+/** Starts on `disk`. Each log is its records, or the code of the error with which it fails. */
+async function startOn(disk: SimulatedDisk, owner: string | null = "test") {
+  const warnings: string[] = [];
+  const warn = (what: string) => void warnings.push(what);
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1e6, owner, warn });
+  const read = (shard: number) =>
+    store.openLog("streams", keyOf(shard)).then(textsOf, (error: StorageError) => error.code);
+  const mayVote = async (shard: number) =>
+    await store.replicas.findLostTail(store.directoryOf("streams", keyOf(shard))) === null;
+  return { store, warnings, mayVote, read, logs: await Promise.all(SHARDS.map(read)) };
+}
+
+Deno.test("shared fsync: a flipped bit costs nothing while the segments are intact", async () => {
   const { disk, appendToAll } = await sharing();
-  const fsynced = disk.fileSize(FILE)!;
   await appendToAll("third");
   for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+    const { logs } = await startOn(flipped(disk.afterKill(), at));
+    assertEquals(logs, SHARDS.map(() => ["first", "second", "third"]), `byte ${at}`);
+  }
+});
+
+Deno.test("shared fsync: a flipped bit and a power loss leave no log silently short", async () => {
+  const { disk, logs, appendToAll } = await sharing();
+  await logs[0]!.generations.accept(1, "leader");
+  const fsynced = disk.fileSize(FILE)!;
+  await appendToAll("third");
+  const inRecord = new TextDecoder("latin1").decode(disk.bytes(FILE)).indexOf("second");
+  for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+    const { logs, warnings, mayVote } = await startOn(flipped(disk.afterCrash(LOST), at));
+    if (at >= fsynced) {
+      assertEquals(logs[0], ["first", "second"], "a damaged last frame counts as torn");
+      continue;
+    }
+    assertMatch(warnings.join(), /shared-fsync\/0 is damaged at byte/);
+    assertEquals([await mayVote(0), await mayVote(1)], [false, true], "only replicas vote");
+    const whole = logs.filter((log) => log !== "corruption");
+    assertEquals(whole, whole.map(() => ["first", "second", "third"]), `byte ${at}`);
+    if (at < 32 || at === inRecord) assertEquals(whole.length, at === inRecord ? 2 : 3);
+  }
+});
+
+Deno.test("shared fsync: a lost voiding entry undoes no truncation and no removal", async () => {
+  const changes: Record<string, (opened: Awaited<ReturnType<typeof sharing>>) => unknown> = {
+    "first,other": async ({ logs: [log] }) => {
+      await log!.truncate(1);
+      await log!.append(recordOf("other"));
+    },
+    // The record that was truncated would get the new generation's label.
+    "first": async ({ logs: [log] }) => {
+      await log!.truncate(1);
+      await log!.generations.label(1, [{ generation: 2, start: 1 }]);
+    },
+    "again": async ({ store }) => {
+      await store.removeLog("streams", keyOf(0));
+      await (await store.openLog("streams", keyOf(0))).append(recordOf("again"));
+    },
+  };
+  for (const [expected, change] of Object.entries(changes)) {
+    const opened = await sharing();
+    const { disk } = opened;
+    const start = disk.fileSize(FILE)!;
+    await change(opened);
+    const end = disk.fileSize(FILE)!;
+    await Promise.all(opened.logs.slice(1).map((log) => log.append(recordOf("third"))));
     const left = disk.afterCrash(LOST);
-    left.setBytes(FILE, left.bytes(FILE).map((byte, index) => index === at ? byte ^ 4 : byte));
-    if (at >= fsynced) assertEquals((await afterPowerLoss(left))[0], ["first", "second"]);
-    else {assertEquals(
-        (await assertRejects(() => open(left), StorageError, FILE)).code,
-        "corruption",
-      );}
+    left.setBytes(FILE, left.bytes(FILE).fill(0, start, end));
+    const others = "first,second,third";
+    assertEquals((await startOn(left)).logs.map(String), [expected, others, others]);
+  }
+});
+
+Deno.test("shared fsync: replicas do not vote after the file has disappeared", async () => {
+  const { disk, logs } = await sharing();
+  await logs[0]!.generations.accept(1, "leader");
+  assert(await (await startOn(disk.afterCrash(LOST))).mayVote(0));
+  const left = disk.afterCrash(LOST);
+  left.unlink(FILE);
+  const { mayVote, warnings } = await startOn(left);
+  assertMatch(warnings.join(), /shared-fsync\/0 is missing/);
+  assert(!await mayVote(0));
+});
+
+Deno.test("shared fsync: on a full disk only the file's logs wait, until there is space", async () => {
+  const before = await sharing();
+  await before.store.closeLog("streams", keyOf(2));
+  let disk = before.disk.afterCrash(LOST);
+  const both = ["first", "second"];
+  for (let start = 0; start < 2; start++) {
+    disk = disk.afterCrash(LOST);
+    disk.capacityBytes = disk.paths().reduce((sum, path) => sum + disk.fileSize(path)!, 0);
+    const { store, logs, warnings, read } = await startOn(disk);
+    assertEquals([logs, await store.verify()], [["full", "full", both], []]);
+    assertMatch(warnings.join(), /2 logs are not served.*free 2 MiB/);
+    await store.checkpoint();
+    assertEquals(await read(0), "full");
+    if (start === 0) continue;
+    const worker = await startOn(disk, null);
+    disk.capacityBytes = Infinity;
+    await worker.store.checkpoint();
+    assertEquals(await worker.read(1), "full", "only the holder of the lock replays");
+    await store.checkpoint();
+    assertEquals([await read(0), await worker.read(1)], [both, both]);
+    await (await store.openLog("streams", keyOf(0))).truncate(1);
+    assertEquals(await afterPowerLoss(disk), [["first"], both, both]);
+  }
+});
+
+Deno.test("shared fsync: the copies of removed records go at the next checkpoint", async () => {
+  const removals: ((opened: Awaited<ReturnType<typeof sharing>>) => Promise<unknown>)[] = [
+    ({ store }) => store.removeLog("streams", keyOf(0)),
+    async ({ logs: [log] }) => await log!.trimBefore(await log!.roll()),
+  ];
+  for (const remove of removals) {
+    const opened = await sharing();
+    const { disk, store, logs } = opened;
+    await Promise.all(logs.map((log, shard) => log.append(recordOf(`secret ${shard}`))));
+    const holders = () =>
+      disk.paths().filter((path) =>
+        new TextDecoder().decode(disk.bytes(path)).includes("secret 0")
+      );
+    await store.checkpoint();
+    await remove(opened);
+    assertEquals(holders(), [FILE], "without a removal, a checkpoint leaves the file");
+    await store.checkpoint();
+    assertEquals(holders(), []);
+    assertEquals((await afterPowerLoss(disk))[1], ["first", "second", "secret 1"]);
   }
 });

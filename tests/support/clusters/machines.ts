@@ -100,6 +100,12 @@ export class Machines implements AsyncDisposable {
     return Deno.readTextFileSync(this.#logFile(id));
   }
 
+  /** The process ids of a machine's broker and control plane. */
+  pids(id: number): number[] {
+    const started = this.log(id).matchAll(/^server: started the \w+, pid (\d+)$/gm);
+    return [...started].map(([, pid]) => Number(pid));
+  }
+
   signal(id: number, signal: Deno.Signal): void {
     this.#running.get(id)!.kill(signal);
   }
@@ -112,9 +118,9 @@ export class Machines implements AsyncDisposable {
 
   /** Kills a machine's broker and control plane; resolves to the server's exit code. */
   async kill(id: number): Promise<number> {
-    for (const [, pid] of this.log(id).matchAll(/^server: started the \w+, pid (\d+)$/gm)) {
+    for (const pid of this.pids(id)) {
       try {
-        Deno.kill(Number(pid), "SIGKILL");
+        Deno.kill(pid, "SIGKILL");
       } catch {
         // The process has already exited.
       }
