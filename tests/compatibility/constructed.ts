@@ -10,6 +10,7 @@ import type * as v1 from "./released/55b7a79/client.ts";
 import type * as v3 from "./released/8a08cea/client.ts";
 import type * as v0 from "./released/a769997/client.ts";
 import type * as v2 from "./released/baf0b31/client.ts";
+import type * as v4 from "./released/f3f60c3/client.ts";
 import type { Transport as FirstTransport } from "./released/a769997/transport.ts";
 
 export type OfFirstRelease = [
@@ -68,4 +69,21 @@ export type Of030 = [
   Kept<v3.JobInfo, now.JobInfo>,
   Kept<v3.JobCounts, now.JobCounts>,
   Kept<v3.ScheduleInfo, now.ScheduleInfo>,
+];
+
+export type Of040 = [
+  Kept<v4.ConnectOptions, now.ConnectOptions>,
+  Kept<v4.CredentialConnectOptions, now.CredentialConnectOptions>,
+  Kept<v4.FelixEvent, now.FelixEvent>,
+  Kept<v4.StoredRecord, now.StoredRecord>,
+  Kept<v4.StreamPage, now.StreamPage>,
+  Kept<v4.CacheEntry, now.CacheEntry>,
+  Kept<v4.Job, now.Job>,
+  Kept<v4.HandlerJob, now.HandlerJob>,
+  Kept<v4.BatchJob, now.BatchJob>,
+  Kept<v4.ClaimedJob, now.ClaimedJob>,
+  Kept<v4.JobClaim, now.JobClaim>,
+  Kept<v4.JobHandle, now.JobHandle>,
+  Kept<v4.AddedJob, now.AddedJob>,
+  Kept<v4.JobInfo, now.JobInfo>,
 ];

@@ -8,6 +8,7 @@ import * as v1 from "./recipes/55b7a79.ts";
 import * as v3 from "./recipes/8a08cea.ts";
 import * as v0 from "./recipes/a769997.ts";
 import * as v2 from "./recipes/baf0b31.ts";
+import * as v4 from "./recipes/f3f60c3.ts";
 import type { Given } from "./recipes/given.ts";
 
 const TOUR = ["hello", "job: hello", "online"];
@@ -29,6 +30,12 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "caches in 0.3.0": [v3.caches, [...CACHES, "8", "1", "1", "1 60000", ...WATCHED]],
   "jobs in 0.3.0": [v3.jobs, ["sent to ada"]],
   "a user's token in 0.3.0": [v3.userToken, ["3"]],
+  "the README of 0.4.0": [v4.tour, ["charged 42", "shipped, approved by ada"]],
+  "locks in 0.4.0": [v4.locks, ["null", "billed", "true null"]],
+  "streams in 0.4.0": [v4.streams, ["1 paid", "2 4"]],
+  "subjects in 0.4.0": [v4.subjects, ["orders.eu.7.paid", "1 true", "12 in Oslo"]],
+  "a request in 0.4.0": [v4.request, ["sent to ada"]],
+  "a handler's test in 0.4.0": [v4.handlerTest, ["ch_1 label of chair true", "3"]],
 };
 
 function textOf(value: unknown): string {
