@@ -6,7 +6,7 @@ import { TokenGrants } from "./auth/permissions.ts";
 import type { Catalog as WholeCatalog } from "./catalog/catalog.ts";
 import { NO_POLICY } from "./catalog/served_shards.ts";
 import { defaultSettings } from "./config/load.ts";
-import type { BrokerSettings as AllSettings } from "./config/settings.ts";
+import type * as complete from "./config/settings.ts";
 import { startBroker as start } from "./server/server.ts";
 import type { BrokerOptions as AllOptions, RunningBroker } from "./server/server.ts";
 
@@ -28,6 +28,29 @@ type FirstSetting =
   | "subscriberQueueBytes" | "subQueuePolicy" | "subFlushMaxItems" | "subMaxBytesPerWrite"
   | "streamRingRecords" | "streamRingBytes" | "cacheMemoryBytes" | "shutdownDrainTimeoutMs"
   | "shutdownPredrainMs" | "devFile" | "devInfo" | "log" | "logFormat" | "stopWithStdin";
+
+/**
+ * Settings that one release required and another did not. Only an optional `any` can be both left
+ * out and read without a check for `undefined`.
+ */
+type WithOmissible<T, Names extends keyof T> =
+  & Omit<T, Names>
+  // deno-lint-ignore no-explicit-any
+  & { readonly [Name in Names]?: any };
+
+/** How the brokers of a cluster reach each other. `cacheReadMode` is `"lease"` or `"round"`. */
+export type InternalSettings = WithOmissible<complete.InternalSettings, "cacheReadMode">;
+
+/** The settings of the Kafka listener, which is off while `listen` is `null`. */
+export type KafkaSettings = WithOmissible<
+  complete.KafkaSettings,
+  "maxConnections" | "maxConnectionsPerIp" | "authTimeoutMs"
+>;
+
+interface AllSettings extends Omit<complete.BrokerSettings, "kafka" | "internal"> {
+  readonly kafka: KafkaSettings;
+  readonly internal: InternalSettings;
+}
 
 /** Every setting of `docs/configuration.md`. Those added since the first release are optional. */
 export type BrokerSettings = WithOptional<AllSettings, Exclude<keyof AllSettings, FirstSetting>>;
@@ -68,10 +91,20 @@ export function startBroker(options: PartialBrokerOptions): Promise<RunningBroke
   return start({
     cluster: null,
     ...options,
-    settings: { ...defaultSettings(), ...options.settings },
+    settings: allSettings(options.settings),
     catalog: wholeCatalog(options.catalog),
     tokens: verifierOfAllGrants(options.tokens),
   });
+}
+
+function allSettings(given: Partial<BrokerSettings> = {}): complete.BrokerSettings {
+  const defaults = defaultSettings();
+  return {
+    ...defaults,
+    ...given,
+    kafka: { ...defaults.kafka, ...given.kafka },
+    internal: { ...defaults.internal, ...given.internal },
+  };
 }
 
 function wholeCatalog(catalog: Catalog): WholeCatalog {

@@ -17,6 +17,8 @@ export type {
   BrokerSettings,
   Catalog,
   Grants,
+  InternalSettings,
+  KafkaSettings,
   PartialBrokerOptions,
   TokenVerifier,
 } from "./embedded.ts";

@@ -2,7 +2,7 @@
 // environment, file. An unreadable or unknown setting is an error, never a silent default
 // (spec/client.md §17).
 
-import type { QuicTransport } from "@felix/transport";
+import type { QuicTransport, RenewableTransport } from "@felix/transport";
 import { isLocal, parseAddresses } from "./internal/address.ts";
 import { connect } from "./client.ts";
 import type { FelixClient } from "./client_types.ts";
@@ -223,7 +223,9 @@ function tls(source: Source): ConnectOptions["tls"] {
  */
 export function configFromEnv(
   env?: Readonly<Record<string, string | undefined>>,
-): Partial<Omit<ConnectOptions, "transport">> & { readonly transport?: QuicTransport } {
+): Partial<Omit<ConnectOptions, "transport">> & {
+  readonly transport?: RenewableTransport & QuicTransport;
+} {
   const source = new Source(env === undefined ? environmentVariable : (name) => env[name]);
   for (const name of WITHOUT_EFFECT) source.count(name, 0);
   source.word("FELIX_BENCH_EMBED_TS", { true: true, false: false, "1": true, "0": false });

@@ -27,11 +27,17 @@ export interface Identity {
   readonly controlPlane?: ControlPlaneAccess;
 }
 
-/** Parses an `Authorization` header into an identity. @throws {Problem | AuthError} */
+/**
+ * Parses an `Authorization` header into an identity. `planes` is the gateway's options, or only its
+ * `controlPlane`. @throws {Problem | AuthError}
+ */
 export async function identify(
   authorization: string,
-  { controlPlane, adminApi = controlPlane }: Pick<GatewayOptions, "controlPlane" | "adminApi">,
+  planes: Pick<GatewayOptions, "controlPlane" | "adminApi"> | GatewayOptions["controlPlane"],
 ): Promise<Identity> {
+  const { controlPlane, adminApi = controlPlane } = planes !== null && "controlPlane" in planes
+    ? planes
+    : { controlPlane: planes };
   const access = (token: ControlPlaneAccess["token"]) =>
     adminApi && { controlPlane: { url: adminApi.urls, fetch: adminApi.fetch, token } };
   const [, scheme = "", value = ""] = /^(\w+) +(\S+)$/.exec(authorization) ?? [];

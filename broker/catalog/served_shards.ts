@@ -4,6 +4,8 @@
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
 import type { Cache, CacheRegistry, LedCache, StreamRegistry, StreamShard } from "../core/mod.ts";
 import type { Committer, JournalLeader, JournalLogName } from "../core/mod.ts";
+import { asCommitter, asJournalLeader, asLedCache } from "../core/mod.ts";
+import type { KeptCache, KeptJournal, PromisingCommitter } from "../core/mod.ts";
 import type { KafkaSettings } from "./catalog_file.ts";
 import type { DurableGroups } from "./durable_groups.ts";
 import { identityOf, streamShardKey } from "./shard_keys.ts";
@@ -103,7 +105,13 @@ export class ServedShards {
   }
 
   /** Serves a replicated shard; `committer` decides when records are committed. */
-  lead(key: ShardKey, log: SegmentLog, committer: Committer, journal?: JournalLeader): void {
+  lead(
+    key: ShardKey,
+    log: SegmentLog,
+    given: Committer | PromisingCommitter,
+    journal?: JournalLeader | KeptJournal,
+  ): void {
+    const committer = asCommitter(given);
     let shard = this.#find(key);
     if (shard === undefined) return;
     if (shard.served && shard.log?.isOn(log)) shard.log.setCommitter(committer);
@@ -111,15 +119,15 @@ export class ServedShards {
       void this.leave({ kind: "stream", ...key });
       shard = this.streams.take(shard, log, committer);
     }
-    this.#groups?.serve(shard, journal);
+    this.#groups?.serve(shard, journal && asJournalLeader(journal));
   }
 
   /** Replays a replicated cache shard's logs, then serves it if this broker is still its leader. */
-  async leadCache(key: ShardKey, led: LedCache): Promise<void> {
+  async leadCache(key: ShardKey, led: LedCache | KeptCache): Promise<void> {
     const cache = this.#findCache(key);
     const logs = cache?.logs?.[key.shard];
     if (cache === undefined || logs === undefined) return;
-    await logs.lead(led);
+    await logs.lead(asLedCache(led));
     if (logs.served !== null) cache.elsewhere.delete(key.shard);
   }
 

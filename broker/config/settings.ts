@@ -15,10 +15,7 @@ export type QueuePolicy = "drop_new" | "drop_old" | "block";
 
 /** How the brokers of a cluster reach each other (spec/replication.md §4). */
 export interface InternalSettings
-  extends
-    Omit<Values<typeof INTERNAL_SETTINGS>, "tls" | "leasePolicy" | "transport" | "cacheReadMode"> {
-  /** How a leader serves the reads of a `quorum` cache; default `lease`. */
-  readonly cacheReadMode?: "lease" | "round";
+  extends Omit<Values<typeof INTERNAL_SETTINGS>, "tls" | "leasePolicy" | "transport"> {
   /** Paths of the PEM files; `null` disables the peer listener. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string } | null;
   /** Shards with `Leader` consistency are served only while the control plane lease is valid. */

@@ -75,3 +75,5 @@ export { Tally } from "./quotas/tally.ts";
 export { Smallest } from "./smallest.ts";
 export { DISK_FULL_MESSAGE } from "./publish/publish_outcomes.ts";
 export { Ring } from "./ring.ts";
+export { asCommitter, asJournalLeader, asLedCache } from "./earlier_forms.ts";
+export type { KeptCache, KeptJournal, PromisingCommitter } from "./earlier_forms.ts";

@@ -88,7 +88,7 @@ export function onSnapshotRequest(state: MemberState, request: Message & Snapsho
   const { from, index, indexTerm, totalBytes } = request;
   // If the snapshot is beyond the commit index that the leader last reported, that index is
   // outdated. Treat it as unknown until the next append request.
-  if (index > (state.leaderCommit ?? 0)) state.leaderCommit = null;
+  if (index > state.leaderCommit) state.leaderCommit = Infinity;
   if (index <= state.commit) return answerPiece(state, from, index, 0, true);
   if (!state.incoming?.continues(request)) {
     state.incoming = new IncomingSnapshot(index, indexTerm, totalBytes);

@@ -100,10 +100,10 @@ export interface MemberState {
   leaderHeardMs: number;
   commit: number;
   /**
-   * The commit index that the leader last reported, which may be beyond this member's log. `null`
-   * if the leader has since sent a snapshot beyond that index.
+   * The commit index that the leader last reported, which may be beyond this member's log.
+   * `Infinity` if the leader has since sent a snapshot beyond that index.
    */
-  leaderCommit: number | null;
+  leaderCommit: number;
   electionDueMs: number;
   candidacy: Candidacy | null;
   leadership: Leadership | null;

@@ -97,7 +97,7 @@ export function whyNotReady(
   if (rejoin !== null) return "the member lost its volume and is catching up";
   if (leader === 0) return "no leader is known";
   if (![...voters, ...learners].some(({ id }) => id === memberId)) return "removed from the group";
-  const committed = role === "leader" ? commit : Math.max(commit, leaderCommit ?? Infinity);
+  const committed = role === "leader" ? commit : Math.max(commit, leaderCommit);
   if (committed - replica.applied > readyMaxLag) return "the member lags behind";
   if (role !== "leader" && !hearsLeader(timing, loop)) return "the leader is not responding";
   return null;

@@ -2,6 +2,7 @@
 
 import type { ConnectOptions } from "@felix/client";
 import { AdminClient, AdminError } from "@felix/client/admin";
+import { identify } from "@felix/gateway/credentials";
 import { SIZE_BOUNDS } from "@felix/service";
 import { assertEquals, assertRejects } from "@std/assert";
 import { LocalControlPlane } from "../cluster/local_control_plane.ts";
@@ -37,4 +38,20 @@ Deno.test("programs that read `transport.name` or index `SIZE_BOUNDS` still comp
   const engineOf = ({ transport }: Partial<ConnectOptions>): string | undefined => transport?.name;
   assertEquals(engineOf({ transport: "tcp" }), undefined);
   assertEquals([SIZE_BOUNDS[0], SIZE_BOUNDS.at(-1)], [64, 16 * 1024 * 1024]);
+});
+
+Deno.test("`identify` takes a control plane, as in 0.3.0, or the gateway's options", async () => {
+  const claims = btoa(JSON.stringify({ tid: "acme", perms: [], exp: 2 ** 33 })).replaceAll("=", "");
+  const token = `e30.${claims}.AA`;
+  const controlPlane = {
+    urls: ["https://localhost"],
+    fetch: () => Promise.resolve(Response.json({ felix_token: token })),
+  };
+  for (const planes of [null, { controlPlane: null }]) {
+    assertEquals((await identify(`Bearer ${token}`, planes)).tenant, "acme");
+  }
+  for (const planes of [controlPlane, { controlPlane }]) {
+    const identity = await identify(`Basic ${btoa(`acme/shop:felix_${"0".repeat(64)}`)}`, planes);
+    assertEquals([identity.tenant, identity.controlPlane?.url], ["acme", controlPlane.urls]);
+  }
 });

@@ -2,7 +2,7 @@
 // and grants have only the original members.
 
 import { type Catalog, createBrokerMetrics, FileCatalog, startBroker } from "@felix/broker";
-import type { BrokerOptions, BrokerSettings } from "@felix/broker";
+import type { BrokerOptions, BrokerSettings, InternalSettings, KafkaSettings } from "@felix/broker";
 import { connect } from "@felix/client";
 import { nativeTransport } from "@felix/transport";
 import { assertEquals } from "@std/assert";
@@ -70,3 +70,7 @@ Deno.test("an embedded broker still starts with only the original API's options"
 // Objects that programs for 0.2.0 construct: they lack later members, and have renamed ones.
 ({}) satisfies Pick<NonNullable<BrokerSettings["internal"]>, "cacheReadMode">;
 ({ copiesOf: () => null }) satisfies Partial<NonNullable<BrokerOptions["cluster"]>>;
+
+// Settings that programs for some releases leave out, and that programs for others read unchecked.
+((settings) => settings.cacheReadMode) satisfies (settings: InternalSettings) => string;
+((settings) => settings.maxConnections) satisfies (settings: KafkaSettings) => number;

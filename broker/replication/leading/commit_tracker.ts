@@ -6,6 +6,7 @@ import type { LogCommitter } from "@felix/storage";
 import { type Done, promised } from "@felix/storage/internal";
 import { CommitUnknownError } from "../../core/mod.ts";
 import type { CommitFailure, JournalLeader, QuorumCommitter, Witness } from "../../core/mod.ts";
+import type { KeptJournal } from "../../core/mod.ts";
 import type { Later } from "../environment.ts";
 import type { ShardLogName } from "../messages.ts";
 import { NotLeadingError } from "../replica_setup.ts";
@@ -41,10 +42,16 @@ export function logCommitter(leader: ShardLeader, name: ShardLogName): LogCommit
 }
 
 /** Adapts a shard's leader to the interface through which its consumer groups write. */
-export function journalLeader(leader: ShardLeader): JournalLeader {
+export function journalLeader(leader: ShardLeader): JournalLeader & KeptJournal {
+  const committer: JournalLeader["committer"] = (name) => logCommitter(leader, name);
   return {
     open: (name) => leader.open(name).catch(throwAsStorageError),
-    committer: (name) => logCommitter(leader, name),
+    committer,
+    keepers: {
+      group_cursors: committer("group_cursors"),
+      group_dead_letters: committer("group_dead_letters"),
+    },
+    secureStream: committer("stream").secure,
   };
 }
 
