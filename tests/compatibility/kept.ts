@@ -17,6 +17,15 @@ type Like<Then> = Then extends { readonly type: infer Tag } ? { readonly type: T
   : Then extends { readonly op: infer Tag } ? { readonly op: Tag }
   : Then;
 
-/** `Omit` for a parent type. If the parent's members are unknown (`any`), so is the result. */
-export type Without<Parent, Keys extends PropertyKey> = 0 extends 1 & Parent ? Parent
-  : Omit<Parent, Keys>;
+/** The source itself says `any`. */
+// deno-lint-ignore no-explicit-any
+export type DeclaredAny = any;
+
+/**
+ * A type that programs can neither import from Felix nor write by hand: a private class, a type of
+ * another package, or a private type that Felix only gives out.
+ */
+export type Unexported<_Name extends string> = DeclaredAny;
+
+/** A conditional or mapped type over a type parameter, which has no members until it is used. */
+export type Computed = DeclaredAny;

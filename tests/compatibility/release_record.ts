@@ -1,10 +1,15 @@
 // The files in `released/`. A release records only what is new or changed since the releases before
 // it, whose files are checked as well. A declaration counts as changed if a type that it uses has.
 
+import { isSuperseded } from "./superseded.ts";
+
 /** Each declaration's one-line text, by name. Names of values (not types) end with a colon. */
 export type Declarations = ReadonlyMap<string, string>;
 
-const RELEASED = new URL("released/", import.meta.url);
+/** The specifier and the declarations of each entry point, by the name of its record's file. */
+export type Entries = ReadonlyMap<string, readonly [string, Declarations]>;
+
+export const RELEASED = new URL("released/", import.meta.url);
 const COLUMNS = 100;
 
 /** The declarations in the text of a file. */
@@ -53,7 +58,7 @@ export function recordOf(
     "// What this release added or changed. Written by write_surface.ts; do not edit.",
     "",
     `import type * as now from "${specifier}";`,
-    `import type { Grown, Kept, Named, Without } from "../../kept.ts";`,
+    `import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";`,
     ...Array.from(
       Map.groupBy([...imported].sort(), releaseOf),
       ([release, used]) =>
@@ -66,30 +71,36 @@ export function recordOf(
   ].join("\n");
 }
 
-/**
- * Writes the API snapshot of `release` to `released/`, as the successor of those in `releases.txt`.
- * `entries` maps each file name to its entry point's specifier and declarations.
- */
-export function writeRelease(
-  release: string,
-  entries: ReadonlyMap<string, readonly [string, Declarations]>,
-  names: readonly string[],
-): void {
-  const releases = read("releases.txt").split("\n").filter((each) => each && each !== release);
-  const write = (path: string, text: string) =>
-    Deno.writeTextFileSync(new URL(path, RELEASED), text);
+/** The recorded releases, oldest first. */
+export function releases(): string[] {
+  return read("releases.txt").split("\n").filter(Boolean);
+}
+
+/** Adds a release to `releases.txt`, with those of `names` that no earlier one has. */
+export function writeNames(release: string, names: readonly string[]): void {
+  const known = new Set(releases().flatMap((each) => read(`${each}/names.txt`).split("\n")));
+  const added = names.filter((line) => !known.has(line)).sort();
   Deno.mkdirSync(new URL(release, RELEASED), { recursive: true });
+  write(`${release}/names.txt`, added.map((line) => `${line}\n`).join(""));
+  write("releases.txt", `${[...releases(), release].join("\n")}\n`);
+}
+
+/** Replaces the type records of a release in `releases.txt`. */
+export function writeTypes(release: string, entries: Entries): void {
+  const before = releases().slice(0, releases().indexOf(release));
+  for (const { name } of [...Deno.readDirSync(new URL(release, RELEASED))]) {
+    if (name.endsWith(".ts")) Deno.removeSync(new URL(`${release}/${name}`, RELEASED));
+  }
   for (const [file, [specifier, current]] of entries) {
-    const earlier = new Map(
-      releases.map((each) => [each, declarationsIn(read(`${each}/${file}`))]),
-    );
-    const text = recordOf(file, specifier, current, earlier);
+    const earlier = new Map(before.map((each) => [each, declarationsIn(read(`${each}/${file}`))]));
+    const kept = [...current].filter(([name]) => !isSuperseded(`${release}/${file}`, name));
+    const text = recordOf(file, specifier, new Map(kept), earlier);
     if (text !== null) write(`${release}/${file}`, text);
   }
-  const known = new Set(releases.flatMap((each) => read(`${each}/names.txt`).split("\n")));
-  const added = names.filter((line) => !known.has(line)).sort();
-  write(`${release}/names.txt`, added.map((line) => `${line}\n`).join(""));
-  write("releases.txt", `${[...releases, release].join("\n")}\n`);
+}
+
+function write(path: string, text: string): void {
+  Deno.writeTextFileSync(new URL(path, RELEASED), text);
 }
 
 function read(path: string): string {

@@ -1,7 +1,7 @@
 // Which API declarations a release's snapshot records, given the snapshots of earlier releases.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { declarationsIn, recordOf } from "./release_record.ts";
+import { declarationsIn, recordOf, RELEASED, releases } from "./release_record.ts";
 
 const FIRST = `type Code = "a"; type Name = string; type Failure = { code: Code; name: Name };
   fail: () => Failure; greet: (name: Name) => void; LIMIT: 1;`;
@@ -16,4 +16,16 @@ Deno.test("a release's API snapshot lists a changed type and every declaration u
   const text = record(FIRST.replace('"a"', '"a" | "b"'))!;
   assertEquals([...declarationsIn(text).keys()], ["Code", "Failure", "fail:"]);
   assertStringIncludes(text, 'import type { Name } from "../first/a.ts";');
+});
+
+Deno.test("no record has an `any` that the source does not declare", () => {
+  const untyped = releases().flatMap((release) =>
+    [...Deno.readDirSync(new URL(release, RELEASED))].filter(({ name }) => name.endsWith(".ts"))
+      .flatMap(({ name: file }) =>
+        [...declarationsIn(Deno.readTextFileSync(new URL(`${release}/${file}`, RELEASED)))]
+          .filter(([, text]) => /(?<!["\w])any(?!["\w]|\??:)/.test(text))
+          .map(([name]) => `${release}/${file} ${name}`)
+      )
+  );
+  assertEquals(untyped, []);
 });

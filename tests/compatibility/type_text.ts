@@ -1,155 +1,257 @@
-// Prints types from `deno doc --json` as one-line TypeScript. Methods become function-typed
+// Prints the declarations of an entry point as one-line TypeScript. Methods become function-typed
 // properties, because method parameters are bivariant and a new required one would go unnoticed.
+// Rule: `any` is printed only for a type that did not resolve, which fails the records' test.
 
-/** A `deno doc` node; its members depend on its `kind`. */
-// deno-lint-ignore no-explicit-any
-export type Described = any;
+import ts from "typescript";
+import { compile, type EntryPoint, originOf } from "./compiled.ts";
+import { declarationsIn, type Entries } from "./release_record.ts";
+import {
+  type Exported,
+  isDeclared,
+  isGenericUtility,
+  isInstance,
+  partsOf,
+  Surface,
+} from "./surface.ts";
 
-/** Returns the text for a referenced name; `resolution` is `null` for a value. */
-export type NameText = (name: string, resolution: Described) => string;
+const { TypeFlags, SignatureKind } = ts;
 
-export class TypeText {
-  readonly #name: NameText;
+/** The declarations of every public entry point of the checkout in `root`. */
+export async function entriesOf(root: string): Promise<Entries> {
+  const compiled = await compile(root);
+  const surface = new Surface(compiled);
+  return new Map(compiled.entries.map((entry) => [
+    `${entry.name.slice("@felix/".length).replaceAll("/", "_")}.ts`,
+    [entry.specifier, declarationsIn(new TypeText(surface, entry).lines().join("\n"))],
+  ]));
+}
 
-  constructor(name: NameText) {
-    this.#name = name;
+class TypeText {
+  readonly #surface: Surface;
+  readonly #checker: ts.TypeChecker;
+  readonly #entry: EntryPoint;
+  /** The types whose text is being written, to notice one that contains itself. */
+  readonly #open = new Set<ts.Type>();
+  /** The names given to accepted types that no entry point exports. */
+  readonly #private = new Map<ts.Type, string>();
+  readonly #lines: string[] = [];
+
+  constructor(surface: Surface, entry: EntryPoint) {
+    this.#surface = surface;
+    this.#checker = surface.checker;
+    this.#entry = entry;
   }
 
-  type(node: Described): string {
-    if (node === undefined || node === null) return "any";
-    const { kind, value } = node;
-    const each = (nodes: readonly Described[]) => nodes.map((part) => this.type(part));
-    switch (kind) {
-      case "keyword":
-        return value;
-      case "literal":
-        return literal(value);
-      case "typeRef":
-        return this.#reference(value);
-      case "union":
-      case "intersection":
-        return each(value).map(enclosed).join(kind === "union" ? " | " : " & ");
-      case "array":
-        return `${enclosed(this.type(value))}[]`;
-      case "tuple":
-        return `[${each(value).join(", ")}]`;
-      case "typeOperator":
-        if (value.operator === "readonly") return `readonly ${this.type(value.tsType)}`;
-        return `${value.operator} ${enclosed(this.type(value.tsType))}`;
-      case "parenthesized":
-        return `(${this.type(value)})`;
-      case "rest":
-        return `...${this.type(value)}`;
-      case "optional":
-        return `${enclosed(this.type(value))}?`;
-      // Computed types are not compared.
-      case "mapped":
-      case "conditional":
-      case "this":
-        return "any";
-      case "typeQuery": {
-        const name = this.#name(value, null);
-        return name === "any" ? name : `typeof ${name}`;
+  /** Prints the entry point's exported types, and its values as members of an object type. */
+  lines(): string[] {
+    const values = this.#checker.getTypeOfSymbol(this.#entry.module).getProperties();
+    for (const each of this.#surface.exported) {
+      if (each.entry === this.#entry) this.#declare(each, values.length === 0);
+    }
+    for (const each of values) {
+      const type = this.#checker.getTypeOfSymbol(each);
+      const isClass = type.symbol?.flags & ts.SymbolFlags.Class && !isInstance(type);
+      this.#lines.push(`${each.name}: ${isClass ? this.#object(type) : this.#type(type)};`);
+    }
+    return this.#lines;
+  }
+
+  #declare({ name, symbol }: Exported, hasOnlyTypes: boolean): void {
+    const type = this.#surface.declared(symbol);
+    const parameters = ts.getEffectiveTypeParameterDeclarations(
+      symbol.declarations!.find((each) =>
+        !ts.isVariableDeclaration(each)
+      ) as ts.TypeAliasDeclaration,
+    ).map((each) => this.#checker.getTypeAtLocation(each));
+    const own = name + this.#arguments(parameters);
+    const generic = this.#generic(parameters);
+    const isClass = Boolean(symbol.flags & ts.SymbolFlags.Class);
+    const isAlias = Boolean(symbol.flags & ts.SymbolFlags.TypeAlias);
+    const isOwn = (type.aliasSymbol ?? type.symbol ?? symbol) === symbol;
+    const text = isClass ? this.#object(type) : isOwn ? this.#shape(type) : this.#type(type);
+    // The interfaces of a types-only entry point describe data that programs read.
+    const how = isClass || hasOnlyTypes && !isAlias ? "Kept" : type.isUnion() ? "Grown" : "Named";
+    this.#lines.push(`type ${name}${generic} = ${how}<now.${own}, ${text}>;`);
+    if (!isClass && this.#surface.isAccepted(type)) {
+      this.#lines.push(`type Accepts${name}${generic} = Kept<${own}, now.${own}>;`);
+    }
+  }
+
+  /** Prints a type by its name, if it has one. */
+  #type(type: ts.Type): string {
+    const exported = this.#surface.exportsOf(type);
+    if (exported !== null) {
+      const { names, args } = exported;
+      const { entry, name } = names.find(({ entry }) => entry === this.#entry) ?? names[0]!;
+      // A class is compared by itself, and another entry point's type in that entry point's file.
+      const isCurrent = isInstance(type) || type.flags & TypeFlags.Instantiable;
+      const start = entry !== this.#entry
+        ? `import("${entry.specifier}").`
+        : isCurrent
+        ? "now."
+        : "";
+      return start + name + this.#arguments(args);
+    }
+    if (isGenericUtility(type)) {
+      return type.aliasSymbol!.name + this.#arguments(type.aliasTypeArguments!);
+    }
+    const symbol = isDeclared(type) ? type.symbol : type.aliasSymbol;
+    if (symbol === undefined) return this.#shape(type);
+    const module = type.flags & TypeFlags.Any && this.#surface.nodeModules.get(symbol.name);
+    if (module) return `import("${module}").${symbol.name}`;
+    const args = isDeclared(type) ? this.#surface.argumentsOf(type) : type.aliasTypeArguments ?? [];
+    if (originOf(symbol) === "global") {
+      const name = this.#checker.getFullyQualifiedName(symbol);
+      return args.length > 0 && !isDeclared(type)
+        ? this.#shape(type)
+        : name + this.#arguments(args);
+    }
+    const isForeign = isDeclared(type) && originOf(symbol) === "package";
+    if (isInstance(type) || isForeign || !this.#surface.isAccepted(type)) {
+      return `Unexported<"${symbol.name}">`;
+    }
+    return args.length > 0 ? this.#shape(type) : this.#privateName(type, symbol.name);
+  }
+
+  #privateName(type: ts.Type, declared: string): string {
+    const known = this.#private.get(type);
+    if (known !== undefined) return known;
+    let name = `Private${declared}`;
+    while ([...this.#private.values()].includes(name)) name += "_";
+    this.#private.set(type, name);
+    this.#lines.push(`type ${name} = ${this.#shape(type)};`);
+    return name;
+  }
+
+  /** Prints what a type consists of. */
+  #shape(type: ts.Type): string {
+    const checker = this.#checker;
+    if (type.flags & TypeFlags.Any) {
+      // The compiler has another `any` for what it could not resolve, which fails the check.
+      return type === checker.getAnyType() ? "DeclaredAny" : "any";
+    }
+    if (type.flags & TypeFlags.UniqueESSymbol) return "symbol";
+    if (type.flags & TypeFlags.TypeParameter) return type.symbol.name;
+    if (type.isUnion()) return this.#union(partsOf(type));
+    if (type.isIntersection()) {
+      return type.types.map((each) => enclosed(this.#type(each))).join(" & ");
+    }
+    if (type.isIndexType()) return `keyof ${enclosed(this.#type(type.type))}`;
+    if (type.flags & TypeFlags.IndexedAccess) {
+      const { objectType, indexType } = type as ts.IndexedAccessType;
+      return `(${this.#type(objectType)})[${this.#type(indexType)}]`;
+    }
+    if (type.flags & TypeFlags.Substitution) {
+      return this.#type((type as ts.SubstitutionType).baseType);
+    }
+    if (type.flags & TypeFlags.Conditional || this.#open.has(type)) return "Computed";
+    if (!(type.flags & TypeFlags.Object)) return checker.typeToString(type);
+    if (checker.isTupleType(type)) return this.#tuple(type as ts.TupleTypeReference);
+    this.#open.add(type);
+    const text = this.#object(type);
+    this.#open.delete(type);
+    const isMapped = (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped;
+    return isMapped && text === "{}" ? "Computed" : text;
+  }
+
+  /** Sorts the alternatives, since the compiler's order depends on unrelated code. */
+  #union(parts: readonly ts.Type[]): string {
+    const texts = new Set(parts.map((each) => this.#type(each)));
+    if (texts.has("true") && texts.has("false")) {
+      texts.add("boolean").delete("true");
+      texts.delete("false");
+    }
+    const all = [...texts].sort();
+    return all.length === 1 ? all[0]! : all.map(enclosed).join(" | ") || "never";
+  }
+
+  /** Prints the type of something optional, without the `undefined` that the question mark adds. */
+  #optional(type: ts.Type, isExact: boolean): string {
+    const isAdded = (each: ts.Type) =>
+      each.flags & TypeFlags.Undefined && !(isExact && each === this.#checker.getUndefinedType());
+    if (!type.isUnion() || type.aliasSymbol) return isAdded(type) ? "never" : this.#type(type);
+    return this.#union(partsOf(type).filter((each) => !isAdded(each)));
+  }
+
+  #tuple(type: ts.TupleTypeReference): string {
+    const texts = this.#surface.argumentsOf(type).map((each, at) => {
+      const flags = type.target.elementFlags[at]!;
+      if (flags & ts.ElementFlags.Optional) return `(${this.#optional(each, true)})?`;
+      if (flags & ts.ElementFlags.Rest) return `...Array<${this.#type(each)}>`;
+      return (flags & ts.ElementFlags.Variadic ? "..." : "") + this.#type(each);
+    });
+    return `${type.target.readonly ? "readonly " : ""}[${texts.join(", ")}]`;
+  }
+
+  /** Prints signatures and members, without `readonly`, which the type checker does not compare. */
+  #object(type: ts.Type): string {
+    const surface = this.#surface;
+    const members = surface.membersOf(type).map((member) => {
+      const type = this.#checker.getTypeOfSymbol(member);
+      const node = member.valueDeclaration;
+      // A number that initializes a field, such as a level, is its value and not its type.
+      if (type.isNumberLiteral() && node && ts.isPropertyDeclaration(node) && !node.type) {
+        return `${keyOf(member)}: number`;
       }
-      case "indexedAccess":
-        return `(${this.type(value.objType)})[${this.type(value.indexType)}]`;
-      case "fnOrConstructor":
-        return this.signature({ ...value, returnType: value.tsType }, value.constructor);
-      case "typeLiteral":
-        return this.members(value);
-      case "typePredicate":
-        return `${value.param.name ?? "this"} is ${this.type(value.type)}`;
-      default:
-        throw new TypeError(`a type of kind ${kind}: ${JSON.stringify(node).slice(0, 200)}`);
+      return member.flags & ts.SymbolFlags.Optional
+        ? `${keyOf(member)}?: ${this.#optional(type, true)}`
+        : `${keyOf(member)}: ${this.#type(type)}`;
+    }).sort();
+    for (const { keyType, type: value } of this.#checker.getIndexInfosOfType(type)) {
+      members.push(`[key: ${this.#type(keyType)}]: ${this.#type(value)}`);
     }
+    const parts = [
+      ...surface.signaturesOf(type, SignatureKind.Call).map((each) => this.#signature(each)),
+      ...surface.signaturesOf(type, SignatureKind.Construct)
+        .map((each) => `new ${this.#signature(each)}`),
+      ...members.length === 0 ? [] : [`{ ${members.join("; ")} }`],
+    ];
+    return parts.length === 1 ? parts[0]! : parts.map(enclosed).join(" & ") || "{}";
   }
 
-  /** Prints a function signature as a function type. */
-  signature({ typeParams, params, returnType }: Described, isConstructor = false): string {
-    const args = params.map((param: Described, at: number) => this.#parameter(param, at));
-    const start = isConstructor ? "new " : "";
-    // Print an unknown bound as `extends never`: `extends any` would require the function to accept
-    // every type.
-    const generic = this.generic(typeParams).replaceAll(/ extends any(?=[,>])/g, " extends never");
-    return `${start}${generic}(${args.join(", ")}) => ${this.type(returnType)}`;
+  #signature(signature: ts.Signature): string {
+    const checker = this.#checker;
+    const args = signature.parameters.map((parameter) => {
+      const type = checker.getTypeOfSymbol(parameter);
+      const node = parameter.valueDeclaration as ts.ParameterDeclaration | undefined;
+      if (node?.dotDotDotToken) return `...${parameter.name}: ${this.#type(type)}`;
+      return node && checker.isOptionalParameter(node)
+        ? `${parameter.name}?: ${this.#optional(type, false)}`
+        : `${parameter.name}: ${this.#type(type)}`;
+    });
+    const predicate = checker.getTypePredicateOfSignature(signature);
+    const result = predicate?.kind === ts.TypePredicateKind.Identifier
+      ? `${predicate.parameterName} is ${this.#type(predicate.type)}`
+      : this.#type(signature.getReturnType());
+    const generic = this.#generic(signature.typeParameters ?? []);
+    return `${generic}(${args.join(", ")}) => ${generic && result === "any" ? "Computed" : result}`;
   }
 
-  /** Prints a function's overloads as an intersection of function types. */
-  overloaded(declared: readonly Described[]): string {
-    const texts = declared.map((each) => this.signature(each));
-    return texts.length === 1 ? texts[0]! : texts.map((text) => `(${text})`).join(" & ");
+  #generic(parameters: readonly ts.Type[]): string {
+    const texts = parameters.map((each) => {
+      const [bound, given] = [each.getConstraint(), each.getDefault()];
+      return each.symbol.name + (bound ? ` extends ${this.#type(bound)}` : "") +
+        (given ? ` = ${this.#type(given)}` : "");
+    });
+    return texts.length === 0 ? "" : `<${texts.join(", ")}>`;
   }
 
-  /** Prints type parameters with their bounds; "" if there are none. */
-  generic(parameters: readonly Described[] = []): string {
-    if (parameters.length === 0) return "";
-    const texts = parameters.map(({ name, constraint, default: given }) =>
-      name + (constraint ? ` extends ${this.type(constraint)}` : "") +
-      (given ? ` = ${this.type(given)}` : "")
-    );
-    return `<${texts.join(", ")}>`;
-  }
-
-  /** Renders the members of an interface, a class or its instances as text in braces. */
-  members({ properties = [], methods = [], callSignatures = [], indexSignatures = [] }: Described) {
-    const signatures = new Map<string, Described[]>();
-    const texts: string[] = [];
-    for (const { name, optional, tsType } of properties) {
-      texts.push(member(name, this.type(tsType), optional));
-    }
-    for (const method of methods) {
-      const { name, kind, optional, functionDef = method } = method;
-      if (kind === "getter") texts.push(member(name, this.type(functionDef.returnType)));
-      else if (kind !== "setter") {
-        signatures.set(name, [...signatures.get(name) ?? [], { ...functionDef, optional }]);
-      }
-    }
-    for (const [name, overloads] of signatures) {
-      texts.push(member(name, this.overloaded(overloads), overloads[0].optional));
-    }
-    for (const each of callSignatures) texts.push(this.signature(each).replace(") =>", "):"));
-    for (const { params: [key], tsType } of indexSignatures) {
-      texts.push(`[${key.name}: ${this.type(key.tsType)}]: ${this.type(tsType)}`);
-    }
-    return texts.length === 0 ? "object" : `{ ${texts.join("; ")} }`;
-  }
-
-  #reference({ typeName, typeParams = [], resolution }: Described): string {
-    const args = typeParams.map((each: Described) => this.type(each));
-    const isGiven = resolution === undefined || resolution.kind === "typeParam";
-    const name = isGiven ? typeName : this.#name(typeName, resolution);
-    if (name === "Parameters" && args[0].startsWith("(any)")) return "any[]";
-    return name === "any" || args.length === 0 ? name : `${name}<${args.join(", ")}>`;
-  }
-
-  #parameter(param: Described, at: number): string {
-    if (param.kind === "rest") {
-      return `...${param.arg.name}: ${this.type(param.tsType ?? param.arg.tsType)}`;
-    }
-    const { name = `argument${at}`, optional, tsType } = param.kind === "assign"
-      ? { ...param.left, optional: true }
-      : param;
-    return `${name}${optional ? "?" : ""}: ${this.type(tsType)}`;
+  #arguments(types: readonly ts.Type[]): string {
+    return types.length === 0 ? "" : `<${types.map((each) => this.#type(each)).join(", ")}>`;
   }
 }
 
-/** Prints a member without `readonly`, which the type checker does not compare. */
-function member(name: string, type: string, optional = false): string {
-  const isPlain = /^([\w$]+|\[.*\])$/.test(name);
-  return `${isPlain ? name : JSON.stringify(name)}${optional ? "?" : ""}: ${type}`;
-}
-
-function literal(value: Described): string {
-  if (value.kind === "string") return JSON.stringify(value.string);
-  if (value.kind === "number") return String(value.number);
-  if (value.kind === "boolean") return String(value.boolean);
-  if (value.kind === "bigInt") return `${value.string}n`;
-  return "string";
+function keyOf({ name }: ts.Symbol): string {
+  const [, wellKnown] = /^__@(\w+)@/.exec(name) ?? [];
+  if (wellKnown !== undefined) return `[Symbol.${wellKnown}]`;
+  return /^[\w$]+$/.test(name) ? name : JSON.stringify(name);
 }
 
 /** Parenthesizes a type where precedence requires it. */
 function enclosed(text: string): string {
-  return / (?:\||&|=>) |^(?:readonly|keyof) /.test(text) && !/^[({][^(){}]*[)}]$/.test(text)
-    ? `(${text})`
-    : text;
+  let outer = text.replaceAll("=>", "→"), previous;
+  do [previous, outer] = [outer, outer.replace(/[({[<][^(){}[\]<>]*[)}\]>]/g, "")]; while (
+    outer !== previous
+  );
+  return /[|&→]/.test(outer) ? `(${text})` : text;
 }

@@ -3,12 +3,8 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/errors";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { AuthError, ClosedError, ConnectionError, ConnectionPhase, ErrorDetail,
-  FelixErrorInit, InvalidArgumentError, NotFoundError, NotLeaderError, OutcomeUnknownError,
-  OverloadedError, ProducerError, ProtocolError, RetryClass, ShardUnavailableError,
-  StaleClaimError, SubscriptionLaggedError, SubscriptionLostError, TimeoutError,
-  UnsupportedError } from "../a769997/client_errors.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { ConnectionPhase, FelixErrorInit, RetryClass } from "../a769997/client_errors.ts";
 
 export type FelixErrorCode = Grown<now.FelixErrorCode,
   "broker_error" | "closed" | "connection" | "cursor_in_future" | "cursor_too_old" | "forbidden" |
@@ -17,41 +13,118 @@ export type FelixErrorCode = Grown<now.FelixErrorCode,
   "producer_stopped" | "protocol" | "runtime_unsupported" | "sequence_expired" | "sequence_gap" |
   "sequence_reused" | "shard_unavailable" | "stale_claim" | "subscription_lagged" |
   "subscription_lost" | "timeout" | "unauthenticated" | "unknown_producer" | "unsupported" |
-  (string & Record<never, never>)>;
-export type FelixError = Kept<now.FelixError, Error & { name: string; code: FelixErrorCode;
-  brokerCode?: string; retry?: RetryClass; detail?: ErrorDetail; retryable: boolean;
-  outcomeUnknown: boolean; operation: string; resource?: string; broker?: string;
-  attempts: number }>;
-export type CursorError = Kept<now.CursorError, now.FelixError & { name: string; requested: bigint;
-  available: bigint; trimHeaders?: Uint8Array | undefined }>;
-export type OffsetMismatchError = Kept<now.OffsetMismatchError, now.FelixError & { name: string;
+  (string & Computed)>;
+export type AcceptsFelixErrorCode = Kept<FelixErrorCode, now.FelixErrorCode>;
+export type FelixError = Kept<now.FelixError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: string; operation: string; outcomeUnknown: boolean; resource?: string; retry?: RetryClass;
+  retryable: boolean }>;
+export type ConnectionError = Kept<now.ConnectionError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "ConnectionError"; operation: string; outcomeUnknown: boolean; phase: ConnectionPhase;
+  resource?: string; retry?: RetryClass; retryable: boolean }>;
+export type TimeoutError = Kept<now.TimeoutError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "TimeoutError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean; timeoutMs: number }>;
+export type ShardUnavailableError = Kept<now.ShardUnavailableError, { attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; name: string; operation: string;
+  outcomeUnknown: boolean; reason: string; resource?: string; retry?: RetryClass;
+  retryable: boolean }>;
+export type NotLeaderError = Kept<now.NotLeaderError, { addr: null | string; attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; generation: bigint; name: "NotLeaderError";
+  nodeId: string; operation: string; outcomeUnknown: boolean; reason: string; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+export type OverloadedError = Kept<now.OverloadedError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "OverloadedError"; operation: string; outcomeUnknown: boolean; reason: string;
+  resource?: string; retry?: RetryClass; retryAfterMs: number; retryable: boolean }>;
+export type OutcomeUnknownError = Kept<now.OutcomeUnknownError, { attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; name: "OutcomeUnknownError"; operation: string;
+  outcomeUnknown: boolean; resource?: string; retry?: RetryClass; retryable: boolean }>;
+export type AuthError = Kept<now.AuthError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "AuthError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+export type NotFoundError = Kept<now.NotFoundError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "NotFoundError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+export type CursorError = Kept<now.CursorError, { attempts: number; available: bigint;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; name: "CursorError"; operation: string;
+  outcomeUnknown: boolean; requested: bigint; resource?: string; retry?: RetryClass;
+  retryable: boolean; trimHeaders?: Uint8Array<ArrayBufferLike> | undefined }>;
+export type OffsetMismatchError = Kept<now.OffsetMismatchError, { attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; name: "OffsetMismatchError"; operation: string;
+  outcomeUnknown: boolean; resource?: string; retry?: RetryClass; retryable: boolean;
   tail: bigint }>;
-export type Values = Kept<typeof now, {
-  FelixError: (new (code: FelixErrorCode, init: FelixErrorInit) => any) & object;
-  ConnectionError: (new (phase: ConnectionPhase, init: FelixErrorInit) => any) & object;
-  TimeoutError: (new (timeoutMs: number, init: FelixErrorInit) => any) & object;
-  ShardUnavailableError: (new (init: FelixErrorInit,
-  code?: "shard_unavailable" | "not_leader") => any) & object;
-  NotLeaderError: (new (init: FelixErrorInit & { nodeId?: string; addr?: string | null;
-  generation?: bigint }) => any) & object;
-  OverloadedError: (new (init: FelixErrorInit) => any) & object;
-  OutcomeUnknownError: (new (init: FelixErrorInit) => any) & object;
-  AuthError: (new (code: "unauthenticated" | "forbidden" | "revoked",
-  init: FelixErrorInit) => any) & object;
-  NotFoundError: (new (init: FelixErrorInit) => any) & object;
-  CursorError: (new (code: "cursor_too_old" | "cursor_in_future", init: FelixErrorInit & {
-  requested: bigint; available: bigint; trimHeaders?: Uint8Array | undefined }) => any) & object;
-  OffsetMismatchError: (new (init: FelixErrorInit & { tail: bigint }) => any) & object;
-  SubscriptionLaggedError: (new (init: FelixErrorInit & { resumeFrom: bigint | null;
-  lastOffset: bigint | null }) => any) & object;
-  SubscriptionLostError: (new (init: FelixErrorInit & {
-  resumeFrom: bigint | null }) => any) & object;
-  ProducerError: (new (code: "sequence_gap" | "sequence_expired" | "sequence_reused" |
-  "unknown_producer" | "producer_stopped" | "producer_in_doubt",
-  init: FelixErrorInit) => any) & object;
-  StaleClaimError: (new (init: FelixErrorInit) => any) & object;
-  InvalidArgumentError: (new (init: FelixErrorInit) => any) & object;
-  UnsupportedError: (new (init: FelixErrorInit & {
-  feature: string }, code?: "unsupported" | "runtime_unsupported") => any) & object;
-  ProtocolError: (new (init: FelixErrorInit) => any) & object;
-  ClosedError: (new (init: FelixErrorInit) => any) & object; }>;
+export type SubscriptionLaggedError = Kept<now.SubscriptionLaggedError, { attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; lastOffset: bigint | null;
+  name: "SubscriptionLaggedError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  resumeFrom: bigint | null; retry?: RetryClass; retryable: boolean }>;
+export type SubscriptionLostError = Kept<now.SubscriptionLostError, { attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; name: "SubscriptionLostError"; operation: string;
+  outcomeUnknown: boolean; resource?: string; resumeFrom: bigint | null; retry?: RetryClass;
+  retryable: boolean }>;
+export type ProducerError = Kept<now.ProducerError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "ProducerError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+export type StaleClaimError = Kept<now.StaleClaimError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "StaleClaimError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+export type InvalidArgumentError = Kept<now.InvalidArgumentError, { attempts: number;
+  broker?: string; brokerCode?: string; code: FelixErrorCode;
+  detail?: { [key: string]: number | string }; name: "InvalidArgumentError"; operation: string;
+  outcomeUnknown: boolean; resource?: string; retry?: RetryClass; retryable: boolean }>;
+export type UnsupportedError = Kept<now.UnsupportedError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  feature: string; name: "UnsupportedError"; operation: string; outcomeUnknown: boolean;
+  resource?: string; retry?: RetryClass; retryable: boolean }>;
+export type ProtocolError = Kept<now.ProtocolError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "ProtocolError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+export type ClosedError = Kept<now.ClosedError, { attempts: number; broker?: string;
+  brokerCode?: string; code: FelixErrorCode; detail?: { [key: string]: number | string };
+  name: "ClosedError"; operation: string; outcomeUnknown: boolean; resource?: string;
+  retry?: RetryClass; retryable: boolean }>;
+type ModuleValues = Kept<typeof now, {
+  FelixError: new (code: FelixErrorCode, init: FelixErrorInit) => now.FelixError;
+  ConnectionError: new (phase: ConnectionPhase, init: FelixErrorInit) => now.ConnectionError;
+  TimeoutError: new (timeoutMs: number, init: FelixErrorInit) => now.TimeoutError;
+  ShardUnavailableError: new (init: FelixErrorInit,
+    code?: "not_leader" | "shard_unavailable") => now.ShardUnavailableError;
+  NotLeaderError: new (init: FelixErrorInit & { addr?: null | string; generation?: bigint;
+    nodeId?: string }) => now.NotLeaderError;
+  OverloadedError: new (init: FelixErrorInit) => now.OverloadedError;
+  OutcomeUnknownError: new (init: FelixErrorInit) => now.OutcomeUnknownError;
+  AuthError: new (code: "forbidden" | "revoked" | "unauthenticated",
+    init: FelixErrorInit) => now.AuthError;
+  NotFoundError: new (init: FelixErrorInit) => now.NotFoundError;
+  CursorError: new (code: "cursor_in_future" | "cursor_too_old", init: FelixErrorInit & {
+    available: bigint; requested: bigint;
+    trimHeaders?: Uint8Array<ArrayBufferLike> | undefined }) => now.CursorError;
+  OffsetMismatchError: new (init: FelixErrorInit & { tail: bigint }) => now.OffsetMismatchError;
+  SubscriptionLaggedError: new (init: FelixErrorInit & { lastOffset: bigint | null;
+    resumeFrom: bigint | null }) => now.SubscriptionLaggedError;
+  SubscriptionLostError: new (init: FelixErrorInit & {
+    resumeFrom: bigint | null }) => now.SubscriptionLostError;
+  ProducerError: new (code: "producer_in_doubt" | "producer_stopped" | "sequence_expired" |
+    "sequence_gap" | "sequence_reused" | "unknown_producer",
+    init: FelixErrorInit) => now.ProducerError;
+  StaleClaimError: new (init: FelixErrorInit) => now.StaleClaimError;
+  InvalidArgumentError: new (init: FelixErrorInit) => now.InvalidArgumentError;
+  UnsupportedError: new (init: FelixErrorInit & {
+    feature: string }, code?: "runtime_unsupported" | "unsupported") => now.UnsupportedError;
+  ProtocolError: new (init: FelixErrorInit) => now.ProtocolError;
+  ClosedError: new (init: FelixErrorInit) => now.ClosedError;
+}>;

@@ -3,8 +3,8 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/storage/inspect";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Values = Kept<typeof now, {
-  runLogCommand: (args: readonly string[]) => Promise<number>; visible: (text: string) => string;
-  }>;
+type ModuleValues = Kept<typeof now, {
+  visible: (text: string) => string;
+}>;

@@ -3,32 +3,32 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { CertificateRequest, CommonOptions, Connection, DevelopmentCertificates,
-  IncomingConnection, KeyedCertificate, ListenOptions, TransportError,
-  TransportErrorCode } from "../a769997/transport.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { CertificateRequest, Connection, DevelopmentCertificates, IncomingConnection,
+  KeyedCertificate, ListenOptions } from "../a769997/transport.ts";
 
 export type CertificateMaker = Named<now.CertificateMaker, {
   createCertificateAuthority: (commonName: string) => Promise<KeyedCertificate>;
-  issueCertificate: (authority: KeyedCertificate,
-  request: CertificateRequest) => Promise<KeyedCertificate>;
   ensureDevelopmentCertificates: (directory: string,
-  names?: readonly string[]) => Promise<DevelopmentCertificates> }>;
-export type Listener = Named<now.Listener, { address: string; port: number;
-  accept: () => Promise<IncomingConnection | null>;
-  renewCertificate: (cert: string, key: string) => void; stopAccepting: () => void;
-  close: (applicationCode?: number, reason?: string) => Promise<void> }>;
-export type ConnectOptions = Named<now.ConnectOptions, CommonOptions & { hostname: string;
-  port: number; localHostname?: string; serverName?: string; caCerts?: readonly string[];
-  clientCertificate?: { cert: string; key: string }; handshakeTimeoutMs?: number;
-  signal?: AbortSignal }>;
-export type Transport = Named<now.Transport, { name: "native" | "quiche"; canReset: boolean;
-  canVerifyClients: boolean; listen: (options: ListenOptions) => Promise<Listener>;
-  connect: (options: ConnectOptions) => Promise<Connection> }>;
-export type Values = Kept<typeof now, { nativeTransport: Transport;
-  createCertificateAuthority: (CertificateMaker)["createCertificateAuthority"];
-  ensureDevelopmentCertificates: (CertificateMaker)["ensureDevelopmentCertificates"];
-  issueCertificate: (CertificateMaker)["issueCertificate"]; quicheTransport: Transport;
-  TransportError: (new (code: TransportErrorCode, message: string, applicationCode?: number,
-  options?: ErrorOptions) => any) & object; }>;
-export type OwnTransport = Kept<Transport, now.Transport>;
+  names?: ReadonlyArray<string>) => Promise<DevelopmentCertificates>;
+  issueCertificate: (authority: KeyedCertificate,
+  request: CertificateRequest) => Promise<KeyedCertificate> }>;
+export type Listener = Named<now.Listener, { accept: () => Promise<IncomingConnection | null>;
+  address: string; close: (applicationCode?: number, reason?: string) => Promise<void>;
+  port: number; renewCertificate: (cert: string, key: string) => void; stopAccepting: () => void }>;
+export type AcceptsListener = Kept<Listener, now.Listener>;
+export type ConnectOptions = Named<now.ConnectOptions, { alpn?: ReadonlyArray<string>;
+  caCerts?: ReadonlyArray<string>; clientCertificate?: { cert: string; key: string };
+  connectionWindowBytes?: number; handshakeTimeoutMs?: number; hostname: string;
+  idleTimeoutMs?: number; keepAliveMs?: number; localHostname?: string;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; port: number;
+  serverName?: string; signal?: AbortSignal; streamWindowBytes?: number }>;
+export type AcceptsConnectOptions = Kept<ConnectOptions, now.ConnectOptions>;
+export type Transport = Named<now.Transport, { canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<Listener>; name: "native" | "quiche" }>;
+export type AcceptsTransport = Kept<Transport, now.Transport>;
+type ModuleValues = Kept<typeof now, {
+  nativeTransport: Transport;
+  quicheTransport: Transport;
+}>;

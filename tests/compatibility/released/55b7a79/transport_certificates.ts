@@ -3,20 +3,25 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport/certificates";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type CertificateRequest = Named<now.CertificateRequest, { names: readonly string[];
+export type CertificateRequest = Named<now.CertificateRequest, { names: ReadonlyArray<string>;
   validFrom?: Date; validUntil?: Date }>;
+export type AcceptsCertificateRequest = Kept<CertificateRequest, now.CertificateRequest>;
 export type KeyedCertificate = Named<now.KeyedCertificate, { cert: string; key: string }>;
-export type DevelopmentCertificates = Named<now.DevelopmentCertificates, { caFile: string;
-  certFile: string; keyFile: string; ca: string; cert: string; key: string }>;
+export type AcceptsKeyedCertificate = Kept<KeyedCertificate, now.KeyedCertificate>;
+export type DevelopmentCertificates = Named<now.DevelopmentCertificates, { ca: string;
+  caFile: string; cert: string; certFile: string; key: string; keyFile: string }>;
 export type CertificateMaker = Named<now.CertificateMaker, {
   createCertificateAuthority: (commonName: string) => Promise<KeyedCertificate>;
-  issueCertificate: (authority: KeyedCertificate,
-  request: CertificateRequest) => Promise<KeyedCertificate>;
   ensureDevelopmentCertificates: (directory: string,
-  names?: readonly string[]) => Promise<DevelopmentCertificates> }>;
-export type Values = Kept<typeof now, {
-  createCertificateAuthority: (CertificateMaker)["createCertificateAuthority"];
-  ensureDevelopmentCertificates: (CertificateMaker)["ensureDevelopmentCertificates"];
-  issueCertificate: (CertificateMaker)["issueCertificate"]; }>;
+  names?: ReadonlyArray<string>) => Promise<DevelopmentCertificates>;
+  issueCertificate: (authority: KeyedCertificate,
+  request: CertificateRequest) => Promise<KeyedCertificate> }>;
+type ModuleValues = Kept<typeof now, {
+  createCertificateAuthority: (commonName: string) => Promise<KeyedCertificate>;
+  ensureDevelopmentCertificates: (directory: string,
+    names?: ReadonlyArray<string>) => Promise<DevelopmentCertificates>;
+  issueCertificate: (authority: KeyedCertificate,
+    request: CertificateRequest) => Promise<KeyedCertificate>;
+}>;

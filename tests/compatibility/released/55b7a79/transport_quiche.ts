@@ -3,6 +3,8 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport/quiche";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Values = Kept<typeof now, { quicheTransport: any; }>;
+type ModuleValues = Kept<typeof now, {
+  quicheTransport: import("@felix/transport").Transport;
+}>;

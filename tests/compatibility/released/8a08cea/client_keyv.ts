@@ -3,12 +3,13 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/keyv";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type KeyvStore = Named<now.KeyvStore, { opts: object; namespace?: string | undefined;
-  get: <Value>(key: string) => Promise<Value | undefined>;
-  set: (key: string, value: string, ttlMs?: number) => Promise<void>;
-  delete: (key: string) => Promise<boolean>; clear: () => Promise<void>; on: () => KeyvStore }>;
+export type KeyvStore = Named<now.KeyvStore, { clear: () => Promise<void>;
+  delete: (key: string) => Promise<boolean>;
+  get: <Value>(key: string) => Promise<Value | undefined>; namespace?: string | undefined;
+  on: () => KeyvStore; opts: object;
+  set: (key: string, value: string, ttlMs?: number) => Promise<void> }>;
 type ModuleValues = Kept<typeof now, {
-  keyvStore: (cache: any) => KeyvStore;
+  keyvStore: (cache: import("@felix/client").CacheHandle) => KeyvStore;
 }>;

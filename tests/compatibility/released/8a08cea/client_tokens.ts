@@ -3,15 +3,15 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/tokens";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 import type { RefreshingTokenOptions, TokenFileOptions } from "../a769997/client_tokens.ts";
 
-export type TokenProvider = Named<now.TokenProvider, { token: (options?: {
-  signal?: AbortSignal }) => Promise<string>; invalidate?: (rejected: string) => void;
-  currentCa?: () => string | undefined }>;
-export type OwnTokenProvider = Kept<TokenProvider, now.TokenProvider>;
+export type TokenProvider = Named<now.TokenProvider, { currentCa?: () => string | undefined;
+  invalidate?: (rejected: string) => void;
+  token: (options?: { signal?: AbortSignal }) => Promise<string> }>;
+export type AcceptsTokenProvider = Kept<TokenProvider, now.TokenProvider>;
 type ModuleValues = Kept<typeof now, {
   staticToken: (token: string) => TokenProvider;
   refreshingToken: (options: RefreshingTokenOptions) => TokenProvider;
-  tokenFile: (path: string | URL, options?: TokenFileOptions) => TokenProvider;
+  tokenFile: (path: URL | string, options?: TokenFileOptions) => TokenProvider;
 }>;

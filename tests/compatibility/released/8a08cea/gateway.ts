@@ -3,20 +3,23 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/gateway";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Gateway = Kept<now.Gateway, {
-  serve: (connection: import("@felix/transport").HttpConnection) => void;
-  drain: () => Promise<void>; close: () => Promise<void> }>;
+export type Gateway = Kept<now.Gateway, { close: () => Promise<void>; drain: () => Promise<void>;
+  serve: (connection: import("@felix/transport").HttpConnection) => void }>;
 export type GatewayCounters = Named<now.GatewayCounters, { connections: number;
   responses: Map<number, number> }>;
-export type GatewayOptions = Named<now.GatewayOptions, { version: string; address: string;
-  needsClientCertificate: boolean; controlPlane: { urls: readonly string[];
-  fetch: typeof fetch } | null; maxBodyBytes: number; maxConnectionsPerIp: number;
-  counters: GatewayCounters; connectLocally: (clientAddress: string) =>
-  import("@felix/transport").Connection; certificate: () => { cert: string; key: string };
-  caCerts: () => readonly string[]; onFault: (error: unknown) => void }>;
+export type AcceptsGatewayCounters = Kept<GatewayCounters, now.GatewayCounters>;
+export type GatewayOptions = Named<now.GatewayOptions, { address: string;
+  caCerts: () => ReadonlyArray<string>; certificate: () => { cert: string; key: string };
+  connectLocally: (clientAddress: string) => import("@felix/transport").Connection;
+  controlPlane: null | { fetch: ((input: RequestInfo | URL,
+  init?: RequestInit) => Promise<Response>) & ((input: RequestInfo | URL, init?: RequestInit & {
+  client?: Deno.HttpClient }) => Promise<Response>); urls: ReadonlyArray<string> };
+  counters: GatewayCounters; maxBodyBytes: number; maxConnectionsPerIp: number;
+  needsClientCertificate: boolean; onFault: (error: unknown) => void; version: string }>;
+export type AcceptsGatewayOptions = Kept<GatewayOptions, now.GatewayOptions>;
 type ModuleValues = Kept<typeof now, {
-  Gateway: (new (options: GatewayOptions) => any) & object;
+  Gateway: new (options: GatewayOptions) => now.Gateway;
   openApiDocument: (version: string) => object;
 }>;

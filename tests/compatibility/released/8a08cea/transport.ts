@@ -3,33 +3,43 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { CommonOptions, ConnectOptions, Connection,
-  IncomingConnection } from "../baf0b31/transport.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { ConnectOptions, Connection, IncomingConnection,
+  RenewableListener } from "../baf0b31/transport.ts";
 
-export type Listener = Named<now.Listener, { address: string; port: number;
-  accept: () => Promise<IncomingConnection | null>;
-  renewCertificate?: (cert: string, key: string, clientCa?: string) => void;
-  stopAccepting: () => void; close: (applicationCode?: number, reason?: string) => Promise<void> }>;
-export type ListenOptions = Named<now.ListenOptions, CommonOptions & { hostname: string;
-  port: number; cert: string; key: string; clientCa?: string; cipherSuites?: readonly string[];
-  webSocket?: { origins: readonly string[]; plaintext?: boolean;
-  trustedProxies?: readonly string[]; onRefusedOrigin?: (origin: string) => void };
-  http?: { prefix: string; serve: (connection: HttpConnection) => void } }>;
-export type HttpConnection = Named<now.HttpConnection, { socket: unknown; received: Uint8Array;
-  isProxy: boolean; clientOf: (forwardedFor: string | undefined) => string;
-  admitsOrigin: (origin: string) => boolean;
-  upgrade: (startLine: string, fields: ReadonlyMap<string, string>, rest: Uint8Array) => void }>;
-export type Transport = Named<now.Transport, { name: "native" | "quiche" | "tcp" | "websocket";
-  canReset: boolean; canVerifyClients: boolean; canCheckCipherSuites?: boolean;
+export type Listener = Named<now.Listener, { accept: () => Promise<IncomingConnection | null>;
+  address: string; close: (applicationCode?: number, reason?: string) => Promise<void>;
+  port: number; renewCertificate?: (cert: string, key: string, clientCa?: string) => void;
+  stopAccepting: () => void }>;
+export type AcceptsListener = Kept<Listener, now.Listener>;
+export type ListenOptions = Named<now.ListenOptions, { alpn?: ReadonlyArray<string>; cert: string;
+  cipherSuites?: ReadonlyArray<string>; clientCa?: string; connectionWindowBytes?: number;
+  hostname: string; http?: { prefix: string; serve: (connection: HttpConnection) => void };
+  idleTimeoutMs?: number; keepAliveMs?: number; key: string; maxBidirectionalStreams?: number;
+  maxUnidirectionalStreams?: number; port: number; sendWindowBytes?: number;
+  streamWindowBytes?: number; webSocket?: { onRefusedOrigin?: (origin: string) => void;
+  origins: ReadonlyArray<string>; plaintext?: boolean; trustedProxies?: ReadonlyArray<string> } }>;
+export type AcceptsListenOptions = Kept<ListenOptions, now.ListenOptions>;
+export type HttpConnection = Named<now.HttpConnection, { admitsOrigin: (origin: string) => boolean;
+  clientOf: (forwardedFor: string | undefined) => string; isProxy: boolean;
+  received: Uint8Array<ArrayBufferLike>; socket: unknown;
+  upgrade: (startLine: string, fields: ReadonlyMap<string, string>,
+  rest: Uint8Array<ArrayBufferLike>) => void }>;
+export type AcceptsHttpConnection = Kept<HttpConnection, now.HttpConnection>;
+export type Transport = Named<now.Transport, { canCheckCipherSuites?: boolean; canReset: boolean;
+  canVerifyClients: boolean; connect: (options: ConnectOptions) => Promise<Connection>;
   listen: (options: ListenOptions) => Promise<Listener>;
-  connect: (options: ConnectOptions) => Promise<Connection> }>;
-export type RenewableListener = Named<now.RenewableListener, Listener & {
-  renewCertificate: (cert: string, key: string) => void }>;
-export type RenewableTransport = Named<now.RenewableTransport, Transport & {
-  listen: (options: ListenOptions) => Promise<RenewableListener> }>;
-export type QuicTransport = Named<now.QuicTransport, Transport & { name: "native" | "quiche" }>;
-export type OwnTransport = Kept<Transport, now.Transport>;
+  name: "native" | "quiche" | "tcp" | "websocket" }>;
+export type AcceptsTransport = Kept<Transport, now.Transport>;
+export type RenewableTransport = Named<now.RenewableTransport, { canCheckCipherSuites?: boolean;
+  canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<RenewableListener>;
+  name: "native" | "quiche" | "tcp" | "websocket" }>;
+export type QuicTransport = Named<now.QuicTransport, { canCheckCipherSuites?: boolean;
+  canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<Listener>; name: "native" | "quiche" }>;
 type ModuleValues = Kept<typeof now, {
   nativeTransport: RenewableTransport & QuicTransport;
   tcpTransport: RenewableTransport;

@@ -3,8 +3,8 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/cli";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Values = Kept<typeof now, {
-  runFelix: (args: readonly string[], others?: Readonly<Record<string,
-  string>>) => Promise<number>; }>;
+type ModuleValues = Kept<typeof now, {
+  runFelix: (args: ReadonlyArray<string>, others?: { [key: string]: string }) => Promise<number>;
+}>;

@@ -3,16 +3,21 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/tokens";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type TokenProvider = Named<now.TokenProvider, { token: (options?: {
-  signal?: AbortSignal }) => Promise<string>; invalidate?: (rejected: string) => void }>;
+export type TokenProvider = Named<now.TokenProvider, { invalidate?: (rejected: string) => void;
+  token: (options?: { signal?: AbortSignal }) => Promise<string> }>;
+export type AcceptsTokenProvider = Kept<TokenProvider, now.TokenProvider>;
 export type RefreshingTokenOptions = Named<now.RefreshingTokenOptions, { fetch: (options: {
-  signal: AbortSignal }) => Promise<string>; initial?: string; retryAfterMs?: number;
-  now?: () => number; onRefresh?: (info: { expiresAt: Date | null; error?: Error }) => void }>;
-export type TokenFileOptions = Named<now.TokenFileOptions, { rereadMs?: number;
-  now?: () => number }>;
-export type Values = Kept<typeof now, { staticToken: (token: string) => TokenProvider;
+  signal: AbortSignal }) => Promise<string>; initial?: string; now?: () => number;
+  onRefresh?: (info: { error?: Error; expiresAt: Date | null }) => void; retryAfterMs?: number }>;
+export type AcceptsRefreshingTokenOptions = Kept<RefreshingTokenOptions,
+  now.RefreshingTokenOptions>;
+export type TokenFileOptions = Named<now.TokenFileOptions, { now?: () => number;
+  rereadMs?: number }>;
+export type AcceptsTokenFileOptions = Kept<TokenFileOptions, now.TokenFileOptions>;
+type ModuleValues = Kept<typeof now, {
+  staticToken: (token: string) => TokenProvider;
   refreshingToken: (options: RefreshingTokenOptions) => TokenProvider;
-  tokenFile: (path: string | URL, options?: TokenFileOptions) => TokenProvider; }>;
-export type OwnTokenProvider = Kept<TokenProvider, now.TokenProvider>;
+  tokenFile: (path: URL | string, options?: TokenFileOptions) => TokenProvider;
+}>;

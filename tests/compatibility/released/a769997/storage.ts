@@ -3,255 +3,313 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/storage";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Disk = Named<now.Disk, { open: (path: string, mode: OpenMode) => DiskFile;
-  list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
-  makeDirectory: (path: string) => Promise<void>; rename: (from: string, to: string) => void;
-  unlink: (path: string) => void; removeDirectory: (path: string) => void;
-  syncDirectory: (path: string) => Promise<void>;
-  lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
-export type DiskFile = Named<now.DiskFile, {
-  write: (bytes: Uint8Array, start: number, end: number, position: number) => number;
-  read: (buffer: Uint8Array, position: number) => Promise<number>;
-  readSync: (buffer: Uint8Array, position: number) => number; size: () => number;
-  truncate: (length: number) => void; syncData: () => Promise<void>; sync: () => Promise<void>;
-  close: () => void }>;
+export type Disk = Named<now.Disk, { fileSize: (path: string) => null | number;
+  holder: (path: string) => string; list: (path: string) => Array<string> | null;
+  lock: (path: string, owner: string) => DiskLock | null;
+  makeDirectory: (path: string) => Promise<void>; open: (path: string, mode: OpenMode) => DiskFile;
+  removeDirectory: (path: string) => void; rename: (from: string, to: string) => void;
+  syncDirectory: (path: string) => Promise<void>; unlink: (path: string) => void }>;
+export type AcceptsDisk = Kept<Disk, now.Disk>;
+export type DiskFile = Named<now.DiskFile, { close: () => void;
+  read: (buffer: Uint8Array<ArrayBufferLike>, position: number) => Promise<number>;
+  readSync: (buffer: Uint8Array<ArrayBufferLike>, position: number) => number; size: () => number;
+  sync: () => Promise<void>; syncData: () => Promise<void>; truncate: (length: number) => void;
+  write: (bytes: Uint8Array<ArrayBufferLike>, start: number, end: number,
+  position: number) => number }>;
+export type AcceptsDiskFile = Kept<DiskFile, now.DiskFile>;
 export type DiskLock = Named<now.DiskLock, { release: () => void }>;
-export type OpenMode = Grown<now.OpenMode, "read" | "write" | "create">;
-export type RealDisk = Kept<now.RealDisk, { open: (path: string, mode: OpenMode) => DiskFile;
-  list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
-  makeDirectory: (path: string) => Promise<void>; rename: (from: string, to: string) => void;
-  unlink: (path: string) => void; removeDirectory: (path: string) => void;
-  syncDirectory: (path: string) => Promise<void>;
-  lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
-export type SimulatedCrash = Kept<now.SimulatedCrash, Error & { name: string;
+export type AcceptsDiskLock = Kept<DiskLock, now.DiskLock>;
+export type OpenMode = Grown<now.OpenMode, "create" | "read" | "write">;
+export type AcceptsOpenMode = Kept<OpenMode, now.OpenMode>;
+export type RealDisk = Kept<now.RealDisk, { fileSize: (path: string) => null | number;
+  holder: (path: string) => string; list: (path: string) => Array<string> | null;
+  lock: (path: string, owner: string) => DiskLock | null;
+  makeDirectory: (path: string) => Promise<void>; open: (path: string, mode: OpenMode) => DiskFile;
+  removeDirectory: (path: string) => void; rename: (from: string, to: string) => void;
+  syncDirectory: (path: string) => Promise<void>; unlink: (path: string) => void }>;
+export type SimulatedCrash = Kept<now.SimulatedCrash, { name: "SimulatedCrash";
   operation: DiskOperation }>;
-export type SimulatedDisk = Kept<now.SimulatedDisk, { capacityBytes: any; maxWriteBytes: any;
-  beforeSync: ((() => Promise<void>)) | null; operations: number; crashed: boolean;
-  crashAfter: (operations: number) => void; fail: (fault: Fault) => void;
-  afterCrash: (shape: CrashShape) => now.SimulatedDisk; bytes: (path: string) => Uint8Array;
-  setBytes: (path: string, bytes: Uint8Array) => void; paths: () => string[];
-  open: (path: string, mode: OpenMode) => DiskFile; list: (path: string) => string[] | null;
-  fileSize: (path: string) => number | null; makeDirectory: (path: string) => Promise<void>;
-  rename: (from: string, to: string) => void; unlink: (path: string) => void;
-  removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
-  lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string;
-  step: (operation: DiskOperation) => void;
+export type SimulatedDisk = Kept<now.SimulatedDisk, {
+  afterCrash: (shape: CrashShape) => now.SimulatedDisk; beforeSync: (() => Promise<void>) | null;
+  bytes: (path: string) => Uint8Array<ArrayBufferLike>; capacityBytes: number;
+  crashAfter: (operations: number) => void; crashed: boolean; fail: (fault: Fault) => void;
+  fileSize: (path: string) => null | number; holder: (path: string) => string;
+  list: (path: string) => Array<string> | null;
+  lock: (path: string, owner: string) => DiskLock | null;
+  makeDirectory: (path: string) => Promise<void>; maxWriteBytes: number;
+  open: (path: string, mode: OpenMode) => DiskFile; operations: number; paths: () => Array<string>;
+  removeDirectory: (path: string) => void; rename: (from: string, to: string) => void;
+  roomBytes: () => number; setBytes: (path: string, bytes: Uint8Array<ArrayBufferLike>) => void;
+  step: (operation: DiskOperation) => void; syncDirectory: (path: string) => Promise<void>;
   takeFault: (operation: DiskOperation, partial: boolean) => Fault | null;
-  roomBytes: () => number }>;
-export type CrashShape = Named<now.CrashShape, { names: "lost" | "kept"; data: DataShape }>;
+  unlink: (path: string) => void }>;
+export type CrashShape = Named<now.CrashShape, { data: DataShape; names: "kept" | "lost" }>;
+export type AcceptsCrashShape = Kept<CrashShape, now.CrashShape>;
 export type DiskOperation = Grown<now.DiskOperation,
-  "create" | "write" | "truncate" | "sync" | "rename" | "unlink" | "makeDirectory" |
-  "removeDirectory" | "syncDirectory">;
-export type Fault = Named<now.Fault, { operation: DiskOperation; code: "io" | "full";
-  afterBytes?: number }>;
-export type DataShape = Grown<now.DataShape, "lost" | "kept" | "torn" | "zeroed" | "sized">;
-export type CommitBody = Named<now.CommitBody, { event: Uint8Array;
-  operations: readonly CommitOperation[] }>;
+  "create" | "makeDirectory" | "removeDirectory" | "rename" | "sync" | "syncDirectory" |
+  "truncate" | "unlink" | "write">;
+export type AcceptsDiskOperation = Kept<DiskOperation, now.DiskOperation>;
+export type Fault = Named<now.Fault, { afterBytes?: number; code: "full" | "io";
+  operation: DiskOperation }>;
+export type AcceptsFault = Kept<Fault, now.Fault>;
+export type DataShape = Grown<now.DataShape, "kept" | "lost" | "sized" | "torn" | "zeroed">;
+export type AcceptsDataShape = Kept<DataShape, now.DataShape>;
+export type CommitBody = Named<now.CommitBody, { event: Uint8Array<ArrayBufferLike>;
+  operations: ReadonlyArray<CommitOperation> }>;
+export type AcceptsCommitBody = Kept<CommitBody, now.CommitBody>;
 export type CommitBodyFault = Grown<now.CommitBodyFault,
-  "truncated" | "unknown_version" | "unknown_op" | "key_not_utf8" | "trailing_bytes">;
-export type CommitOperation = Grown<now.CommitOperation, { op: "put"; key: string;
-  value: Uint8Array } | { op: "delete"; key: string }>;
+  "key_not_utf8" | "trailing_bytes" | "truncated" | "unknown_op" | "unknown_version">;
+export type CommitOperation = Grown<now.CommitOperation, { key: string;
+  op: "delete" } | { key: string; op: "put"; value: Uint8Array<ArrayBufferLike> }>;
+export type AcceptsCommitOperation = Kept<CommitOperation, now.CommitOperation>;
 export type Epoch = Named<now.Epoch, { generation: number; start: number }>;
-export type RecordKind = Named<now.RecordKind,
-  (typeof now.RecordKind)[keyof typeof now.RecordKind]>;
-export type BatchTag = Named<now.BatchTag, { producerId: bigint; sequence: bigint;
-  length: number }>;
-export type LogRecord = Named<now.LogRecord, { offset: number; timestampMicros: number;
-  kind: RecordKind; tag: BatchTag | null; payload: Uint8Array }>;
-export type NewRecord = Named<now.NewRecord, { payload: Uint8Array; kind?: RecordKind;
-  tag?: BatchTag }>;
-export type ShardKey = Named<now.ShardKey, { tenant: string; namespace: string; name: string;
-  shard: number }>;
-export type EncodeBuffer = Kept<now.EncodeBuffer, { take: (size: number) => any }>;
-export type BodyShape = Named<now.BodyShape, { maxRecords: number; maxBytes: number }>;
-export type LogBody = Named<now.LogBody, { first: number; count: number; payloadBytes: number;
-  storage: Uint8Array }>;
-export type BodyPage = Named<now.BodyPage, { bodies: readonly LogBody[]; next: number }>;
-export type LogPage = Named<now.LogPage, { records: LogRecord[]; next: number }>;
+export type AcceptsEpoch = Kept<Epoch, now.Epoch>;
+export type RecordKind = Grown<now.RecordKind, 0 | 1073741824 | 2147483648 | 268435456 | 536870912>;
+export type AcceptsRecordKind = Kept<RecordKind, now.RecordKind>;
+export type BatchTag = Named<now.BatchTag, { length: number; producerId: bigint;
+  sequence: bigint }>;
+export type AcceptsBatchTag = Kept<BatchTag, now.BatchTag>;
+export type LogRecord = Named<now.LogRecord, { kind: RecordKind; offset: number;
+  payload: Uint8Array<ArrayBufferLike>; tag: BatchTag | null; timestampMicros: number }>;
+export type NewRecord = Named<now.NewRecord, { kind?: RecordKind;
+  payload: Uint8Array<ArrayBufferLike>; tag?: BatchTag }>;
+export type AcceptsNewRecord = Kept<NewRecord, now.NewRecord>;
+export type ShardKey = Named<now.ShardKey, { name: string; namespace: string; shard: number;
+  tenant: string }>;
+export type AcceptsShardKey = Kept<ShardKey, now.ShardKey>;
+export type EncodeBuffer = Kept<now.EncodeBuffer, {
+  take: (size: number) => Unexported<"EncodeSpace"> }>;
+export type BodyShape = Named<now.BodyShape, { maxBytes: number; maxRecords: number }>;
+export type AcceptsBodyShape = Kept<BodyShape, now.BodyShape>;
+export type LogBody = Named<now.LogBody, { count: number; first: number; payloadBytes: number;
+  storage: Uint8Array<ArrayBufferLike> }>;
+export type BodyPage = Named<now.BodyPage, { bodies: ReadonlyArray<LogBody>; next: number }>;
+export type LogPage = Named<now.LogPage, { next: number; records: Array<LogRecord> }>;
 export type ReadLimits = Named<now.ReadLimits, { maxBytes?: number; maxRecords?: number;
   until?: number }>;
-export type Generations = Kept<now.Generations, { state: any; history: readonly Epoch[];
-  accepted: number; commit: number; of: (offset: number) => number | null;
-  accept: (generation: number) => Promise<void>; advance: (commit: number) => Promise<void>;
-  label: (from: number, epochs: readonly Epoch[]) => Promise<void>;
-  cut: (offset: number) => Promise<void>; close: () => Promise<void>;
-  checkCut: (offset: number) => void }>;
-export type OpenSegments = Kept<now.OpenSegments, { disk: Disk; limit: number; size: number;
-  use: <Result>(path: string, read: (open: any) => Promise<Result>) => Promise<Result>;
-  drop: (path: string) => void }>;
-export type RetentionPolicy = Named<now.RetentionPolicy, { maxBytes?: number;
-  maxAgeMicros?: number }>;
-export type SegmentLog = Kept<now.SegmentLog, { recovery: Pick<RecoveryPlan, "removals" | "cuts">;
-  label: string; tail: number; base: number; durable: number; readable: number;
-  producers: now.ProducerTable | null; generations: now.Generations; bytes: number;
-  segments: number; failure: now.StorageError | null;
-  stage: (records: readonly NewRecord[], at?: number) => StagedAppend | Promise<StagedAppend>;
-  stageBody: (body: Uint8Array, count: number,
-  at?: number) => StagedAppend | Promise<StagedAppend>;
-  commit: (argument0: Pick<StagedAppend, "next">) => Promise<void>;
-  append: (records: readonly NewRecord[], at?: number) => Promise<StagedAppend>;
-  flush: () => Promise<number>; read: (start: number, limits?: ReadLimits) => Promise<LogPage>;
+export type AcceptsReadLimits = Kept<ReadLimits, now.ReadLimits>;
+export type Generations = Kept<now.Generations, { accept: (generation: number) => Promise<void>;
+  accepted: number; advance: (commit: number) => Promise<void>; checkCut: (offset: number) => void;
+  close: () => Promise<void>; commit: number; cut: (offset: number) => Promise<void>;
+  history: ReadonlyArray<Epoch>; label: (from: number,
+  epochs: ReadonlyArray<Epoch>) => Promise<void>; of: (offset: number) => null | number;
+  state: Unexported<"PromisedLog"> }>;
+export type OpenSegments = Kept<now.OpenSegments, { disk: Disk; drop: (path: string) => void;
+  limit: number; size: number; use: <Result>(path: string,
+  read: (open: Unexported<"OpenSegment">) => Promise<Result>) => Promise<Result> }>;
+export type RetentionPolicy = Named<now.RetentionPolicy, { maxAgeMicros?: number;
+  maxBytes?: number }>;
+export type AcceptsRetentionPolicy = Kept<RetentionPolicy, now.RetentionPolicy>;
+export type SegmentLog = Kept<now.SegmentLog, {
+  append: (records: ReadonlyArray<NewRecord>, at?: number) => Promise<StagedAppend>; base: number;
+  beginGeneration: (generation: number) => Promise<number>; bytes: number;
+  close: () => Promise<void>; commit: (__0: { next: number }) => Promise<void>; durable: number;
+  failure: now.StorageError | null; flush: () => Promise<number>; generations: now.Generations;
+  label: string; nextChange: () => Promise<void>; producers: now.ProducerTable | null;
+  read: (start: number, limits?: ReadLimits) => Promise<LogPage>;
   readBodies: (start: number, limits: ReadLimits, shape: BodyShape) => Promise<BodyPage>;
-  nextChange: () => Promise<void>; roll: () => Promise<number>;
-  trimBefore: (offset: number) => Promise<void>;
+  readable: number; recovery: { cuts: ReadonlyArray<PlannedCut>; removals: ReadonlyArray<number> };
+  reset: (base: number) => Promise<void>;
   retain: (policy: RetentionPolicy, nowMicros: number) => Promise<number>;
-  beginGeneration: (generation: number) => Promise<number>;
-  truncate: (offset: number) => Promise<void>; reset: (base: number) => Promise<void>;
-  close: () => Promise<void> }>;
+  roll: () => Promise<number>; segments: number;
+  stage: (records: ReadonlyArray<NewRecord>, at?: number) => Promise<StagedAppend> | StagedAppend;
+  stageBody: (body: Uint8Array<ArrayBufferLike>, count: number,
+  at?: number) => Promise<StagedAppend> | StagedAppend; tail: number;
+  trimBefore: (offset: number) => Promise<void>; truncate: (offset: number) => Promise<void> }>;
 export type StagedAppend = Named<now.StagedAppend, { first: number; next: number }>;
-export type FsyncMode = Grown<now.FsyncMode, "none" | "periodic" | "on_commit">;
-export type LogEnvironment = Named<now.LogEnvironment, { disk: Disk; settings: LogSettings;
-  nowMicros: () => number; encodeBuffer: now.EncodeBuffer; openSegments: now.OpenSegments;
-  counters: now.StorageCounters; warn?: (what: string) => void }>;
-export type LogSettings = Named<now.LogSettings, { fsync: FsyncMode; segmentBytes: number;
-  indexSpacingBytes: number; maxRecordsPerRead: number; verifyAllOnOpen: boolean;
-  repairChecksumTail: boolean }>;
-export type StorageCounters = Kept<now.StorageCounters, { appendedRecords: number;
-  appendedBytes: number; syncs: number; syncFailures: number; syncedRecords: number;
-  segmentRolls: number; segmentRollFailures: number; indexWriteFailures: number;
-  readRecords: number; readBytes: number; retentionSegmentsDeleted: number;
-  retentionBytesReclaimed: number; retentionFailures: number; recoveryTruncatedBytes: number;
-  recoveryAbandonedRolls: number; recoveryIndexRebuilds: number; producerStateRebuilds: number;
-  producerWriteFailures: number }>;
-export type CacheEntry = Kept<now.CacheEntry, { value: Uint8Array | null;
-  newer: now.CacheEntry | null; older: now.CacheEntry | null; key: string; offset: number;
-  version: number; expiresAtMs: number; bytes: number; expired: (nowMs: number) => boolean }>;
-export type CacheLog = Kept<now.CacheLog, { staged: Map<string, any>; size: number; label: string;
-  frontier: number; base: number; watches: number; compactions: number; sizes: { logBytes: number;
-  liveBytes: number }; find: (key: string, nowMs: number) => now.CacheEntry | null;
+export type FsyncMode = Grown<now.FsyncMode, "none" | "on_commit" | "periodic">;
+export type AcceptsFsyncMode = Kept<FsyncMode, now.FsyncMode>;
+export type LogEnvironment = Named<now.LogEnvironment, { counters: now.StorageCounters; disk: Disk;
+  encodeBuffer: now.EncodeBuffer; nowMicros: () => number; openSegments: now.OpenSegments;
+  settings: LogSettings; warn?: (what: string) => void }>;
+export type AcceptsLogEnvironment = Kept<LogEnvironment, now.LogEnvironment>;
+export type LogSettings = Named<now.LogSettings, { fsync: FsyncMode; indexSpacingBytes: number;
+  maxRecordsPerRead: number; repairChecksumTail: boolean; segmentBytes: number;
+  verifyAllOnOpen: boolean }>;
+export type AcceptsLogSettings = Kept<LogSettings, now.LogSettings>;
+export type StorageCounters = Kept<now.StorageCounters, { appendedBytes: number;
+  appendedRecords: number; indexWriteFailures: number; producerStateRebuilds: number;
+  producerWriteFailures: number; readBytes: number; readRecords: number;
+  recoveryAbandonedRolls: number; recoveryIndexRebuilds: number; recoveryTruncatedBytes: number;
+  retentionBytesReclaimed: number; retentionFailures: number; retentionSegmentsDeleted: number;
+  segmentRollFailures: number; segmentRolls: number; syncFailures: number; syncedRecords: number;
+  syncs: number }>;
+export type CacheEntry = Kept<now.CacheEntry, { bytes: number; expired: (nowMs: number) => boolean;
+  expiresAtMs: number; key: string; newer: now.CacheEntry | null; offset: number;
+  older: now.CacheEntry | null; value: Uint8Array<ArrayBufferLike> | null; version: number }>;
+export type CacheLog = Kept<now.CacheLog, { applied: (target: number) => Promise<void>;
+  base: number; changes: (from: number, until: number) => Promise<{ changes: Array<CacheChange>;
+  next: number }>; close: () => Promise<void>; compacted: () => Promise<void>; compactions: number;
+  copyBelow: (cut: number, spend: (bytes: number) => Promise<void>) => Promise<void>;
+  delete: (key: string, nowMs: number) => Promise<Uint8Array<ArrayBufferLike> | null>;
+  deleteIf: (key: string, version: number, nowMs: number) => Promise<WriteResult>;
+  entries: () => IterableIterator<now.CacheEntry, DeclaredAny, DeclaredAny>;
   entryOf: (key: string) => now.CacheEntry | undefined;
-  entries: () => IterableIterator<now.CacheEntry>;
-  valueOf: (entry: now.CacheEntry) => Uint8Array | Promise<Uint8Array>;
+  find: (key: string, nowMs: number) => now.CacheEntry | null; frontier: number;
   get: (key: string, nowMs: number) => Promise<VersionedValue | null>;
   getInOrder: (key: string, nowMs: number) => Promise<VersionedValue | null>;
-  put: (key: string, value: Uint8Array, ttlMs: number | null, nowMs: number) => Promise<number>;
-  putIf: (key: string, value: Uint8Array, ttlMs: number | null, condition: CacheCondition | null,
-  nowMs: number) => Promise<WriteResult>;
-  delete: (key: string, nowMs: number) => Promise<Uint8Array | null>;
-  deleteIf: (key: string, version: number, nowMs: number) => Promise<WriteResult>;
+  holdsBelow: (cut: number) => boolean; label: string; notify: (change: CacheChange) => void;
+  put: (key: string, value: Uint8Array<ArrayBufferLike>, ttlMs: null | number,
+  nowMs: number) => Promise<number>;
+  putIf: (key: string, value: Uint8Array<ArrayBufferLike>, ttlMs: null | number,
+  condition: CacheCondition | null, nowMs: number) => Promise<WriteResult>;
+  readersGone: () => Promise<unknown>; remove: (key: string, bytes: number) => void;
+  replace: (entry: now.CacheEntry, value: Uint8Array<ArrayBufferLike>) => void; size: number;
+  sizes: { liveBytes: number; logBytes: number }; staged: Map<string, Unexported<"CacheWrite">>;
   sweep: (nowMs: number, max: number) => number;
+  valueOf: (entry: now.CacheEntry) =>
+  Promise<Uint8Array<ArrayBufferLike>> | Uint8Array<ArrayBufferLike>;
   watch: (filter: KeyFilter, start: WatchStart, budgetBytes: number) => WatchResult;
-  changes: (from: number, until: number) => Promise<{ changes: CacheChange[]; next: number }>;
-  applied: (target: number) => Promise<void>; compacted: () => Promise<void>;
-  close: () => Promise<void>; replace: (entry: now.CacheEntry, value: Uint8Array) => void;
-  remove: (key: string, bytes: number) => void; notify: (change: CacheChange) => void;
-  copyBelow: (cut: number, spend: (bytes: number) => Promise<void>) => Promise<void>;
-  holdsBelow: (cut: number) => boolean; readersGone: () => Promise<unknown> }>;
-export type CacheEnvironment = Named<now.CacheEnvironment, CompactionEnvironment & {
-  values: now.ValueMemory; nowMs: () => number }>;
-export type VersionedValue = Named<now.VersionedValue, { value: Uint8Array; version: number }>;
-export type CacheChange = Named<now.CacheChange, { key: string; value: Uint8Array | null;
-  offset: number; expiresAtMs: number }>;
-export type CacheWatch = Kept<now.CacheWatch, { resumeOffset: number; resnapshot: boolean;
-  currentValues: number; onReady: ((() => void)) | null; onClose: ((() => void)) | null;
-  behind: boolean; missed: number | null; ended: boolean; queued: number;
-  take: () => CacheChange | undefined; fetch: () => Promise<void>;
-  offer: (change: CacheChange) => void; matches: (key: string) => boolean; end: () => void;
-  close: () => void }>;
+  watches: number }>;
+export type CacheEnvironment = Named<now.CacheEnvironment, { compactionFloorBytes?: number;
+  nowMs: () => number; onCompactionFailed: (label: string, error: unknown) => void; pace: now.Pace;
+  values: now.ValueMemory }>;
+export type AcceptsCacheEnvironment = Kept<CacheEnvironment, now.CacheEnvironment>;
+export type VersionedValue = Named<now.VersionedValue, { value: Uint8Array<ArrayBufferLike>;
+  version: number }>;
+export type CacheChange = Named<now.CacheChange, { expiresAtMs: number; key: string;
+  offset: number; value: Uint8Array<ArrayBufferLike> | null }>;
+export type AcceptsCacheChange = Kept<CacheChange, now.CacheChange>;
+export type CacheWatch = Kept<now.CacheWatch, { behind: boolean; close: () => void;
+  currentValues: number; end: () => void; ended: boolean; fetch: () => Promise<void>;
+  matches: (key: string) => boolean; missed: null | number; offer: (change: CacheChange) => void;
+  onClose: (() => void) | null; onReady: (() => void) | null; queued: number; resnapshot: boolean;
+  resumeOffset: number; take: () => CacheChange | undefined }>;
 export type KeyFilter = Grown<now.KeyFilter, { key: string } | { prefix: string }>;
-export type WatchResult = Grown<now.WatchResult, { kind: "watching";
-  watch: now.CacheWatch } | { kind: "in_future"; available: number }>;
-export type WatchStart = Grown<now.WatchStart, { kind: "live" } | { kind: "retained";
-  nowMs: number } | { kind: "from"; offset: number; nowMs: number }>;
+export type AcceptsKeyFilter = Kept<KeyFilter, now.KeyFilter>;
+export type WatchResult = Grown<now.WatchResult, { available: number;
+  kind: "in_future" } | { kind: "watching"; watch: now.CacheWatch }>;
+export type WatchStart = Grown<now.WatchStart, { kind: "from"; nowMs: number;
+  offset: number } | { kind: "live" } | { kind: "retained"; nowMs: number }>;
+export type AcceptsWatchStart = Kept<WatchStart, now.WatchStart>;
 export type CacheCondition = Grown<now.CacheCondition, "absent" | { version: number }>;
-export type WriteResult = Named<now.WriteResult, { applied: boolean; version: number | null;
-  value: Uint8Array | null }>;
-export type CounterLog = Kept<now.CounterLog, { size: number; compactions: number;
+export type AcceptsCacheCondition = Kept<CacheCondition, now.CacheCondition>;
+export type WriteResult = Named<now.WriteResult, { applied: boolean;
+  value: Uint8Array<ArrayBufferLike> | null; version: null | number }>;
+export type CounterLog = Kept<now.CounterLog, {
+  add: (key: string, delta: bigint) => Promise<bigint | null>; close: () => Promise<void>;
+  compacted: () => Promise<void>; compactions: number;
+  copyBelow: (cut: number, spend: (bytes: number) => Promise<void>) => Promise<void>;
   get: (key: string) => bigint | null; getInOrder: (key: string) => Promise<bigint | null>;
-  add: (key: string, delta: bigint) => Promise<bigint | null>; compacted: () => Promise<void>;
-  close: () => Promise<void>; copyBelow: (cut: number,
-  spend: (bytes: number) => Promise<void>) => Promise<void>; holdsBelow: (cut: number) => boolean;
-  readersGone: () => Promise<unknown> }>;
-export type CompactionEnvironment = Named<now.CompactionEnvironment, { pace: now.Pace;
-  onCompactionFailed: (label: string, error: unknown) => void; compactionFloorBytes?: number }>;
+  holdsBelow: (cut: number) => boolean; readersGone: () => Promise<unknown>; size: number }>;
+export type CompactionEnvironment = Named<now.CompactionEnvironment, {
+  compactionFloorBytes?: number; onCompactionFailed: (label: string, error: unknown) => void;
+  pace: now.Pace }>;
+export type AcceptsCompactionEnvironment = Kept<CompactionEnvironment, now.CompactionEnvironment>;
 export type Pace = Kept<now.Pace, { spend: (bytes: number, signal: AbortSignal) => Promise<void> }>;
-export type ValueMemory = Kept<now.ValueMemory, { bytes: number; budgetBytes: number;
-  hold: (entry: now.CacheEntry, value: Uint8Array) => void; use: (entry: now.CacheEntry) => void;
-  drop: (entry: now.CacheEntry) => void }>;
-export type ProducerTable = Kept<now.ProducerTable, { size: number; isEmpty: boolean;
-  observe: (offset: number, record: any) => void;
-  admit: (argument0: OfferedBatch, tail: number) => Admission;
-  openBatch: (tail: number) => any | null; forgetBelow: (base: number) => void;
-  snapshot: (asOf: number) => any }>;
-export type Admission = Grown<now.Admission, { kind: "append" } | { kind: "resume"; first: number;
-  held: number } | { kind: "duplicate"; first: number;
-  length: number } | { kind: "sequence_reused"; first: number; length: number;
-  held: number } | { kind: "sequence_gap";
-  expected: bigint } | { kind: "sequence_expired" } | { kind: "unknown_producer" }>;
-export type OfferedBatch = Named<now.OfferedBatch, { producerId: bigint; sequence: bigint;
-  payloads: readonly Uint8Array[] }>;
-export type PlannedCut = Named<now.PlannedCut, { segment: number; length: number;
-  discardedBytes: number; cause: string }>;
-export type FoundSegment = Named<now.FoundSegment, { id: number; version: number; base: number;
-  next: number; bytes: number; newestTimestampMicros: number; index: any | null;
-  firstMark: number | null }>;
-export type RecoveryPlan = Named<now.RecoveryPlan, { removals: readonly number[];
-  cuts: readonly PlannedCut[]; indexes: readonly FoundSegment[]; sealed: readonly FoundSegment[];
-  newest: FoundSegment | null }>;
-export type CorruptionError = Kept<now.CorruptionError, now.StorageError & { name: string;
-  kind: FormatKind; label: string; segment: number; position: number }>;
-export type OffsetMismatchError = Kept<now.OffsetMismatchError, now.StorageError & { name: string;
-  expected: number; tail: number }>;
-export type StorageError = Kept<now.StorageError, Error & { name: string; code: StorageCode }>;
-export type TrimmedError = Kept<now.TrimmedError, now.StorageError & { name: string;
-  requested: number; oldest: number }>;
+export type ValueMemory = Kept<now.ValueMemory, { budgetBytes: number; bytes: number;
+  drop: (entry: now.CacheEntry) => void;
+  hold: (entry: now.CacheEntry, value: Uint8Array<ArrayBufferLike>) => void;
+  use: (entry: now.CacheEntry) => void }>;
+export type PrivateObservedRecord = { kind?: RecordKind; payload: Uint8Array<ArrayBufferLike>;
+  tag?: BatchTag | null };
+export type PrivateOpenBatch = { digest: bigint | null; first: number; held: number;
+  length: number; producerId: bigint; sequence: bigint };
+export type PrivateRememberedBatch = { digest: bigint | null; first: number; length: number };
+export type PrivateProducerState = { batches: ReadonlyArray<PrivateRememberedBatch>;
+  lastSequence: bigint; producerId: bigint };
+export type PrivateProducerSnapshot = { asOf: number; open: PrivateOpenBatch | null;
+  producers: ReadonlyArray<PrivateProducerState> };
+export type ProducerTable = Kept<now.ProducerTable, {
+  admit: (__0: OfferedBatch, tail: number) => Admission; forgetBelow: (base: number) => void;
+  isEmpty: boolean; observe: (offset: number, record: PrivateObservedRecord) => void;
+  openBatch: (tail: number) => PrivateOpenBatch | null; size: number;
+  snapshot: (asOf: number) => PrivateProducerSnapshot }>;
+export type Admission = Grown<now.Admission, { expected: bigint;
+  kind: "sequence_gap" } | { first: number; held: number; kind: "resume" } | { first: number;
+  held: number; kind: "sequence_reused"; length: number } | { first: number; kind: "duplicate";
+  length: number } | { kind: "append" } | { kind: "sequence_expired" } | {
+  kind: "unknown_producer" }>;
+export type OfferedBatch = Named<now.OfferedBatch, {
+  payloads: ReadonlyArray<Uint8Array<ArrayBufferLike>>; producerId: bigint; sequence: bigint }>;
+export type AcceptsOfferedBatch = Kept<OfferedBatch, now.OfferedBatch>;
+export type PlannedCut = Named<now.PlannedCut, { cause: string; discardedBytes: number;
+  length: number; segment: number }>;
+export type FoundSegment = Named<now.FoundSegment, { base: number; bytes: number;
+  firstMark: null | number; id: number; index: Unexported<"SparseIndex"> | null;
+  newestTimestampMicros: number; next: number; version: number }>;
+export type RecoveryPlan = Named<now.RecoveryPlan, { cuts: ReadonlyArray<PlannedCut>;
+  indexes: ReadonlyArray<FoundSegment>; newest: FoundSegment | null;
+  removals: ReadonlyArray<number>; sealed: ReadonlyArray<FoundSegment> }>;
+export type CorruptionError = Kept<now.CorruptionError, { code: StorageCode; kind: FormatKind;
+  label: string; name: "CorruptionError"; position: number; segment: number }>;
+export type OffsetMismatchError = Kept<now.OffsetMismatchError, { code: StorageCode;
+  expected: number; name: "OffsetMismatchError"; tail: number }>;
+export type StorageError = Kept<now.StorageError, { code: StorageCode; name: string }>;
+export type TrimmedError = Kept<now.TrimmedError, { code: StorageCode; name: "TrimmedError";
+  oldest: number; requested: number }>;
 export type FormatKind = Grown<now.FormatKind,
-  "Truncated" | "SegmentMagic" | "SegmentVersion" | "SegmentFlags" | "SegmentHeaderChecksum" |
-  "RecordHeaderChecksum" | "RecordFlags" | "RecordTooLarge" | "RecordChecksum" |
-  "OffsetOutOfOrder">;
+  "OffsetOutOfOrder" | "RecordChecksum" | "RecordFlags" | "RecordHeaderChecksum" |
+  "RecordTooLarge" | "SegmentFlags" | "SegmentHeaderChecksum" | "SegmentMagic" | "SegmentVersion" |
+  "Truncated">;
+export type AcceptsFormatKind = Kept<FormatKind, now.FormatKind>;
 export type StorageCode = Grown<now.StorageCode,
-  "io" | "full" | "sync_failed" | "corruption" | "trimmed" | "below_commit" | "stale_generation" |
-  "outside_log" | "closed" | "invalid_range" | "invalid_config" | "too_large" | "offset_mismatch" |
-  "locked">;
-export type LogStore = Kept<now.LogStore, { counters: now.StorageCounters; settings: LogSettings;
-  logs: now.SegmentLog[]; directoryOf: (kind: LogKind, key: ShardKey) => string;
-  has: (kind: LogKind, key: ShardKey) => boolean; verify: () => Promise<Refusal[]>;
+  "below_commit" | "closed" | "corruption" | "full" | "invalid_config" | "invalid_range" | "io" |
+  "locked" | "offset_mismatch" | "outside_log" | "stale_generation" | "sync_failed" | "too_large" |
+  "trimmed">;
+export type AcceptsStorageCode = Kept<StorageCode, now.StorageCode>;
+export type LogStore = Kept<now.LogStore, { close: () => Promise<void>;
+  closeLog: (kind: LogKind, key: ShardKey) => Promise<void>; counters: now.StorageCounters;
+  directoryOf: (kind: LogKind, key: ShardKey) => string; flush: () => Promise<void>;
+  has: (kind: LogKind, key: ShardKey) => boolean; logs: Array<now.SegmentLog>;
   openLog: (kind: LogKind, key: ShardKey, retention?: RetentionPolicy) => Promise<now.SegmentLog>;
-  setRetention: (kind: LogKind, key: ShardKey, retention: RetentionPolicy) => void;
-  closeLog: (kind: LogKind, key: ShardKey) => Promise<void>; flush: () => Promise<void>;
-  retain: () => Promise<void>; close: () => Promise<void> }>;
+  retain: () => Promise<void>; setRetention: (kind: LogKind, key: ShardKey,
+  retention: RetentionPolicy) => void; settings: LogSettings;
+  verify: () => Promise<Array<Refusal>> }>;
 export type LogKind = Grown<now.LogKind,
-  "streams" | "caches" | "counters" | "groups" | "dead-letters">;
+  "caches" | "counters" | "dead-letters" | "groups" | "streams">;
+export type AcceptsLogKind = Kept<LogKind, now.LogKind>;
 export type Refusal = Named<now.Refusal, { directory: string; error: now.StorageError }>;
-export type StoreOptions = Named<now.StoreOptions, { disk: Disk; root: string;
-  settings?: Partial<LogSettings>; nowMicros: () => number; owner: string | null;
-  warn?: (what: string) => void }>;
-export type Values = Kept<typeof now, { CRASH_SHAPES: readonly CrashShape[];
-  BODY_HEADROOM_BYTES: number; MAX_PAYLOAD_BYTES: number; RecordKind: { plain: number;
-  batchStart: number; batchContinuation: number; generationStart: number; commit: number };
-  DEFAULT_LOG_SETTINGS: LogSettings; RealDisk: (new () => any) & object;
-  SimulatedCrash: (new (operation: DiskOperation) => any) & object;
-  SimulatedDisk: (new () => any) & object;
-  readWhole: (disk: Disk, path: string) => Promise<Uint8Array | null>;
-  decodeCommitEvent: (bytes: Uint8Array) => Uint8Array | CommitBodyFault;
-  encodeCommitBody: (argument0: CommitBody) => Uint8Array;
-  crc32: (bytes: Uint8Array, start: number, end: number, before?: number) => number;
-  getU64: (view: DataView, at: number) => number;
-  setU64: (view: DataView, at: number, value: number) => void;
-  shardDirectoryName: (key: ShardKey) => string; shardLabel: (argument0: ShardKey) => string;
-  EncodeBuffer: (new () => any) & object;
-  OpenSegments: (new (disk: Disk, limit?: number) => any) & object;
-  writeFileSynced: (disk: Disk, path: string, bytes: Uint8Array) => Promise<void>;
+export type StoreOptions = Named<now.StoreOptions, { disk: Disk; nowMicros: () => number;
+  owner: null | string; root: string; settings?: { fsync?: FsyncMode; indexSpacingBytes?: number;
+  maxRecordsPerRead?: number; repairChecksumTail?: boolean; segmentBytes?: number;
+  verifyAllOnOpen?: boolean }; warn?: (what: string) => void }>;
+export type AcceptsStoreOptions = Kept<StoreOptions, now.StoreOptions>;
+export type PrivateProducerLimits = { batches: number; producers: number };
+type ModuleValues = Kept<typeof now, {
+  CRASH_SHAPES: ReadonlyArray<CrashShape>; BODY_HEADROOM_BYTES: number; MAX_PAYLOAD_BYTES: number;
+    DEFAULT_LOG_SETTINGS: LogSettings;
+  RealDisk: new () => now.RealDisk;
+  SimulatedCrash: new (operation: DiskOperation) => now.SimulatedCrash;
+  SimulatedDisk: new () => now.SimulatedDisk;
+  readWhole: (disk: Disk, path: string) => Promise<Uint8Array<ArrayBufferLike> | null>;
+  decodeCommitEvent: (bytes: Uint8Array<ArrayBufferLike>) =>
+    CommitBodyFault | Uint8Array<ArrayBufferLike>;
+  encodeCommitBody: (__0: CommitBody) => Uint8Array<ArrayBufferLike>;
+  crc32: (bytes: Uint8Array<ArrayBufferLike>, start: number, end: number,
+    before?: number) => number;
+  getU64: (view: DataView<ArrayBufferLike>, at: number) => number;
+  setU64: (view: DataView<ArrayBufferLike>, at: number, value: number) => void;
+  RecordKind: { batchContinuation: 1073741824; batchStart: 2147483648; commit: 268435456;
+    generationStart: 536870912; plain: 0 };
+  shardDirectoryName: (key: ShardKey) => string;
+  shardLabel: (__0: ShardKey) => string;
+  EncodeBuffer: new () => now.EncodeBuffer;
+  OpenSegments: new (disk: Disk, limit?: number) => now.OpenSegments;
+  writeFileSynced: (disk: Disk, path: string, bytes: Uint8Array<ArrayBufferLike>) => Promise<void>;
   SegmentLog: { open: (environment: LogEnvironment, directory: string, label: string,
-  base?: number, producers?: boolean) => Promise<now.SegmentLog> };
-  StorageCounters: (new () => any) & object;
-  CacheEntry: (new (key: string, offset: number, version: number, expiresAtMs: number,
-  bytes: number) => any) & object; CacheLog: {
-  open: (log: now.SegmentLog, environment: CacheEnvironment, replayed?: (key: string,
-  value: Uint8Array | null) => void) => Promise<now.CacheLog> };
+    base?: number, producers?: boolean) => Promise<now.SegmentLog> };
+  StorageCounters: new () => now.StorageCounters;
+  CacheEntry: new (key: string, offset: number, version: number, expiresAtMs: number,
+    bytes: number) => now.CacheEntry;
+  CacheLog: { open: (log: now.SegmentLog, environment: CacheEnvironment, replayed?: (key: string,
+    value: Uint8Array<ArrayBufferLike> | null) => void) => Promise<now.CacheLog> };
   CounterLog: { open: (log: now.SegmentLog,
-  environment: CompactionEnvironment) => Promise<now.CounterLog> };
-  Pace: (new (bytesPerSecond: number, nowMs: () => number, sleep: (ms: number,
-  signal: AbortSignal) => Promise<void>) => any) & object;
-  ValueMemory: (new (budgetBytes: number) => any) & object;
-  ProducerTable: (new (limits?: any) => any) & {
-  restore: (snapshot: any, limits?: any) => now.ProducerTable };
-  CorruptionError: (new (kind: FormatKind, label: string, segment: number, position: number,
-  detail?: string) => any) & object;
-  OffsetMismatchError: (new (label: string, expected: number, tail: number) => any) & object;
-  StorageError: (new (code: StorageCode, message: string, options?: ErrorOptions) => any) & object;
-  TrimmedError: (new (label: string, requested: number, oldest: number) => any) & object;
-  LogStore: { open: (options: StoreOptions) => Promise<now.LogStore> }; }>;
-export type OwnDisk = Kept<Disk, now.Disk>;
+    environment: CompactionEnvironment) => Promise<now.CounterLog> };
+  Pace: new (bytesPerSecond: number, nowMs: () => number, sleep: (ms: number,
+    signal: AbortSignal) => Promise<void>) => now.Pace;
+  ValueMemory: new (budgetBytes: number) => now.ValueMemory;
+  ProducerTable: (new (limits?: PrivateProducerLimits) => now.ProducerTable) & {
+    restore: (snapshot: PrivateProducerSnapshot,
+    limits?: PrivateProducerLimits) => now.ProducerTable };
+  CorruptionError: new (kind: FormatKind, label: string, segment: number, position: number,
+    detail?: string) => now.CorruptionError;
+  OffsetMismatchError: new (label: string, expected: number,
+    tail: number) => now.OffsetMismatchError;
+  StorageError: new (code: StorageCode, message: string,
+    options?: ErrorOptions) => now.StorageError;
+  TrimmedError: new (label: string, requested: number, oldest: number) => now.TrimmedError;
+  LogStore: { open: (options: StoreOptions) => Promise<now.LogStore> };
+}>;

@@ -3,7 +3,8 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/storage/inspect";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Values = Kept<typeof now, {
-  runLogCommand: (args: readonly string[]) => Promise<number>; }>;
+type ModuleValues = Kept<typeof now, {
+  runLogCommand: (args: ReadonlyArray<string>) => Promise<number>;
+}>;

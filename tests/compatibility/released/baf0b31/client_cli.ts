@@ -3,13 +3,14 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/cli";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type ServeConsole = Named<now.ServeConsole, (options: { controlPlanes: readonly string[];
-  caCerts: readonly string[]; namespace: string;
-  token: (audience: "felix-broker" | "felix-controlplane") => Promise<string>; port: number;
-  onLink: (link: string) => void }) => Promise<{ finished: Promise<void>; link: () => string }>>;
+export type ServeConsole = Named<now.ServeConsole, (options: { caCerts: ReadonlyArray<string>;
+  controlPlanes: ReadonlyArray<string>; namespace: string; onLink: (link: string) => void;
+  port: number; token: (audience: "felix-broker" | "felix-controlplane") => Promise<string> }) =>
+  Promise<{ finished: Promise<void>; link: () => string }>>;
+export type AcceptsServeConsole = Kept<ServeConsole, now.ServeConsole>;
 type ModuleValues = Kept<typeof now, {
-  runFelix: (args: readonly string[], others?: Readonly<Record<string, string>>,
-    serveConsole?: ServeConsole) => Promise<number>;
+  runFelix: (args: ReadonlyArray<string>, others?: {
+    [key: string]: string }, serveConsole?: ServeConsole) => Promise<number>;
 }>;

@@ -3,9 +3,16 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/controlplane";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type Credential = Kept<now.Credential, { tenant_id: string; name: string;
-  permissions: readonly string[]; secret_hash: string; created_by: string;
-  created_at_millis: number; rotated_at_millis?: number; previous?: { secret_hash: string;
-  expires_at_millis: number } }>;
+export type ShardAssignment = Named<now.ShardAssignment, { abandoned_generation?: number;
+  generation: number; joining?: string; joining_is_learner?: boolean; kind: "cache" | "stream";
+  leader: string; move_reason?: "balance" | "drain" | "operator" | "replace" | "restore";
+  move_started_at_millis?: number; namespace: string; replacing?: string;
+  replicas: ReadonlyArray<string>; shard: number; state: "active" | "assigning" | "draining";
+  stores?: { [key: string]: string }; stream: string; successor?: string;
+  successor_is_learner?: boolean; tenant_id: string }>;
+export type AcceptsShardAssignment = Kept<ShardAssignment, now.ShardAssignment>;
+export type Credential = Kept<now.Credential, { created_at_millis: number; created_by: string;
+  name: string; permissions: ReadonlyArray<string>; previous?: { expires_at_millis: number;
+  secret_hash: string }; rotated_at_millis?: number; secret_hash: string; tenant_id: string }>;

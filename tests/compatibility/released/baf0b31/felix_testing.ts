@@ -3,16 +3,19 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "../../../../testing.ts";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
 export type TestBrokerOptions = Named<now.TestBrokerOptions, { catalog?: string;
-  settings?: Readonly<Record<string, string>> }>;
-export type TestBroker = Named<now.TestBroker, AsyncDisposable & {
-  client: import("@felix/client").FelixClient; admin: import("@felix/client/admin").AdminClient;
-  options: import("@felix/client").ConnectOptions; env: { FELIX_DEV_FILE: string };
+  settings?: { [key: string]: string } }>;
+export type AcceptsTestBrokerOptions = Kept<TestBrokerOptions, now.TestBrokerOptions>;
+export type TestBroker = Named<now.TestBroker, { [Symbol.asyncDispose]: () => PromiseLike<void>;
+  admin: import("@felix/client/admin").AdminClient; client: import("@felix/client").FelixClient;
+  env: { FELIX_DEV_FILE: string }; options: import("@felix/client").ConnectOptions;
   stop: () => Promise<void> }>;
-export type TestBrokerError = Kept<now.TestBrokerError, Error & { name: string; code: string }>;
+export type TestBrokerError = Kept<now.TestBrokerError, { code: "broker_not_started";
+  name: "TestBrokerError" }>;
 type ModuleValues = Kept<typeof now, {
-  TestBrokerError: object;
-  startFelix: (argument0?: TestBrokerOptions) => Promise<TestBroker>;
+  startFelix: (__0?: TestBrokerOptions) => Promise<TestBroker>;
+  TestBrokerError: (new (message?: string) => now.TestBrokerError) & (new (message?: string,
+    options?: ErrorOptions) => now.TestBrokerError);
 }>;

@@ -3,44 +3,44 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/raft";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { Configuration, CoreOptions, EntryKind, Envelope, Journal, JournalOptions,
-  KeyValueAnswer, KeyValueCommand, KeyValueMachine, Member, MemberId, Position, RaftCode, RaftCore,
-  RaftError, ReadVariable, Replica, Snapshot, SnapshotPolicy, StateMachine,
-  Timing } from "../a769997/raft.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { ChangeRefusal, Configuration, CoreOptions, CoreOutput, Entry, Member,
+  MembershipChange, Message, PrivateInitialState, PrivateMessageLimits, PrivatePeerTls,
+  ReadOutcome, ReadVariable, Refusal, Role, Snapshot, SnapshotPolicy, StateMachine, Timing,
+  TransferRefusal } from "../a769997/raft.ts";
 import type { RaftMember } from "../55b7a79/raft.ts";
 
-export type MemberOptions = Named<now.MemberOptions, { settings: MemberSettings;
-  machine: StateMachine; disk: import("@felix/storage").Disk;
-  tell: (event: string, details: Readonly<Record<string, unknown>>) => void;
-  answer?: (question: Uint8Array) => Promise<Uint8Array>; failed: (error: unknown) => void }>;
-export type MemberSettings = Named<now.MemberSettings, { memberId: MemberId; clusterId: string;
-  directory: string; members: readonly Member[]; hostname: string; port: number;
-  token: string | null; tls: any | null; initialState: any; foundsWithAll?: boolean;
-  joins?: boolean; timing: Timing; snapshots: SnapshotPolicy; writeTimeoutMs: number;
-  readyMaxLag: number }>;
-export type ReplicaOptions = Named<now.ReplicaOptions, Without<CoreOptions, "level"> & {
-  machine: StateMachine; snapshots: SnapshotPolicy }>;
+export type RaftCore = Kept<now.RaftCore, { applicable: number;
+  changeMembership: (change: MembershipChange, force?: boolean) => ChangeRefusal | number;
+  commonLevel: number; configurationAt: (index: number) => Configuration;
+  entry: (index: number) => Entry; leader: number;
+  persisted: (sequence: number, nowMs: number) => void;
+  propose: (command: Uint8Array<ArrayBufferLike>) => Refusal | number;
+  read: (context: number) => void; receive: (message: Message, nowMs: number) => void;
+  resign: () => void; role: Role; snapshot: Snapshot | null;
+  snapshotTaken: (snapshot: Snapshot, purgeTo: number) => void;
+  state: { candidacy: Unexported<"Candidacy"> | null; commit: number; electionDueMs: number;
+  id: number; incoming: Unexported<"IncomingSnapshot"> | null; journalId: string; leader: number;
+  leaderCommit: null | number; leaderHeardMs: number; leadership: Unexported<"Leadership"> | null;
+  level: number; limits: PrivateMessageLimits; log: Unexported<"MemberLog">; nowMs: number;
+  outbox: Unexported<"Outbox">; random: () => number; readOutcomes: Array<ReadOutcome>;
+  rejoin: Unexported<"Rejoin"> | null; remoteReads: Array<Unexported<"RemoteRead">>; role: Role;
+  term: number; timing: Timing; vote: number }; take: () => CoreOutput;
+  tick: (nowMs: number) => void; transfer: (to?: number) => TransferRefusal | number;
+  unreachable: (id: number) => void }>;
+export type MemberOptions = Named<now.MemberOptions, {
+  answer?: (question: Uint8Array<ArrayBufferLike>) => Promise<Uint8Array<ArrayBufferLike>>;
+  disk: import("@felix/storage").Disk; failed: (error: unknown) => void; machine: StateMachine;
+  settings: MemberSettings; tell: (event: string, details: { [key: string]: unknown }) => void }>;
+export type AcceptsMemberOptions = Kept<MemberOptions, now.MemberOptions>;
+export type MemberSettings = Named<now.MemberSettings, { clusterId: string; directory: string;
+  foundsWithAll?: boolean; hostname: string; initialState: PrivateInitialState; joins?: boolean;
+  memberId: number; members: ReadonlyArray<Member>; port: number; readyMaxLag: number;
+  snapshots: SnapshotPolicy; timing: Timing; tls: PrivatePeerTls | null; token: null | string;
+  writeTimeoutMs: number }>;
+export type AcceptsMemberSettings = Kept<MemberSettings, now.MemberSettings>;
 type ModuleValues = Kept<typeof now, {
-  DEFAULT_TIMING: Timing; DEFAULT_SNAPSHOT_POLICY: SnapshotPolicy;
-  EntryKind: { command: number; configuration: number; blank: number };
-  readFlags: (args: readonly string[], read: ReadVariable) => ReadVariable;
   readMemberSettings: (read: ReadVariable, readFile: (path: string) => string) => MemberSettings;
-  readTls: (read: ReadVariable, readFile: (path: string) => string) => any | null;
-  decodeConfiguration: (bytes: Uint8Array) => Configuration;
-  encodeConfiguration: (configuration: Configuration) => Uint8Array;
-  RaftCore: (new (options: CoreOptions) => any) & object;
-  Journal: { open: (options: JournalOptions) => Promise<now.Journal> };
-  openEnvelope: (bytes: Uint8Array) => Envelope;
-  sealEnvelope: (envelope: Envelope) => Uint8Array;
-  decodeKeyValueAnswer: (answer: Uint8Array) => KeyValueAnswer;
-  encodeKeyValueCommand: (command: KeyValueCommand) => Uint8Array;
-  keyValueLevel: (argument0: KeyValueCommand) => number;
-  KeyValueMachine: (new (level?: 1 | 2) => any) & object;
+  RaftCore: new (options: CoreOptions) => now.RaftCore;
   RaftMember: { start: (options: MemberOptions) => Promise<now.RaftMember> };
-  RaftError: (new (code: RaftCode, message: string, options?: ErrorOptions) => any) & object;
-  Replica: (new (options: ReplicaOptions) => any) & object;
-  decodeSnapshot: (bytes: Uint8Array) => Snapshot;
-  encodeSnapshot: (argument0: Position, configuration: Configuration, body: Uint8Array) => Snapshot;
-  snapshotBody: (argument0: Pick<Snapshot, "bytes">) => Uint8Array;
 }>;

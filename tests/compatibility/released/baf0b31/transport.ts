@@ -3,53 +3,66 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { ByteStream, CloseInfo, ReceiveStream, SendStream, TransportError,
-  TransportErrorCode } from "../a769997/transport.ts";
-import type { CertificateMaker } from "../55b7a79/transport.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { ByteStream, CloseInfo, ReceiveStream, SendStream } from "../a769997/transport.ts";
 
-export type Connection = Named<now.Connection, { isTcp?: boolean; remoteAddress: string;
-  peerCertificate: Uint8Array | null; closed: Promise<CloseInfo>;
-  openBidirectional: () => Promise<ByteStream>; openUnidirectional: () => Promise<SendStream>;
+export type Connection = Named<now.Connection, {
   acceptBidirectional: () => Promise<ByteStream | null>;
   acceptUnidirectional: () => Promise<ReceiveStream | null>;
-  close: (applicationCode?: number, reason?: string) => void }>;
+  close: (applicationCode?: number, reason?: string) => void; closed: Promise<CloseInfo>;
+  isTcp?: boolean; openBidirectional: () => Promise<ByteStream>;
+  openUnidirectional: () => Promise<SendStream>;
+  peerCertificate: Uint8Array<ArrayBufferLike> | null; remoteAddress: string }>;
+export type AcceptsConnection = Kept<Connection, now.Connection>;
 export type IncomingConnection = Named<now.IncomingConnection, { accept: () => Promise<Connection>;
   refuse: () => void }>;
-export type Listener = Named<now.Listener, { address: string; port: number;
-  accept: () => Promise<IncomingConnection | null>;
-  renewCertificate?: (cert: string, key: string) => void; stopAccepting: () => void;
-  close: (applicationCode?: number, reason?: string) => Promise<void> }>;
-export type CommonOptions = Named<now.CommonOptions, { alpn?: readonly string[];
-  keepAliveMs?: number; idleTimeoutMs?: number; maxBidirectionalStreams?: number;
-  maxUnidirectionalStreams?: number; connectionWindowBytes?: number; streamWindowBytes?: number;
-  sendWindowBytes?: number }>;
-export type ListenOptions = Named<now.ListenOptions, CommonOptions & { hostname: string;
-  port: number; cert: string; key: string; clientCa?: string; cipherSuites?: readonly string[];
-  webSocket?: { origins: readonly string[]; plaintext?: boolean;
-  onRefusedOrigin?: (origin: string) => void } }>;
-export type ConnectOptions = Named<now.ConnectOptions, CommonOptions & { hostname: string;
-  port: number; localHostname?: string; serverName?: string; caCerts?: readonly string[];
-  clientCertificate?: { cert: string; key: string }; webSocket?: { path?: string;
-  plaintext?: boolean }; handshakeTimeoutMs?: number; signal?: AbortSignal }>;
-export type Transport = Named<now.Transport, { name: "native" | "quiche" | "tcp" | "websocket";
-  canReset: boolean; canVerifyClients: boolean; canCheckCipherSuites?: boolean;
+export type AcceptsIncomingConnection = Kept<IncomingConnection, now.IncomingConnection>;
+export type Listener = Named<now.Listener, { accept: () => Promise<IncomingConnection | null>;
+  address: string; close: (applicationCode?: number, reason?: string) => Promise<void>;
+  port: number; renewCertificate?: (cert: string, key: string) => void;
+  stopAccepting: () => void }>;
+export type AcceptsListener = Kept<Listener, now.Listener>;
+export type CommonOptions = Named<now.CommonOptions, { alpn?: ReadonlyArray<string>;
+  connectionWindowBytes?: number; idleTimeoutMs?: number; keepAliveMs?: number;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; sendWindowBytes?: number;
+  streamWindowBytes?: number }>;
+export type ListenOptions = Named<now.ListenOptions, { alpn?: ReadonlyArray<string>; cert: string;
+  cipherSuites?: ReadonlyArray<string>; clientCa?: string; connectionWindowBytes?: number;
+  hostname: string; idleTimeoutMs?: number; keepAliveMs?: number; key: string;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; port: number;
+  sendWindowBytes?: number; streamWindowBytes?: number;
+  webSocket?: { onRefusedOrigin?: (origin: string) => void; origins: ReadonlyArray<string>;
+  plaintext?: boolean } }>;
+export type AcceptsListenOptions = Kept<ListenOptions, now.ListenOptions>;
+export type ConnectOptions = Named<now.ConnectOptions, { alpn?: ReadonlyArray<string>;
+  caCerts?: ReadonlyArray<string>; clientCertificate?: { cert: string; key: string };
+  connectionWindowBytes?: number; handshakeTimeoutMs?: number; hostname: string;
+  idleTimeoutMs?: number; keepAliveMs?: number; localHostname?: string;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; port: number;
+  sendWindowBytes?: number; serverName?: string; signal?: AbortSignal; streamWindowBytes?: number;
+  webSocket?: { path?: string; plaintext?: boolean } }>;
+export type AcceptsConnectOptions = Kept<ConnectOptions, now.ConnectOptions>;
+export type Transport = Named<now.Transport, { canCheckCipherSuites?: boolean; canReset: boolean;
+  canVerifyClients: boolean; connect: (options: ConnectOptions) => Promise<Connection>;
   listen: (options: ListenOptions) => Promise<Listener>;
-  connect: (options: ConnectOptions) => Promise<Connection> }>;
-export type RenewableListener = Named<now.RenewableListener, Listener & {
-  renewCertificate: (cert: string, key: string) => void }>;
-export type RenewableTransport = Named<now.RenewableTransport, Transport & {
-  listen: (options: ListenOptions) => Promise<RenewableListener> }>;
-export type QuicTransport = Named<now.QuicTransport, Transport & { name: "native" | "quiche" }>;
-export type OwnTransport = Kept<Transport, now.Transport>;
+  name: "native" | "quiche" | "tcp" | "websocket" }>;
+export type AcceptsTransport = Kept<Transport, now.Transport>;
+export type RenewableListener = Named<now.RenewableListener, {
+  accept: () => Promise<IncomingConnection | null>; address: string;
+  close: (applicationCode?: number, reason?: string) => Promise<void>; port: number;
+  renewCertificate: (cert: string, key: string) => void; stopAccepting: () => void }>;
+export type RenewableTransport = Named<now.RenewableTransport, { canCheckCipherSuites?: boolean;
+  canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<RenewableListener>;
+  name: "native" | "quiche" | "tcp" | "websocket" }>;
+export type QuicTransport = Named<now.QuicTransport, { canCheckCipherSuites?: boolean;
+  canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<Listener>; name: "native" | "quiche" }>;
 type ModuleValues = Kept<typeof now, {
   nativeTransport: RenewableTransport & QuicTransport;
-  createCertificateAuthority: (CertificateMaker)["createCertificateAuthority"];
-  ensureDevelopmentCertificates: (CertificateMaker)["ensureDevelopmentCertificates"];
-  issueCertificate: (CertificateMaker)["issueCertificate"];
   tcpTransport: RenewableTransport;
   webSocketTransport: RenewableTransport;
   quicheTransport: RenewableTransport & QuicTransport;
-  TransportError: (new (code: TransportErrorCode, message: string, applicationCode?: number,
-    options?: ErrorOptions) => any) & object;
 }>;

@@ -3,57 +3,86 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport/browser";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type ReceiveStream = Named<now.ReceiveStream, {
+export type ReceiveStream = Named<now.ReceiveStream, { cancel: () => void;
+  read: (into: Uint8Array<ArrayBuffer>) => Promise<Uint8Array<ArrayBuffer> | null> }>;
+export type AcceptsReceiveStream = Kept<ReceiveStream, now.ReceiveStream>;
+export type SendStream = Named<now.SendStream, { finish: () => Promise<void>;
+  reset: (applicationCode: number) => void;
+  write: (bytes: Uint8Array<ArrayBufferLike>) => Promise<void> }>;
+export type AcceptsSendStream = Kept<SendStream, now.SendStream>;
+export type ByteStream = Named<now.ByteStream, { cancel: () => void; finish: () => Promise<void>;
   read: (into: Uint8Array<ArrayBuffer>) => Promise<Uint8Array<ArrayBuffer> | null>;
-  cancel: () => void }>;
-export type SendStream = Named<now.SendStream, { write: (bytes: Uint8Array) => Promise<void>;
-  finish: () => Promise<void>; reset: (applicationCode: number) => void }>;
-export type ByteStream = Named<now.ByteStream, ReceiveStream & SendStream & object>;
-export type CloseInfo = Named<now.CloseInfo, { by: "local" | "peer" | "lost";
-  applicationCode: number; reason: string }>;
-export type Connection = Named<now.Connection, { isTcp?: boolean; remoteAddress: string;
-  peerCertificate: Uint8Array | null; closed: Promise<CloseInfo>;
-  openBidirectional: () => Promise<ByteStream>; openUnidirectional: () => Promise<SendStream>;
+  reset: (applicationCode: number) => void;
+  write: (bytes: Uint8Array<ArrayBufferLike>) => Promise<void> }>;
+export type AcceptsByteStream = Kept<ByteStream, now.ByteStream>;
+export type CloseInfo = Named<now.CloseInfo, { applicationCode: number;
+  by: "local" | "lost" | "peer"; reason: string }>;
+export type AcceptsCloseInfo = Kept<CloseInfo, now.CloseInfo>;
+export type Connection = Named<now.Connection, {
   acceptBidirectional: () => Promise<ByteStream | null>;
   acceptUnidirectional: () => Promise<ReceiveStream | null>;
-  close: (applicationCode?: number, reason?: string) => void }>;
+  close: (applicationCode?: number, reason?: string) => void; closed: Promise<CloseInfo>;
+  isTcp?: boolean; openBidirectional: () => Promise<ByteStream>;
+  openUnidirectional: () => Promise<SendStream>;
+  peerCertificate: Uint8Array<ArrayBufferLike> | null; remoteAddress: string }>;
+export type AcceptsConnection = Kept<Connection, now.Connection>;
 export type IncomingConnection = Named<now.IncomingConnection, { accept: () => Promise<Connection>;
   refuse: () => void }>;
-export type Listener = Named<now.Listener, { address: string; port: number;
-  accept: () => Promise<IncomingConnection | null>;
-  renewCertificate?: (cert: string, key: string) => void; stopAccepting: () => void;
-  close: (applicationCode?: number, reason?: string) => Promise<void> }>;
-export type CommonOptions = Named<now.CommonOptions, { alpn?: readonly string[];
-  keepAliveMs?: number; idleTimeoutMs?: number; maxBidirectionalStreams?: number;
-  maxUnidirectionalStreams?: number; connectionWindowBytes?: number; streamWindowBytes?: number;
-  sendWindowBytes?: number }>;
-export type ListenOptions = Named<now.ListenOptions, CommonOptions & { hostname: string;
-  port: number; cert: string; key: string; clientCa?: string; cipherSuites?: readonly string[];
-  webSocket?: { origins: readonly string[]; plaintext?: boolean;
-  onRefusedOrigin?: (origin: string) => void } }>;
-export type ConnectOptions = Named<now.ConnectOptions, CommonOptions & { hostname: string;
-  port: number; localHostname?: string; serverName?: string; caCerts?: readonly string[];
-  clientCertificate?: { cert: string; key: string }; webSocket?: { path?: string;
-  plaintext?: boolean }; handshakeTimeoutMs?: number; signal?: AbortSignal }>;
-export type Transport = Named<now.Transport, { name: "native" | "quiche" | "tcp" | "websocket";
-  canReset: boolean; canVerifyClients: boolean; canCheckCipherSuites?: boolean;
+export type AcceptsIncomingConnection = Kept<IncomingConnection, now.IncomingConnection>;
+export type Listener = Named<now.Listener, { accept: () => Promise<IncomingConnection | null>;
+  address: string; close: (applicationCode?: number, reason?: string) => Promise<void>;
+  port: number; renewCertificate?: (cert: string, key: string) => void;
+  stopAccepting: () => void }>;
+export type AcceptsListener = Kept<Listener, now.Listener>;
+export type CommonOptions = Named<now.CommonOptions, { alpn?: ReadonlyArray<string>;
+  connectionWindowBytes?: number; idleTimeoutMs?: number; keepAliveMs?: number;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; sendWindowBytes?: number;
+  streamWindowBytes?: number }>;
+export type ListenOptions = Named<now.ListenOptions, { alpn?: ReadonlyArray<string>; cert: string;
+  cipherSuites?: ReadonlyArray<string>; clientCa?: string; connectionWindowBytes?: number;
+  hostname: string; idleTimeoutMs?: number; keepAliveMs?: number; key: string;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; port: number;
+  sendWindowBytes?: number; streamWindowBytes?: number;
+  webSocket?: { onRefusedOrigin?: (origin: string) => void; origins: ReadonlyArray<string>;
+  plaintext?: boolean } }>;
+export type AcceptsListenOptions = Kept<ListenOptions, now.ListenOptions>;
+export type ConnectOptions = Named<now.ConnectOptions, { alpn?: ReadonlyArray<string>;
+  caCerts?: ReadonlyArray<string>; clientCertificate?: { cert: string; key: string };
+  connectionWindowBytes?: number; handshakeTimeoutMs?: number; hostname: string;
+  idleTimeoutMs?: number; keepAliveMs?: number; localHostname?: string;
+  maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number; port: number;
+  sendWindowBytes?: number; serverName?: string; signal?: AbortSignal; streamWindowBytes?: number;
+  webSocket?: { path?: string; plaintext?: boolean } }>;
+export type AcceptsConnectOptions = Kept<ConnectOptions, now.ConnectOptions>;
+export type Transport = Named<now.Transport, { canCheckCipherSuites?: boolean; canReset: boolean;
+  canVerifyClients: boolean; connect: (options: ConnectOptions) => Promise<Connection>;
   listen: (options: ListenOptions) => Promise<Listener>;
-  connect: (options: ConnectOptions) => Promise<Connection> }>;
-export type RenewableListener = Named<now.RenewableListener, Listener & {
-  renewCertificate: (cert: string, key: string) => void }>;
-export type RenewableTransport = Named<now.RenewableTransport, Transport & {
-  listen: (options: ListenOptions) => Promise<RenewableListener> }>;
-export type QuicTransport = Named<now.QuicTransport, Transport & { name: "native" | "quiche" }>;
+  name: "native" | "quiche" | "tcp" | "websocket" }>;
+export type AcceptsTransport = Kept<Transport, now.Transport>;
+export type RenewableListener = Named<now.RenewableListener, {
+  accept: () => Promise<IncomingConnection | null>; address: string;
+  close: (applicationCode?: number, reason?: string) => Promise<void>; port: number;
+  renewCertificate: (cert: string, key: string) => void; stopAccepting: () => void }>;
+export type RenewableTransport = Named<now.RenewableTransport, { canCheckCipherSuites?: boolean;
+  canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<RenewableListener>;
+  name: "native" | "quiche" | "tcp" | "websocket" }>;
+export type QuicTransport = Named<now.QuicTransport, { canCheckCipherSuites?: boolean;
+  canReset: boolean; canVerifyClients: boolean;
+  connect: (options: ConnectOptions) => Promise<Connection>;
+  listen: (options: ListenOptions) => Promise<Listener>; name: "native" | "quiche" }>;
 export type TransportErrorCode = Grown<now.TransportErrorCode,
   "bad_certificate" | "bind_failed" | "connection_closed" | "connection_lost" | "dial_failed" |
   "handshake_failed" | "stream_closed" | "stream_reset" | "stream_stopped" | "timeout" |
   "unsupported">;
-export type TransportError = Kept<now.TransportError, Error & { name: string;
-  code: TransportErrorCode; applicationCode: number }>;
+export type AcceptsTransportErrorCode = Kept<TransportErrorCode, now.TransportErrorCode>;
+export type TransportError = Kept<now.TransportError, { applicationCode: number;
+  code: TransportErrorCode; name: "TransportError" }>;
 type ModuleValues = Kept<typeof now, {
-  browserDialer: () => Pick<Transport, "connect">;
-  TransportError: (new (code: TransportErrorCode, message: string, applicationCode?: number,
-    options?: ErrorOptions) => any) & object;
+  browserDialer: () => { connect: (options: ConnectOptions) => Promise<Connection> };
+  TransportError: new (code: TransportErrorCode, message: string, applicationCode?: number,
+    options?: ErrorOptions) => now.TransportError;
 }>;

@@ -3,13 +3,14 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport/memory";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type MemoryNetwork = Kept<now.MemoryNetwork, { transport: (host: MemoryHost) => any;
-  release: (host: MemoryHost) => void }>;
-export type MemoryHost = Named<now.MemoryHost, { address: string; nowMs: () => number;
-  after: (delayMs: number, task: () => void) => void;
-  latencyMs: (to: MemoryHost) => number | null }>;
+export type MemoryNetwork = Kept<now.MemoryNetwork, { release: (host: MemoryHost) => void;
+  transport: (host: MemoryHost) => import("@felix/transport").Transport }>;
+export type MemoryHost = Named<now.MemoryHost, { address: string;
+  after: (delayMs: number, task: () => void) => void; latencyMs: (to: MemoryHost) => null | number;
+  nowMs: () => number }>;
+export type AcceptsMemoryHost = Kept<MemoryHost, now.MemoryHost>;
 type ModuleValues = Kept<typeof now, {
-  MemoryNetwork: (new () => any) & object;
+  MemoryNetwork: new () => now.MemoryNetwork;
 }>;

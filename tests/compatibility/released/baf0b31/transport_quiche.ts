@@ -3,8 +3,9 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/transport/quiche";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
 type ModuleValues = Kept<typeof now, {
-  quicheTransport: any & any;
+  quicheTransport: import("@felix/transport").RenewableTransport &
+    import("@felix/transport").QuicTransport;
 }>;

@@ -3,31 +3,52 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/broker/peers";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { AnswerForward, ForwardMessage, LogName,
-  PeerOutcome } from "../baf0b31/broker_peers.ts";
-import type { PeerSettings } from "../8a08cea/broker_peers.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { AnswerForward, ForwardMessage, PeerOutcome } from "../8a08cea/broker_peers.ts";
+import type { LogName } from "../55b7a79/broker_peers.ts";
 
-export type AnswerReplica = Named<now.AnswerReplica, { respond?: any;
-  (from: any, shard: import("@felix/storage").ShardKey, log: LogName, request: any): any }>;
-export type LeaderWatch = Kept<now.LeaderWatch, {
-  watch: (leaders: Iterable<string>, nowMs: number) => void;
-  excuse: (deafMs: number, nowMs: number) => void; heard: (node: string, nowMs: number) => void;
-  gone: (node: string) => void; suspects: (nowMs: number) => string[] }>;
-export type Peers = Kept<now.Peers, { counters: now.PeerCounters; address: string;
-  ask: (node: string, shard: import("@felix/storage").ShardKey, log: LogName, leadership: any,
-  request: any) => Promise<any | null>;
-  send: (node: string, shard: import("@felix/storage").ShardKey, log: LogName, argument3: any,
-  request: any, done: (answer: any | null) => void) => void;
-  forward: (node: string, message: ForwardMessage, incarnation: number | null,
-  timeoutMs: number) => Promise<PeerOutcome>;
+export type PrivateRespond = (from: import("@felix/broker/replication").Leadership,
+  shard: import("@felix/storage").ShardKey, log: LogName,
+  request: import("@felix/broker/replication").LogRequest,
+  done: (answer: import("@felix/broker/replication").LogAnswer) => void,
+  fail: (error: unknown) => void) => void;
+export type AnswerReplica = Named<now.AnswerReplica,
+  ((from: import("@felix/broker/replication").Leadership, shard: import("@felix/storage").ShardKey,
+  log: LogName, request: import("@felix/broker/replication").LogRequest) =>
+  Promise<import("@felix/broker/replication").LogAnswer>) & { respond?: PrivateRespond }>;
+export type AcceptsAnswerReplica = Kept<AnswerReplica, now.AnswerReplica>;
+export type LeaderWatch = Kept<now.LeaderWatch, { excuse: (deafMs: number, nowMs: number) => void;
+  gone: (node: string) => void; heard: (node: string, nowMs: number) => void;
+  suspects: (nowMs: number) => Array<string>;
+  watch: (leaders: Iterable<string, DeclaredAny, DeclaredAny>, nowMs: number) => void }>;
+export type Peers = Kept<now.Peers, { address: string;
+  ask: (node: string, shard: import("@felix/storage").ShardKey, log: LogName,
+  leadership: import("@felix/broker/replication").Leadership,
+  request: import("@felix/broker/replication").LogRequest) =>
+  Promise<import("@felix/broker/replication").LogAnswer | null>; close: () => Promise<void>;
+  counters: now.PeerCounters; forward: (node: string, message: ForwardMessage,
+  incarnation: null | number, timeoutMs: number) => Promise<PeerOutcome>;
   ping: (node: string, timeoutMs?: number) => Promise<boolean>;
-  renewCertificate: (cert: string, key: string, ca?: string) => void; close: () => Promise<void> }>;
-export type PeersOptions = Named<now.PeersOptions, Without<any,
-  "settings" | "counters" | "clientCertificate"> & { hostname: string; port: number; cert: string;
-  key: string; answer: AnswerReplica; answerForward: AnswerForward;
-  settings?: Partial<PeerSettings> }>;
+  renewCertificate: (cert: string, key: string, ca?: string) => void;
+  send: (node: string, shard: import("@felix/storage").ShardKey, log: LogName,
+  __3: import("@felix/broker/replication").Leadership,
+  request: import("@felix/broker/replication").LogRequest,
+  done: (answer: import("@felix/broker/replication").LogAnswer | null) => void) => void }>;
+export type PrivateTcpSetup = { cipherSuites?: ReadonlyArray<string> | undefined;
+  onFallback: (node: string, reason: string) => void; onGone?: (node: string) => void;
+  transport: import("@felix/transport").Transport };
+export type PeersOptions = Named<now.PeersOptions, { addressOf: (node: string) => null | string;
+  answer: AnswerReplica; answerForward: AnswerForward; ca: string; cert: string; hostname: string;
+  isCutOff: (node: string) => boolean; key: string;
+  later: import("@felix/broker/replication").Later; localHostname?: string; node: string;
+  nowMs: () => number; port: number; random: () => number;
+  settings?: { handshakeTimeoutMs?: number; idleTimeoutMs?: number; maxInFlight?: number;
+  maxInbound?: number; maxInboundPerSource?: number; reconnectBaseMs?: number;
+  reconnectMaxMs?: number; requestTimeoutMs?: number; streamsPerConnection?: number;
+  tcpRetryMs?: number }; tcp?: PrivateTcpSetup | undefined;
+  transport: import("@felix/transport").Transport }>;
+export type AcceptsPeersOptions = Kept<PeersOptions, now.PeersOptions>;
 type ModuleValues = Kept<typeof now, {
-  LeaderWatch: (new (windowMs: number) => any) & object;
+  LeaderWatch: new (windowMs: number) => now.LeaderWatch;
   Peers: { open: (options: PeersOptions) => Promise<now.Peers> };
 }>;

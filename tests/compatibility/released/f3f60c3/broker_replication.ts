@@ -3,120 +3,168 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/broker/replication";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { Clocks, FollowerStatus, LeadState, LogAnswer, LogRequest, ReplicaStatus,
-  ReplicationBatch, ReplicationLimits, ReplicationThrottle,
-  ShardAssignment } from "../8a08cea/broker_replication.ts";
-import type { HaltedReplica, KnownLease, Later, LeadPhase, Leadership, ReplicaSet, ReplicatedShard,
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { Clocks, CopyPace, FollowerStatus, LeadState, LogAnswer, LogRequest,
+  PrivateConfirmedReads, PrivateJournalLeader, PrivateStartedLog, ReplicaStatus, ReplicationBatch,
+  ReplicationLimits, ReplicationThrottle, ShardAssignment } from "../8a08cea/broker_replication.ts";
+import type { HaltedReplica, KnownLease, Later, LeadPhase, Leadership, PrivateCommitFailures,
+  PrivateLapsedLease, PrivateLogLine, ReplicaSet, ReplicatedShard,
   ShardLogName } from "../baf0b31/broker_replication.ts";
 
-export type AssignedShard = Named<now.AssignedShard, { shard: import("@felix/storage").ShardKey;
-  set: ReplicaSet; successor: string | null; joining?: string;
-  stores: Readonly<Record<string, string>>;
-  reported?: Readonly<Record<string, number | undefined>> }>;
-export type ReplicaLog = Kept<now.ReplicaLog, { log: import("@felix/storage").SegmentLog; end: any;
-  divergence: import("@felix/storage").StorageError | null; settled: () => Promise<void>;
+export type AssignedShard = Named<now.AssignedShard, { joining?: string;
+  reported?: { [key: string]: number | undefined }; set: ReplicaSet;
+  shard: import("@felix/storage").ShardKey; stores: { [key: string]: string };
+  successor: null | string }>;
+export type AcceptsAssignedShard = Kept<AssignedShard, now.AssignedShard>;
+export type PrivateOnAnswer = (answer: LogAnswer) => void;
+export type PrivateOnError = (error: unknown) => void;
+export type ReplicaLog = Kept<now.ReplicaLog, {
   answer: (from: Leadership, request: LogRequest) => Promise<LogAnswer>;
-  respond: (from: Leadership, request: LogRequest, done: any, fail: any) => void;
-  read: (from: number, maxBytes: number, argument2?: any) => Promise<ReplicationBatch>;
   batchOf: (from: number, records: import("@felix/storage").RecordRun,
-  isWhole: boolean) => ReplicationBatch }>;
-export type ReplicationDriver = Kept<now.ReplicationDriver, { counters: now.ReplicationCounters;
-  follow: (shard: ReplicatedShard) => Promise<void>; dropGone: () => Promise<void>;
+  isWhole: boolean) => ReplicationBatch; divergence: import("@felix/storage").StorageError | null;
+  end: Unexported<"LogEnd">; log: import("@felix/storage").SegmentLog;
+  read: (from: number, maxBytes: number, __2?: { isWhole?: boolean | undefined;
+  until?: number | undefined }) => Promise<ReplicationBatch>;
+  respond: (from: Leadership, request: LogRequest, done: PrivateOnAnswer,
+  fail: PrivateOnError) => void; settled: () => Promise<void> }>;
+export type ReplicationDriver = Kept<now.ReplicationDriver, { ailments: () => { damaged: number;
+  storage_error: number; unverified: number };
   answer: (sender: Leadership, shard: import("@felix/storage").ShardKey, request: LogRequest,
   log?: ShardLogName) => Promise<LogAnswer>;
-  respond: (sender: Leadership, shard: import("@felix/storage").ShardKey, log: ShardLogName,
-  request: LogRequest, done: any, fail: any) => void;
-  replicaOf: (shard: ReplicatedShard) => now.Replica | null;
-  has: (shard: ReplicatedShard) => boolean; isServing: (shard: ReplicatedShard) => boolean;
+  checkLease: (__0: KnownLease, nowMs: number, isStrict: boolean) => void;
+  counters: now.ReplicationCounters; dropGone: () => Promise<void>;
+  follow: (shard: ReplicatedShard) => Promise<void>; handOver: () => Promise<void>;
+  has: (shard: ReplicatedShard) => boolean;
   inspect: (shard: ReplicatedShard) => ReplicaStatus | null;
+  isServing: (shard: ReplicatedShard) => boolean;
   logOf: (shard: ReplicatedShard, log?: ShardLogName) =>
   import("@felix/storage").SegmentLog | null; peers: () => Set<string>;
-  reports: () => ReportedShard[]; takeReports: () => ReportedShard[];
-  phases: () => Record<LeadPhase, number>;
-  unhealthyReasons: () => Record<NonNullable<(now.Replica)["unhealthyReason"]>, number>;
-  ailments: () => ReturnType<(now.ReplicationDriver)["unhealthyReasons"]>;
-  standing: () => FollowerStatus; status: () => FollowerStatus;
-  checkLease: (argument0: KnownLease, nowMs: number, isStrict: boolean) => void;
-  quiesce: (maxMs?: number) => Promise<void>; handOver: () => Promise<void>; stop: () => void }>;
-export type DriverSetup = Named<now.DriverSetup, ReplicaSetup & {
-  assignmentOf: (shard: ReplicatedShard) => AssignedShard | null; onChange?: () => void }>;
-export type AskReplica = Named<now.AskReplica, { send?: any;
-  (node: string, request: LogRequest): any }>;
-export type CommitTracker = Kept<now.CommitTracker, { onStalled: ((() => void)) | null;
-  durable: number; replicated: number; isQuorum: boolean; isStalled: boolean;
-  commit: (argument0: { next: number }) => Promise<void>;
-  whenCommitted: (next: number, done: import("@felix/storage/internal").Done<any>) => void;
-  replicate: (next: number) => Promise<void>;
-  within: <Result>(work: Promise<Result>) => Promise<Result>; tryConfirm: () => boolean;
-  witness: () => any | undefined; confirm: (work?: Promise<unknown>,
-  witness?: any) => Promise<void>; confirmUnless: <Result>(work: Promise<Result>,
-  isProof: (result: Result) => boolean) => Promise<void> }>;
-export type Leader = Kept<now.Leader, { set: ReplicaSet; isServing: boolean; isQuorum: boolean;
-  shippers: any[]; state: LeadState; isReplicated: boolean; isReplaceable: boolean;
-  begin: (set: ReplicaSet, logs: readonly any[]) => void; deferOpening: () => () => void;
-  add: (log: any) => void; has: (name: ShardLogName) => boolean; raise: (set: ReplicaSet) => void;
-  end: () => void; logOf: (name: ShardLogName) => import("@felix/storage").SegmentLog;
-  open: (name: ShardLogName) => Promise<import("@felix/storage").SegmentLog>;
-  committed: (name: ShardLogName) => number; replicated: (name: ShardLogName) => number;
-  commit: (name: ShardLogName, next: number) => Promise<void>;
-  whenCommitted: (name: ShardLogName, next: number,
-  done: import("@felix/storage/internal").Done<Error>) => void;
-  replicate: (name: ShardLogName, next: number) => Promise<void>; confirm: () => Promise<void>;
-  witness: () => () => boolean; holdsReadLease: () => boolean; releaseReadLease: () => void;
-  checkLease: (lapsed: any | null) => void; probe: () => void; tick: () => void }>;
-export type Replica = Kept<now.Replica, { shard: ReplicatedShard; set: ReplicaSet;
-  leader: now.Leader | null; isMember: boolean; isServing: boolean;
-  unhealthyReason: "damaged" | "storage_error" | "unverified" | null;
-  ailment: (now.Replica)["unhealthyReason"]; phase: LeadPhase | null; standing: ReplicaStatus;
-  status: ReplicaStatus; report: ShardReport | null; isQuiesced: boolean;
-  logOf: (name?: ShardLogName) => import("@felix/storage").SegmentLog | null;
-  assign: (assigned: AssignedShard) => void;
-  answer: (sender: Leadership, name: ShardLogName, request: LogRequest) => Promise<LogAnswer>;
-  respond: (sender: Leadership, name: ShardLogName, request: LogRequest, done: any,
-  fail: any) => void; tick: (isDiskStalled: boolean) => void; quiesce: () => void;
-  stop: () => void; settled: () => Promise<void>; close: () => Promise<void> }>;
-export type ReplicaSetup = Named<now.ReplicaSetup, { self: string; storeId: string;
-  store: import("@felix/storage").LogStore;
-  retentionOf: (shard: import("@felix/storage").ShardKey) =>
-  import("@felix/storage").RetentionPolicy; server: ShardServer; pace: now.ReplicationThrottle;
+  phases: () => { active: number; draining: number; failed: number; fencing: number;
+  opening: number }; quiesce: (maxMs?: number) => Promise<void>;
+  replicaOf: (shard: ReplicatedShard) => now.Replica | null; reports: () => Array<ReportedShard>;
+  respond: (sender: Leadership, shard: import("@felix/storage").ShardKey, log: ShardLogName,
+  request: LogRequest, done: PrivateOnAnswer, fail: PrivateOnError) => void;
+  standing: () => FollowerStatus; status: () => FollowerStatus; stop: () => void;
+  takeReports: () => Array<ReportedShard>; unhealthyReasons: () => { damaged: number;
+  storage_error: number; unverified: number } }>;
+export type DriverSetup = Named<now.DriverSetup, {
   askAbout: (shard: import("@felix/storage").ShardKey, leader: Leadership,
-  log: ShardLogName) => AskReplica; later: Later; clocks?: Clocks; usesReadLeases?: boolean;
-  log: Readonly<Record<"info" | "warn" | "error", any>> }>;
-export type ShardLeader = Named<now.ShardLeader, { isServing: boolean; isQuorum: boolean;
+  log: ShardLogName) => AskReplica; assignmentOf: (shard: ReplicatedShard) => AssignedShard | null;
+  clocks?: Clocks; later: Later; log: { error: PrivateLogLine; info: PrivateLogLine;
+  warn: PrivateLogLine }; onChange?: () => void; pace: now.ReplicationThrottle;
+  retentionOf: (shard: import("@felix/storage").ShardKey) =>
+  import("@felix/storage").RetentionPolicy; self: string; server: ShardServer;
+  store: import("@felix/storage").LogStore; storeId: string; usesReadLeases?: boolean }>;
+export type AcceptsDriverSetup = Kept<DriverSetup, now.DriverSetup>;
+export type PrivateSendToReplica = (node: string, request: LogRequest,
+  done: (answer: LogAnswer | null) => void) => void;
+export type AskReplica = Named<now.AskReplica, ((node: string,
+  request: LogRequest) => Promise<LogAnswer | null>) & { send?: PrivateSendToReplica }>;
+export type AcceptsAskReplica = Kept<AskReplica, now.AskReplica>;
+export type PrivateCommitFailure = Unexported<"CommitUnknownError"> |
+  import("@felix/storage").StorageError;
+export type PrivateWitness = () => boolean;
+export type CommitTracker = Kept<now.CommitTracker, { commit: (__0: {
+  next: number }) => Promise<void>;
+  confirm: (work?: Promise<unknown>, witness?: PrivateWitness) => Promise<void>;
+  confirmUnless: <Result>(work: Promise<Result>,
+  isProof: (result: Result) => boolean) => Promise<void>; durable: number; isQuorum: boolean;
+  isStalled: boolean; onStalled: (() => void) | null; replicate: (next: number) => Promise<void>;
+  replicated: number; tryConfirm: () => boolean;
+  whenCommitted: (next: number, done: (failure: PrivateCommitFailure | null) => void) => void;
+  within: <Result>(work: Promise<Result>) => Promise<Result>;
+  witness: () => PrivateWitness | undefined }>;
+export type Leader = Kept<now.Leader, { add: (log: PrivateStartedLog) => void;
+  begin: (set: ReplicaSet, logs: ReadonlyArray<PrivateStartedLog>) => void;
+  checkLease: (lapsed: PrivateLapsedLease | null) => void;
+  commit: (name: ShardLogName, next: number) => Promise<void>;
+  committed: (name: ShardLogName) => number; confirm: () => Promise<void>;
+  deferOpening: () => () => void; end: () => void; has: (name: ShardLogName) => boolean;
+  holdsReadLease: () => boolean; isQuorum: boolean; isReplaceable: boolean; isReplicated: boolean;
+  isServing: boolean; logOf: (name: ShardLogName) => import("@felix/storage").SegmentLog;
+  open: (name: ShardLogName) => Promise<import("@felix/storage").SegmentLog>; probe: () => void;
+  raise: (set: ReplicaSet) => void; releaseReadLease: () => void;
+  replicate: (name: ShardLogName, next: number) => Promise<void>;
+  replicated: (name: ShardLogName) => number; set: ReplicaSet;
+  shippers: Array<Unexported<"LogShipper">>; state: LeadState; tick: () => void;
+  whenCommitted: (name: ShardLogName, next: number, done: (failure: Error | null) => void) => void;
+  witness: () => () => boolean }>;
+export type Replica = Kept<now.Replica, {
+  ailment: "damaged" | "storage_error" | "unverified" | null;
+  answer: (sender: Leadership, name: ShardLogName, request: LogRequest) => Promise<LogAnswer>;
+  assign: (assigned: AssignedShard) => void; close: () => Promise<void>; isMember: boolean;
+  isQuiesced: boolean; isServing: boolean; leader: now.Leader | null;
+  logOf: (name?: ShardLogName) => import("@felix/storage").SegmentLog | null;
+  phase: LeadPhase | null; quiesce: () => void; report: ShardReport | null;
+  respond: (sender: Leadership, name: ShardLogName, request: LogRequest, done: PrivateOnAnswer,
+  fail: PrivateOnError) => void; set: ReplicaSet; settled: () => Promise<void>;
+  shard: ReplicatedShard; standing: ReplicaStatus; status: ReplicaStatus; stop: () => void;
+  tick: (isDiskStalled: boolean) => void;
+  unhealthyReason: "damaged" | "storage_error" | "unverified" | null }>;
+export type ReplicaSetup = Named<now.ReplicaSetup, {
+  askAbout: (shard: import("@felix/storage").ShardKey, leader: Leadership,
+  log: ShardLogName) => AskReplica; clocks?: Clocks; later: Later; log: { error: PrivateLogLine;
+  info: PrivateLogLine; warn: PrivateLogLine }; pace: now.ReplicationThrottle;
+  retentionOf: (shard: import("@felix/storage").ShardKey) =>
+  import("@felix/storage").RetentionPolicy; self: string; server: ShardServer;
+  store: import("@felix/storage").LogStore; storeId: string; usesReadLeases?: boolean }>;
+export type ShardLeader = Named<now.ShardLeader, {
+  commit: (name: ShardLogName, next: number) => Promise<void>;
+  committed: (name: ShardLogName) => number; confirm: () => Promise<void>;
+  holdsReadLease?: () => boolean; isQuorum: boolean; isServing: boolean;
   logOf: (name: ShardLogName) => import("@felix/storage").SegmentLog;
   open: (name: ShardLogName) => Promise<import("@felix/storage").SegmentLog>;
-  committed: (name: ShardLogName) => number;
-  commit: (name: ShardLogName, next: number) => Promise<void>;
-  whenCommitted?: (name: ShardLogName, next: number,
-  done: import("@felix/storage/internal").Done<Error>) => void;
+  replicate: (name: ShardLogName, next: number) => Promise<void>;
   replicated?: (name: ShardLogName) => number;
-  replicate: (name: ShardLogName, next: number) => Promise<void>; confirm: () => Promise<void>;
-  witness?: () => () => boolean; holdsReadLease?: () => boolean }>;
+  whenCommitted?: (name: ShardLogName, next: number,
+  done: (failure: Error | null) => void) => void; witness?: () => () => boolean }>;
+export type AcceptsShardLeader = Kept<ShardLeader, now.ShardLeader>;
 export type ShardServer = Named<now.ShardServer, {
-  serve: (shard: ReplicatedShard, leader: ShardLeader) => void;
-  leave: (shard: ReplicatedShard) => Promise<void>; hold: (shard: ReplicatedShard) => () => void;
-  pause: (shard: ReplicatedShard, log: ShardLogName) => () => void;
   follow: (shard: ReplicatedShard, values: import("@felix/storage").SegmentLog,
   counters: import("@felix/storage").SegmentLog) => void;
-  isServed: (shard: ReplicatedShard) => boolean }>;
-export type ReportedShard = Named<now.ReportedShard, { kind: "stream" | "cache";
+  hold: (shard: ReplicatedShard) => () => void; isServed: (shard: ReplicatedShard) => boolean;
+  leave: (shard: ReplicatedShard) => Promise<void>;
+  pause: (shard: ReplicatedShard, log: ShardLogName) => () => void;
+  serve: (shard: ReplicatedShard, leader: ShardLeader) => void }>;
+export type AcceptsShardServer = Kept<ShardServer, now.ShardServer>;
+export type ReportedShard = Named<now.ReportedShard, { kind: "cache" | "stream";
   report: ShardReport }>;
-export type ShardReport = Named<now.ShardReport, { shard: import("@felix/storage").ShardKey;
-  generation: number; caughtUp: readonly string[]; offsets: Readonly<Record<string, number>>;
-  leaderOffset: number | null; isDrained: boolean; halted: readonly HaltedReplica[];
-  isAwaited?: true }>;
+export type ShardReport = Named<now.ShardReport, { caughtUp: ReadonlyArray<string>;
+  generation: number; halted: ReadonlyArray<HaltedReplica>; isAwaited?: true; isDrained: boolean;
+  leaderOffset: null | number; offsets: { [key: string]: number };
+  shard: import("@felix/storage").ShardKey }>;
+export type CopiedLog = Kept<now.CopiedLog, {
+  answer: (from: Leadership, request: LogRequest) => Promise<LogAnswer>;
+  batchOf: (from: number, records: import("@felix/storage").RecordRun,
+  isWhole: boolean) => ReplicationBatch; divergence: import("@felix/storage").StorageError | null;
+  end: Unexported<"LogEnd">; log: import("@felix/storage").SegmentLog;
+  read: (from: number, maxBytes: number, __2?: { isWhole?: boolean | undefined;
+  until?: number | undefined }) => Promise<ReplicationBatch>;
+  respond: (from: Leadership, request: LogRequest, done: PrivateOnAnswer,
+  fail: PrivateOnError) => void; settled: () => Promise<void> }>;
+export type PrivateCommitting = { commit: (name: ShardLogName, next: number) => Promise<void>;
+  committed: (name: ShardLogName) => number; confirm: () => Promise<void>;
+  holdsReadLease?: () => boolean; isQuorum: boolean } & {
+  replicate?: (name: ShardLogName, next: number) => Promise<void>;
+  replicated?: (name: ShardLogName) => number;
+  whenCommitted?: (name: ShardLogName, next: number,
+  done: (failure: Error | null) => void) => void; witness?: () => () => boolean };
 type ModuleValues = Kept<typeof now, {
   assignedShard: (shard: import("@felix/storage").ShardKey, assignment: ShardAssignment,
     isQuorum: boolean) => AssignedShard;
-  ReplicaLog: (new (log: import("@felix/storage").SegmentLog,
-    isCompacted?: boolean) => any) & object;
-  ReplicationThrottle: (new (limits: ReplicationLimits, later?: Later) => any) & object;
-  ReplicationDriver: (new (setup: DriverSetup) => any) & object;
-  CommitTracker: (new (leader: any, name: ShardLogName, later: Later, timeoutMs: number,
-    failed: any, reads?: any) => any) & object;
-  journalLeader: (leader: ShardLeader) => any;
+  ReplicaLog: new (log: import("@felix/storage").SegmentLog,
+    isCompacted?: boolean) => now.ReplicaLog;
+  ReplicationThrottle: new (limits: ReplicationLimits, later?: Later) => now.ReplicationThrottle;
+  ReplicationDriver: new (setup: DriverSetup) => now.ReplicationDriver;
+  CommitTracker: new (leader: PrivateCommitting, name: ShardLogName, later: Later,
+    timeoutMs: number, failed: PrivateCommitFailures,
+    reads?: PrivateConfirmedReads) => now.CommitTracker;
+  journalLeader: (leader: ShardLeader) => PrivateJournalLeader;
   logCommitter: (leader: ShardLeader, name: ShardLogName) => import("@felix/storage").LogCommitter;
   labelOf: (shard: ReplicatedShard) => string;
-  reportOfLost: (argument0: AssignedShard, reason?: (HaltedReplica)["reason"]) => ShardReport;
+  reportOfLost: (__0: AssignedShard, reason?: "diverged" | "needs_bootstrap") => ShardReport;
+  CopiedLog: new (log: import("@felix/storage").SegmentLog,
+    isCompacted?: boolean) => now.ReplicaLog;
+  CopyPace: new (limits: ReplicationLimits, later?: Later) => now.ReplicationThrottle;
+  logKeeper: (leader: ShardLeader, name: ShardLogName) => import("@felix/storage").LogCommitter;
 }>;

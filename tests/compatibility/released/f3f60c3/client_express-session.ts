@@ -3,11 +3,13 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/express-session";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type SessionStoreOptions = Named<now.SessionStoreOptions, { prefix?: string; ttlMs?: number;
-  timeoutMs?: number }>;
+export type SessionStoreOptions = Named<now.SessionStoreOptions, { prefix?: string;
+  timeoutMs?: number; ttlMs?: number }>;
+export type AcceptsSessionStoreOptions = Kept<SessionStoreOptions, now.SessionStoreOptions>;
 type ModuleValues = Kept<typeof now, {
   sessionStore: <Store extends object>(session: {
-    Store: new () => Store }, cache: any, options?: SessionStoreOptions) => Store;
+    Store: new () => Store }, cache: import("@felix/client").CacheHandle,
+    options?: SessionStoreOptions) => Store;
 }>;

@@ -3,14 +3,16 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/client/keyv";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 
-export type KeyvStore = Named<now.KeyvStore, { opts: object; namespace?: string | undefined;
+export type KeyvStore = Named<now.KeyvStore, { clear: () => Promise<void>;
+  delete: (key: string) => Promise<boolean>;
   get: <Value>(key: string) => Promise<Value | undefined>;
-  set: (key: string, value: string, ttlMs?: number) => Promise<void>;
-  delete: (key: string) => Promise<boolean>; clear: () => Promise<void>;
-  iterator?: <Value>(namespace?: string) => AsyncGenerator<(string | Awaited<Value> | undefined)[],
-  void>; on: () => KeyvStore }>;
+  iterator?: <Value>(namespace?: string) =>
+  AsyncGenerator<Array<Awaited<Value> | string | undefined>, void, DeclaredAny>;
+  namespace?: string | undefined; on: () => KeyvStore; opts: object;
+  set: (key: string, value: string, ttlMs?: number) => Promise<void> }>;
 type ModuleValues = Kept<typeof now, {
-  keyvStore: (cache: any, options?: { timeoutMs?: number }) => KeyvStore;
+  keyvStore: (cache: import("@felix/client").CacheHandle, options?: {
+    timeoutMs?: number }) => KeyvStore;
 }>;

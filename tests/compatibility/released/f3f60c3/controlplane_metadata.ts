@@ -3,21 +3,101 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/controlplane/metadata";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { Cache, JoinPosition, Node, PlacementPolicy, ReplicaReport, ShardAssignment,
-  Stream } from "../baf0b31/controlplane_metadata.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { JoinPosition, PlacementPolicy, PrivateAuthCommand, PrivateBootstrapCommand,
+  PrivateNodeCommand, PrivateRefreshCommand, PrivateResourceKey, ReplicaReport,
+  SigningKey } from "../55b7a79/controlplane_metadata.ts";
+import type { PrivateCredentialCommand, PrivateSeedCommand, PrivateSettingCommand,
+  PrivateShardCommand } from "../baf0b31/controlplane_metadata.ts";
+import type { PrivateKafkaCommand, PrivateRecentTails,
+  PrivateRestoredEntry } from "../8a08cea/controlplane_metadata.ts";
 
-export type PlacementInput = Named<now.PlacementInput, { streams: readonly Stream[];
-  caches: readonly Cache[]; nodes: readonly Node[]; assignments: readonly ShardAssignment[];
-  reports: readonly ReplicaReport[]; policy: PlacementPolicy; paused: boolean;
-  replicationAwaits?: { stream?: string; cache?: string }; copiesAwait?: { stream?: string;
-  cache?: string }; movesLeaders?: boolean; nowMillis: number;
-  suspects?: Readonly<Record<string, readonly string[]>>;
+export type PrivateHandover = { atMillis: number; generation: number;
+  inSync: ReadonlyArray<string> };
+export type PlacementInput = Named<now.PlacementInput, { assignments: ReadonlyArray<{
+  abandoned_generation?: number; generation: number; joining?: string;
+  joining_is_learner?: boolean; kind: "cache" | "stream"; leader: string;
+  move_reason?: "balance" | "drain" | "operator" | "replace" | "restore";
+  move_started_at_millis?: number; namespace: string; replacing?: string;
+  replicas: ReadonlyArray<string>; shard: number; state: "active" | "assigning" | "draining";
+  stores?: { [key: string]: string }; stream: string; successor?: string;
+  successor_is_learner?: boolean; tenant_id: string }>; caches: ReadonlyArray<{ cache: string;
+  consistency: "Leader" | "Quorum"; display_name: string; incarnation?: number; namespace: string;
+  replication_factor: number; restored_from?: string; restoring?: true; shards: number;
+  tenant_id: string }>; copiesAwait?: { cache?: string; stream?: string };
+  handovers?: ReadonlyMap<string, PrivateHandover>;
   impaired?: ReadonlyMap<string, "clock" | "disk">;
-  joinPositions?: ReadonlyMap<string, JoinPosition>; recentTails?: ReadonlyMap<string, any>;
-  handovers?: ReadonlyMap<string, any> }>;
+  joinPositions?: ReadonlyMap<string, JoinPosition>; movesLeaders?: boolean;
+  nodes: ReadonlyArray<{ node_id: string; spec: { advertise_addr: string;
+  capacity: { max_shards: null | number; weight: number }; client_addr?: string;
+  kafka_addr?: string; labels: { [key: string]: string }; region: string; zone?: string };
+  status: { features?: ReadonlyArray<string>; incarnation: number; kafka_id?: number;
+  last_heartbeat_at_millis: number; lifecycle: "down" | "draining" | "left" | "live";
+  registered_at_millis: number; store_id?: string } }>; nowMillis: number; paused: boolean;
+  policy: PlacementPolicy; recentTails?: ReadonlyMap<string, PrivateRecentTails>;
+  replicationAwaits?: { cache?: string; stream?: string }; reports: ReadonlyArray<ReplicaReport>;
+  streams: ReadonlyArray<{ cleanup_policy?: "compact"; consistency: "Leader" | "Quorum";
+  delivery: "AtLeastOnce" | "AtMostOnce"; durable: boolean; incarnation?: number;
+  kafka_max_message_bytes?: null | number;
+  kafka_timestamp_type?: "CreateTime" | "LogAppendTime" | null; kind: "Cache" | "Queue" | "Stream";
+  namespace: string; original_incarnation?: number; region?: string; replication_factor: number;
+  restored_from?: string; restoring?: true; retention: { max_age_seconds: null | number;
+  max_size_bytes: null | number }; routing?: "jump_hash" | "modulo"; shards: number;
+  stream: string; tenant_id: string }>; suspects?: { [key: string]: ReadonlyArray<string> } }>;
+export type AcceptsPlacementInput = Kept<PlacementInput, now.PlacementInput>;
+export type PrivateCatalogCommand = { caches: ReadonlyArray<{ cache: string;
+  consistency: "Leader" | "Quorum"; display_name: string; incarnation?: number; namespace: string;
+  replication_factor: number; restored_from?: string; restoring?: true; shards: number;
+  tenant_id: string }>; incarnation?: number; op: "create_resources";
+  streams: ReadonlyArray<{ cleanup_policy?: "compact"; consistency: "Leader" | "Quorum";
+  delivery: "AtLeastOnce" | "AtMostOnce"; durable: boolean; incarnation?: number;
+  kafka_max_message_bytes?: null | number;
+  kafka_timestamp_type?: "CreateTime" | "LogAppendTime" | null; kind: "Cache" | "Queue" | "Stream";
+  namespace: string; original_incarnation?: number; region?: string; replication_factor: number;
+  restored_from?: string; restoring?: true; retention: { max_age_seconds: null | number;
+  max_size_bytes: null | number }; routing?: "jump_hash" | "modulo"; shards: number;
+  stream: string; tenant_id: string }> } | { key: PrivateResourceKey & { cache: string };
+  op: "delete_cache" } | { key: PrivateResourceKey & { cache: string }; op: "patch_cache";
+  patch: { consistency?: "Leader" | "Quorum"; display_name?: string;
+  replication_factor?: number } } | { key: PrivateResourceKey & { stream: string };
+  op: "delete_stream" } | { key: PrivateResourceKey & { stream: string }; op: "patch_stream";
+  patch: { consistency?: "Leader" | "Quorum"; delivery?: "AtLeastOnce" | "AtMostOnce";
+  durable?: boolean; replication_factor?: number; retention?: { max_age_seconds: null | number;
+  max_size_bytes: null | number } } } | { key: PrivateResourceKey;
+  op: "delete_namespace" } | { namespace: { display_name: string; namespace: string;
+  tenant_id: string }; op: "create_namespace" } | { op: "create_tenant"; signing_key: SigningKey;
+  tenant: { display_name: string; tenant_id: string } } | { op: "delete_tenant";
+  tenant_id: string };
+export type PrivateRestoreCommand = { entries: ReadonlyArray<PrivateRestoredEntry>;
+  op: "restore_entries" } | { generation: number; incarnation: number;
+  key: { kind: "cache" | "stream"; namespace: string; stream: string; tenant_id: string };
+  op: "finish_restore"; shards: ReadonlyArray<ReadonlyArray<{ node_id: string;
+  store_id: string }>> } | { op: "begin_restore"; resource: { cache: string;
+  consistency: "Leader" | "Quorum"; display_name: string; incarnation?: number; namespace: string;
+  replication_factor: number; restored_from?: string; restoring?: true; shards: number;
+  tenant_id: string } | { cleanup_policy?: "compact"; consistency: "Leader" | "Quorum";
+  delivery: "AtLeastOnce" | "AtMostOnce"; durable: boolean; incarnation?: number;
+  kafka_max_message_bytes?: null | number;
+  kafka_timestamp_type?: "CreateTime" | "LogAppendTime" | null; kind: "Cache" | "Queue" | "Stream";
+  namespace: string; original_incarnation?: number; region?: string; replication_factor: number;
+  restored_from?: string; restoring?: true; retention: { max_age_seconds: null | number;
+  max_size_bytes: null | number }; routing?: "jump_hash" | "modulo"; shards: number;
+  stream: string; tenant_id: string } };
+export type Command = Grown<now.Command,
+  PrivateAuthCommand | PrivateBootstrapCommand | PrivateCatalogCommand | PrivateCredentialCommand |
+  PrivateKafkaCommand | PrivateNodeCommand | PrivateRefreshCommand | PrivateRestoreCommand |
+  PrivateSeedCommand | PrivateSettingCommand | PrivateShardCommand>;
+export type AcceptsCommand = Kept<Command, now.Command>;
+export type Stream = Named<now.Stream, { cleanup_policy?: "compact";
+  consistency: "Leader" | "Quorum"; delivery: "AtLeastOnce" | "AtMostOnce"; durable: boolean;
+  incarnation?: number; kafka_max_message_bytes?: null | number;
+  kafka_timestamp_type?: "CreateTime" | "LogAppendTime" | null; kind: "Cache" | "Queue" | "Stream";
+  namespace: string; original_incarnation?: number; region?: string; replication_factor: number;
+  restored_from?: string; restoring?: true; retention: { max_age_seconds: null | number;
+  max_size_bytes: null | number }; routing?: "jump_hash" | "modulo"; shards: number;
+  stream: string; tenant_id: string }>;
+export type AcceptsStream = Kept<Stream, now.Stream>;
 type ModuleValues = Kept<typeof now, {
-  trackJoins: (before: ReadonlyMap<string, JoinPosition>, input: Pick<PlacementInput,
-    "assignments" | "reports" | "nowMillis">) => Map<string, JoinPosition>;
-  plan: (input: PlacementInput) => any[];
+  plan: (input: PlacementInput) => Array<Unexported<"PlannedStep">>;
+  encodeCommand: (command: Command) => Uint8Array<ArrayBufferLike>;
 }>;

@@ -3,16 +3,22 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/gateway";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
 import type { Gateway, GatewayCounters } from "../8a08cea/gateway.ts";
 
-export type GatewayOptions = Named<now.GatewayOptions, { version: string; address: string;
-  needsClientCertificate: boolean; controlPlane: { urls: readonly string[];
-  fetch: typeof fetch } | null; adminApi?: (GatewayOptions)["controlPlane"]; maxBodyBytes: number;
-  maxConnectionsPerIp: number; maxSubscriptions?: number; counters: GatewayCounters;
+export type GatewayOptions = Named<now.GatewayOptions, { address: string;
+  adminApi?: null | { fetch: ((input: RequestInfo | URL,
+  init?: RequestInit) => Promise<Response>) & ((input: RequestInfo | URL, init?: RequestInit & {
+  client?: Deno.HttpClient }) => Promise<Response>); urls: ReadonlyArray<string> };
+  caCerts: () => ReadonlyArray<string>; certificate: () => { cert: string; key: string };
   connectLocally: (clientAddress: string) => import("@felix/transport").Connection;
-  certificate: () => { cert: string; key: string }; caCerts: () => readonly string[];
-  namesLogs?: () => boolean; onFault: (error: unknown) => void }>;
+  controlPlane: null | { fetch: ((input: RequestInfo | URL,
+  init?: RequestInit) => Promise<Response>) & ((input: RequestInfo | URL, init?: RequestInit & {
+  client?: Deno.HttpClient }) => Promise<Response>); urls: ReadonlyArray<string> };
+  counters: GatewayCounters; maxBodyBytes: number; maxConnectionsPerIp: number;
+  maxSubscriptions?: number; namesLogs?: () => boolean; needsClientCertificate: boolean;
+  onFault: (error: unknown) => void; version: string }>;
+export type AcceptsGatewayOptions = Kept<GatewayOptions, now.GatewayOptions>;
 type ModuleValues = Kept<typeof now, {
-  Gateway: (new (options: GatewayOptions) => any) & object;
+  Gateway: new (options: GatewayOptions) => now.Gateway;
 }>;

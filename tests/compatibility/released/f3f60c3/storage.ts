@@ -3,122 +3,142 @@
 // What this release added or changed. Written by write_surface.ts; do not edit.
 
 import type * as now from "@felix/storage";
-import type { Grown, Kept, Named, Without } from "../../kept.ts";
-import type { BodyPage, BodyShape, LogPage, RunPage, ShardKey } from "../55b7a79/storage.ts";
+import type { Computed, DeclaredAny, Grown, Kept, Named, Unexported } from "../../kept.ts";
+import type { BodyPage, BodyShape, LogPage, PrivateDirectoryPlan, PrivateNewRecords, RunPage,
+  ShardKey, Trim } from "../55b7a79/storage.ts";
 import type { CacheEnvironment, DiskSpace, LogStore, RecordColumns,
   ReserveSettings } from "../8a08cea/storage.ts";
-import type { CacheLog, RetentionGuard } from "../baf0b31/storage.ts";
-import type { CrashShape, DiskLock, DiskOperation, Epoch, Fault, FsyncMode, LogKind, LogSettings,
-  OpenMode, ReadLimits, RecoveryPlan, RetentionPolicy, StagedAppend } from "../a769997/storage.ts";
+import type { CacheLog, PrivateReplayed, RetentionGuard } from "../baf0b31/storage.ts";
+import type { CrashShape, DiskLock, DiskOperation, Epoch, Fault, FsyncMode, LogSettings, OpenMode,
+  PlannedCut, ReadLimits, RetentionPolicy, StagedAppend } from "../a769997/storage.ts";
 
-export type Disk = Named<now.Disk, {
+export type Disk = Named<now.Disk, { fileSize: (path: string) => null | number;
+  holder: (path: string) => string; identityOf?: (path: string) => string | undefined;
+  keepPrivate?: (path: string) => void; list: (path: string) => Array<string> | null;
+  lock: (path: string, owner: string) => DiskLock | null;
+  makeDirectory: (path: string) => Promise<void>;
   open: (path: string, mode: OpenMode, isHint?: boolean) => DiskFile;
-  list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
-  makeDirectory: (path: string) => Promise<void>; keepPrivate?: (path: string) => void;
-  identityOf?: (path: string) => string | undefined;
-  space?: (path: string) => DiskSpace | undefined; rename: (from: string, to: string) => void;
-  unlink: (path: string) => void; removeDirectory: (path: string) => void;
-  syncDirectory: (path: string) => Promise<void>;
-  lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
-export type DiskFile = Named<now.DiskFile, {
-  write: (bytes: Uint8Array, start: number, end: number, position: number) => number;
-  writeInBackground?: (bytes: Uint8Array, position: number) => Promise<void>;
-  read: (buffer: Uint8Array, position: number) => Promise<number>;
-  readSync: (buffer: Uint8Array, position: number) => number; size: () => number;
-  truncate: (length: number) => void; syncData: () => Promise<void>;
-  startSync?: (done: (error: unknown) => void) => void; syncDataNow?: () => boolean;
-  sync: () => Promise<void>; close: () => void }>;
-export type RealDisk = Kept<now.RealDisk, { open: (path: string, mode: OpenMode) => DiskFile;
-  list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
-  makeDirectory: (path: string) => Promise<void>; keepPrivate: (path: string) => void;
-  identityOf: (path: string) => string; space: (path: string) => DiskSpace | undefined;
-  rename: (from: string, to: string) => void; unlink: (path: string) => void;
-  removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
-  lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
-export type SimulatedDisk = Kept<now.SimulatedDisk, { capacityBytes: any; maxWriteBytes: any;
-  beforeSync: ((() => Promise<void>)) | null; onSync: (((isNow: boolean) => void)) | null;
-  beforeOperation: ((() => void)) | null; operations: number; crashed: boolean;
-  crashAfter: (operations: number) => void; fail: (fault: Fault) => void;
-  afterCrash: (shape: CrashShape) => now.SimulatedDisk; bytes: (path: string) => Uint8Array;
-  setBytes: (path: string, bytes: Uint8Array) => void; paths: () => string[];
-  open: (path: string, mode: OpenMode) => DiskFile; list: (path: string) => string[] | null;
-  fileSize: (path: string) => number | null; makeDirectory: (path: string) => Promise<void>;
-  rename: (from: string, to: string) => void; unlink: (path: string) => void;
-  removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
-  lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string;
-  step: (operation: DiskOperation) => void;
+  removeDirectory: (path: string) => void; rename: (from: string, to: string) => void;
+  space?: (path: string) => DiskSpace | undefined; syncDirectory: (path: string) => Promise<void>;
+  unlink: (path: string) => void }>;
+export type AcceptsDisk = Kept<Disk, now.Disk>;
+export type DiskFile = Named<now.DiskFile, { close: () => void;
+  read: (buffer: Uint8Array<ArrayBufferLike>, position: number) => Promise<number>;
+  readSync: (buffer: Uint8Array<ArrayBufferLike>, position: number) => number; size: () => number;
+  startSync?: (done: (error: unknown) => void) => void; sync: () => Promise<void>;
+  syncData: () => Promise<void>; syncDataNow?: () => boolean; truncate: (length: number) => void;
+  write: (bytes: Uint8Array<ArrayBufferLike>, start: number, end: number,
+  position: number) => number; writeInBackground?: (bytes: Uint8Array<ArrayBufferLike>,
+  position: number) => Promise<void> }>;
+export type AcceptsDiskFile = Kept<DiskFile, now.DiskFile>;
+export type RealDisk = Kept<now.RealDisk, { fileSize: (path: string) => null | number;
+  holder: (path: string) => string; identityOf: (path: string) => string;
+  keepPrivate: (path: string) => void; list: (path: string) => Array<string> | null;
+  lock: (path: string, owner: string) => DiskLock | null;
+  makeDirectory: (path: string) => Promise<void>; open: (path: string, mode: OpenMode) => DiskFile;
+  removeDirectory: (path: string) => void; rename: (from: string, to: string) => void;
+  space: (path: string) => DiskSpace | undefined; syncDirectory: (path: string) => Promise<void>;
+  unlink: (path: string) => void }>;
+export type SimulatedDisk = Kept<now.SimulatedDisk, {
+  afterCrash: (shape: CrashShape) => now.SimulatedDisk; beforeOperation: (() => void) | null;
+  beforeSync: (() => Promise<void>) | null; bytes: (path: string) => Uint8Array<ArrayBufferLike>;
+  capacityBytes: number; crashAfter: (operations: number) => void; crashed: boolean;
+  fail: (fault: Fault) => void; fileSize: (path: string) => null | number;
+  holder: (path: string) => string; list: (path: string) => Array<string> | null;
+  lock: (path: string, owner: string) => DiskLock | null;
+  makeDirectory: (path: string) => Promise<void>; maxWriteBytes: number;
+  onSync: ((isNow: boolean) => void) | null; open: (path: string, mode: OpenMode) => DiskFile;
+  operations: number; paths: () => Array<string>; removeDirectory: (path: string) => void;
+  rename: (from: string, to: string) => void; roomBytes: () => number;
+  setBytes: (path: string, bytes: Uint8Array<ArrayBufferLike>) => void;
+  step: (operation: DiskOperation) => void; syncDirectory: (path: string) => Promise<void>;
   takeFault: (operation: DiskOperation, partial: boolean) => Fault | null;
-  roomBytes: () => number }>;
-export type Generations = Kept<now.Generations, { state: any; latest: Epoch | undefined;
-  history: readonly Epoch[]; isLost: boolean; isStale: boolean; accepted: number;
-  leader: string | null; commit: number; floor: number; of: (offset: number) => number | null;
-  skipStartsBefore: (offset: number) => number;
-  accepts: (generation: number, leader?: string | null) => boolean;
-  hasAccepted: (generation: number, leader: string | null) => boolean;
-  accept: (generation: number, leader?: string | null) => Promise<void>;
-  hold: (holds: boolean) => Promise<void>; advance: (commit: number) => Promise<void>;
-  noteCommit: (commit: number) => void;
-  isLabelled: (from: number, epochs: readonly Epoch[]) => boolean;
-  label: (from: number, epochs: readonly Epoch[]) => Promise<void>; forget: () => void;
-  settle: () => Promise<void>; cut: (offset: number) => Promise<void>; close: () => Promise<void>;
-  checkCut: (offset: number) => void }>;
-export type OpenSegments = Kept<now.OpenSegments, { disk: Disk; limit: number; size: number;
-  use: <Result>(path: string, read: (open: any) => Promise<Result>) => Promise<Result>;
-  drop: (path: string) => void }>;
-export type SegmentLog = Kept<now.SegmentLog, { isOverfull: boolean; snapshotFile: any;
-  segmentBytes: number; isFollowing: boolean;
-  onAppend: (((first: number, records: now.RecordRun) => void)) | null;
-  recovery: Pick<RecoveryPlan, "removals" | "cuts">; label: string; tail: number; base: number;
-  newestMicros: number; durable: number; readable: number; producers: now.ProducerTable | null;
-  eventsEnd: number; landmarks: Readonly<Pick<any, "trim" | "commit">>;
-  generations: now.Generations; bytes: number; segments: number; failure: now.StorageError | null;
-  readFailure: now.StorageError | null; isSynced: boolean; areReplicasFull: boolean; loop: any;
-  isSettled: boolean; bytesFrom: (offset: number) => number;
-  takeWriteFailure: () => now.StorageError | null;
-  checkSpace: (bytes: number, isFollower?: boolean) => void;
-  stage: (records: any, at?: number) => StagedAppend | Promise<StagedAppend>;
-  stageBody: (body: Uint8Array, count: number, at?: number,
-  columns?: RecordColumns) => StagedAppend | Promise<StagedAppend>;
-  stageStored: (batch: any) => StagedAppend | Promise<StagedAppend>;
-  snapshot: () => now.LogSnapshot; commit: (argument0: Pick<StagedAppend, "next">,
-  isAlone?: boolean) => Promise<void>;
-  whenCommitted: (next: number, done: any, isAlone?: boolean) => void;
-  settled: () => Promise<void>; append: (records: any, at?: number) => Promise<StagedAppend>;
-  flush: () => Promise<number>; read: (start: number, limits?: ReadLimits) => Promise<LogPage>;
-  readSome: (start: number, limits?: ReadLimits) => Promise<LogPage>;
+  unlink: (path: string) => void }>;
+export type Generations = Kept<now.Generations, {
+  accept: (generation: number, leader?: null | string) => Promise<void>; accepted: number;
+  accepts: (generation: number, leader?: null | string) => boolean;
+  advance: (commit: number) => Promise<void>; checkCut: (offset: number) => void;
+  close: () => Promise<void>; commit: number; cut: (offset: number) => Promise<void>;
+  floor: number; forget: () => void;
+  hasAccepted: (generation: number, leader: null | string) => boolean;
+  history: ReadonlyArray<Epoch>; hold: (holds: boolean) => Promise<void>;
+  isLabelled: (from: number, epochs: ReadonlyArray<Epoch>) => boolean; isLost: boolean;
+  isStale: boolean; label: (from: number, epochs: ReadonlyArray<Epoch>) => Promise<void>;
+  latest: Epoch | undefined; leader: null | string; noteCommit: (commit: number) => void;
+  of: (offset: number) => null | number; settle: () => Promise<void>;
+  skipStartsBefore: (offset: number) => number; state: Unexported<"GenerationsLog"> }>;
+export type OpenSegments = Kept<now.OpenSegments, { disk: Disk; drop: (path: string) => void;
+  limit: number; size: number; use: <Result>(path: string,
+  read: (open: Unexported<"OpenSegment">) => Promise<Result>) => Promise<Result> }>;
+export type PrivateDone = (failure: now.StorageError | null) => void;
+export type SegmentLog = Kept<now.SegmentLog, {
+  append: (records: PrivateNewRecords, at?: number) => Promise<StagedAppend>;
+  areReplicasFull: boolean; base: number; beginGeneration: (generation: number) => Promise<number>;
+  bytes: number; bytesFrom: (offset: number) => number;
+  checkSpace: (bytes: number, isFollower?: boolean) => void; close: () => Promise<void>;
+  commit: (__0: { next: number }, isAlone?: boolean) => Promise<void>; durable: number;
+  eventsEnd: number; failure: now.StorageError | null; flush: () => Promise<number>;
+  generations: now.Generations; isFollowing: boolean; isOverfull: boolean; isSettled: boolean;
+  isSynced: boolean; label: string; landmarks: { commit: number; trim: Trim | null };
+  loop: Unexported<"WriteLoop">; newestMicros: number; nextChange: () => Promise<void>;
+  onAppend: ((first: number, records: now.RecordRun) => void) | null;
+  producers: now.ProducerTable | null;
+  read: (start: number, limits?: ReadLimits) => Promise<LogPage>;
   readBodies: (start: number, limits: ReadLimits, shape: BodyShape) => Promise<BodyPage>;
+  readFailure: now.StorageError | null;
   readRun: (start: number, limits?: ReadLimits) => Promise<RunPage>;
-  verifyMetadata: () => Promise<void>; nextChange: () => Promise<void>;
-  roll: () => Promise<number>; trimBefore: (offset: number) => Promise<void>;
+  readSome: (start: number, limits?: ReadLimits) => Promise<LogPage>; readable: number;
+  recovery: { cuts: ReadonlyArray<PlannedCut>; removals: ReadonlyArray<number> };
+  reset: (base: number) => Promise<void>;
   retain: (policy: RetentionPolicy, nowMicros: number, guard?: RetentionGuard) => Promise<number>;
-  beginGeneration: (generation: number) => Promise<number>;
-  truncate: (offset: number) => Promise<void>; reset: (base: number) => Promise<void>;
-  close: () => Promise<void> }>;
-export type LogEnvironment = Named<now.LogEnvironment, { disk: Disk; settings: LogSettings;
-  nowMicros: () => number; encodeBuffer: now.EncodeBuffer; openSegments: now.OpenSegments;
-  counters: now.StorageCounters; syncPolicy?: any; pace?: any; loop?: any;
-  sharedFsync?: any | undefined; commitSaves?: { lastMicros: number }; reserve?: now.DiskReserve;
-  plans?: Map<string, any>; warn?: (what: string) => void }>;
-export type LogCommitter = Named<now.LogCommitter, {
-  commit: (staged: Pick<StagedAppend, "next">) => Promise<void>;
-  whenCommitted?: (next: number, done: any) => void; secure: (next: number) => Promise<void> }>;
-export type StoreOptions = Named<now.StoreOptions, { disk: Disk; root: string;
-  settings?: Partial<LogSettings>; fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
-  sharedFsync?: any | undefined; reserve?: ReserveSettings;
-  mayUseReserve?: (key: ShardKey) => boolean; nowMicros: () => number; owner: string | null;
+  roll: () => Promise<number>; segmentBytes: number; segments: number;
+  settled: () => Promise<void>; snapshot: () => now.LogSnapshot;
+  snapshotFile: Unexported<"SnapshotFile">;
+  stage: (records: PrivateNewRecords, at?: number) => Promise<StagedAppend> | StagedAppend;
+  stageBody: (body: Uint8Array<ArrayBufferLike>, count: number, at?: number,
+  columns?: RecordColumns) => Promise<StagedAppend> | StagedAppend;
+  stageStored: (batch: Unexported<"StoredBatch">) => Promise<StagedAppend> | StagedAppend;
+  tail: number; takeWriteFailure: () => now.StorageError | null;
+  trimBefore: (offset: number) => Promise<void>; truncate: (offset: number) => Promise<void>;
+  verifyMetadata: () => Promise<void>;
+  whenCommitted: (next: number, done: PrivateDone, isAlone?: boolean) => void }>;
+export type LogEnvironment = Named<now.LogEnvironment, { commitSaves?: { lastMicros: number };
+  counters: now.StorageCounters; disk: Disk; encodeBuffer: now.EncodeBuffer;
+  loop?: Unexported<"WriteLoop">; nowMicros: () => number; openSegments: now.OpenSegments;
+  pace?: Unexported<"InlineSyncPolicy">; plans?: Map<string, PrivateDirectoryPlan>;
+  reserve?: now.DiskReserve; settings: LogSettings;
+  sharedFsync?: Unexported<"SharedFsync"> | undefined; syncPolicy?: Unexported<"InlineSyncPolicy">;
   warn?: (what: string) => void }>;
-export type OwnDisk = Kept<Disk, now.Disk>;
+export type AcceptsLogEnvironment = Kept<LogEnvironment, now.LogEnvironment>;
+export type LogCommitter = Named<now.LogCommitter, { commit: (staged: {
+  next: number }) => Promise<void>; secure: (next: number) => Promise<void>;
+  whenCommitted?: (next: number, done: PrivateDone) => void }>;
+export type AcceptsLogCommitter = Kept<LogCommitter, now.LogCommitter>;
+export type PrivateSharedFsyncOptions = { fileBytes?: number; isEnabled?: () => boolean };
+export type StoreOptions = Named<now.StoreOptions, { disk: Disk;
+  fsyncOf?: { "dead-letters"?: FsyncMode; caches?: FsyncMode; counters?: FsyncMode;
+  groups?: FsyncMode; streams?: FsyncMode }; mayUseReserve?: (key: ShardKey) => boolean;
+  nowMicros: () => number; owner: null | string; reserve?: ReserveSettings; root: string;
+  settings?: { fsync?: FsyncMode; indexSpacingBytes?: number; maxRecordsPerRead?: number;
+  repairChecksumTail?: boolean; segmentBytes?: number; verifyAllOnOpen?: boolean };
+  sharedFsync?: PrivateSharedFsyncOptions | undefined; warn?: (what: string) => void }>;
+export type AcceptsStoreOptions = Kept<StoreOptions, now.StoreOptions>;
+export type LogKeeper = Named<now.LogKeeper, { commit: (staged: { next: number }) => Promise<void>;
+  secure: (next: number) => Promise<void>;
+  whenCommitted?: (next: number, done: PrivateDone) => void }>;
+export type AcceptsLogKeeper = Kept<LogKeeper, now.LogKeeper>;
 type ModuleValues = Kept<typeof now, {
-  RealDisk: (new (os?: string) => any) & object;
-  SimulatedDisk: (new () => any) & object;
-  readWhole: (disk: Disk, path: string) => Promise<Uint8Array | null>;
-  OpenSegments: (new (disk: Disk, limit?: number | ((() => number))) => any) & object;
-  writeFileSynced: (disk: Disk, path: string, bytes: Uint8Array) => Promise<void>;
+  RealDisk: new (os?: string) => now.RealDisk;
+  SimulatedDisk: new () => now.SimulatedDisk;
+  readWhole: (disk: Disk, path: string) => Promise<Uint8Array<ArrayBufferLike> | null>;
+  OpenSegments: new (disk: Disk, limit?: (() => number) | number) => now.OpenSegments;
+  writeFileSynced: (disk: Disk, path: string, bytes: Uint8Array<ArrayBufferLike>) => Promise<void>;
   SegmentLog: { open: (environment: LogEnvironment, directory: string, label: string,
     base?: number, producers?: boolean) => Promise<now.SegmentLog> };
-  CacheLog: { open: (log: now.SegmentLog, environment: CacheEnvironment, replayed?: any,
-    committer?: LogCommitter) => Promise<now.CacheLog>;
-    follow: (log: now.SegmentLog, environment: CacheEnvironment) => now.CacheLog };
+  CacheLog: { follow: (log: now.SegmentLog, environment: CacheEnvironment) => now.CacheLog;
+    open: (log: now.SegmentLog, environment: CacheEnvironment, replayed?: PrivateReplayed,
+    committer?: LogCommitter) => Promise<now.CacheLog> };
   localCommitter: (log: now.SegmentLog) => LogCommitter;
   LogStore: { open: (options: StoreOptions) => Promise<now.LogStore> };
+  ownKeeper: (log: now.SegmentLog) => LogCommitter;
 }>;
