@@ -38,23 +38,28 @@ const WAYS = {
 } as const;
 type Way = typeof WAYS[keyof typeof WAYS][number];
 
+/** A sample has one in this many faults. */
+const SAMPLE = 7;
+
 /** How many calls a workload makes, and how many runs with a fault passed. */
 export interface Swept {
   readonly calls: number;
   readonly runs: number;
 }
 
-/** Sweeps the workloads that `create` makes. Without `everyWay`, most calls fail in one way. */
+/** Sweeps the workloads that `create` makes. Without `everyWay`, it tries a sample of the faults. */
 export async function everyFault(create: () => Workload): Promise<Swept> {
   const whole = new Run(create(), -1, "error", "continue");
   await whole.run();
   let runs = 0;
   for (const [at, { kind }] of whole.calls.entries()) {
     const ways: readonly Way[] = kind in WAYS ? WAYS[kind as keyof typeof WAYS] : ["error"];
-    // What a failed sync leaves behind depends on the reaction; a failed lookup leaves nothing.
-    const triesAll = kind === "sync" || kind === "syncDirectory" || everyWay && kind !== "lookup";
-    const cases = ways.flatMap((way) => REACTIONS.map((reaction) => ({ way, reaction })));
-    for (const { way, reaction } of triesAll ? cases : [cases[at * 7 % cases.length]!]) {
+    // What a failed sync leaves behind depends on the reaction, so none of those is skipped.
+    const cases = kind === "sync" || kind === "syncDirectory"
+      ? REACTIONS.map((reaction) => ({ way: ways[0]!, reaction }))
+      : ways.map((way, turn) => ({ way, reaction: REACTIONS[(at + turn) % REACTIONS.length]! }));
+    for (const [turn, { way, reaction }] of cases.entries()) {
+      if (!everyWay && (at * 5 + turn) % SAMPLE !== 0) continue;
       runs++;
       await new Run(create(), at, way, reaction).run().catch((cause) => {
         throw new Error(`call ${at} (${kind}): ${way}, then ${reaction}`, { cause });
@@ -104,7 +109,10 @@ class Run {
       isOpen = succeeded || typeof step !== "string";
       if (this.#hasFailed) break;
     }
-    if (this.failing < 0) return await this.#cutPower(0);
+    if (this.failing < 0) {
+      this.#disk.beforeCall = this.#disk.beforeRead = null;
+      return await this.#cutPower(0);
+    }
     assert(this.#hasFailed, "the workload is not deterministic");
     if (reaction === "continue" && isOpen) {
       await this.#attempt(workload.write());

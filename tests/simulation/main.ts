@@ -1,7 +1,7 @@
 // Command line of the simulations: Raft by default, or shard replication with `replication`. Runs
 // one seed, or many on every core, and prints a failing seed with the command that replays it.
-// `--mutants` removes safeguards. `--crashes` simulates two power losses at every point of every
-// log. `cluster` simulates whole brokers and has its own flags.
+// `--mutants` removes safeguards. `--crashes` simulates two power losses, and each disk fault, at
+// every point of every log. `cluster` simulates whole brokers and has its own flags.
 // deno-lint-ignore-file no-console -- a command that prints what came of it
 
 import { parseArgs } from "node:util";
@@ -20,7 +20,7 @@ if (Deno.args.includes("--help") || Deno.args.includes("-h")) {
   --profile NAME  run only this kind of faults
   --twice         run each seed twice, and compare the traces
   --mutants       remove one safeguard at a time; the simulation has to fail
-  --crashes       simulate two power losses at every point of every log`);
+  --crashes       simulate two power losses, and each disk fault, at every point of every log`);
   Deno.exit(0);
 }
 if (Deno.args[0] === "cluster") {
