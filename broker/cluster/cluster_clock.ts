@@ -1,6 +1,6 @@
 // The clock of a cluster member (spec/controlplane.md §7.8): its wall clock, as long as that agrees
-// with the majority of the brokers. Rule: a jump of the wall clock is ignored until the majority
-// confirms it, so that no timer fires and nothing expires early.
+// with the majority of the brokers. Rule: neither the clock that a broker starts with nor a jump
+// is trusted until the majority confirms it, so that no timer fires and nothing expires early.
 
 import type { Logger } from "@felix/service";
 import { elapsedMs, type Instant } from "./lease.ts";
@@ -14,8 +14,10 @@ const TOLERANCE_MS = 5000;
 const CONFIRM_MS = 2000;
 /** Heartbeats slower than this are ignored: they would measure latency rather than clock offset. */
 const MAX_ROUND_TRIP_MS = 1500;
-/** How long a starting broker waits for its clock to be compared with those of the others. */
+/** How long a starting broker waits for a comparison, if it has too few peers to be outvoted. */
 const FIRST_CHECK_MS = 5000;
+/** How long one that could be outvoted waits before it reports that its timers are stopped. */
+const REPORT_UNCHECKED_MS = 30_000;
 
 /** A broker's source of wall-clock time. */
 export interface BrokerClock {
@@ -37,6 +39,8 @@ export type ClockState = "right" | "doubted" | "wrong";
 /** A wall clock that is checked against the monotonic clock and against the cluster. */
 export class ClusterClock implements BrokerClock {
   state: ClockState = "right";
+  /** Whether the cluster has three machines or more, so that a majority can outvote this clock. */
+  canBeOutvoted: () => boolean = () => false;
   readonly #wallMs: () => number;
   readonly #monotonicMs: () => number;
   readonly #log: Logger;
@@ -46,8 +50,11 @@ export class ClusterClock implements BrokerClock {
   #checkedMs: number;
   /** Monotonic time since which all heartbeat responses report a wrong clock, or `Infinity`. */
   #differsSinceMs = Infinity;
-  /** Monotonic time at which to stop waiting for the first comparison with the other brokers. */
-  #uncheckedUntilMs = Infinity;
+  /** Whether the clock has been compared with the others since the start, or need not be. */
+  #isChecked = false;
+  /** Monotonic time since which the broker waits for the first comparison. */
+  #startedMs = Infinity;
+  #hasReportedUnchecked = false;
 
   /** Creates a clock. Call `start` when heartbeats begin. */
   constructor(wallMs: () => number, monotonicMs: () => number, log: Logger) {
@@ -70,12 +77,16 @@ export class ClusterClock implements BrokerClock {
   };
 
   /** Whether timers may fire: false while the clock is wrong or not yet compared with others. */
-  readonly isTrusted = (): boolean =>
-    this.state !== "wrong" && this.#monotonicMs() >= this.#uncheckedUntilMs;
+  readonly isTrusted = (): boolean => this.state !== "wrong" && this.#isChecked;
 
-  /** Starts waiting for the first comparison with other brokers; on a timeout, trusts the clock. */
+  /** Whether a heartbeat's response is needed soon, to settle if the clock is right. */
+  get needsComparison(): boolean {
+    return this.state === "doubted" || !this.#isChecked;
+  }
+
+  /** Starts waiting for the first comparison with other brokers. */
   start(): void {
-    this.#uncheckedUntilMs = this.#monotonicMs() + FIRST_CHECK_MS;
+    this.#startedMs = this.#monotonicMs();
   }
 
   /**
@@ -83,6 +94,7 @@ export class ClusterClock implements BrokerClock {
    * time. Call it at least once a second.
    */
   check(): number {
+    if (!this.#isChecked) this.#awaitFirstComparison();
     const wallMs = this.#wallMs();
     const offsetMs = wallMs - this.#monotonicMs() - this.#baseMs;
     if (this.#isTolerated(offsetMs)) {
@@ -99,18 +111,31 @@ export class ClusterClock implements BrokerClock {
   /**
    * Checks this broker's clock against a heartbeat response. `offsetMs` is how far it was ahead of
    * most brokers' clocks when the heartbeat was `sent`; `null` if no majority of the clocks agree,
-   * `undefined` if the control plane does not compare clocks.
+   * `undefined` if the control plane does not compare clocks. `agreeing` is the size of the majority.
    */
-  compare(sent: Instant, offsetMs: number | null | undefined): void {
+  compare(sent: Instant, offsetMs: number | null | undefined, agreeing = Infinity): void {
     const now = { wallMs: this.#wallMs(), monotonicMs: this.#monotonicMs() };
     if (elapsedMs(sent, now) > MAX_ROUND_TRIP_MS) return;
-    this.#uncheckedUntilMs = -Infinity;
+    // While the others are stopped, a broker is a majority by itself, which proves nothing.
+    this.#isChecked ||= offsetMs !== null && agreeing > 1 || !this.canBeOutvoted();
     if (offsetMs === null) return;
     const errorMs = offsetMs === undefined || this.#isTolerated(offsetMs) ? 0 : offsetMs;
     this.#baseMs = sent.wallMs - errorMs - sent.monotonicMs;
     if (this.check() === 0 || errorMs === 0) return;
     this.#differsSinceMs = Math.min(this.#differsSinceMs, now.monotonicMs);
     if (now.monotonicMs - this.#differsSinceMs >= CONFIRM_MS) this.#become("wrong", errorMs);
+  }
+
+  #awaitFirstComparison(): void {
+    const waitedMs = this.#monotonicMs() - this.#startedMs;
+    if (waitedMs >= FIRST_CHECK_MS && !this.canBeOutvoted()) this.#isChecked = true;
+    else if (waitedMs >= REPORT_UNCHECKED_MS && !this.#hasReportedUnchecked) {
+      this.#hasReportedUnchecked = true;
+      this.#log.warn("timers and expiry wait until most brokers confirm this machine's clock", {
+        code: "clock_unchecked",
+        hint: "start the other machines and the control plane, and check their clocks",
+      });
+    }
   }
 
   /**

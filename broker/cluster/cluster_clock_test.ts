@@ -12,18 +12,19 @@ function machine(offsetMs = 0) {
   const wallMs = () => START_MS + time.monotonicMs + time.offsetMs;
   const clock = new ClusterClock(wallMs, () => time.monotonicMs, silentLog);
   clock.start();
-  const beat = (answer: number | null | undefined, roundTripMs = 10) => {
+  const beat = (answer: number | null | undefined, roundTripMs = 10, agreeing?: number) => {
     time.monotonicMs += 1000;
     const sent = { wallMs: wallMs(), monotonicMs: time.monotonicMs };
     time.monotonicMs += roundTripMs;
-    clock.compare(sent, answer);
+    clock.compare(sent, answer, agreeing);
+    clock.check();
   };
   /** The clock's state, how far `nowMs` is from the true time, and whether it is trusted. */
   const seen = () => {
     const errorMs = clock.nowMs() - START_MS - time.monotonicMs;
     return [clock.state, errorMs, clock.isTrusted()];
   };
-  return { time, beat, seen };
+  return { clock, time, beat, seen };
 }
 
 Deno.test("a broker ignores a forward jump of its clock, and distrusts it until corrected", () => {
@@ -64,4 +65,17 @@ Deno.test("slow or missing heartbeats never mark the clock as wrong", () => {
   const { beat, seen } = machine();
   for (let count = 0; count < 3; count++) beat(-8000, 8000);
   assertEquals(seen(), ["right", 0, true]);
+});
+
+Deno.test("among three machines, only another broker's agreement makes a clock trusted", () => {
+  for (const canBeOutvoted of [true, false]) {
+    const { clock, beat, seen } = machine(HOUR_MS);
+    clock.canBeOutvoted = () => canBeOutvoted;
+    beat(0, 60_000);
+    beat(null);
+    beat(0, 10, 1);
+    assertEquals([seen()[2], clock.needsComparison], [!canBeOutvoted, canBeOutvoted]);
+    beat(HOUR_MS, 10, 2);
+    assertEquals(seen(), ["doubted", 0, true]);
+  }
 });

@@ -43,8 +43,8 @@ export interface MembershipOptions {
   readonly onRotations?: (rotations: readonly Rotation[]) => void;
   /** Returns the machine's health report, to include in a heartbeat. */
   readonly health?: (sent: Instant) => object;
-  /** Receives the `clock_offset_ms` of each heartbeat's response. */
-  readonly onClock?: (sent: Instant, offsetMs: number | null | undefined) => void;
+  /** Receives the `clock_offset_ms` and `clock_brokers` of each heartbeat's response. */
+  readonly onClock?: (sent: Instant, offsetMs?: number | null, agreeing?: number) => void;
   readonly now: () => Instant;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
@@ -65,6 +65,7 @@ interface Terms {
 interface HeartbeatResponse extends Terms {
   readonly lifecycle: string;
   readonly clock_offset_ms?: number | null;
+  readonly clock_brokers?: number;
 }
 
 interface Registered extends Terms {
@@ -211,7 +212,7 @@ export class Membership {
         );
         counters.heartbeats++;
         failures = 0;
-        this.#options.onClock?.(sent, terms.clock_offset_ms);
+        this.#options.onClock?.(sent, terms.clock_offset_ms, terms.clock_brokers);
         const next = this.#take(sent, lifecycle, terms);
         if (next !== "member") return next;
       } catch (error) {

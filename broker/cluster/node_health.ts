@@ -55,7 +55,7 @@ export async function watchHealth(
   for (let reported = ""; !signal.aborted; await sleep(WATCH_MS, signal)) {
     clock.check();
     const current = `${clock.state} ${disk()?.isLow}`;
-    if (current !== reported || clock.state === "doubted") sendHeartbeat();
+    if (current !== reported || clock.needsComparison) sendHeartbeat();
     reported = current;
   }
 }

@@ -95,6 +95,7 @@ function cacheEnvironment(
     values: new ValueMemory(memoryBytes),
     pace: throttle,
     nowMs: clock.nowMs,
+    isClockTrusted: clock.isTrusted,
     onCompactionFailed: (shard, error) => {
       const code = error instanceof StorageError ? error.code : "internal";
       log.error("compaction failed; will retry", { shard, code, error });

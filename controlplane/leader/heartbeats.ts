@@ -32,6 +32,8 @@ export interface HeartbeatAnswer extends FleetTerms {
   readonly lifecycle: Lifecycle;
   /** Milliseconds by which the broker's clock is ahead of most brokers'; `null`: they disagree. */
   readonly clock_offset_ms?: number | null;
+  /** How many brokers' clocks form that majority. */
+  readonly clock_brokers?: number;
 }
 
 /** Forwards heartbeats to the leader and records them there. */
@@ -108,7 +110,7 @@ export class Heartbeats {
     if (clock === undefined) return answer;
     const majority = liveness.health.majority(this.#store.state.nodes.values(), nowMs);
     const clock_offset_ms = majority && Math.round(clock.wall_millis - nowMs - majority.baseMs);
-    return { ...answer, clock_offset_ms };
+    return { ...answer, clock_offset_ms, clock_brokers: majority?.brokers ?? 0 };
   }
 
   #lifecycleOf({ node_id, incarnation }: Heartbeat): Lifecycle {

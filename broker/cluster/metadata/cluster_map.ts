@@ -1,6 +1,7 @@
 // A broker's view of its cluster: streams, caches, assignments and broker addresses. It does no
 // I/O; `MetadataSync` updates it.
 
+import { machineOf } from "@felix/service";
 import { isReplaced, type Rotation } from "@felix/service/internal";
 import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
@@ -57,6 +58,8 @@ export interface ControlPlaneCache {
 export interface KnownBroker extends BrokerAddress {
   /** Whether the control plane is receiving the broker's heartbeats. */
   readonly isRoutable: boolean;
+  /** Set if the broker has stopped in good order. */
+  readonly hasLeft?: true;
   /** Id of the broker's data directory. */
   readonly store_id?: string;
   /** The address that other brokers connect to. */
@@ -200,6 +203,16 @@ export class ClusterMap implements ClusterView {
       ? this.streams.get({ ...scope, stream: shard.name })
       : this.caches.get({ ...scope, cache: shard.name });
     return { leader, generation, incarnation: listed?.incarnation ?? null };
+  }
+
+  /** The number of machines whose brokers have not left, or still hold a replica. */
+  get machines(): number {
+    const nodes = new Set<string>();
+    for (const { node_id, hasLeft } of this.#brokers.values()) if (!hasLeft) nodes.add(node_id);
+    for (const { leader, replicas } of this.assignments.values()) {
+      for (const node of [leader, ...replicas]) nodes.add(node);
+    }
+    return new Set(nodes.values().map(machineOf)).size;
   }
 
   /** The peer address of broker `node`; `null` if the broker is unknown. */

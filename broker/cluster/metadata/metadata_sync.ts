@@ -49,7 +49,11 @@ interface NodePage {
         readonly region: string;
         readonly zone?: string;
       };
-      readonly status?: { readonly store_id?: string; readonly kafka_id?: number };
+      readonly status?: {
+        readonly store_id?: string;
+        readonly kafka_id?: number;
+        readonly lifecycle?: string;
+      };
     };
     readonly placement: { readonly routable: boolean };
     /** Regions that may forward requests to this broker's region; older releases omit it. */
@@ -217,12 +221,22 @@ async function listBrokers(ask: Ask): Promise<KnownBroker[]> {
       const peer_addr = spec.advertise_addr;
       const addr = spec.client_addr ?? peer_addr;
       const store = status?.store_id === undefined ? {} : { store_id: status.store_id };
+      const left = status?.lifecycle === "left" && { hasLeft: true } as const;
       const regions = bridged_from && { region: spec.region, bridged_from };
       const isRoutable = placement.routable;
       const kafka = spec.kafka_addr === undefined || status?.kafka_id === undefined
         ? {}
         : { kafka: { id: status.kafka_id, addr: spec.kafka_addr, zone: spec.zone ?? null } };
-      brokers.push({ node_id, addr, peer_addr, isRoutable, ...store, ...regions, ...kafka });
+      brokers.push({
+        node_id,
+        addr,
+        peer_addr,
+        isRoutable,
+        ...left,
+        ...store,
+        ...regions,
+        ...kafka,
+      });
     }
     if (page.next_cursor === undefined) return brokers;
     cursor = `&cursor=${encodeURIComponent(page.next_cursor)}`;

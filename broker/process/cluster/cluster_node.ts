@@ -109,6 +109,7 @@ export class ClusterNode {
     this.#host = host;
     this.#log = log;
     this.#clock = clock;
+    clock.canBeOutvoted = () => this.map.machines >= 3;
     const urls = settings.controlplaneUrl!.split(",");
     const file = durableStorageDir === null ? null : join(durableStorageDir, "cluster.json");
     this.#memory = new MetadataCache(file === null ? null : memoryFile(host, file, log));
@@ -310,7 +311,7 @@ export class ClusterNode {
         this.#memory.saveMap(this.map.save());
       },
       health: (sent) => healthReport(health, sent.wallMs),
-      onClock: (sent, offsetMs) => this.#clock.compare(sent, offsetMs),
+      onClock: (sent, offsetMs, agreeing) => this.#clock.compare(sent, offsetMs, agreeing),
       now: instant,
       random: Math.random,
       sleep: interruptibleSleep,

@@ -45,6 +45,8 @@ const MemberStatusBody = z.object({
   ...Terms,
   /** How far the reported clock is ahead of the majority; `null`: no majority agrees. */
   clock_offset_ms: Millis.nullable().optional(),
+  /** How many brokers' clocks form that majority. */
+  clock_brokers: Count.optional(),
 });
 
 const Registration = NodeSpecBody.extend({

@@ -38,6 +38,8 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly values: ValueMemory;
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
+  /** While this is false, compaction keeps the entries that seem to have expired. */
+  readonly isClockTrusted?: () => boolean;
   /**
    * Set for a log with many keys whose values are rarely read. Such a log caches no values, uses a
    * compact index (`PackedEntries`), and encodes records into memory from `allocate`.
@@ -389,7 +391,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Re-appends the live puts among `records` and resolves to their size. */
   async #copy(records: readonly LogRecord[]): Promise<number> {
-    const nowMs = this.#environment.nowMs();
+    const nowMs = this.#environment.isClockTrusted?.() === false ? 0 : this.#environment.nowMs();
     let bytes = 0;
     const writes: Promise<unknown>[] = [];
     for (const record of records) {

@@ -16,6 +16,7 @@ class KeyHistory {
 
 export class World {
   now = 1_000_000;
+  isClockTrusted = true;
   compactions = 0;
   readonly keys = new Map<string, KeyHistory>();
   readonly sums = new Map<string, { sent: bigint[]; acked: number }>();
@@ -36,6 +37,7 @@ export class World {
       values: new ValueMemory(0),
       pace: new Throttle(0, () => 0, () => Promise.resolve()),
       nowMs: () => this.now,
+      isClockTrusted: () => this.isClockTrusted,
       onCompactionFailed: () => {},
       compactionFloorBytes: 100,
       snapshotFloorRecords: 6,

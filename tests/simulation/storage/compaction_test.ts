@@ -76,3 +76,16 @@ Deno.test("CA11: a cache and its counters survive a crash anywhere in compaction
   assert(restores > 0, "no recovery used a snapshot");
   Deno.stdout.writeSync(text(`  ${states} states of ${operations} operations\n`));
 });
+
+Deno.test("compaction keeps what seems to have expired while the clock is not trusted", async () => {
+  const world = new World();
+  await world.open(new SimulatedDisk());
+  await world.put("session", "s", 50);
+  world.isClockTrusted = false;
+  world.now += 1000;
+  for (let round = 0; round < 20; round++) await world.put("busy", `${round}`.repeat(20));
+  await world.quiet();
+  assert(world.compactions > 0);
+  assertEquals((await world.cache.get("session", world.now - 1000))?.value, text("s"));
+  await world.close();
+});

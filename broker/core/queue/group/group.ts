@@ -68,7 +68,10 @@ export class Group {
     const policy = this.policy = new GroupPolicy(name, on);
     this.#waiting = new WaitingPolls(on.environment, {
       hasWork: () => this.#hasWork(),
-      nextLapseMs: () => Math.min(this.#state?.tracker.nextLapseMs ?? Infinity, policy.opensMs),
+      nextLapseMs: () => {
+        const { tracker, nextRetimeMs = Infinity } = this.#state ?? {};
+        return Math.min(tracker?.nextLapseMs ?? Infinity, nextRetimeMs, policy.opensMs);
+      },
       nextSpentMs: () => this.#state?.tracker.nextSpentMs ?? Infinity,
       expire: (nowMs) => this.#expire(nowMs),
     });
@@ -592,6 +595,7 @@ export class Group {
   #current(): GroupProgress {
     const state = this.#state ??= new GroupProgress(this.#name, this.#on, this.#host);
     this.policy.applyTo(state.tracker);
+    state.retime();
     return state;
   }
 
@@ -760,6 +764,7 @@ export class Group {
   /** Expires lapsed claims. A record whose last delivery has lapsed becomes a dead letter. */
   #expire(nowMs: number): void {
     const state = this.#state;
+    state?.retime();
     state?.tracker.expire(nowMs);
     void state?.commit();
     const spent = state?.tracker.takeSpent() ?? [];

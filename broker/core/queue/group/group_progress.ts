@@ -28,6 +28,8 @@ const RESUMED: RetryDetail = {
   blocksKey: false,
 };
 const encoder = new TextEncoder();
+/** How often a group with waiting polls checks whether the wall clock is trusted by now. */
+const RETIME_MS = 250;
 
 /** The error text recorded for an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
@@ -88,6 +90,8 @@ export class GroupProgress implements TrackerObserver {
   /** Settles when all writes in flight have settled. */
   #writing: Promise<void> | null = null;
   #isReplaced = false;
+  /** Delays that were restored at their full length, because the wall clock was not trusted. */
+  readonly #untimed: { offset: number; dueMs: number; untilMs: number }[] = [];
   /**
    * The cached result of `wallOf`: a claim's monotonic start time and the same time as Unix time.
    */
@@ -422,6 +426,22 @@ export class GroupProgress implements TrackerObserver {
     return written === undefined ? this.commit() : written.then(() => this.commit());
   }
 
+  /** When `retime` should be called next, on the monotonic clock; `Infinity` if never. */
+  get nextRetimeMs(): number {
+    return this.#untimed.length === 0 ? Infinity : this.#on.environment.nowMs() + RETIME_MS;
+  }
+
+  /** Once the wall clock is trusted, ends the delays restored before that at their due times. */
+  retime(): void {
+    if (this.#untimed.length === 0) return;
+    const { nowMs, wallMs, isClockTrusted } = this.#on.environment;
+    if (isClockTrusted?.() === false) return;
+    const [now, wall] = [nowMs(), wallMs()];
+    for (const { offset, dueMs, untilMs } of this.#untimed.splice(0)) {
+      this.tracker.retime(offset, untilMs, Math.min(untilMs, now + dueMs - wall));
+    }
+  }
+
   /** Starts any scheduled write, then stops writing. Called when the group seeks or is deleted. */
   replace(): void {
     this.#flush();
@@ -429,7 +449,7 @@ export class GroupProgress implements TrackerObserver {
   }
 
   #restoreRetries({ retries }: StoredGroup): void {
-    const { nowMs, wallMs, settings } = this.#on.environment;
+    const { nowMs, wallMs, settings, isClockTrusted } = this.#on.environment;
     const [now, wall] = [nowMs(), wallMs()];
     for (const [offset, retry] of [...retries].sort(([one], [other]) => one - other)) {
       if (this.tracker.whereIs(offset, Infinity) === "finished") {
@@ -450,7 +470,9 @@ export class GroupProgress implements TrackerObserver {
       } else {
         // Cap the delay, because the clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
-        const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
+        const isUntimed = retry.dueMs > 0 && isClockTrusted?.() === false;
+        const delayMs = isUntimed ? maxMs : Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
+        if (isUntimed) this.#untimed.push({ offset, dueMs: retry.dueMs, untilMs: now + delayMs });
         // The journal does not store how many child jobs a suspended parent was waiting for, so
         // resume the parent when the first child finishes.
         const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };

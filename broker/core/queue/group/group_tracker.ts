@@ -329,6 +329,15 @@ export class GroupTracker {
     this.#become(offset, "restore", dueAfter(attempts, parking, nowMs));
   }
 
+  /** Ends a record's delay at `untilMs` instead, if it is still the one that ends at `wasMs`. */
+  retime(offset: number, wasMs: number, untilMs: number): void {
+    const held = this.#held.get(offset);
+    if (held?.state !== "delayed" && held?.state !== "parked" || held.untilMs !== wasMs) return;
+    const retimed = { ...held, untilMs };
+    this.#held.set(offset, retimed);
+    this.#lapsesAt(offset, retimed);
+  }
+
   get #freeSlots(): number {
     const busy = this.inFlight - this.#delayed - this.#parked;
     return Math.min(this.#maxInFlight, this.#rules.concurrency) - busy;

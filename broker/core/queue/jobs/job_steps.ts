@@ -101,7 +101,8 @@ export class JobSteps {
       if (outcome === undefined && group.refreshJobs().stateOf(offset) === "finished") {
         return await group.committed().then(() => "late");
       }
-      if (outcome === undefined && untilMs <= this.#on.environment.wallMs()) {
+      const { wallMs, isClockTrusted } = this.#on.environment;
+      if (outcome === undefined && untilMs <= wallMs() && isClockTrusted?.() !== false) {
         // No worker has had the job since its deadline. Store the timeout, so that it stands.
         await this.#write(owner, offset, this.#entryOf(name, null), "value_limit");
         return "late";

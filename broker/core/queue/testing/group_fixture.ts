@@ -106,6 +106,7 @@ export class GroupWorld {
   mayRecord: boolean;
   /** How far the wall clock is ahead of the monotonic clock. */
   wallOffsetMs = 1_700_000_000_000;
+  isClockTrusted = true;
   readonly #options: GroupWorldOptions;
   #store!: LogStore;
 
@@ -250,6 +251,7 @@ export class GroupWorld {
       jobs: this.jobEnvironment,
       nowMs: () => this.time.nowMs,
       wallMs: () => this.wallMs,
+      isClockTrusted: () => this.isClockTrusted,
       after: this.time.after,
       warn: (what) => this.warnings.push(what),
     });

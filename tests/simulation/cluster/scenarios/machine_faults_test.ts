@@ -13,6 +13,7 @@ import { asSteps } from "./steps.ts";
 
 const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 const SINGLE = { replicas: 1, consistency: "Leader" } as const;
 
 interface NodeHealth {
@@ -213,6 +214,42 @@ async function holdRetention(cluster: SimulatedCluster): Promise<void> {
   await poll(async () => await removed() > 0, { what: "retention" });
 }
 
+/** All brokers end, and the leader starts alone with a clock that is two days ahead. */
+function coldStart(end: "kill" | "stop") {
+  return async (cluster: SimulatedCluster): Promise<void> => {
+    const retention = { max_age_seconds: DAY_MS / 1000, max_size_bytes: null };
+    const [wrong] = await create(cluster, "stream", "orders", { retention });
+    // A broker that has stopped cleanly counts only while it holds a replica.
+    for (const name of ["second", "third"]) await create(cluster, "stream", name);
+    await cluster.plane.ask("POST", "/v1/placement/pause");
+    let queue = (await cluster.connect()).queue("orders");
+    for (const delayMs of [DAY_MS, 45_000]) {
+      await queue.add(`retried after ${delayMs}`);
+      const [job] = await queue.claim({ max: 1 });
+      await job!.fail("later", { delayMs });
+    }
+    await queue.add("tomorrow", { delayMs: DAY_MS });
+    await sleep(1000);
+    const others = cluster.brokers.filter((each) => each !== wrong);
+    await Promise.all([wrong, ...others].map((each) => each[end]()));
+    // The control plane forgets the clocks that they had reported.
+    await sleep(20_000);
+    wrong.start();
+    wrong.process.wallOffsetMs = 2 * DAY_MS;
+    await sleep(50_000);
+    assertEquals(await wrong.metric("felix_storage_retention_segments_deleted_total"), 0);
+    for (const each of others) each.start();
+    await poll(async () => await wrong.metric("felix_broker_clock_wrong") === 1);
+    wrong.process.wallOffsetMs = 0;
+    await cluster.settled();
+    queue = (await cluster.connect()).queue("orders");
+    const claimed = await queue.claim({ max: 5, waitMs: 5000 });
+    assertEquals(claimed.map(({ data }) => data), ["retried after 45000"]);
+    const { delayed, retrying } = await queue.counts();
+    assertEquals({ delayed, retrying }, { delayed: 1, retrying: 1 });
+  };
+}
+
 async function startFirst(cluster: SimulatedCluster): Promise<void> {
   const [broker] = await create(cluster, "stream", "known");
   const stranger = cluster.brokers.find((each) => each !== broker)!;
@@ -290,6 +327,14 @@ export const SCENARIOS: Scenarios = {
   "a leader with a wrong clock fires no timer until the clock is fixed": { run: holdTimers },
   "a follower with a wrong clock pauses age-based retention until it is fixed": {
     run: holdRetention,
+  },
+  "a broker that starts alone with a wrong clock, after a crash, expires nothing": {
+    profile: SINGLE,
+    run: coldStart("kill"),
+  },
+  "a broker that starts alone with a wrong clock, after a clean stop, expires nothing": {
+    profile: SINGLE,
+    run: coldStart("stop"),
   },
   "a broker started before the control plane refuses unknown streams as retryable": {
     profile: SINGLE,
