@@ -48,7 +48,7 @@ async function inspect(call: Call): Promise<void> {
       GENERATION: seen.generation,
       TAIL: seen.tail,
       COMMITTED: seen.committed,
-      STATE: seen.serving ? "serving" : seen.detail ?? seen.reason,
+      STATE: stateOf(seen),
     }))),
     tableOf(unanswered.map(({ nodeId, error }) => ({ BROKER: nodeId, "NO ANSWER": error }))),
     tableOf(
@@ -59,6 +59,15 @@ async function inspect(call: Call): Promise<void> {
     tableOf(brokers.flatMap(({ subscriptions }) => subscriptions).map(subscriberRow)),
   ];
   call.print({ brokers, unanswered }, tables.flat().join("\n"));
+}
+
+/** What a broker does with the shard. Its `reason` only says why it does not serve clients. */
+export function stateOf(
+  seen: Pick<InspectedShard, "serving" | "role" | "reason" | "detail" | "leader" | "tail">,
+): string | null {
+  if (seen.serving) return "serving";
+  if (seen.role !== "follower") return seen.detail ?? seen.reason;
+  return seen.detail ?? (seen.tail === null ? "no open replica" : `following ${seen.leader}`);
 }
 
 function subscriberRow(each: InspectedSubscription): object {
