@@ -14,6 +14,8 @@ const MAX_SHARDS = 256;
 /** Pause between two requests, so that a burst of changes is sent together. */
 const PAUSE_MS = 100;
 const TIMEOUT_MS = 5000;
+/** Sizes are reported in steps, so that not every write to a journal changes the report. */
+const SIZE_STEP_BYTES = 1024 * 1024;
 
 export interface Reported {
   /** The reports of every shard that this broker leads. */
@@ -47,6 +49,7 @@ interface ShardStatus extends AssignmentKey {
   }[];
   readonly drained: boolean;
   readonly leader_offset?: number;
+  readonly leader_bytes?: number;
   readonly halted?: readonly { readonly node_id: string; readonly reason: string }[];
 }
 
@@ -168,8 +171,12 @@ function byName(reports: readonly ReportedShard[]): Map<string, Pending> {
   }));
 }
 
+function roundUp(bytes: number): number {
+  return Math.ceil(bytes / SIZE_STEP_BYTES) * SIZE_STEP_BYTES;
+}
+
 function statusOf({ kind, report }: ReportedShard): ShardStatus {
-  const { shard: { tenant, namespace, name, shard }, leaderOffset, halted } = report;
+  const { shard: { tenant, namespace, name, shard }, leaderOffset, leaderBytes, halted } = report;
   return {
     tenant_id: tenant,
     namespace,
@@ -184,6 +191,7 @@ function statusOf({ kind, report }: ReportedShard): ShardStatus {
     })),
     drained: report.isDrained,
     ...(leaderOffset === null ? {} : { leader_offset: leaderOffset }),
+    ...(leaderBytes === undefined ? {} : { leader_bytes: roundUp(leaderBytes) }),
     ...(halted.length === 0
       ? {}
       : { halted: halted.map(({ node: node_id, reason }) => ({ node_id, reason })) }),

@@ -33,6 +33,7 @@ Deno.test("driver: a shard's leader reports the offsets of all its replicas", as
     caughtUp: ["b", "c"],
     offsets: { a: 2, b: 2, c: 2 },
     leaderOffset: 2,
+    leaderBytes: a!.driver.logOf(SHARD)!.bytes,
     isDrained: false,
     halted: [],
   }]);

@@ -21,6 +21,8 @@ export interface ShardReport {
   readonly offsets: Readonly<Record<string, number>>;
   /** `null`: this broker is assigned to lead but cannot. */
   readonly leaderOffset: number | null;
+  /** Size of all of the shard's logs on the leader: what a new replica has to copy. */
+  readonly leaderBytes?: number;
   /** Whether writes have stopped and the destination of a move, if any, has every record. */
   readonly isDrained: boolean;
   readonly halted: readonly HaltedReplica[];
@@ -78,6 +80,7 @@ export function reportOf(
     caughtUp,
     offsets: Object.fromEntries([[set.leader, kept], ...offsets]),
     leaderOffset: kept,
+    leaderBytes: shippers.reduce((sum, { logBytes }) => sum + logBytes, 0),
     isDrained: isDraining && isIdle && (successor === null || caughtUp.includes(successor)),
     halted: [...halts.values()],
     ...joining !== undefined && { isAwaited: true },

@@ -65,6 +65,8 @@ export interface ReplicaReport {
   /** Each replica's durable offset, by broker id. */
   readonly offsets: Readonly<Record<string, number>>;
   readonly leader_offset?: number;
+  /** Size of all of the shard's logs on its leader; brokers up to 0.4.0 do not report it. */
+  readonly leader_bytes?: number;
   readonly drained: boolean;
   readonly halted: Readonly<Record<string, HaltedCopy>>;
   readonly reported_at_millis: number;

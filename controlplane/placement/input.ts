@@ -34,6 +34,8 @@ export interface PlacementPolicy {
   readonly restoreAfterMs: number;
   /** How long a rebuilding replica may make no progress; 0: until the move times out. */
   readonly restoreStallMs: number;
+  /** Total size of the shards whose replicas are restored at once without a move slot; default 0. */
+  readonly restoreBudgetBytes?: number;
   /** On failover, promote only a replica that a fresh report lists as caught up. */
   readonly promoteRequireReport: boolean;
 }
@@ -50,6 +52,7 @@ export const DEFAULT_PLACEMENT_POLICY: PlacementPolicy = {
   moveTimeoutMs: 1_800_000,
   restoreAfterMs: 300_000,
   restoreStallMs: 120_000,
+  restoreBudgetBytes: 64 * 1024 * 1024,
   promoteRequireReport: false,
 };
 

@@ -29,10 +29,15 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   if (handOver !== null) return handOver;
   // If leader moves are disabled, plan follower changes first, or a move that waits forever would
   // block them.
-  const rules = pass.input.movesLeaders === false
-    ? [planSetChange, planLeaderMove]
-    : [planLeaderMove, planSetChange];
-  return rules[0]!(pass, shard, current) ?? rules[1]!(pass, shard, current);
+  if (pass.input.movesLeaders === false) {
+    return planSetChange(pass, shard, current) ?? planLeaderMove(pass, shard, current);
+  }
+  const move = planLeaderMove(pass, shard, current);
+  const lacksSlot = move?.reason === WAITING.slot || move?.reason === WAITING.nodeSlot;
+  if (move !== null && !lacksSlot) return move;
+  // A restore may need no slot, so it does not queue behind a move that waits for one.
+  const change = planSetChange(pass, shard, current);
+  return change?.assignment === undefined ? move ?? change : change;
 }
 
 export function toStep(shard: Shard, decision: Decision): PlannedStep {

@@ -26,16 +26,19 @@ export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: 
 
 /**
  * Whether a shard's election seems stuck: its leader has not reported recently, and a replica's
- * broker has long been down. That happens after a restore from backup: an election then needs every
- * replica, and the candidate sends no report until it wins.
+ * broker has long been down or on another data directory. That happens after a restore from backup:
+ * an election then needs every replica, and the candidate sends no report until it wins.
  */
-function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignment): boolean {
+function isStalled(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { fleet, input } = pass;
   const limitMs = reportLifetimeMs(input.policy);
   const isSilent = input.nowMillis - (shard.report?.reported_at_millis ?? 0) > limitMs;
-  return shard.owner.durable && isSilent &&
-    members(current).some((id) =>
-      fleet.availability(shard, id) === "gone" && (fleet.broker(id)?.silentMs ?? Infinity) > limitMs
-    );
+  const missingMs = (id: string): number => {
+    if (fleet.availability(shard, id) === "gone") return fleet.broker(id)?.silentMs ?? Infinity;
+    const isWiped = isHalted(shard, id) && !hasItsDisk(pass, current, id);
+    return isWiped ? input.nowMillis - shard.report!.halted[id]!.since_millis : 0;
+  };
+  return shard.owner.durable && isSilent && members(current).some((id) => missingMs(id) > limitMs);
 }
 
 /**

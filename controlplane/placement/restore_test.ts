@@ -1,11 +1,14 @@
 // Lost or missing replicas are rebuilt while the shard serves (spec/controlplane.md §9.6,
 // spec/replication.md §13).
 
-import { assert, assertEquals } from "@std/assert";
-import type { JoinPosition } from "./input.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import type { JoinPosition, PlacementPolicy } from "./input.ts";
 import { trackJoins } from "./join_progress.ts";
 import { placed, QUORUM, replicasOf, streamOf } from "./testing/placement_fixture.ts";
+import { openPass } from "./pass.ts";
 import { plan } from "./plan.ts";
+import { remedyFor } from "./remedy.ts";
+import { keyText } from "./shard.ts";
 
 const WAITS = { "s/0": "waiting: destination catching up" };
 
@@ -121,6 +124,60 @@ Deno.test("restore: a joining replica that dies is kept if it may hold committed
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "seat" });
   assert(!replicasOf(cluster).includes(lost));
+});
+
+Deno.test("restore: an election that waits for a replaced data directory gets a remedy", () => {
+  const cluster = placed(["a", "b", "c"], QUORUM);
+  const assignment = cluster.at("s");
+  const wiped = assignment.replicas[0]!;
+  cluster.assignments.set(keyText(assignment), { ...assignment, stores: { [wiped]: "old" } });
+  const since_millis = cluster.nowMillis;
+  const halted = { [wiped]: { reason: "needs_bootstrap", generation: 1, since_millis } } as const;
+  const remedy = () => {
+    const pass = openPass(cluster.input());
+    return remedyFor(pass, pass.shards[0]!);
+  };
+  cluster.report("s", { halted });
+  assertEquals(remedy(), undefined);
+  cluster.wait(60_000);
+  assertMatch(remedy()!, new RegExp(`^put back the data directory of ${wiped}, .* --keep `));
+  cluster.report("s", { halted });
+  assertEquals(remedy(), undefined, "the leader has won its election");
+});
+
+const MIB = 1024 * 1024;
+
+/** 100 shards that lack a replica. Returns a function that runs a pass and counts the changes. */
+function shortOfReplicas(report: { leader_bytes?: number }, policy: Partial<PlacementPolicy> = {}) {
+  const cluster = placed(["a", "b"], { ...QUORUM, shards: 100 });
+  cluster.policy = { ...cluster.policy, ...policy };
+  cluster.join("new");
+  return () => {
+    cluster.report("s", report);
+    cluster.pass();
+    const all = [...cluster.assignments.values()];
+    const count = (reason: string) => all.filter((each) => each.move_reason === reason).length;
+    return { restores: count("restore"), moves: count("balance") };
+  };
+}
+
+Deno.test("restore: replicas are rebuilt together within a budget of bytes, beside one move", () => {
+  for (const [leader_bytes, restores] of [[0, 64], [MIB, 64], [10 * MIB, 6], [65 * MIB, 0]]) {
+    const pass = shortOfReplicas({ leader_bytes: leader_bytes! });
+    assertEquals(pass(), { restores, moves: 1 }, `${leader_bytes} bytes`);
+    assertEquals(pass(), { restores, moves: 1 }, "running restores still count");
+  }
+});
+
+Deno.test("restore: a shard beyond the budget, or of unknown size, needs a move slot", () => {
+  const started = (...given: Parameters<typeof shortOfReplicas>) => {
+    const { restores, moves } = shortOfReplicas(...given)();
+    return restores + moves;
+  };
+  assertEquals(started({}), 1);
+  assertEquals(started({ leader_bytes: 65 * MIB }, { maxConcurrentMoves: 3 }), 3);
+  assertEquals(started({ leader_bytes: MIB }, { restoreBudgetBytes: 0 }), 1);
+  assertEquals(started({ leader_bytes: MIB }, { maxConcurrentMoves: 0 }), 0);
 });
 
 Deno.test("lowering the replication factor drops replicas one at a time, keeping a quorum", () => {

@@ -4,6 +4,7 @@
 import {
   ADDRESS,
   BOOLEAN,
+  BYTES_OR_ZERO,
   COUNT,
   COUNT_OR_ZERO,
   MILLISECONDS,
@@ -122,6 +123,10 @@ export const TABLE = {
   restoreStallMs: setting("FELIX_SHARD_RESTORE_STALL_MS", MILLISECONDS_OR_ZERO, "120000", {
     key: "shard_restore_stall_ms",
     summary: "a new replica that makes no progress is abandoned after this time",
+  }),
+  restoreBudgetBytes: setting("FELIX_SHARD_RESTORE_BUDGET_BYTES", BYTES_OR_ZERO, "67108864", {
+    key: "shard_restore_budget_bytes",
+    summary: "total size of the replicas that are rebuilt at once without a move slot",
   }),
   promoteRequireReport: setting("FELIX_PROMOTE_REQUIRE_REPORT", BOOLEAN, "false", {
     key: "promote_require_report",

@@ -14,6 +14,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],
   ["locks", "locks.ts"],
+  ["new-disk", "new_disk.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
   ["sockets", "sockets/main.ts"],

@@ -166,6 +166,11 @@ export class LogShipper {
     return log.isSynced ? log.durable : log.tail;
   }
 
+  /** Size of the leader's log. */
+  get logBytes(): number {
+    return this.#setup.copy.log.bytes;
+  }
+
   /** @deprecated Use `highWatermark`. */
   get mark(): number {
     return this.highWatermark;

@@ -70,6 +70,7 @@ const Report = ShardKeyBody.extend({
   replica_offsets: z.array(z.object({ node_id: z.string(), durable_offset: Offset })).default([]),
   drained: z.boolean().default(false),
   leader_offset: Offset.optional(),
+  leader_bytes: Count.optional(),
   halted: z.array(z.object({
     node_id: z.string(),
     reason: z.enum(["diverged", "needs_bootstrap"]),
@@ -190,6 +191,7 @@ function reportOf(shard: Read<typeof Report>) {
       replica_offsets.map(({ node_id, durable_offset }) => [node_id, durable_offset]),
     ),
     ...(leader_offset === undefined ? {} : { leader_offset }),
+    ...(shard.leader_bytes === undefined ? {} : { leader_bytes: shard.leader_bytes }),
     drained,
     halted: Object.fromEntries(halted.map((entry) => [entry.node_id, replica(entry)])),
   };

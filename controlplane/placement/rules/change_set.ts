@@ -182,9 +182,11 @@ export function planSetChange(
   if (replacing !== undefined && pass.fleet.onMachineOf(newcomer, [replacing])) {
     return beginExchange(pass, shard, current, newcomer);
   }
-  const refusal = slots.refusal(current.leader, newcomer);
-  if (refusal !== null) return waiting(refusal);
-  slots.take(current.leader, newcomer);
+  if (reason !== "restore" || !slots.takeRestoreBytes(shard)) {
+    const refusal = slots.refusal(current.leader, newcomer);
+    if (refusal !== null) return waiting(refusal);
+    slots.take(current.leader, newcomer);
+  }
   const replicas = [...without(current.replicas, newcomer), newcomer];
   const assignment = revise(current, replicas, current.state, {
     joining: newcomer,

@@ -111,6 +111,7 @@ export interface Assignment {
   readonly state: string;
   readonly successor?: string;
   readonly joining?: string;
+  readonly stores?: Readonly<Record<string, string>>;
   readonly copies?: readonly { readonly node_id: string; readonly durable_offset: number }[];
 }
 

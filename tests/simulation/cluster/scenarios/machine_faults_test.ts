@@ -260,6 +260,23 @@ async function wipe(cluster: SimulatedCluster): Promise<void> {
   await cluster.settled();
 }
 
+async function wipeManyShards(cluster: SimulatedCluster): Promise<void> {
+  await create(cluster, "stream", "orders", { shards: 60 });
+  const wiped = cluster.brokers[2]!;
+  const storesOf = async () => (await cluster.assignments()).map(({ stores }) => stores![wiped.id]);
+  const [old] = await storesOf();
+  wiped.kill();
+  wiped.volume.disk = new SimulatedDisk();
+  wiped.start();
+  let together = 0;
+  await poll(async () => {
+    const joining = (await cluster.assignments()).filter(({ joining }) => joining === wiped.id);
+    together = Math.max(together, joining.length);
+    return joining.length === 0 && !(await storesOf()).includes(old);
+  }, { deadlineMs: 120_000, everyMs: 100, what: "rebuilt replicas" });
+  assert(together >= 20, `${together} replicas were rebuilt at once`);
+}
+
 async function useAtOnce(cluster: SimulatedCluster): Promise<void> {
   cluster.plane.heartbeatDelayMs = 1000;
   await cluster.createStream("orders");
@@ -299,6 +316,7 @@ export const SCENARIOS: Scenarios = {
     run: useAtOnce,
   },
   "a wiped broker is rebuilt as soon as it returns": { run: wipe },
+  "the small replicas of a wiped broker are rebuilt together": { run: wipeManyShards },
 };
 
 Deno.test("one bad machine does not stop the cluster", asSteps(import.meta.url, SCENARIOS));
