@@ -6,6 +6,7 @@ import { RecordKind, RecordRun, StorageError } from "@felix/storage";
 import type { SimulatedDisk } from "@felix/storage";
 import { SHARD, TestDrivers, threeReplicas } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
+import { isElsewhereRefusal } from "./messages.ts";
 import type { ShardLogName } from "./messages.ts";
 
 const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
@@ -81,6 +82,14 @@ for (const [what, lose] of Object.entries(LOSSES)) {
     assertEquals(a.leader?.isServing, true, "it votes again");
   });
 }
+
+Deno.test("health: a broker on another data directory says so, once it has the generation", async () => {
+  const { brokers, c } = await three();
+  await brokers.assign({ generation: 2, stores: { a: "disk of a", b: "disk of b", c: "former" } });
+  const saysSo = async (generation: number) =>
+    isElsewhereRefusal(await c.driver.answer({ node: "a", generation }, SHARD, { kind: "fence" }));
+  assertEquals([await saysSo(2), await saysSo(3)], [true, false]);
+});
 
 Deno.test("health: replicas that were all restored from backup can elect a leader", async () => {
   const { brokers, pass, restart } = await three();

@@ -105,6 +105,15 @@ export function isFullRefusal(answer: LogAnswer | null): boolean {
     answer.detail.startsWith(FULL_DETAIL);
 }
 
+/** How the detail of `unavailable` begins if the replica is in another data directory. */
+export const ELSEWHERE_DETAIL = "elsewhere: ";
+
+/** Whether a broker refuses because it runs on another data directory than its replica's. */
+export function isElsewhereRefusal(answer: LogAnswer | null): boolean {
+  return answer?.kind === "refused" && answer.code === "unavailable" &&
+    answer.detail.startsWith(ELSEWHERE_DETAIL);
+}
+
 /** Creates a refusal. */
 export function refusal(code: RefusalCode, detail: string, expected = 0): ReplicationRefusal {
   return { kind: "refused", code, expected, detail };

@@ -12,7 +12,7 @@ import { elect, startGroupLog } from "./election.ts";
 import { Leader } from "./leading/leader.ts";
 import type { LeadState, StartedLog } from "./leading/leader.ts";
 import type { LeaseGrants } from "./lease_grants.ts";
-import { EMPTY_LOG, refusal } from "./messages.ts";
+import { ELSEWHERE_DETAIL, EMPTY_LOG, refusal } from "./messages.ts";
 import type {
   Leadership,
   LogAnswer,
@@ -419,6 +419,10 @@ export class Replica {
   #refuseClosed(sender: Leadership, { kind }: LogRequest): ReplicationRefusal {
     const { self, storeId } = this.#setup;
     const { set, stores } = this.#assigned;
+    // In a newer generation than it knows, this broker may already be the learner.
+    if ((stores[self] ?? storeId) !== storeId && sender.generation === set.generation) {
+      return refusal("unavailable", `${ELSEWHERE_DETAIL}this broker has another data directory`);
+    }
     const refused = stores[self] === storeId && checkSender(set, self, sender, kind);
     if (refused) return refused;
     // A failed voter reports its storage error, so that the leader stops replicating to it. A

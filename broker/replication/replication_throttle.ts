@@ -22,8 +22,10 @@ export const DEFAULT_REPLICATION_LIMITS: ReplicationLimits = {
   moveBytesPerSecond: 0,
 };
 
-/** Maximum concurrent log openings, and concurrent elections. */
-const AT_ONCE = 4;
+/** Maximum concurrent log openings. */
+const OPENING_AT_ONCE = 4;
+/** Maximum concurrent role changes. They mostly wait for fsyncs, which a file system combines. */
+const SETTLING_AT_ONCE = 16;
 
 /** Limits on replication work, shared by all replicas of a broker. */
 export class ReplicationThrottle {
@@ -39,8 +41,8 @@ export class ReplicationThrottle {
   /** With `later`, timers and sockets get a turn between two openings or elections. */
   constructor(limits: ReplicationLimits, later?: Later) {
     const handOver = later && ((start: () => void) => void later(0, start));
-    this.opening = new Semaphore(AT_ONCE, handOver);
-    this.settling = new Semaphore(AT_ONCE, handOver);
+    this.opening = new Semaphore(OPENING_AT_ONCE, handOver);
+    this.settling = new Semaphore(SETTLING_AT_ONCE, handOver);
     this.#limits = limits;
   }
 

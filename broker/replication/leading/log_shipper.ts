@@ -7,7 +7,7 @@ import { backoffMs } from "../backoff.ts";
 import type { ReplicaLog } from "../replica_log.ts";
 import { senderOf } from "../environment.ts";
 import type { AskReplica, Later, SendToReplica } from "../environment.ts";
-import { isFullRefusal } from "../messages.ts";
+import { isElsewhereRefusal, isFullRefusal } from "../messages.ts";
 import type { LogAnswer, LogRequest, ReplicationBatch } from "../messages.ts";
 import type { ReplicationThrottle } from "../replication_throttle.ts";
 import { RecentRecords } from "./recent_records.ts";
@@ -20,6 +20,11 @@ const BATCH_BYTES = 1024 * 1024;
 /** Back-off for a follower that did not respond, or has no rebuild slot yet. */
 const RETRY_MS = 50;
 const MAX_RETRY_MS = 2000;
+/**
+ * Pause for a follower that runs on another data directory. Retries for all of its shards would
+ * slow down their rebuilds, each of which begins a new generation and so ends the pause.
+ */
+const ELSEWHERE_MS = 30_000;
 /** Back-off after a failed rebuild. */
 const REBUILD_MS = 5000;
 const MAX_REBUILD_MS = 300_000;
@@ -69,6 +74,8 @@ interface Follower extends FollowerName {
   isFull: boolean;
   /** Whether the follower may have lost acknowledged records; true for an unprobed learner. */
   isUnverified: boolean;
+  /** Whether the follower's broker last answered that it runs on another data directory. */
+  isElsewhere: boolean;
   /** The log start offset that the leader last told this follower to trim or reset its log to. */
   base: number;
   /** Releases the follower's rebuild slot; `null`: it is not being rebuilt. */
@@ -130,6 +137,7 @@ export class LogShipper {
       isFailing: false,
       isFull: false,
       isUnverified: !name.isVoter,
+      isElsewhere: false,
       base: 0,
       endRebuild: null,
       isQueued: false,
@@ -235,6 +243,13 @@ export class LogShipper {
     }
     const end = answer?.kind === "fenced" ? answer : null;
     if (end !== null) follower.isUnverified = end.isUnverified === true;
+    if (end !== null && follower.isElsewhere) {
+      // The broker is back on its data directory.
+      follower.isElsewhere = false;
+      follower.cancel?.();
+      follower.cancel = null;
+      this.wake();
+    }
     // Apply the probe's result only if no records were shipped meanwhile, because their responses
     // are more recent.
     if (follower.cursor === cursor && !follower.isShipping && this.isInSync(node)) {
@@ -408,6 +423,7 @@ export class LogShipper {
   #applyAnswer(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
     const { cursor } = follower;
     follower.isReached = answer?.kind === "stored";
+    follower.isElsewhere = isElsewhereRefusal(answer);
     if (answer !== null) {
       follower.isFailing = answer.kind === "refused" && answer.code === "storage_failed";
     }
@@ -439,7 +455,8 @@ export class LogShipper {
     }
     follower.endRebuild?.();
     follower.endRebuild = null;
-    if (follower.cursor.halted === null) this.#retry(follower);
+    if (follower.isElsewhere) this.#pause(follower, ELSEWHERE_MS);
+    else if (follower.cursor.halted === null) this.#retry(follower);
     else this.#pause(follower, backoffMs(REBUILD_MS, MAX_REBUILD_MS, follower.failedRebuilds++));
     return false;
   }
