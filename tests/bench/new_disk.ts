@@ -32,6 +32,7 @@ for (let at = 0; at < count; at += CREATED_AT_ONCE) {
   await Promise.all(
     queues.slice(at, at + CREATED_AT_ONCE).map(async (queue) => {
       await admin.streams.create({ name: queue.name });
+      await poll(() => queue.counts(), { deadlineMs: WAIT.deadlineMs, what: queue.name });
       await queue.addMany(Array(JOBS).fill({ data: "job" }), { timeoutMs: 120_000 });
     }),
   );
