@@ -83,7 +83,7 @@ for (const [what, lose] of Object.entries(LOSSES)) {
   });
 }
 
-Deno.test("health: a broker on another data directory says so, once it has the generation", async () => {
+Deno.test("health: a broker on another disk says so in the generation that it knows", async () => {
   const { brokers, c } = await three();
   await brokers.assign({ generation: 2, stores: { a: "disk of a", b: "disk of b", c: "former" } });
   const saysSo = async (generation: number) =>

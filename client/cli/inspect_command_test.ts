@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { stateOf } from "./inspect_command.ts";
 
-Deno.test("shard show: a follower is described by its replica, not by why it does not serve", () => {
+Deno.test("shard show: a follower is described by its replica", () => {
   const follower = {
     role: "follower",
     serving: false,

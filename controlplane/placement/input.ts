@@ -34,7 +34,7 @@ export interface PlacementPolicy {
   readonly restoreAfterMs: number;
   /** How long a rebuilding replica may make no progress; 0: until the move times out. */
   readonly restoreStallMs: number;
-  /** Total size of the shards whose replicas are restored at once without a move slot; default 0. */
+  /** Total size of the replicas that are restored at once without a move slot; default 0. */
   readonly restoreBudgetBytes?: number;
   /** On failover, promote only a replica that a fresh report lists as caught up. */
   readonly promoteRequireReport: boolean;

@@ -1,7 +1,7 @@
 // State shared by the placement rules during one pass over all shards: the input, broker load, and
 // the slots that limit concurrent moves. A move holds its slot from its first write until a pass
 // sees it finish. A move whose leader is gone holds none, or an unavailable shard would block all
-// other moves. Restores of missing replicas share a budget of bytes, and need a slot only beyond it.
+// other moves. Restores of missing replicas share a byte budget, and need a slot only beyond it.
 
 import type { ShardAssignment } from "../model/records.ts";
 import { WAITING } from "./decision.ts";

@@ -161,7 +161,7 @@ function shortOfReplicas(report: { leader_bytes?: number }, policy: Partial<Plac
   };
 }
 
-Deno.test("restore: replicas are rebuilt together within a budget of bytes, beside one move", () => {
+Deno.test("restore: replicas are rebuilt together within a byte budget, beside a move", () => {
   for (const [leader_bytes, restores] of [[0, 64], [MIB, 64], [10 * MIB, 6], [65 * MIB, 0]]) {
     const pass = shortOfReplicas({ leader_bytes: leader_bytes! });
     assertEquals(pass(), { restores, moves: 1 }, `${leader_bytes} bytes`);
