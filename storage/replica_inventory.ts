@@ -16,7 +16,10 @@ import { StorageError } from "./storage_error.ts";
  */
 const INVENTORY = "replicas";
 const IDENTITY = "identity.";
-/** Marker file in the root, created by an operator who has restored the data directory. */
+/**
+ * Marker file in the root, created by an operator who has restored the data directory. The next
+ * start moves it to the inventory.
+ */
 const RESTORED = "restored";
 /** Subdirectory of the root that holds replaced logs, for an operator to inspect. */
 const SET_ASIDE = "set-aside";
@@ -29,6 +32,7 @@ export class ReplicaInventory {
   readonly #root: string;
   readonly #path: string;
   #creating: Promise<void> | null = null;
+  #isRestored = false;
 
   /** Creates the inventory of `root` without accessing the disk. */
   constructor(disk: Disk, root: string) {
@@ -42,6 +46,11 @@ export class ReplicaInventory {
     return this.#disk.list(`${this.#root}/${SET_ASIDE}`)?.length ?? 0;
   }
 
+  /** Whether an operator has marked the data directory as restored, until `forgetRestore`. */
+  get isRestored(): boolean {
+    return this.#isRestored;
+  }
+
   /**
    * If the data directory is a file-level copy, or an operator has marked it as restored, marks the
    * replicated logs among `directories` as possibly lacking records. Resolves to their number.
@@ -50,10 +59,13 @@ export class ReplicaInventory {
     const recorded = this.#disk.list(this.#path)?.filter((name) => name.startsWith(IDENTITY)) ?? [];
     const foreign = recorded.filter((name) => name !== this.#identity);
     const marker = `${this.#root}/${RESTORED}`;
-    if (foreign.length === 0 && !this.#exists(marker)) return 0;
+    const isMarked = this.#exists(marker);
+    this.#isRestored = isMarked || this.#exists(`${this.#path}/${RESTORED}`);
+    if (foreign.length === 0 && !isMarked) return 0;
     const count = await this.distrust(directories);
     await this.#createInventory();
     for (const name of foreign) await this.#remove(`${this.#path}/${name}`);
+    if (isMarked) await this.#create(`${this.#path}/${RESTORED}`);
     await this.#remove(marker);
     return count;
   }
@@ -63,6 +75,12 @@ export class ReplicaInventory {
     const logs = [...directories].filter((each) => this.#exists(`${each}/${BALLOT_FILE}`));
     for (const directory of logs) await this.markUnverified(directory);
     return logs.length;
+  }
+
+  /** Records that every replica has recovered from a restore. */
+  async forgetRestore(): Promise<void> {
+    this.#isRestored = false;
+    await this.#remove(`${this.#path}/${RESTORED}`);
   }
 
   /** Whether a log was registered and has not been removed on purpose. */

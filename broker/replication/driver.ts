@@ -2,6 +2,7 @@
 // them, ticks them, and hands their shards over at shutdown. Rule: requests for a shard without a
 // known assignment are refused, because the log on this disk may no longer be a member's.
 
+import { StorageError } from "@felix/storage";
 import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
 import { askingWith, senderOf } from "./environment.ts";
@@ -310,8 +311,22 @@ export class ReplicationDriver {
     }
     this.#grants?.sweep();
     this.#probe();
+    this.#finishRestore();
     const { later } = this.#setup;
     this.#cancelTick = this.#replicas.size === 0 ? null : later(TICK_MS, () => this.#tick());
+  }
+
+  /** Forgets that the data directory was restored once all of its replicas vote again. */
+  #finishRestore(): void {
+    const { replicas: inventory } = this.#setup.store;
+    if (!inventory.isRestored) return;
+    const named = [...this.#replicas.values()].filter((each) => each.isMember || each.isElsewhere);
+    const isWhole = named.every((each) => each.logOf() !== null && each.unhealthyReason === null);
+    if (named.length === 0 || !isWhole) return;
+    inventory.forgetRestore().catch((error) => {
+      // The marker stays, and is removed after the next start.
+      if (!(error instanceof StorageError)) throw error;
+    });
   }
 
   /** Probes the next shards. What happened to one replica has often happened to all of a broker. */

@@ -3,6 +3,7 @@
 // ends the attempt, whatever the others say.
 
 import type { AskReplica, Later } from "./environment.ts";
+import { isNotInBackup } from "./messages.ts";
 import type { LogAnswer } from "./messages.ts";
 import { isShort } from "./rules/best_log.ts";
 import type { LogEnd, Needed } from "./rules/best_log.ts";
@@ -38,11 +39,13 @@ export async function fenceMajority(
   const { promise, resolve } = Promise.withResolvers<Fenced[] | "superseded" | "failed">();
   const fenced = [own];
   const pending = new Set(voters);
+  /** Voters whose backup has no log. They have answered, but give no promise. */
+  let withoutLog = 0;
   let cancel: (() => void) | undefined;
   const decide = (): void => {
     // A replica that may have lost records counts towards the logs to compare only once every voter
     // has answered, because then there is no better log to wait for.
-    const isComplete = fenced.length > voters.length;
+    const isComplete = fenced.length + withoutLog > voters.length;
     const known = fenced.filter(({ lastGeneration, isUnverified }) =>
       lastGeneration !== null && (isComplete || !isUnverified)
     );
@@ -60,6 +63,7 @@ export async function fenceMajority(
     pending.delete(node);
     if (answer?.kind === "refused" && answer.code === "fenced_epoch") resolve("superseded");
     if (answer?.kind === "fenced") fenced.push({ node, ...answer });
+    if (isNotInBackup(answer)) withoutLog++;
     decide();
   };
   decide();

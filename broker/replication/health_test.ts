@@ -91,6 +91,34 @@ Deno.test("health: a broker on another disk says so in the generation that it kn
   assertEquals([await saysSo(2), await saysSo(3)], [true, false]);
 });
 
+Deno.test("health: restored replicas wait for a new disk that is not restored", async () => {
+  const { brokers, pass, restart, a, b, c } = await three();
+  const restore = (id: string, disk: SimulatedDisk) => {
+    disk.open("/data/restored", "create").close();
+    return restart(id, disk);
+  };
+  const stores = { a: "disk of a", b: "disk of b", c: "former disk of c" };
+  const leader = await restore("a", a.disk);
+  await restore("b", b.disk);
+  await restart("c", c.disk);
+  await brokers.assign({ stores });
+  await brokers.assign({ generation: 2, stores });
+  await pass();
+  assertEquals(leader.leader, null, "the former disk may only be unmounted");
+  await restore("c", brokers.of("c").disk);
+  const { store } = await restart("c", brokers.of("c").disk);
+  brokers.cutOff = ["b"];
+  await brokers.assign({ generation: 2, stores });
+  await pass("b");
+  assertEquals(leader.leader, null, "a broker without the replica gives no vote");
+  await pass();
+  assertEquals([leader.leader?.isServing, await held(leader)], [true, "x"]);
+  assertEquals(store.replicas.isRestored, true);
+  await brokers.assign({ generation: 3, joining: "c", joining_is_learner: true });
+  await pass();
+  assertEquals([await held(brokers.of("c")), store.replicas.isRestored], ["x", false]);
+});
+
 Deno.test("health: replicas that were all restored from backup can elect a leader", async () => {
   const { brokers, pass, restart } = await three();
   for (const id of "abc") await restart(id, brokers.of(id).disk);

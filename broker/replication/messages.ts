@@ -114,6 +114,15 @@ export function isElsewhereRefusal(answer: LogAnswer | null): boolean {
     answer.detail.startsWith(ELSEWHERE_DETAIL);
 }
 
+/** The detail of `unavailable` from a voter that was restored from a backup without its replica. */
+export const NOT_IN_BACKUP_DETAIL = `${ELSEWHERE_DETAIL}restored from a backup without the replica`;
+
+/** Whether a voter has no log to offer to an election, and never will. */
+export function isNotInBackup(answer: LogAnswer | null): boolean {
+  return answer?.kind === "refused" && answer.code === "unavailable" &&
+    answer.detail === NOT_IN_BACKUP_DETAIL;
+}
+
 /** Creates a refusal. */
 export function refusal(code: RefusalCode, detail: string, expected = 0): ReplicationRefusal {
   return { kind: "refused", code, expected, detail };

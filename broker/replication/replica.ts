@@ -12,7 +12,7 @@ import { elect, startGroupLog } from "./election.ts";
 import { Leader } from "./leading/leader.ts";
 import type { LeadState, StartedLog } from "./leading/leader.ts";
 import type { LeaseGrants } from "./lease_grants.ts";
-import { ELSEWHERE_DETAIL, EMPTY_LOG, refusal } from "./messages.ts";
+import { ELSEWHERE_DETAIL, EMPTY_LOG, NOT_IN_BACKUP_DETAIL, refusal } from "./messages.ts";
 import type {
   Leadership,
   LogAnswer,
@@ -136,6 +136,12 @@ export class Replica {
     const { self, storeId } = this.#setup;
     const { set: { leader, followers }, stores } = this.#assigned;
     return stores[self] === storeId && (leader === self || followers.includes(self));
+  }
+
+  /** Whether the replica set names this broker with another data directory. */
+  get isElsewhere(): boolean {
+    const { self, storeId } = this.#setup;
+    return (this.#assigned.stores[self] ?? storeId) !== storeId;
   }
 
   /** Whether clients' requests are served here. */
@@ -417,10 +423,13 @@ export class Replica {
   }
 
   #refuseClosed(sender: Leadership, { kind }: LogRequest): ReplicationRefusal {
-    const { self, storeId } = this.#setup;
+    const { self, store, storeId } = this.#setup;
     const { set, stores } = this.#assigned;
     // In a newer generation than it knows, this broker may already be the learner.
-    if ((stores[self] ?? storeId) !== storeId && sender.generation === set.generation) {
+    if (this.isElsewhere && sender.generation === set.generation) {
+      // An election waits for the other data directory, which may only be unmounted, unless an
+      // operator has declared this one to be what is left of the broker.
+      if (store.replicas.isRestored) return refusal("unavailable", NOT_IN_BACKUP_DETAIL);
       return refusal("unavailable", `${ELSEWHERE_DETAIL}this broker has another data directory`);
     }
     const refused = stores[self] === storeId && checkSender(set, self, sender, kind);

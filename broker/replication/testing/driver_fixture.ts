@@ -58,6 +58,7 @@ export class TestDrivers {
   /** Starts a broker, on the disk that it had or on an empty one. */
   async start(self: string, disk = new SimulatedDisk()): Promise<TestDriver> {
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+    await store.replicas.detectRestore(store.directories());
     const logged: unknown[] = [];
     const note = (_: string, { code }: Record<string, unknown>) => void logged.push(code);
     let assigned: AssignedShard | null = null;

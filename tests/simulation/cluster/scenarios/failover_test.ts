@@ -1,6 +1,7 @@
 // Failover with production settings: how long it takes, which data survives, and which requests a
 // deposed leader may still answer.
 
+import { SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
@@ -244,6 +245,28 @@ async function restoreOnlyWitness(cluster: SimulatedCluster): Promise<void> {
   assertEquals(records.map((record) => record.text()), ["old", "new"]);
 }
 
+async function restoreBeforeRebuild(cluster: SimulatedCluster): Promise<void> {
+  const [, wiped] = await create(cluster, "stream", "stream");
+  const stream = (await cluster.connect()).stream("stream");
+  await stream.publish("old");
+  await cluster.plane.ask("POST", "/v1/placement/pause");
+  wiped.kill();
+  wiped.volume.disk = new SimulatedDisk();
+  wiped.start();
+  await poll(async () => (await cluster.problem())?.includes("needs_bootstrap"), {
+    deadlineMs: 60_000,
+    everyMs: 100,
+  });
+  await stream.publish("new");
+  for (const broker of cluster.brokers) broker.kill();
+  for (const { volume } of cluster.brokers) volume.restore(volume.snapshot());
+  cluster.heal();
+  const { records } = await poll(() => stream.read(), { deadlineMs: 60_000 });
+  assertEquals(records.map((record) => record.text()), ["old", "new"]);
+  await cluster.plane.ask("POST", "/v1/placement/resume");
+  await cluster.settled();
+}
+
 /**
  * Checks that a leader that lost unsynced records in a power loss does not reuse their offsets,
  * since its followers still hold those records.
@@ -283,6 +306,7 @@ export const SCENARIOS: Scenarios = {
   "an answered seek, redrive, discard or delay outlives the leader": { run: keepGroupChanges },
   "a segment that one cache replica lost causes no key loss": { run: loseCacheSegment },
   "a restored replica decides no election": { run: restoreOnlyWitness },
+  "a backup taken while a replica awaited its rebuild is served": { run: restoreBeforeRebuild },
   "a restarted leader starts a new generation": {
     profile: { fsync: "periodic" },
     run: restartAfterPowerLoss,
