@@ -30,6 +30,7 @@ import { DeferredFiles } from "./shared_fsync/deferred_files.ts";
 import { guardDirectory, recoverSharedFiles, removeGuard } from "./shared_fsync/replay.ts";
 import { SharedFsync, type SharedFsyncOptions } from "./shared_fsync/shared_fsync.ts";
 import { StorageError } from "./storage_error.ts";
+import { StoredLayout } from "./stored_layout.ts";
 
 /** The kind of data in a log. Each kind except `streams` has its own subdirectory of the root. */
 export type LogKind = "streams" | "caches" | "counters" | "groups" | "dead-letters";
@@ -217,6 +218,14 @@ export class LogStore {
   /** Directory of a log, whether it exists or not. */
   directoryOf(kind: LogKind, key: ShardKey): string {
     return `${this.#rootOf(kind)}/${shardDirectoryName(key)}`;
+  }
+
+  /** The layout of the stream or cache of `key`, which has logs of `kinds`, the main one last. */
+  layoutOf(kinds: readonly LogKind[], key: ShardKey): StoredLayout {
+    return new StoredLayout(
+      this.#environment.disk,
+      (shard) => kinds.map((kind) => this.directoryOf(kind, { ...key, shard })),
+    );
   }
 
   /** Whether there is such a log on disk. */

@@ -19,6 +19,7 @@ import type { CatalogFile, ListedStream } from "./catalog_file.ts";
 import { nextTick } from "./cron.ts";
 import { DurableCaches } from "./durable_caches.ts";
 import { DurableGroups } from "./durable_groups.ts";
+import { claimLayout } from "./layouts.ts";
 import { cacheName, register, streamName, unlessDamaged, unlisted } from "./list_change.ts";
 import type { Change, RefusedChange } from "./list_change.ts";
 import { ServedShards } from "./served_shards.ts";
@@ -40,6 +41,8 @@ export interface Catalog {
   readonly shards: Pick<ServedShards, "policyOf"> & Partial<Pick<ServedShards, "logBytesOf">>;
   /** Backup and restore of shards; `null` or absent if the broker has no storage. */
   readonly backups?: ShardBackups | null;
+  /** Why a listed stream or cache is not served, by a name like `stream t1/default/events`. */
+  readonly layoutRefusals?: ReadonlyMap<string, string>;
 }
 
 /** What applying a catalog file did. */
@@ -72,6 +75,11 @@ export interface CatalogOptions {
   readonly retention?: RetentionPolicy;
   /** Whether this broker serves a shard; absent: it serves them all. */
   readonly serves?: (shard: CatalogShard) => boolean;
+  /**
+   * Whether `store` has every shard, so that a definition can be checked against the layout of its
+   * records. Default: true without `serves`.
+   */
+  readonly storesAllShards?: boolean;
   /** Whether replication, not the catalog, opens and closes a shard's logs. Default: false. */
   readonly isReplicated?: (shard: CatalogShard) => boolean;
   /** @deprecated Use `isReplicated`. */
@@ -86,6 +94,9 @@ export class ListedCatalog implements Catalog {
   readonly backups: ShardBackups | null;
   /** Starts and stops serving individual shards. */
   readonly shards: ServedShards;
+  /** Why a listed stream or cache is not served, by a name like `stream t1/default/events`. */
+  readonly layoutRefusals: Map<string, string> = new Map();
+  readonly #storesAllShards: boolean;
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
   readonly #retention: RetentionPolicy;
@@ -106,6 +117,7 @@ export class ListedCatalog implements Catalog {
     this.caches = new CacheRegistry({ budgetBytes: options.cacheMemoryBytes });
     this.#retention = options.retention ?? {};
     this.#serves = options.serves ?? (() => true);
+    this.#storesAllShards = options.storesAllShards ?? options.serves === undefined;
     const { store = null, isReplicated = options.isCopied ?? (() => false) } = options;
     const isCompact = (shard: ShardKey) => this.shards.policyOf(shard).isCompact;
     const durable = store && durableParts(store, isReplicated, isCompact, options);
@@ -173,6 +185,9 @@ export class ListedCatalog implements Catalog {
     for (const definition of file.deleted ?? []) await this.#removeFiles(definition, change);
     for (const listed of file.streams) await this.#addStream(listed, change);
     for (const definition of file.caches) await this.#addCache(definition, change);
+    for (const name of this.layoutRefusals.keys()) {
+      if (!change.refused.some((each) => each.name === name)) this.layoutRefusals.delete(name);
+    }
     this.#unopened = change.refused.some(({ isTransient }) => isTransient) ? file : null;
     this.#setTenants(file);
   }
@@ -288,6 +303,7 @@ export class ListedCatalog implements Catalog {
     const known = this.streams.find(tenant, namespace, stream) !== undefined;
     const keys = listed.durable ? shardKeysOf(listed) : [];
     try {
+      if (!known && listed.durable && !await this.#fitsItsData(listed, change)) return;
       const logs = known ? [] : await this.#openLogs(keys, change);
       if (this.#registerStream(listed, logs, change)) {
         const policy = effectiveRetention(listed, this.#retention);
@@ -300,6 +316,23 @@ export class ListedCatalog implements Catalog {
       if (!(error instanceof StorageError)) throw error;
       change.refused.push({ name: streamName(listed), error: error.message, isTransient: true });
     }
+  }
+
+  /** Whether stored records allow a definition's shard count and routing; if not, refuses it. */
+  async #fitsItsData(
+    definition: StreamDefinition | CacheDefinition,
+    change: Change,
+  ): Promise<boolean> {
+    if (this.#store === null || !this.#storesAllShards) return true;
+    const name = "stream" in definition ? streamName(definition) : cacheName(definition);
+    const error = await claimLayout(this.#store, definition);
+    if (error === null) {
+      this.layoutRefusals.delete(name);
+      return true;
+    }
+    this.layoutRefusals.set(name, error);
+    change.refused.push({ name, error });
+    return false;
   }
 
   #registerStream(
@@ -352,6 +385,7 @@ export class ListedCatalog implements Catalog {
     const serves = (shard: number) =>
       this.#serves({ kind: "cache", tenant, namespace, name, shard });
     try {
+      if (!known && !await this.#fitsItsData(definition, change)) return;
       const open = () => this.#durableCaches?.open(definition, serves, change) ?? null;
       const logs = known ? null : await open();
       this.#registerCache(definition, logs, change);

@@ -93,8 +93,12 @@ export class ShardBackups {
     try {
       if (wasServed && !await this.isEmpty(shard)) return false;
       const kinds = LOGS_ON_DISK[shard.kind];
+      // The layout is recorded in a directory that may be replaced here.
+      const layout = this.#store.layoutOf(kinds, shard);
+      const recorded = shard.shard === 0 ? layout.recorded() : null;
       for (const kind of kinds) await this.#store.removeLog(kind, shard);
       for (const kind of kinds) await logs.get(kind)?.install();
+      if (recorded !== null) await layout.record(recorded);
       return true;
     } finally {
       if (wasServed) await this.#shards.place(shard);

@@ -144,11 +144,13 @@ export class DevCatalog {
   /** Removes the logs of a stream or cache that the broker no longer serves. */
   async removeLogs(scope: Scope, kind: Kind, { name, shards }: Entry): Promise<void> {
     if (this.isInMemory) return;
-    for (let shard = 0; shard < (shards ?? 1); shard++) {
+    // An earlier definition of the name may have had more shards.
+    for (let shard = 0, hadLog = true; shard <= (shards ?? 1) || hadLog; shard++) {
+      hadLog = false;
       const log = shardDirectoryName({ ...scope, name, shard });
       for (const folder of LOG_FOLDERS[kind]) {
         await Deno.remove(join(this.#directory, "data", folder, log), { recursive: true })
-          .catch((error) => {
+          .then(() => hadLog = true, (error) => {
             if (!(error instanceof Deno.errors.NotFound)) throw error;
           });
       }

@@ -61,6 +61,7 @@ export function makeParts(
   const catalog = new ListedCatalog({
     store,
     ...(view === null ? {} : { serves: (shard) => view.serves(shard) }),
+    storesAllShards: settings.nodeId === null,
     isReplicated,
     retention: retentionOf(settings),
     streams: {

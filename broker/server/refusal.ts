@@ -13,6 +13,7 @@ import type {
   RetryClass,
 } from "@felix/wire";
 import { FLAG_BINARY_PUBLISH_ACK_CODE, FLAG_BINARY_PUBLISH_ACK_DETAIL } from "@felix/wire";
+import type { Catalog } from "../catalog/catalog.ts";
 import type { ClusterView } from "./cluster_view.ts";
 
 /** Why a request was not served. */
@@ -143,12 +144,30 @@ export function overQuota(message: string, retryAfterMs = 1000): Refusal {
   return { code: "overloaded", message, reason: QUOTA_REASON, retryAfterMs };
 }
 
-/** Returns `notFound`, or a retryable refusal if the broker's metadata is stale. */
-export function unlessStale(
-  { cluster }: { readonly cluster: ClusterView | null },
-  notFound: Refusal,
+/** The refusal for a stream or cache whose definition does not fit its data; otherwise `null`. */
+export function layoutRefusal(
+  catalog: Pick<Catalog, "layoutRefusals">,
+  kind: "stream" | "cache",
+  tenant: string,
+  namespace: string,
+  name: string,
+): Refusal | null {
+  const named = `${kind} ${tenant}/${namespace}/${name}`;
+  const cause = catalog.layoutRefusals?.get(named);
+  if (cause === undefined) return null;
+  const message = `${named} is not served: ${cause}`;
+  return { code: "not_found", retry: "fatal", reason: "definition_refused", message };
+}
+
+/** The refusal for a stream or cache that is not in the catalog. */
+export function notInCatalog(
+  context: { readonly cluster: ClusterView | null; readonly catalog: Catalog },
+  kind: "stream" | "cache",
+  ...names: [tenant: string, namespace: string, name: string]
 ): Refusal {
-  return cluster?.isStale ? REFUSAL.staleCatalog : notFound;
+  if (context.cluster?.isStale) return REFUSAL.staleCatalog;
+  return layoutRefusal(context.catalog, kind, ...names) ??
+    (kind === "stream" ? streamNotFound : cacheNotFound)(...names);
 }
 
 export function streamNotFound(tenant: string, namespace: string, stream: string): Refusal {

@@ -3,7 +3,7 @@
 
 import type { Message } from "@felix/wire";
 import { inspect } from "./admin/inspect.ts";
-import { answerQuery, isUnanswerable } from "./admin/topology.ts";
+import { answerQuery, queryRefusal } from "./admin/topology.ts";
 import type { Query } from "./admin/topology.ts";
 import { watchCache } from "./caches/cache_watch.ts";
 import type { BrokerContext } from "./context.ts";
@@ -60,9 +60,8 @@ const query: Handler<Query> = (session, client, message) => {
   if (message.type !== "topology" && message.tenant_id !== client.tenant) {
     return session.refuseAndEnd(REFUSAL.tenantMismatch);
   }
-  if (client.readsCodes && isUnanswerable(session.context, client, message)) {
-    return session.refuse(REFUSAL.staleCatalog);
-  }
+  const refusal = client.readsCodes ? queryRefusal(session.context, client, message) : null;
+  if (refusal !== null) return session.refuse(refusal);
   return session.respond(answerQuery(session.context, client, message));
 };
 

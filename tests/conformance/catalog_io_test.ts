@@ -1,7 +1,8 @@
 // Catalog reloads under load: subscribers of a removed stream get their queued events and the
 // reason, publishes get `not_found`, and other traffic continues. Retention changes apply in place.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -73,4 +74,40 @@ Deno.test("a reloaded retention limit applies to a stream without a restart [ST3
   await broker.reloadCatalog();
   await poll(async () => await broker.metric(removed) >= 3, { what: "removed segments" });
   await publisher.finish();
+});
+
+Deno.test("clients of any worker learn why another shard count is not served", async () => {
+  await using folder = await temporaryFolder();
+  const file = `${folder.path}/catalog.yaml`;
+  const define = (shards: number) =>
+    Deno.writeTextFile(
+      file,
+      `${CATALOG}          - { name: extra, durable: true, shards: ${shards} }\n` +
+        `        caches:\n          - { name: extra, shards: ${shards} }\n`,
+    );
+  await define(2);
+  const env = { FELIX_BROKER_WORKERS: "2" };
+  await using broker = await DevBroker.start({ catalog: file, launcher: true, durable: true, env });
+  {
+    await using felix = await connectTo(broker);
+    await felix.stream("extra").publish("one");
+    await felix.cache("extra").put("key", "value");
+  }
+  await define(4);
+  await broker.restart();
+  {
+    await using felix = await connectTo(broker);
+    const calls: (() => Promise<unknown>)[] = [
+      () => felix.stream("extra").publish("two", { key: "k" }),
+      () => felix.stream("extra").read(),
+      () => felix.queue("extra").add(1),
+      () => felix.cache("extra").get("key"),
+      () => felix.cache("extra", { create: { shards: 4 } }).get("key"),
+    ];
+    for (const call of calls) await assertRejects(call, Error, "was written with `shards: 2");
+  }
+  await define(2);
+  await broker.restart();
+  await using felix = await connectTo(broker);
+  assertEquals(await felix.cache("extra").getText("key"), "value");
 });

@@ -14,7 +14,7 @@ import type { BrokerContext } from "../context.ts";
 import { notServed } from "../redirect.ts";
 import { listSubscriptions } from "../streams/list_subscriptions.ts";
 import type { ClientInfo } from "../negotiation.ts";
-import { cacheNotFound, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
 const FORBIDDEN: Refusal = {
@@ -44,10 +44,7 @@ export function inspect(
   const named = { kind, tenant, namespace, name, shard };
   const listed = find(context, named);
   if (listed === null) {
-    return unlessStale(
-      context,
-      (kind === "stream" ? streamNotFound : cacheNotFound)(tenant, namespace, name),
-    );
+    return notInCatalog(context, kind, tenant, namespace, name);
   }
   if (shard >= listed.shards) return REFUSAL.shardRange;
   return { type: "shard_inspect_info", view: viewOf(context, named, listed), request_id };

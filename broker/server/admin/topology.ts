@@ -16,6 +16,7 @@ import { ackDurability } from "../streams/ack_durability.ts";
 import type { BrokerContext } from "../context.ts";
 import { offersHigh } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
+import { layoutRefusal, REFUSAL, type Refusal } from "../refusal.ts";
 
 /** A query whose tenant the session has already checked. */
 export type Query =
@@ -25,21 +26,25 @@ export type Query =
   | ShardOwnersMessage;
 
 /**
- * Whether the query names a stream or cache that this broker does not know while its metadata is
- * stale. The resource may exist, so the broker must not report it as missing.
+ * The refusal for a query about a stream or cache that this broker does not serve, but must not
+ * report as missing: its metadata is stale, or it refused the definition. Otherwise `null`.
  */
-export function isUnanswerable(
+export function queryRefusal(
   context: BrokerContext,
   { grants }: ClientInfo,
   query: Query,
-): boolean {
-  if (query.type === "topology" || context.cluster?.isStale !== true) return false;
+): Refusal | null {
+  if (query.type === "topology") return null;
   const [kind, name] = query.type === "shard_owners"
     ? [query.kind, query.name]
     : query.type === "stream_shards"
     ? ["stream", query.stream] as const
     : ["cache", query.cache] as const;
-  return find(context, grants, kind, query.tenant_id, query.namespace, name) === undefined;
+  const names = [query.tenant_id, query.namespace, name] as const;
+  if (find(context, grants, kind, ...names) !== undefined) return null;
+  if (context.cluster?.isStale) return REFUSAL.staleCatalog;
+  const isVisible = grants.sees(kind, objectPath(...names));
+  return isVisible ? layoutRefusal(context.catalog, kind, ...names) : null;
 }
 
 export function answerQuery(context: BrokerContext, client: ClientInfo, query: Query): Message {

@@ -5,7 +5,7 @@ import type { KeyRange } from "@felix/storage";
 import type { CacheKeysMessage } from "@felix/wire";
 import { ReplicatedCache, Smallest } from "../../core/mod.ts";
 import { notServed } from "../redirect.ts";
-import { cacheNotFound, REFUSAL, unlessStale } from "../refusal.ts";
+import { notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
 import { cacheForbidden, coversPrefix, keyPermissions } from "./cache_permissions.ts";
 
@@ -19,7 +19,7 @@ export async function listKeys(request: CacheKeysMessage, { context, client }: C
   const readable = keyPermissions(context, client.grants, "cache.read", named);
   if (!coversPrefix(readable, prefix)) return cacheForbidden(client, "cache.read", named);
   const cache = context.catalog.caches.find(tenant, namespace, name);
-  if (cache === undefined) return unlessStale(context, cacheNotFound(tenant, namespace, name));
+  if (cache === undefined) return notInCatalog(context, "cache", tenant, namespace, name);
   if (shard >= cache.definition.shards) return REFUSAL.shardRange;
   const served = cache.logs === null ? cache.shards[shard]! : cache.logs[shard]!.served;
   if (served === null || cache.elsewhere.has(shard)) return notServed(context, named);

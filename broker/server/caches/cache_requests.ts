@@ -22,7 +22,7 @@ import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
 import { featureRefusal, MAX_RECORD_BYTES } from "../record_forms.ts";
 import { QuickCache } from "./cache_fast_path.ts";
-import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
+import { errorMessage, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { KeyRow } from "../request_types.ts";
 
@@ -104,10 +104,7 @@ export class CacheRequests {
     const cache = this.#cache;
     if (cache === undefined) {
       this.#fail(
-        unlessStale(
-          this.#context,
-          cacheNotFound(request.tenant_id, request.namespace, request.cache),
-        ),
+        notInCatalog(this.#context, "cache", request.tenant_id, request.namespace, request.cache),
       );
     } else {
       if ("log_id" in request && request.log_id !== undefined) {

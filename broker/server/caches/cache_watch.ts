@@ -15,7 +15,7 @@ import { LogIdentity } from "../log_identity.ts";
 import { offers } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
-import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
+import { errorMessage, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { WatchStream } from "./watch_stream.ts";
 
@@ -159,7 +159,7 @@ function find(
   }
   const cache = context.catalog.caches.find(tenant_id, namespace, name);
   if (cache === undefined || cache.logs === null) {
-    return unlessStale(context, cacheNotFound(tenant_id, namespace, name));
+    return notInCatalog(context, "cache", tenant_id, namespace, name);
   }
   const { shards } = cache.definition;
   if (key === undefined && request.shard === undefined && shards > 1) {

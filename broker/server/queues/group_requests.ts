@@ -17,7 +17,7 @@ import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { featureRefusal } from "../record_forms.ts";
-import { errorMessage, forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { errorMessage, forbidden, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
@@ -219,7 +219,7 @@ export class GroupRequests {
     const { tenant_id, namespace, stream: name, shard: index, group } = request;
     const stream = this.#context.catalog.streams.find(tenant_id, namespace, name);
     if (stream === undefined) {
-      return unlessStale(this.#context, streamNotFound(tenant_id, namespace, name));
+      return notInCatalog(this.#context, "stream", tenant_id, namespace, name);
     }
     const shard = stream.shards[index];
     if (shard === undefined) return REFUSAL.shardRange;

@@ -13,7 +13,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import { isGroupName } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import { namesOf, notServed } from "../redirect.ts";
-import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { forbidden, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { retainedGroup } from "./job_requests.ts";
 
@@ -87,7 +87,7 @@ export async function configureGroup(request: GroupConfigureMessage, call: Call)
     return forbidden(call.client, "group.manage", `group:${scope}/${group}`);
   }
   const stream = catalog.streams.find(tenant_id, namespace, name);
-  if (stream === undefined) return unlessStale(context, streamNotFound(tenant_id, namespace, name));
+  if (stream === undefined) return notInCatalog(context, "stream", tenant_id, namespace, name);
   if (!stream.definition.durable || !isGroupName(retainedGroup(request)!)) {
     return { code: "invalid_request", message: "a group needs a durable stream and a valid name" };
   }

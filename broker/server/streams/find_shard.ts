@@ -6,7 +6,7 @@ import type { StreamShard } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { namesOf, notServed } from "../redirect.ts";
 import type { ClientInfo } from "../negotiation.ts";
-import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { forbidden, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { filtersRefusal } from "./subject_permissions.ts";
 
@@ -44,7 +44,7 @@ export function findShard(
   }
   const found = context.catalog.streams.find(tenant_id, namespace, stream);
   if (found === undefined) {
-    return unlessStale(context, streamNotFound(tenant_id, namespace, stream));
+    return notInCatalog(context, "stream", tenant_id, namespace, stream);
   }
   const { shards, routing } = found.definition;
   const shard = found.shards[index ?? shardForKey(key ?? null, shards, routing)];

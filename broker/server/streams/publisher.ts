@@ -33,7 +33,7 @@ import { PublishOrder } from "./publish_order.ts";
 import { PublishForwards } from "../forwarding/publish_forwards.ts";
 import { type PublishHead, PublishRequest, refusalOf } from "./publish_request.ts";
 import { batchRefusal, jsonBatchOf, notEnabled, publisherOn, writes } from "../record_forms.ts";
-import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
@@ -330,7 +330,7 @@ export class Publisher {
   ): StreamShard | Refusal {
     const stream = scope.stream();
     if (stream === undefined) {
-      return unlessStale(this.#context, streamNotFound(scope.tenant, scope.namespace, scope.name));
+      return notInCatalog(this.#context, "stream", scope.tenant, scope.namespace, scope.name);
     }
     const { shards, routing } = stream.definition;
     const index = explicitShard ?? (shards === 1 ? 0 : shardForKey(key, shards, routing));
