@@ -46,12 +46,20 @@ Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once
   await assertRejects(() => shell.type(withoutData), Error, "the cluster has started before");
   await assertRejects(() => shell.type("felix server original"), Error, "running already");
 
-  await felix("cluster add --hosts 127.0.0.2,127.0.0.3");
+  await felix("credential create shop --allow stream.publish:orders");
+  assertMatch(
+    await felix("cluster add --hosts 127.0.0.2,127.0.0.3"),
+    /lack the new machines: shop\.[^]*credential rotate NAME/,
+  );
   await assertRejects(() => felix("cluster add --hosts 127.0.0.2"), Error, "--replace");
   // `--replace` revokes the machine's first secret and writes a new one to its directory.
   await felix("cluster add --hosts 127.0.0.2 --replace");
   await machines.boot([2, 3]);
   assertEquals((await machines.status()).match(/(leader|follower) +node-\d live/g)?.length, 3);
+  assertMatch(await machines.status(), /credential_outdated[^]*credential rotate shop/);
+  await felix("credential rotate shop");
+  assertMatch(await shell.type("cat shop.credentials.json"), /https:\/\/127\.0\.0\.3/);
+  assert(!(await machines.status()).includes("credential_outdated"));
 
   assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);
   assertMatch(await felix("setting reset max_concurrent_shard_moves"), /stored +no/);

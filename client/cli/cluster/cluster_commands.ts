@@ -28,6 +28,12 @@ import type { Cluster, Machine, Ports } from "./directories.ts";
 import { removeMachine } from "./remove.ts";
 import { renewCertificates } from "./renew.ts";
 import { createAdministrator, recoverMachine } from "./repair.ts";
+import {
+  otherCredentials,
+  overrideNote,
+  recordSingleMachine,
+  staleNote,
+} from "./stale_credentials.ts";
 import { showStatus } from "./status.ts";
 
 const DEFAULT_PORTS: Ports = {
@@ -293,12 +299,15 @@ async function add(call: Call): Promise<void> {
   const cluster = { ...before, machines, ports: withKafka(call, before.ports) };
   checkWorkerPorts(cluster.ports, machines);
   const hasNewPort = cluster.ports.kafka !== before.ports.kafka;
+  const hasGrown = machines.length > before.machines.length;
+  const stale = hasGrown ? await otherCredentials(admin, directory) : [];
+  if (hasGrown && before.machines.length === 1) await recordSingleMachine(call, directory, stale);
   for (const machine of added) {
     const secret = await brokerSecret(admin, nodeName(machine));
     await writeMachine(call, parent, cluster, machine, secret);
   }
   await saveCluster(call, directory, cluster);
-  const copies = machines.length === before.machines.length && !hasNewPort
+  const copies = !hasGrown && !hasNewPort
     ? []
     : others.map((machine) =>
       `Copy ${join(parent, nodeName(machine), "cluster.json")} to ${machine.host} as well; ` +
@@ -307,9 +316,19 @@ async function add(call: Call): Promise<void> {
   const starts = added.length === 0
     ? ""
     : `Copy each directory to its machine, and start it there:\n\n${startLines(parent, added)}\n`;
+  const addresses = !hasGrown
+    ? ""
+    : `${directory.file} now lists every machine; replace any copies of it.\n` +
+      await overrideNote(call) + staleNote(call, stale, (names) =>
+        `These credentials files lack the new machines: ${names}. A client can start only while ` +
+        "a machine in its file is running");
   call.print(
-    { machines: added.map((one) => describe(parent, one)) },
-    starts + copies.join("") + kafkaNote(cluster.ports, machines) + toleranceNote(machines),
+    {
+      machines: added.map((one) => describe(parent, one)),
+      stale_credentials: stale.map(({ name }) => name),
+    },
+    starts + copies.join("") + addresses + kafkaNote(cluster.ports, machines) +
+      toleranceNote(machines),
   );
 }
 

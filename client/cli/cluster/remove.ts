@@ -12,6 +12,7 @@ import { visible } from "../output/visible_text.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
 import { machineOf, nodeName, toleranceNote } from "./directories.ts";
 import type { Machine } from "./directories.ts";
+import { otherCredentials, staleNote } from "./stale_credentials.ts";
 
 const POLL_MS = 500;
 const DEFAULT_WAIT_SECONDS = 600;
@@ -41,31 +42,23 @@ export async function removeMachine(call: Call): Promise<void> {
   await ifPresent(() => admin.credentials.delete(name));
   for (const worker of workers) await ifPresent(() => admin.nodes.delete(worker));
   const { cluster } = await withRetries(() => currentCluster(admin, directory.cluster));
-  const stale = await clientCredentials(admin);
+  const stale = await withRetries(() => otherCredentials(admin, directory));
   // Remove the Raft member last, because the server stops when it learns of its removal.
   await withRetries(() => admin.members.remove(id));
   const machines = cluster.machines.filter((machine) => machine.id !== id);
   await saveCluster(call, directory, { ...cluster, machines });
-  call.print(
-    { removed: name, machines, stale_credentials: stale },
-    `Removed ${name}. If its server is running, it stops; disable the service and delete its ` +
-      `directory.\n${staleNote(stale)}${toleranceNote(machines)}`,
+  const note = staleNote(
+    call,
+    stale,
+    (names) =>
+      `These credentials files may still list it: ${names}. A client stops working once none of ` +
+      "the machines in its file is left",
   );
-}
-
-/** The names of the tenant's credentials whose files this command does not update. */
-async function clientCredentials(admin: AdminClient): Promise<string[]> {
-  const all = await withRetries(() => Array.fromAsync(admin.credentials.list()));
-  return all.map(({ name }) => name).filter((name) => !/^(admin|node-\d+)$/.test(name));
-}
-
-function staleNote(names: readonly string[]): string {
-  if (names.length === 0) return "";
-  return `These credentials files may still list it: ${
-    visible(names.join(", "))
-  }. A client stops ` +
-    "working once none of the machines in its file is left, so replace each:\n\n" +
-    "  felix credential rotate NAME --grace-seconds 3600\n\n";
+  call.print(
+    { removed: name, machines, stale_credentials: stale.map(({ name }) => name) },
+    `Removed ${name}. If its server is running, it stops; disable the service and delete its ` +
+      `directory.\n${note}${toleranceNote(machines)}`,
+  );
 }
 
 function idOf(given: string, machines: readonly Machine[], removed: readonly number[]): number {

@@ -14,6 +14,7 @@ import { table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { currentCluster, openAdminDirectory } from "./admin_directory.ts";
 import { machineOf } from "./directories.ts";
+import { singleMachineCredentials } from "./stale_credentials.ts";
 import { countsOf, verdictOf } from "./status_verdict.ts";
 import type { ClusterState, MachineState } from "./status_verdict.ts";
 
@@ -69,6 +70,16 @@ async function removedHosts(call: Call, admin: AdminClient): Promise<string[]> {
   }
 }
 
+/** The credentials whose files list one machine, as far as the administrator's directory knows. */
+async function staleCredentials(call: Call, admin: AdminClient): Promise<string[]> {
+  try {
+    return await singleMachineCredentials(call, admin, await openAdminDirectory(call));
+  } catch (error) {
+    if (error instanceof InvalidArgumentError || isOutage(error)) return [];
+    throw error;
+  }
+}
+
 async function observe(call: Call, options: AdminOptions): Promise<ClusterState> {
   const listed = await Promise.all([options.url].flat().map((url) => memberAt(options, url)));
   const serving = listed.filter(({ reason }) => reason === undefined);
@@ -101,6 +112,7 @@ async function observe(call: Call, options: AdminOptions): Promise<ClusterState>
     shards: report?.items ?? null,
     findings: findings ?? null,
     removed,
+    singleMachineCredentials: admin ? await staleCredentials(call, admin) : [],
   };
 }
 

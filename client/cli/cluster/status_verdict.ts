@@ -28,6 +28,8 @@ export interface ClusterState {
   readonly findings: readonly Finding[] | null;
   /** Hosts that the administrator's directory lists, although they were removed. */
   readonly removed?: readonly string[];
+  /** Credentials whose secret was issued before the cluster grew beyond one machine. */
+  readonly singleMachineCredentials?: readonly string[];
 }
 
 /** The result of the health check. The `advice` of each finding includes its command. */
@@ -92,7 +94,8 @@ function warning(code: string, problem: string, advice: string): Finding {
 }
 
 /** Problems found by querying each control plane member directly, such as a missing leader. */
-function* ownFindings({ machines, shards, removed = [] }: ClusterState): Generator<Finding> {
+function* ownFindings(state: ClusterState): Generator<Finding> {
+  const { machines, shards, removed = [], singleMachineCredentials = [] } = state;
   if (shards === null || !machines.some(({ member }) => /^(leader|follower)$/.test(`${member}`))) {
     yield {
       code: "no_leader",
@@ -107,6 +110,16 @@ function* ownFindings({ machines, shards, removed = [] }: ClusterState): Generat
     const advice = "keep its server off. felix cluster add updates the administrator's file, " +
       "and then felix credential rotate each of the others";
     yield { code: "machine_removed", severity: "notice", problem, advice, host };
+  }
+  for (const name of machines.length > 1 ? singleMachineCredentials : []) {
+    yield {
+      code: "credential_outdated",
+      severity: "notice",
+      problem: `the file of credential ${name} lists only the first machine, so its clients ` +
+        "cannot start while that one is stopped",
+      advice: "write a new file, and distribute it within an hour",
+      command: `felix credential rotate ${name} --grace-seconds 3600`,
+    };
   }
   for (const { host, member, reason, broker } of machines) {
     const wait = `wait a moment, then read the log on ${host}`;
