@@ -11,7 +11,7 @@ import { Watches } from "./cache/watches.ts";
 import { CallGuard } from "./call/call_guard.ts";
 import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
-import { Creator } from "./create/creation.ts";
+import { checkShards, Creator } from "./create/creation.ts";
 import {
   ClosedError,
   InvalidArgumentError,
@@ -116,7 +116,18 @@ function tokenProvider(
   });
 }
 
-export class Client implements FelixClient {
+/** A client with what the HTTP API needs to create streams and caches. */
+export interface CreatingClient extends FelixClient {
+  /** Creates a stream or cache if it is missing now, and resolves to its shard count. */
+  ensureResource(
+    kind: "stream" | "cache",
+    namespace: string,
+    name: string,
+    shards: number | undefined,
+  ): Promise<number>;
+}
+
+export class Client implements CreatingClient {
   readonly tenant: string;
   readonly inspect: FelixClient["inspect"];
   readonly #core: Core;
@@ -310,7 +321,10 @@ export class Client implements FelixClient {
       const queue = new FelixQueue<Data, Result>(this.#jobs, scope, options);
       return this.#handle(queue, route, options as HandleOptions);
     }
-    const retention = create === true ? null : retentionOf(create, "queue");
+    const { shards, ...kept } = create === true ? {} : create;
+    const retention = Object.keys(kept).length === 0 ? null : retentionOf(kept, "queue");
+    checkShards(shards, "queue");
+    this.#creator.enable(route, shards);
     const setUp = (): Promise<void> =>
       retention === null ? Promise.resolve() : queue.ensureRetention(retention);
     const creation = this.#creator.withSetUp(route, JSON.stringify([group, retention]), setUp);
@@ -320,6 +334,15 @@ export class Client implements FelixClient {
       options,
     );
     return creatingHandle(queue, creation);
+  }
+
+  ensureResource(
+    kind: "stream" | "cache",
+    namespace: string,
+    name: string,
+    shards: number | undefined,
+  ): Promise<number> {
+    return this.#creator.ensureNow(this.#routes.route(kind, namespace, name), shards);
   }
 
   async queues(
@@ -470,11 +493,14 @@ export class Client implements FelixClient {
 
   #handle<Handle extends object>(handle: Handle, route: Route, { create }: HandleOptions): Handle {
     if (create === undefined || create === false) return handle;
-    if (create !== true) {
-      const message = "create is true or false; for settings, use the admin client's ensure";
+    if (create !== true && `${Object.keys(create ?? {})}` !== "shards") {
+      const message = "create is true or false, or { shards }; for other settings, use the admin " +
+        "client's ensure";
       throw new InvalidArgumentError({ message, operation: route.kind });
     }
-    this.#creator.enable(route);
+    const shards = create === true ? undefined : create.shards;
+    checkShards(shards, route.kind);
+    this.#creator.enable(route, shards);
     return creatingHandle(handle, route);
   }
 

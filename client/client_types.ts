@@ -25,9 +25,10 @@ export interface HandleOptions {
   /**
    * Create the stream or cache on first use if it is missing, with default settings; a stream is
    * durable. Needs `stream.manage` or `cache.manage`, and credentials or `felix dev`. Default
-   * false.
+   * false. `{ shards }` also gives it 1 to 1024 shards; if it exists with another count, it is used
+   * as it is, with a warning.
    */
-  create?: boolean;
+  create?: boolean | { readonly shards: number };
 }
 
 /** One namespace of the client's tenant. */

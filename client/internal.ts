@@ -5,7 +5,7 @@
 
 export type { VersionedCache } from "./cache/cache_handle.ts";
 export type { EntryVersion } from "./cache/versioned.ts";
-export { connect } from "./client.ts";
+export { connect, type CreatingClient } from "./client.ts";
 export { Sharing } from "./connection/sharing.ts";
 export type { Census, ChildState, ParentJob } from "./jobs/child_census.ts";
 export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";

@@ -21,6 +21,8 @@ const ON_DATA = new RegExp(
   `^(stream|cache|group)\\.\\w+:(stream:${TENANT}/[^:/]+/[^:/*]*\\*?|` +
     `cache:${TENANT}/[^:/]+/([^:/*]*|[^:/*]+/[^*]*)\\*?|group:${TENANT}(/[^:/]+){3})$`,
 );
+/** Matches the paths that create a namespace or a cache. */
+const FOR_APPLICATION = new RegExp(`^/v1/tenants/${TENANT}/namespaces(/[^/]+/caches)?$`);
 const USE_CLUSTER = "use `deno task dev --cluster`";
 
 const Name = z.string().regex(
@@ -84,7 +86,7 @@ export function adminApi(
       const posted = request.method === "POST" && new URL(request.url).pathname;
       const isForUser = posted === `/v1/tenants/${TENANT}/token/user`;
       // The HTTP API sends these for a caller that has only the development token.
-      const isForApplication = isForUser || posted === `/v1/tenants/${TENANT}/namespaces`;
+      const isForApplication = isForUser || (posted && FOR_APPLICATION.test(posted));
       const isAllowed = await isOperator(token) ||
         (topic && await managesStream(token, ...topic)) ||
         (isForApplication && await isDeveloper(token));

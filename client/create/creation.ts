@@ -1,6 +1,6 @@
 // `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
 // brokers serve it (spec/client.md §19). An existing stream or cache is left unchanged, and no
-// manage permission is needed.
+// manage permission is needed; if a handle asked for another shard count, the client warns.
 
 import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
@@ -31,13 +31,26 @@ const MAX_POLL_MS = 400;
  */
 const AT_ONCE = 32;
 
+const MAX_SHARDS = 1024;
+
+/** Checks `shards` of a `create` option. @throws {InvalidArgumentError} */
+export function checkShards(shards: number | undefined, operation: string): void {
+  if (shards === undefined || (Number.isInteger(shards) && shards >= 1 && shards <= MAX_SHARDS)) {
+    return;
+  }
+  const message = `create.shards is a whole number from 1 to ${MAX_SHARDS}`;
+  throw new InvalidArgumentError({ message, operation });
+}
+
 /** Creates streams and caches for one client. */
 export class Creator {
   readonly #core: ClientCore;
   readonly #queries: Queries;
   readonly #access: ControlPlaneAccess | undefined;
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
-  readonly #running = new Map<Promise<void>, CallGuard>();
+  /** The shard counts that a route's handles have asked for, in order, and the one that it has. */
+  readonly #shards = new WeakMap<Route, { readonly wanted: Set<number>; found: number | null }>();
+  readonly #running = new Map<Promise<unknown>, CallGuard>();
   readonly #turns = new ByteBudget(AT_ONCE);
   /** When a creation last succeeded, on the clock of `CallGuard`. */
   #progressMs = -Infinity;
@@ -51,18 +64,40 @@ export class Creator {
 
   /**
    * Makes calls on `route` first create its stream or cache if that is missing. Concurrent calls
-   * share one attempt; after a failure, the next call retries.
+   * share one attempt; after a failure, the next call retries. The first `shards` given counts.
    */
-  enable(route: Route): void {
-    this.#once(route, (call) => this.#ensureInTurn(route, call));
+  enable(route: Route, shards?: number): void {
+    const counts = this.#shards.get(route) ?? { wanted: new Set<number>(), found: null };
+    this.#shards.set(route, counts);
+    if (shards !== undefined) counts.wanted.add(shards);
+    this.#warnOfOtherCount(route);
+    this.#once(route, async (call) => {
+      counts.found = await this.#ensureInTurn(route, [...counts.wanted][0], call);
+      this.#warnOfOtherCount(route);
+    });
+  }
+
+  /** Creates the stream or cache of `route` if it is missing now; resolves to its shard count. */
+  ensureNow(route: Route, shards: number | undefined): Promise<number> {
+    return this.#start((call) => this.#ensureInTurn(route, shards, call));
+  }
+
+  #warnOfOtherCount(route: Route): void {
+    const { wanted, found } = this.#shards.get(route)!;
+    for (const shards of wanted) {
+      if (found === null || shards === found) continue;
+      this.#core.hooks.optionNames.warnOnce(
+        `${route.kind} ${route.resource} exists with ${found} shard(s), so create ignores ` +
+          `shards: ${shards}. The count is fixed at creation: for another, use a new name`,
+      );
+    }
   }
 
   /**
-   * Returns a one-time step that creates the stream or cache of `route` and then runs `setUp`.
+   * Returns a one-time step that creates the stream of an enabled `route` and then runs `setUp`.
    * Calls with the same `key` share the step.
    */
   withSetUp(route: Route, key: string, setUp: () => Promise<void>): Creation {
-    this.enable(route);
     const known = this.#setUps.get(route) ?? new Map<string, Creation>();
     const creation = known.get(key) ?? { ensure: null, isEnsured: false };
     this.#setUps.set(route, known.set(key, creation));
@@ -91,13 +126,13 @@ export class Creator {
     };
   }
 
-  async #start(work: (guard: CallGuard) => Promise<void>): Promise<void> {
+  async #start<Result>(work: (guard: CallGuard) => Promise<Result>): Promise<Result> {
     if (this.#core.closed) throw closed();
     const guard = new CallGuard(operation, {}, Infinity);
     const running = guard.wait(work(guard));
     this.#running.set(running, guard);
     try {
-      await running;
+      return await running;
     } finally {
       this.#running.delete(running);
       guard.dispose();
@@ -105,14 +140,17 @@ export class Creator {
   }
 
   /** Runs one step of `call` within the request timeout. */
-  async #timed(call: CallGuard, step: (guard: CallGuard) => Promise<void>): Promise<void> {
+  async #timed<Result>(
+    call: CallGuard,
+    step: (guard: CallGuard) => Promise<Result>,
+  ): Promise<Result> {
     call.check();
     const { requestTimeoutMs } = this.#core.settings;
     const guard = new CallGuard(operation, { signal: call.signal }, requestTimeoutMs);
-    await guard.wait(step(guard)).finally(() => guard.dispose());
+    return await guard.wait(step(guard)).finally(() => guard.dispose());
   }
 
-  async #ensureInTurn(route: Route, call: CallGuard): Promise<void> {
+  async #ensureInTurn(route: Route, shards: number | undefined, call: CallGuard): Promise<number> {
     await new Promise<void>((admitted) => {
       if (this.#turns.acquire({ budgetBytes: 1, admitted })) admitted();
     });
@@ -124,34 +162,42 @@ export class Creator {
         const message = `${operation} took longer than ${requestTimeoutMs} ms`;
         throw new TimeoutError(requestTimeoutMs, { message, operation, resource: route.resource });
       }
-      await this.#timed(call, (guard) => this.#ensure(route, guard));
+      const found = await this.#timed(call, (guard) => this.#ensure(route, shards, guard));
       this.#progressMs = call.startedMs + call.elapsedMs;
+      return found;
     } finally {
       this.#turns.release(1);
     }
   }
 
-  async #ensure(route: Route, guard: CallGuard): Promise<void> {
+  async #ensure(route: Route, shards: number | undefined, guard: CallGuard): Promise<number> {
     const ask = <Answer>(question: () => Promise<Answer>) =>
       withRetries(this.#core, { operation, resource: route.resource, guard }, question);
-    if (await ask(() => this.#exists(route))) return;
-    await this.#create(route, guard);
-    const isServed = async () => await this.#exists(route) && await this.#isPlaced(route);
+    let found = await ask(() => this.#shardCount(route));
+    if (found > 0) return found;
+    await this.#create(route, shards, guard);
+    const isServed = async () => {
+      found = await this.#shardCount(route);
+      return found > 0 && await this.#isPlaced(route);
+    };
     for (let pauseMs = POLL_MS; !await ask(isServed); pauseMs *= 2) {
       await guard.delay(Math.min(pauseMs, MAX_POLL_MS));
     }
     route.reset();
+    return found;
   }
 
-  async #exists({ kind, namespace, name }: Route): Promise<boolean> {
+  /** The shard count that a broker reports; 0 if the stream or cache is missing. */
+  async #shardCount({ kind, namespace, name }: Route): Promise<number> {
     try {
-      await (kind === "stream"
-        ? this.#queries.streamRouting(namespace, name, operation)
-        : this.#queries.cacheShards(namespace, name));
-      return true;
+      return kind === "stream"
+        ? (await this.#queries.streamRouting(namespace, name, operation)).shards
+        : await this.#queries.cacheShards(namespace, name);
     } catch (error) {
-      if (error instanceof NotFoundError) return false;
-      throw error;
+      if (!(error instanceof NotFoundError)) throw error;
+      // A broker that refused the definition has it already, so creating it cannot help.
+      if (error.detail?.["reason"] === "definition_refused") throw error;
+      return 0;
     }
   }
 
@@ -161,7 +207,11 @@ export class Creator {
     return owners.length > 0 && owners.every(({ nodeId }) => nodeId);
   }
 
-  async #create({ kind, namespace, name, resource }: Route, guard: CallGuard): Promise<void> {
+  async #create(
+    { kind, namespace, name, resource }: Route,
+    shards: number | undefined,
+    guard: CallGuard,
+  ): Promise<void> {
     if (this.#access === undefined) {
       const message = `${kind} ${resource} does not exist, and this client knows no control ` +
         "plane to create it: connect with credentials, without arguments, or with controlPlane";
@@ -172,7 +222,8 @@ export class Creator {
     try {
       const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
       // Ignore a conflict: another process created the resource first, with other settings.
-      const create = () => resources.create({ name }).catch(ignoring("conflict"));
+      const spec = { name, ...shards !== undefined && { shards } };
+      const create = () => resources.create(spec).catch(ignoring("conflict"));
       if (await create().catch(ignoring("not_found")) !== "not_found") return;
       await namespacesOver(rest).create({ namespace }).catch(ignoring("already_exists"));
       await create();

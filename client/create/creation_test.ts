@@ -10,7 +10,8 @@ import { Creator } from "./creation.ts";
 /** Ensures `count` streams; returns the distinct outcomes. */
 async function ensure(count: number, requestTimeoutMs: number, streamRouting: () => Promise<void>) {
   const core = { settings: { requestTimeoutMs }, clock: { noticeStall() {} } } as ClientCore;
-  const creator = new Creator(core, { streamRouting } as unknown as Queries, undefined);
+  const queries = { streamRouting: () => streamRouting().then(() => ({ shards: 1 })) };
+  const creator = new Creator(core, queries as unknown as Queries, undefined);
   const routes = Array.from({ length: count }, () => ({ kind: "stream" }) as Route);
   for (const route of routes) creator.enable(route);
   const outcomes = routes.map((route) => route.ensure!().then(() => "ok", ({ code }) => code));

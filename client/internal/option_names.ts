@@ -25,6 +25,13 @@ export class OptionNames {
     this.#check(operation, options, known as Record<string, unknown>, "");
   }
 
+  /** Warns once that an option has no effect; `advice` is appended. */
+  warnOnce(message: string, advice: () => string = () => ""): void {
+    if (this.#warned.has(message) || this.#warned.size >= MAX_WARNINGS) return;
+    this.#warned.add(message);
+    this.#warn(message + advice());
+  }
+
   #check(operation: string, options: unknown, known: Record<string, unknown>, path: string): void {
     if (typeof options !== "object") return;
     for (const name in options) {
@@ -34,9 +41,7 @@ export class OptionNames {
       if (nested !== undefined) this.#check(operation, value, nested, `${path}${name}.`);
       else if (value !== undefined) {
         const message = `${operation} ignores the unknown option ${path}${name}`;
-        if (this.#warned.has(message) || this.#warned.size >= MAX_WARNINGS) continue;
-        this.#warned.add(message);
-        this.#warn(message + didYouMean(name, Object.keys(known)));
+        this.warnOnce(message, () => didYouMean(name, Object.keys(known)));
       }
     }
   }

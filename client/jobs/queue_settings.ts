@@ -18,11 +18,11 @@ export function tooOld(option: string, operation: string): UnsupportedError {
   return new UnsupportedError({ message, operation, feature: option });
 }
 
-/** Checks the `create` option of a queue. @throws {InvalidArgumentError} */
+/** Checks the retention in the `create` option of a queue. @throws {InvalidArgumentError} */
 export function retentionOf(create: QueueRetention, operation: string): QueueRetention {
   const { retentionMs = null, deadRetentionMs = null, ...rest } = create;
   for (const name in rest) {
-    refuse(`create takes retentionMs and deadRetentionMs, not ${name}`, operation);
+    refuse(`create takes shards, retentionMs and deadRetentionMs, not ${name}`, operation);
   }
   const retention = { retentionMs, deadRetentionMs };
   limitsOf(retention, 0, 1);

@@ -72,9 +72,11 @@ export interface QueueOptions<Data = unknown> {
   readonly namespace?: string;
   /**
    * Creates the durable stream at the first call if it is missing; needs the permission
-   * `stream.manage`. An object also sets the queue's retention, unless that is already set.
+   * `stream.manage`. An object also sets the queue's retention, unless that is already set,
+   * and the `shards` of a new stream, 1 to 1024; one that exists with another count is used as it
+   * is, with a warning.
    */
-  readonly create?: boolean | QueueRetention;
+  readonly create?: boolean | (QueueRetention & { readonly shards?: number });
   /** The consumer group; default `workers`. */
   readonly group?: string;
   /** Checks the encoded data in `add`, and again before a handler gets the schema's output. */

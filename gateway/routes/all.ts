@@ -5,6 +5,7 @@ import { CACHE_ROUTES } from "./caches.ts";
 import { CLAIM_ROUTES } from "./claims.ts";
 import { TOKEN_ROUTE } from "./control_plane.ts";
 import { COUNTER_ROUTES } from "./counters.ts";
+import { creationRoute } from "./creation.ts";
 import { EVENTS_ROUTE } from "./events.ts";
 import { JOB_ROUTES } from "./jobs.ts";
 import { QUEUE_ROUTES } from "./queues.ts";
@@ -17,8 +18,10 @@ export const ROUTES: readonly Route[] = [
   ...JOB_ROUTES,
   ...CLAIM_ROUTES,
   ...SCHEDULE_ROUTES,
+  creationRoute("stream", "putStream"),
   ...STREAM_ROUTES,
   EVENTS_ROUTE,
+  creationRoute("cache", "putCache"),
   ...CACHE_ROUTES,
   ...COUNTER_ROUTES,
   TOKEN_ROUTE,

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route } from "../route.ts";
 import { explainRefusal } from "./control_plane.ts";
+import { ensureResource, SHARDS } from "./creation.ts";
 import { BACKOFF, GROUP, queueOf } from "./jobs.ts";
 
 const QUEUE = "/v1/queues/{queue}";
@@ -40,9 +41,13 @@ const put = route({
   path: QUEUE,
   summary: "Create a queue unless it exists, and change the settings that are given",
   query: query(GROUP),
-  body: z.strictObject({ ...LIMITS, reset: RESET }).meta({ title: "QueueChange" }),
+  body: z.strictObject({ ...LIMITS, reset: RESET, shards: SHARDS }).meta({ title: "QueueChange" }),
   responses: { 200: ["The queue accepts jobs, and has these settings", SETTINGS] },
-  async handle({ client, felix, params, query: { group }, body: { reset = [], ...given } }) {
+  async handle({ client, felix, params, query: { group }, body }) {
+    const { reset = [], shards, ...given } = body;
+    if (shards !== undefined) {
+      await ensureResource({ client, felix }, "stream", params["queue"]!, shards);
+    }
     const queue = client.queue(params["queue"]!, { namespace: felix.name, group, create: true });
     const change = { ...Object.fromEntries(reset.map((name) => [name, null])), ...given };
     return json(200, settingsOf(await queue.configure(change as object).catch(explainRefusal)));

@@ -42,6 +42,29 @@ testWithPermissions(
       assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
     });
 
+    await test.step("`create` gives shards, and warns if there is another count", async () => {
+      const warnings: string[] = [];
+      const logger = { debug() {}, info() {}, error() {}, warn: warnings.push.bind(warnings) };
+      await using own = await connect({ ...felix.options, logger: logger as never });
+      const three = { create: { shards: 3 } };
+      await own.stream("parts", three).publish("x");
+      await own.cache("parts", three).put("k", "v");
+      own.queue("tasks", create);
+      await own.queue("tasks", { create: { shards: 3, retentionMs: 60_000 } }).add(1);
+      const made = [
+        admin.streams.get("parts"),
+        admin.caches.get("parts"),
+        admin.streams.get("tasks"),
+      ];
+      assertEquals((await Promise.all(made)).map(({ shards }) => shards), [3, 3, 3]);
+      assertEquals(warnings, []);
+      await own.stream("parts", { create: { shards: 2 } }).publish("x");
+      await own.cache("users", three).put("k", "v");
+      const counts = warnings.flatMap((text) => /exists with (\d) shard/.exec(text)?.[1] ?? []);
+      assertEquals(counts, ["3", "1"]);
+      assertThrows(() => own.queue("tasks", { create: { shards: 0 } }), Error, "1 to 1024");
+    });
+
     await test.step("adding a job recreates a deleted queue with its retention", async () => {
       const queue = client.queue("deleted", { create: { retentionMs: 60_000 } });
       await queue.add(1);

@@ -31,6 +31,17 @@ Deno.test("queues are managed over HTTP with the development token", async (test
     assertEquals(await code("PUT queues/no%20name"), "400 invalid_request");
   });
 
+  await test.step("`shards` is given to what is created, and checked otherwise", async () => {
+    for (const path of ["queues/tasks", "streams/pieces", "caches/pieces"]) {
+      assertEquals(await code(`PUT ${path}`, { shards: 3 }), "200");
+      assertEquals(await code(`PUT ${path}`, { shards: 3 }), "200");
+      assertEquals(await code(`PUT ${path}`, { shards: 2 }), "409 conflict");
+      assertEquals(await code(`PUT ${path}`, { shards: 0 }), "400 invalid_request");
+    }
+    assertEquals((await api("PUT streams/tasks")).json, { shards: 3 });
+    assertEquals((await api("PUT caches/plain")).json, { shards: 1 });
+  });
+
   await test.step("a paused queue delivers nothing until it is resumed", async () => {
     assertEquals(await code("POST queues/new/pause"), "204");
     assertEquals((await api("GET queues/new/settings")).json.paused, true);
@@ -126,6 +137,11 @@ Deno.test("a cluster creates queues and tokens only as the caller's credential m
   const reader = await server.asNew("reader", "--allow 'stream.subscribe:*'");
   const tokenFor = (allow: string) => reader("POST tokens", { subject: "ada", allow: [allow] });
   assertEquals(codeOf(await reader("PUT queues/other")), "403 forbidden");
+  const creator = await server.asNew("creator", "--allow stream.manage,cache.manage:parts");
+  for (const path of ["streams/parts", "caches/parts"]) {
+    assertEquals(codeOf(await reader(`PUT ${path}`)), "403 forbidden");
+    assertEquals((await creator(`PUT ${path}`, { shards: 2 })).json, { shards: 2 });
+  }
   assertEquals(codeOf(await reader("POST queues/mail/pause")), "403 forbidden");
   assertEquals(codeOf(await tokenFor("stream.append:mail")), "403 forbidden");
   assertEquals(codeOf(await tokenFor("stream.eat:mail")), "400 invalid_request");

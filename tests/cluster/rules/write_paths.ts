@@ -276,7 +276,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
   },
   "is administration": {
     native: "group_configure deno.queue_configure deno.restore_open",
-    http: "putQueue pauseQueue resumeQueue",
+    http: "putStream putCache putQueue pauseQueue resumeQueue",
     kafka: "CreateTopics AlterConfigs IncrementalAlterConfigs",
   },
   "has no data of its own: it passes a stored schedule's job to `deno.job_add`": {

@@ -94,6 +94,8 @@ func main() {
 	ok(app.DeleteScheduleWithResponse(c, "mail", "nightly", nil))
 
 	ok(app.PutQueueWithResponse(c, "room", nil, QueueChange{}))
+	same(ok(app.PutStreamWithResponse(c, "wide", nil, NewResource{})).JSON200.Shards, 1)
+	same(ok(app.PutCacheWithResponse(c, "wide", nil, NewResource{})).JSON200.Shards, 1)
 	records := []NewRecord{{Base64: &[]byte{0xff, 0}, Key: to("k")}}
 	same(*(*ok(app.PublishWithResponse(c, "room", nil, records)).JSON201)[0].Offset, 0)
 	asked := NewToken{Subject: "ada", Allow: []string{"stream.read:room"}}

@@ -4,13 +4,13 @@ import datetime, io, json, os, ssl
 
 from client import AuthenticatedClient, models as m
 from client.api.caches import add_to_counter, delete_counter, delete_entry, get_counter
-from client.api.caches import get_entry, put_entry
+from client.api.caches import get_entry, put_cache, put_entry
 from client.api.queues import add_jobs, cancel_job, claim_jobs, complete_job, count_jobs
 from client.api.queues import delete_schedule, extend_claim, fail_job, get_job, get_queue_settings
 from client.api.queues import list_jobs, list_schedules, pause_queue, put_queue, put_schedule
 from client.api.queues import report_progress, resume_queue, retry_dead_jobs, retry_job, run_schedule
 from client.api.queues import send_value
-from client.api.streams import follow_records, publish, read_records
+from client.api.streams import follow_records, publish, put_stream, read_records
 from client.api.tokens import create_token
 from client.types import File
 
@@ -72,6 +72,8 @@ assert not call(run_schedule, "mail", "nightly").duplicate
 call(delete_schedule, "mail", "nightly")
 
 call(put_queue, "room")
+assert call(put_stream, "wide", body=m.NewResource(shards=2)).shards == 2
+assert call(put_cache, "wide", body=m.NewResource(shards=2)).shards == 2
 assert call(publish, "room", body=[m.NewRecord(base64="/wA=", key="k")])[0].offset == 0
 token = call(create_token, body=m.NewToken(subject="ada", allow=["stream.read:room"])).token
 user = connect("Bearer", token)
