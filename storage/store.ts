@@ -27,7 +27,8 @@ import { ReplicaInventory } from "./replica_inventory.ts";
 import { Scrubber } from "./scrubber.ts";
 import type { ScrubLimits } from "./scrubber.ts";
 import { DeferredFiles } from "./shared_fsync/deferred_files.ts";
-import { guardDirectory, recoverSharedFiles, removeGuard } from "./shared_fsync/replay.ts";
+import { recoverSharedFiles, replayLog } from "./shared_fsync/replay.ts";
+import { guardDirectory, removeGuard } from "./shared_fsync/shared_files.ts";
 import { SharedFsync, type SharedFsyncOptions } from "./shared_fsync/shared_fsync.ts";
 import { StorageError } from "./storage_error.ts";
 import { StoredLayout } from "./stored_layout.ts";
@@ -161,6 +162,7 @@ export class LogStore {
   ): Promise<LogStore> {
     const { disk, root, nowMicros, warn } = options;
     const files = new RestingFiles(disk);
+    const at = { disk: files, root, warn };
     const common = {
       disk: files,
       nowMicros,
@@ -174,12 +176,17 @@ export class LogStore {
       openSegments: new OpenSegments(files, () => files.limit >> 1),
       syncPolicy: new InlineSyncPolicy(),
       sharedFsync: options.sharedFsync &&
-        new SharedFsync({ ...options.sharedFsync, ...common, root, warn }),
+        new SharedFsync({
+          ...options.sharedFsync,
+          ...common,
+          ...at,
+          replayLog: (path, directory) => replayLog(at, path, directory),
+        }),
       commitSaves: { lastMicros: 0 },
       plans: new Map(),
       ...(warn === undefined ? {} : { warn }),
     };
-    const deferred = await DeferredFiles.open({ disk: files, root, warn });
+    const deferred = await DeferredFiles.open(at);
     const store = new LogStore(environment, options, lock, files, deferred);
     if (lock === null) return store;
     for (const name of disk.list(`${root}/${INCOMING}`) ?? []) {

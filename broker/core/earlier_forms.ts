@@ -3,7 +3,8 @@
 
 import type { LogCommitter } from "@felix/storage";
 import type { Committer } from "./committer.ts";
-import type { JournalLeader, JournalLogName, LedCache } from "./mod.ts";
+import type { LedCache } from "./cache/cache_registry.ts";
+import type { JournalLeader, JournalLogName } from "./queue/journal/group_journal.ts";
 
 /** @deprecated A `Committer` up to 0.3.0. */
 export interface PromisingCommitter extends Pick<LogCommitter, "commit"> {

@@ -3,13 +3,14 @@
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { readAllSync } from "../disk/whole_file.ts";
-import { damageOf, type Root, sharedFiles } from "../shared_fsync/replay.ts";
+import { damageOf } from "../shared_fsync/replay.ts";
 import {
   type Patch,
   type Patches,
   patchesOf,
   readSharedLogs,
 } from "../shared_fsync/replay_plan.ts";
+import { type Root, sharedFiles } from "../shared_fsync/shared_files.ts";
 import { StorageError } from "../storage_error.ts";
 
 /** The root's disk with the entries of its shared fsync files in place. @throws {StorageError} */

@@ -5,7 +5,7 @@ import type { Disk } from "../disk/disk.ts";
 import type { LogRecord } from "../format/record.ts";
 import { DEFAULT_LOG_SETTINGS } from "../log/settings.ts";
 import type { LogSettings } from "../log/settings.ts";
-import { sharedFiles } from "../shared_fsync/replay.ts";
+import { sharedFiles } from "../shared_fsync/shared_files.ts";
 import { StorageError } from "../storage_error.ts";
 import { parseCommand, USAGE } from "./command_line.ts";
 import type { Command } from "./command_line.ts";

@@ -4,8 +4,9 @@
 
 import { dirname } from "node:path";
 import { StorageError } from "../storage_error.ts";
-import { DEFERRED, replayAndRemove, type Root, sharedFiles } from "./replay.ts";
+import { replayAndRemove } from "./replay.ts";
 import { readSharedLogs } from "./replay_plan.ts";
+import { DEFERRED, type Root, sharedFiles } from "./shared_files.ts";
 
 /** The deferred files of a root, as one store sees them; made by `DeferredFiles.open`. */
 export class DeferredFiles {

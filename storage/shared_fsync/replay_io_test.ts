@@ -6,7 +6,7 @@ import { RealDisk } from "../disk/real_disk.ts";
 import { INCOMING, removeLog } from "../log/remove_log.ts";
 import { StorageError } from "../storage_error.ts";
 import { LogStore } from "../store.ts";
-import { guardDirectory } from "./replay.ts";
+import { guardDirectory } from "./shared_files.ts";
 
 Deno.test("the guard fails every start of 0.3.0, and a later release clears it", async () => {
   await using folder = await temporaryFolder();

@@ -9,7 +9,7 @@ import { startSync, writeAll } from "../disk/write_all.ts";
 import { encodeSharedHeader, FrameWriter, SHARED_HEADER_BYTES } from "../format/shared_file.ts";
 import type { StorageCounters } from "../log/storage_counters.ts";
 import type { WriteLoop } from "../log/write_loop.ts";
-import { guardDirectory, removeWitness, replayLog, sharedDirectory, witnessOf } from "./replay.ts";
+import { guardDirectory, removeWitness, sharedDirectory, witnessOf } from "./shared_files.ts";
 
 /** A log that has more to make durable than this fsyncs its own segment. */
 export const MAX_SHARED_BYTES = 32 * 1024;
@@ -42,6 +42,8 @@ interface Setup extends SharedFsyncOptions {
   readonly counters: StorageCounters;
   readonly nowMicros: () => number;
   readonly warn?: ((what: string) => void) | undefined;
+  /** Writes the entries that the file at `path` has of one log to its segment again. */
+  replayLog(path: string, directory: string): Promise<void>;
 }
 
 /** A log that has entries in the file. */
@@ -280,7 +282,7 @@ export class SharedFsync {
       member.securing = null;
     }, async () => {
       try {
-        await replayLog(this.#setup, this.#open!.path, member.log.directory);
+        await this.#setup.replayLog(this.#open!.path, member.log.directory);
       } catch (error) {
         member.securing = null;
         throw error;

@@ -69,6 +69,12 @@ export async function everyFault(create: () => Workload): Promise<Swept> {
   return { calls: whole.calls.length, runs };
 }
 
+/** A script of `rounds` writes between each two starts. */
+export function scriptOf(rounds: number, write: () => Promise<unknown>): Step[] {
+  const writes = Array.from({ length: rounds }, () => write);
+  return [...writes, "power loss", ...writes, "kill", write, "reopen", write];
+}
+
 /** Waits for all of `work`, and then throws its first failure. */
 export async function all(work: readonly Promise<unknown>[]): Promise<void> {
   await Promise.allSettled(work);

@@ -52,7 +52,8 @@ if (values.crashes) {
   const unaffected = ["storage/damage_test.ts", "storage/failing_disk_test.ts"].map(here);
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: ["test", "--parallel", "--no-check", "--allow-read", "--allow-env", "--allow-sys"]
-      .concat(`--ignore=${unaffected}`, here("storage"), here("raft/journal_test.ts")),
+      .concat(`--ignore=${unaffected}`, here("storage"), here("raft/journal_test.ts"))
+      .concat(here("../../broker/core/queue/disk_faults_slow_test.ts")),
     env: { FELIX_EVERY_CRASH: "1" },
   }).spawn().status;
   Deno.exit(code);

@@ -1,19 +1,12 @@
 // Every disk call fails in turn, in every way, under each kind of log (storage/README.md S20).
 
-import { assert, assertEquals } from "@std/assert";
+import { assert } from "@std/assert";
 import { Journal } from "@felix/raft";
 import type { SimulatedDisk } from "@felix/storage";
-import { GroupWorld } from "../../../broker/core/queue/testing/group_fixture.ts";
-import { all, everyFault, type Step, type Workload } from "../disk_faults.ts";
+import { all, everyFault, scriptOf, type Workload } from "../disk_faults.ts";
 import { after, chanceOf, EMPTY, Member, type Model, modelOf } from "../raft/journal_model.ts";
 import { World } from "./cache_world.ts";
 import { StreamWorkload } from "./stream_workload.ts";
-
-/** A script of `rounds` writes between each two starts. */
-function scriptOf(rounds: number, write: () => Promise<unknown>): Step[] {
-  const writes = Array.from({ length: rounds }, () => write);
-  return [...writes, "power loss", ...writes, "kill", write, "reopen", write];
-}
 
 /** A cache and its counters, which are compacted every few writes. */
 function cacheWorkload(sharesFsync: boolean): Workload {
@@ -38,37 +31,6 @@ function cacheWorkload(sharesFsync: boolean): Workload {
       const recovered = new World();
       await recovered.open(disk);
       await recovered.check(world);
-      await recovered.close();
-    },
-  };
-}
-
-/** A queue: each job is added, and every second one is acknowledged. */
-function queueWorkload(): Workload {
-  const openOn = (disk: SimulatedDisk) =>
-    GroupWorld.openOn(disk, 0, { log: { segmentBytes: 300 }, maxAttempts: 100 });
-  const pollAll = async (on: GroupWorld) => (await on.poll(100)).match(/\d+(?=#)/g)?.map(Number);
-  const [waiting, done] = [new Set<number>(), new Set<number>()];
-  let world: GroupWorld;
-  const write = async () => {
-    const first = world.log.tail;
-    await world.append(2);
-    waiting.add(first);
-    await pollAll(world);
-    await world.group().ack({ offset: first + 1 });
-    done.add(first + 1);
-  };
-  return {
-    script: scriptOf(3, write),
-    write,
-    open: async (disk) => void (world = await openOn(disk)),
-    close: () => world.close(),
-    async check(disk) {
-      const recovered = await openOn(disk);
-      await recovered.time.pass(60_000);
-      const delivered = new Set(await pollAll(recovered));
-      assertEquals([...waiting.difference(delivered)], [], "lost jobs");
-      assertEquals([...done.intersection(delivered)], [], "lost acks");
       await recovered.close();
     },
   };
@@ -117,7 +79,6 @@ const WORKLOADS: Record<string, () => Workload> = {
   "streams that share an fsync": () => new StreamWorkload(true),
   "a cache": () => cacheWorkload(false),
   "a cache that shares an fsync": () => cacheWorkload(true),
-  "a queue's journal": queueWorkload,
   "a Raft journal": raftWorkload,
 };
 
