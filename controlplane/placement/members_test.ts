@@ -6,6 +6,7 @@ import { trackJoins } from "./join_progress.ts";
 import { abandonShard } from "./operator_moves.ts";
 import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
+import { keyText } from "./shard.ts";
 
 const KEY = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" } as const;
 const setOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas].sort();
@@ -81,7 +82,10 @@ Deno.test("a third replica that is being added is kept, with or without a failov
   for (const last of ["seat", "place"]) {
     const cluster = start({}, ["b"]);
     cluster.kill("e");
-    assertEquals([step(cluster), step(cluster)], ["restore", "admit"]);
+    assertEquals(step(cluster), "restore");
+    // Up to 0.4.0, a control plane let it vote one step before it was seated.
+    const { joining_is_learner: _, ...voting } = cluster.at("s");
+    cluster.assignments.set(keyText(voting), voting);
     if (last === "place") cluster.kill("a");
     assertEquals([step(cluster), setOf(cluster)], [last, ["a", "b", "d"]]);
   }

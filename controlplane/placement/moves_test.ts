@@ -16,6 +16,7 @@ import {
   streamOf,
 } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
+import { keyText } from "./shard.ts";
 
 const other = (cluster: Cluster) =>
   [...cluster.nodes.keys()].find((id) => !replicasOf(cluster).includes(id))!;
@@ -381,8 +382,9 @@ Deno.test("failover: a replica being added is kept only if a quorum may have inc
     const [old] = replicasOf(cluster);
     cluster.join("new");
     assertEquals(cluster.pass(), { "s/0": "restore" });
-    cluster.report("s");
-    assertEquals(cluster.pass(), { "s/0": "admit" });
+    // Up to 0.4.0, a control plane let it vote one step before it was seated.
+    const { joining_is_learner: _, ...voting } = cluster.at("s");
+    cluster.assignments.set(keyText(voting), voting);
     cluster.report("s", { caught_up: [], offsets: { new: 9000 } });
     cluster.kill(old!);
     assertEquals(cluster.pass(), { "s/0": "place" });

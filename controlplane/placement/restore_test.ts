@@ -10,6 +10,7 @@ import { plan } from "./plan.ts";
 import { remedyFor } from "./remedy.ts";
 import { keyText } from "./shard.ts";
 
+const SETTLING = { "s/0": "waiting: followers catching up" };
 const WAITS = { "s/0": "waiting: destination catching up" };
 
 Deno.test("restore: a new replica joins as a learner, and votes once it catches up", () => {
@@ -25,14 +26,16 @@ Deno.test("restore: a new replica joins as a learner, and votes once it catches 
   report({ [old]: 5000, new: 3999 });
   assertEquals(cluster.pass(), WAITS, "it lacks too much");
   report({ [old]: 5000, new: 4000 });
-  assertEquals(cluster.pass(), { "s/0": "admit" });
-  assertEquals([cluster.at("s").joining, cluster.at("s").joining_is_learner], ["new", undefined]);
-  report({ [old]: 4999, new: 4999 });
-  assertEquals(cluster.pass(), WAITS, "the leader alone has what it began with");
-  report({ [old]: 4999, new: 5000 });
   assertEquals(cluster.pass(), { "s/0": "seat" });
-  assertEquals(cluster.at("s").joining, undefined);
+  const seated = cluster.at("s");
+  assertEquals([seated.joining, seated.joining_is_learner], [undefined, undefined]);
   assertEquals(cluster.pass(), {});
+  cluster.join("fourth");
+  cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
+  report({ [old]: 4999, new: 4999 });
+  assertEquals(cluster.pass(), SETTLING, "the leader alone has what it began with");
+  report({ [old]: 4999, new: 5000 });
+  assertEquals(cluster.pass(), { "s/0": "restore" });
 });
 
 Deno.test("restore: a single-replica shard gains replicas while it is written to", () => {
@@ -49,10 +52,6 @@ Deno.test("restore: a single-replica shard gains replicas while it is written to
       leader_offset,
     });
   report(5000);
-  assertEquals(cluster.pass(), { "s/0": "admit" });
-  report(5010);
-  assertEquals(cluster.pass(), WAITS);
-  report(5020);
   assertEquals(cluster.pass(), { "s/0": "seat" });
   assertEquals([cluster.at("s").joining, cluster.at("s").replicas], [undefined, [joining]]);
 });
@@ -95,8 +94,6 @@ Deno.test("restore: a wiped replica is rebuilt on its own broker if no other is 
   const { joining, joining_is_learner, replacing, replicas } = cluster.at("s");
   assertEquals([joining, joining_is_learner, replacing], [empty, true, undefined]);
   assertEquals(replicas.length, 2);
-  cluster.report("s");
-  assertEquals(cluster.pass(), { "s/0": "admit" });
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "seat" });
   cluster.report("s");
@@ -152,8 +149,9 @@ function shortOfReplicas(report: { leader_bytes?: number }, policy: Partial<Plac
   const cluster = placed(["a", "b"], { ...QUORUM, shards: 100 });
   cluster.policy = { ...cluster.policy, ...policy };
   cluster.join("new");
-  return () => {
-    cluster.report("s", report);
+  return (isBehind = false) => {
+    const behind = { caught_up: [], offsets: {} };
+    cluster.report("s", { ...report, ...isBehind && behind });
     cluster.pass();
     const all = [...cluster.assignments.values()];
     const count = (reason: string) => all.filter((each) => each.move_reason === reason).length;
@@ -165,7 +163,7 @@ Deno.test("restore: replicas are rebuilt together within a byte budget, beside a
   for (const [leader_bytes, restores] of [[0, 64], [MIB, 64], [10 * MIB, 6], [65 * MIB, 0]]) {
     const pass = shortOfReplicas({ leader_bytes: leader_bytes! });
     assertEquals(pass(), { restores, moves: 1 }, `${leader_bytes} bytes`);
-    assertEquals(pass(), { restores, moves: 1 }, "running restores still count");
+    assertEquals(pass(true), { restores, moves: 1 }, "running restores still count");
   }
 });
 

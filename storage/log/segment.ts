@@ -101,8 +101,15 @@ async function takeBack(
 
 /** Creates or replaces a small file and fsyncs it. The caller syncs the directory. */
 export async function writeFileSynced(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
-  if (disk.fileSize(path) !== null) disk.unlink(path);
-  const file = disk.open(path, "create");
+  let file: DiskFile;
+  // Create it first: the file rarely exists, and looking up a missing one is slow.
+  try {
+    file = disk.open(path, "create");
+  } catch (error) {
+    if (disk.fileSize(path) === null) throw error;
+    disk.unlink(path);
+    file = disk.open(path, "create");
+  }
   try {
     writeAll(file, bytes, bytes.length, 0);
     await file.sync();

@@ -115,10 +115,13 @@ function canAdvance({ input }: Pass, shard: Shard, joining: string): boolean {
   return isNear(report, joining, input.policy.fenceMaxLagRecords) && isSettled(shard);
 }
 
-/** Promotes a learner to voter, or completes the join and drops the replaced follower. */
+/**
+ * Promotes a learner to voter, or completes the join and drops the replaced follower. A step
+ * changes one voter, so a learner that replaces no follower needs only one.
+ */
 function advance(current: ShardAssignment): Decision {
   const { replicas, state, replacing } = current;
-  if (current.joining_is_learner) {
+  if (current.joining_is_learner && replacing !== undefined) {
     const counting = { ...current, joining_is_learner: false };
     return { action: "admit", assignment: revise(current, replicas, state, counting) };
   }
