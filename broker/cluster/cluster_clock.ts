@@ -111,7 +111,7 @@ export class ClusterClock implements BrokerClock {
   /**
    * Checks this broker's clock against a heartbeat response. `offsetMs` is how far it was ahead of
    * most brokers' clocks when the heartbeat was `sent`; `null` if no majority of the clocks agree,
-   * `undefined` if the control plane does not compare clocks. `agreeing` is the size of the majority.
+   * `undefined` if the control plane does not compare clocks. `agreeing`: the majority's size.
    */
   compare(sent: Instant, offsetMs: number | null | undefined, agreeing = Infinity): void {
     const now = { wallMs: this.#wallMs(), monotonicMs: this.#monotonicMs() };

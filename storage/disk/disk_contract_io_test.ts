@@ -191,7 +191,7 @@ Deno.test("the simulated disk fails every operation from its scheduled crash on"
   assert(disk.crashed);
 });
 
-Deno.test("the simulated disk: what a failed fsync covered is readable but not stored", async () => {
+Deno.test("the simulated disk: what a failed fsync covered is readable, not stored", async () => {
   const disk = new SimulatedDisk();
   const file = disk.open("/f", "create");
   await disk.syncDirectory("/");

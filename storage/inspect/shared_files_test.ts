@@ -8,7 +8,7 @@ import { textRecord } from "./testing/log_fixture.ts";
 
 const KEYS = [0, 1].map((shard) => ({ tenant: "t", namespace: "n", name: "s", shard }));
 
-Deno.test("after a power loss, a read includes the shared file, and a repair replays it", async () => {
+Deno.test("after a crash, reads include the shared file, and a repair replays it", async () => {
   const common = { nowMicros: () => 1, owner: "test" };
   const before = new SimulatedDisk();
   const store = await LogStore.open({ ...common, disk: before, root: "/data", sharedFsync: {} });

@@ -62,7 +62,8 @@ class Load {
     const lost: string[] = [];
     for (const [shard, { records, trimmed }] of this.#shards.entries()) {
       const found = new Map<bigint, string>();
-      for (let from: bigint | undefined;;) {
+      let from: bigint | undefined;
+      for (;;) {
         const page = await client.stream("log").read({ shard, ...from !== undefined && { from } });
         for (const { offset, payload } of page.records) found.set(offset, decode(payload));
         if (page.next === from) break;

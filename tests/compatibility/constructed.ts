@@ -1,4 +1,4 @@
-// Objects that Felix only gives out, but that programs construct too: the fakes that unit tests give
+// Objects that Felix only gives out, but that programs construct too: fakes that unit tests give
 // to their handlers. An object with only the members of its release must still compile. The types
 // that Felix accepts are checked in `released/`. A type is listed from the last release that gave
 // it a required member. A `Pick` is such a member since, and is in the changelog.

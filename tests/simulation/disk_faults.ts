@@ -47,7 +47,7 @@ export interface Swept {
   readonly runs: number;
 }
 
-/** Sweeps the workloads that `create` makes. Without `everyWay`, it tries a sample of the faults. */
+/** Sweeps the workloads that `create` makes. Without `everyWay`, only a sample of the faults. */
 export async function everyFault(create: () => Workload): Promise<Swept> {
   const whole = new Run(create(), -1, "error", "continue");
   await whole.run();

@@ -77,7 +77,7 @@ Deno.test("CA11: a cache and its counters survive a crash anywhere in compaction
   Deno.stdout.writeSync(text(`  ${states} states of ${operations} operations\n`));
 });
 
-Deno.test("compaction keeps what seems to have expired while the clock is not trusted", async () => {
+Deno.test("compaction keeps what seems expired while the clock is not trusted", async () => {
   const world = new World();
   await world.open(new SimulatedDisk());
   await world.put("session", "s", 50);

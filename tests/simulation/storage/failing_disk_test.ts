@@ -207,7 +207,7 @@ Deno.test("opening a cleanly closed log does not change the disk", async () => {
   assertEquals(disk.operations, operations);
 });
 
-Deno.test("a log opens without the records of a failed fsync, if they leave the cache", async () => {
+Deno.test("a log opens without the records of a failed fsync that left the cache", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("kept")]);

@@ -300,7 +300,7 @@ Deno.test("shared fsync: replicas do not vote after the file has disappeared", a
   assert(!await mayVote(0));
 });
 
-Deno.test("shared fsync: on a full disk only the file's logs wait, until there is space", async () => {
+Deno.test("shared fsync: on a full disk only the file's logs wait for space", async () => {
   const before = await sharing();
   await before.store.closeLog("streams", keyOf(2));
   let disk = before.disk.afterCrash(LOST);

@@ -333,7 +333,9 @@ export class GroupTracker {
   retime(offset: number, wasMs: number, untilMs: number): void {
     const held = this.#held.get(offset);
     if (held?.state !== "delayed" && held?.state !== "parked" || held.untilMs !== wasMs) return;
-    const retimed = { ...held, untilMs };
+    const retimed = held.state === "parked"
+      ? new ParkedJob(held.attempts, untilMs, held.wakesNeeded)
+      : { ...held, untilMs };
     this.#held.set(offset, retimed);
     this.#lapsesAt(offset, retimed);
   }
