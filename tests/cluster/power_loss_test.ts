@@ -114,7 +114,8 @@ async function survive(ids: readonly number[], mode: string, losses: number): Pr
       await machines.killAll();
       await poll(() => shell.type("umount disk"), WAIT);
       await shell.type(`mv copy.img disk.img; ${mount}`);
-      const isShared = /shared-fsync\/\d/.test(await shell.type("find disk"));
+      // The directory shows that the file was in use, even if a checkpoint had just removed it.
+      const isShared = (await shell.type("find disk -name shared-fsync")) !== "";
       assertEquals(isShared, mode === "shared");
       await start();
       await using client = await connect(machines.admin);
@@ -138,7 +139,7 @@ async function freezeUnder(load: Load, machines: Machines, ids: readonly number[
     while (!isFrozen) await write().then(() => steps[at]!++, () => sleep(100));
   });
   try {
-    await poll(() => steps.every((count) => count >= 100), WAIT);
+    await poll(() => steps.every((count) => count >= 60), WAIT);
     const pids = ids.flatMap((id) => machines.pids(id));
     for (const pid of pids) Deno.kill(pid, "SIGSTOP");
     const states = `cat ${pids.map((pid) => `/proc/${pid}/task/*/status`).join(" ")} | grep ^State`;

@@ -9,8 +9,10 @@ for (const wait of ["back-off", "sleep"]) {
     await add(world, keyed("0", "a"), keyed("1", "b"));
     for (const [offset, delayMs] of [10_000, 60_000].entries()) {
       const delivery = { offset, attempts: 1, token: (await claim(world, 1)).token };
-      if (wait === "sleep") await world.group().park(delivery, { delayMs, wakes: 0 });
-      else await world.group().nack(delivery, delayMs);
+      if (wait === "sleep") {
+        await world.groups.jobs.steps.save(world.group(), delivery, { steps: [Uint8Array.of(1)] });
+        await world.group().park(delivery, { delayMs, wakes: 0 });
+      } else await world.group().nack(delivery, delayMs);
     }
     await world.time.pass(8000);
     world.isClockTrusted = false;
