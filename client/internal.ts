@@ -8,5 +8,6 @@ export type { EntryVersion } from "./cache/versioned.ts";
 export { connect, type CreatingClient } from "./client.ts";
 export { Sharing } from "./connection/sharing.ts";
 export type { Census, ChildState, ParentJob } from "./jobs/child_census.ts";
+export { limitsOf } from "./jobs/queue_settings.ts";
 export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";
 export { blocksOf } from "./publish/record_blocks.ts";

@@ -43,6 +43,8 @@ export interface Catalog {
   readonly backups?: ShardBackups | null;
   /** Why a listed stream or cache is not served, by a name like `stream t1/default/events`. */
   readonly layoutRefusals?: ReadonlyMap<string, string>;
+  /** Such names of the streams and caches that a disk error has kept from opening so far. */
+  readonly unopened?: ReadonlySet<string>;
 }
 
 /** What applying a catalog file did. */
@@ -96,6 +98,8 @@ export class ListedCatalog implements Catalog {
   readonly shards: ServedShards;
   /** Why a listed stream or cache is not served, by a name like `stream t1/default/events`. */
   readonly layoutRefusals: Map<string, string> = new Map();
+  /** Such names of the streams and caches that a disk error has kept from opening so far. */
+  unopened: ReadonlySet<string> = new Set();
   readonly #storesAllShards: boolean;
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
@@ -105,7 +109,7 @@ export class ListedCatalog implements Catalog {
   readonly #durableCaches: DurableCaches | null;
   readonly #serves: (shard: CatalogShard) => boolean;
   /** The last list, if a storage error kept some of its streams or caches from opening. */
-  #unopened: CatalogFile | null = null;
+  #incomplete: CatalogFile | null = null;
   #hasKafkaGroups = false;
 
   /**
@@ -165,7 +169,7 @@ export class ListedCatalog implements Catalog {
   /** Applies the last list again if some of its logs did not open, and resolves to those added. */
   async openRest(): Promise<readonly string[]> {
     const change: Change = { added: [], removed: [], refused: [] };
-    if (this.#unopened !== null) await this.#applyToLogs(this.#unopened, change);
+    if (this.#incomplete !== null) await this.#applyToLogs(this.#incomplete, change);
     return change.added;
   }
 
@@ -188,7 +192,9 @@ export class ListedCatalog implements Catalog {
     for (const name of this.layoutRefusals.keys()) {
       if (!change.refused.some((each) => each.name === name)) this.layoutRefusals.delete(name);
     }
-    this.#unopened = change.refused.some(({ isTransient }) => isTransient) ? file : null;
+    const transient = change.refused.filter(({ isTransient }) => isTransient);
+    this.unopened = new Set(transient.map(({ name }) => name));
+    this.#incomplete = transient.length > 0 ? file : null;
     this.#setTenants(file);
   }
 

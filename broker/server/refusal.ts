@@ -144,15 +144,19 @@ export function overQuota(message: string, retryAfterMs = 1000): Refusal {
   return { code: "overloaded", message, reason: QUOTA_REASON, retryAfterMs };
 }
 
-/** The refusal for a stream or cache whose definition does not fit its data; otherwise `null`. */
-export function layoutRefusal(
-  catalog: Pick<Catalog, "layoutRefusals">,
+/** The refusal for a stream or cache that is listed but could not be opened; otherwise `null`. */
+export function listedRefusal(
+  catalog: Pick<Catalog, "layoutRefusals" | "unopened">,
   kind: "stream" | "cache",
   tenant: string,
   namespace: string,
   name: string,
 ): Refusal | null {
   const named = `${kind} ${tenant}/${namespace}/${name}`;
+  if (catalog.unopened?.has(named)) {
+    const message = `${named} cannot be opened yet, because the broker's disk is full or failing`;
+    return { code: "shard_unavailable", reason: "not_ready", message };
+  }
   const cause = catalog.layoutRefusals?.get(named);
   if (cause === undefined) return null;
   const message = `${named} is not served: ${cause}`;
@@ -166,7 +170,7 @@ export function notInCatalog(
   ...names: [tenant: string, namespace: string, name: string]
 ): Refusal {
   if (context.cluster?.isStale) return REFUSAL.staleCatalog;
-  return layoutRefusal(context.catalog, kind, ...names) ??
+  return listedRefusal(context.catalog, kind, ...names) ??
     (kind === "stream" ? streamNotFound : cacheNotFound)(...names);
 }
 

@@ -69,6 +69,13 @@ export class Creator {
   enable(route: Route, shards?: number): void {
     const counts = this.#shards.get(route) ?? { wanted: new Set<number>(), found: null };
     this.#shards.set(route, counts);
+    if (shards !== undefined && !counts.wanted.has(shards) && (counts.found ?? shards) !== shards) {
+      // It may have been deleted since, so look again.
+      counts.wanted.clear();
+      counts.found = null;
+      route.isEnsured = false;
+      this.#setUps.delete(route);
+    }
     if (shards !== undefined) counts.wanted.add(shards);
     this.#warnOfOtherCount(route);
     this.#once(route, async (call) => {

@@ -1,6 +1,7 @@
 // Creating, configuring, counting and pausing a queue (spec/http.md §6.2).
 
 import type { QueueSettings } from "@felix/client";
+import { limitsOf } from "@felix/client/internal";
 import { z } from "zod";
 import { json, NO_CONTENT } from "../reply.ts";
 import { query, type Route, route } from "../route.ts";
@@ -45,11 +46,13 @@ const put = route({
   responses: { 200: ["The queue accepts jobs, and has these settings", SETTINGS] },
   async handle({ client, felix, params, query: { group }, body }) {
     const { reset = [], shards, ...given } = body;
+    const change = { ...Object.fromEntries(reset.map((name) => [name, null])), ...given };
+    // Check the settings first, so that a refused request creates nothing.
+    limitsOf(change as object, 0, shards ?? 1);
     if (shards !== undefined) {
       await ensureResource({ client, felix }, "stream", params["queue"]!, shards);
     }
     const queue = client.queue(params["queue"]!, { namespace: felix.name, group, create: true });
-    const change = { ...Object.fromEntries(reset.map((name) => [name, null])), ...given };
     return json(200, settingsOf(await queue.configure(change as object).catch(explainRefusal)));
   },
 });

@@ -3,22 +3,23 @@
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { readAllSync } from "../disk/whole_file.ts";
-import { damageOf } from "../shared_fsync/replay.ts";
+import { damageOf, lossWarning } from "../shared_fsync/replay.ts";
 import {
   type Patch,
   type Patches,
   patchesOf,
   readSharedLogs,
 } from "../shared_fsync/replay_plan.ts";
-import { type Root, sharedFiles } from "../shared_fsync/shared_files.ts";
+import { missingFiles, type Root, sharedFiles } from "../shared_fsync/shared_files.ts";
 import { StorageError } from "../storage_error.ts";
 
 /** The root's disk with the entries of its shared fsync files in place. @throws {StorageError} */
 export async function replayedDisk({ disk, root, warn }: Root): Promise<Disk> {
+  for (const path of missingFiles({ disk, root })) warn?.(lossWarning(`${path} is missing`));
   const patches: Patches = new Map();
   for (const path of sharedFiles(disk, root)) {
     const shared = await readSharedLogs(disk, root, path);
-    if (shared.damagedAt !== null) warn?.(damageOf(path, shared));
+    if (shared.damagedAt !== null) warn?.(lossWarning(damageOf(path, shared)));
     for (const directory of shared.logs.keys()) {
       for (const [file, own] of await patchesOf(disk, shared, directory)) patches.set(file, own);
     }

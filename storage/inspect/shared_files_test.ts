@@ -29,6 +29,9 @@ Deno.test("after a crash, reads include the shared file, and a repair replays it
   assertStringIncludes(await run("verify", "/data"), "logs: 2, damaged: 0");
   assertStringIncludes(await run("dump", directory), "order 19");
   assertEquals(disk.operations, 0);
+  disk.rename("/data/shared-fsync/0", "/away");
+  assertStringIncludes(await run("dump", "--until", "1", directory), "shared-fsync/0 is missing");
+  disk.rename("/away", "/data/shared-fsync/0");
   assertStringIncludes(
     await run("repair", directory, "--yes"),
     "wrote the records of /data/shared",

@@ -11,11 +11,10 @@ import { StorageError } from "../storage_error.ts";
 import { patchesOf, readSharedLogs, type SharedLogs } from "./replay_plan.ts";
 import {
   DEFERRED,
-  guardDirectory,
+  missingFiles,
   removeGuard,
   removeWitness,
   type Root,
-  sharedDirectory,
   sharedFiles,
 } from "./shared_files.ts";
 
@@ -26,14 +25,11 @@ import {
  */
 export async function recoverSharedFiles(at: Root, mayDefer = false): Promise<void> {
   const { disk, root } = at;
-  const paths = sharedFiles(disk, root);
-  for (const name of disk.list(guardDirectory(root)) ?? []) {
-    const path = `${sharedDirectory(root)}/${name}`;
-    if (!/^\d+$/.test(name) || paths.includes(path)) continue;
+  for (const path of missingFiles(at)) {
     await distrust(at, `${path} is missing`, logDirectories(disk, root));
     await removeWitness(at, path);
   }
-  for (const path of paths) {
+  for (const path of sharedFiles(disk, root)) {
     const shared = await readSharedLogs(disk, root, path);
     if (shared.damagedAt !== null) {
       await distrust(at, damageOf(path, shared), logDirectories(disk, root));
@@ -92,6 +88,12 @@ export function damageOf(path: string, { damagedAt }: SharedLogs): string {
   return `${path} is damaged at byte ${damagedAt}`;
 }
 
+/** The warning for a file that is damaged or missing, as `reason` says. */
+export function lossWarning(reason: string): string {
+  return `${reason}. That is harmless unless the power was lost too: then replicated shards ` +
+    "catch up from their peers, and the others may lack their newest records";
+}
+
 /** Keeps the replicas among `directories` from voting, since records may be lost with a file. */
 async function distrust(
   { disk, root, warn }: Root,
@@ -99,5 +101,5 @@ async function distrust(
   directories: Iterable<string>,
 ): Promise<void> {
   await new ReplicaInventory(disk, root).distrust(directories);
-  warn?.(`${reason}; after a power loss, logs may lack their newest records`);
+  warn?.(lossWarning(reason));
 }

@@ -40,6 +40,13 @@ export function witnessOf(root: string, path: string): string {
   return `${guardDirectory(root)}/${basename(path)}`;
 }
 
+/** The paths of the files that have a witness but are gone. */
+export function missingFiles({ disk, root }: Root): string[] {
+  return (disk.list(guardDirectory(root)) ?? []).filter((name) => /^\d+$/.test(name))
+    .map((name) => `${sharedDirectory(root)}/${name}`)
+    .filter((path) => disk.fileSize(path) === null);
+}
+
 /** Durably removes the witness of the file at `path`, before that is removed or renamed. */
 export async function removeWitness({ disk, root }: Root, path: string): Promise<void> {
   const witness = witnessOf(root, path);

@@ -62,6 +62,10 @@ testWithPermissions(
       await own.cache("users", three).put("k", "v");
       const counts = warnings.flatMap((text) => /exists with (\d) shard/.exec(text)?.[1] ?? []);
       assertEquals(counts, ["3", "1"]);
+      await admin.streams.delete("parts");
+      warnings.length = 0;
+      await own.stream("parts", { create: { shards: 4 } }).publish("x");
+      assertEquals([(await admin.streams.get("parts")).shards, warnings], [4, []]);
       assertThrows(() => own.queue("tasks", { create: { shards: 0 } }), Error, "1 to 1024");
     });
 

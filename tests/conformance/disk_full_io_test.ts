@@ -127,8 +127,12 @@ Deno.test({
       await Deno.writeFile(`${data}/ballast`, new Uint8Array((bavail - 4) * bsize));
       await broker.restart();
       assertMatch(broker.stdout, /too full to write back/);
-      await Deno.remove(`${data}/ballast`);
       await using felix = await connectTo(broker);
+      const waiting = () => felix.stream("events").publish("x", { timeoutMs: 2000 });
+      const refusal = await assertRejects(waiting, FelixError);
+      assertMatch(`${refusal} ${refusal.cause}`, /disk is full or failing/);
+      assert(refusal.retryable, refusal.code);
+      await Deno.remove(`${data}/ballast`);
       await poll(() => felix.stream("events").read(), { everyMs: 200 });
       await readAll(felix, 10);
     } finally {

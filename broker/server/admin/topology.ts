@@ -16,7 +16,7 @@ import { ackDurability } from "../streams/ack_durability.ts";
 import type { BrokerContext } from "../context.ts";
 import { offersHigh } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
-import { layoutRefusal, REFUSAL, type Refusal } from "../refusal.ts";
+import { listedRefusal, REFUSAL, type Refusal } from "../refusal.ts";
 
 /** A query whose tenant the session has already checked. */
 export type Query =
@@ -27,7 +27,7 @@ export type Query =
 
 /**
  * The refusal for a query about a stream or cache that this broker does not serve, but must not
- * report as missing: its metadata is stale, or it refused the definition. Otherwise `null`.
+ * report as missing: its metadata is stale, or it could not open it. Otherwise `null`.
  */
 export function queryRefusal(
   context: BrokerContext,
@@ -44,7 +44,7 @@ export function queryRefusal(
   if (find(context, grants, kind, ...names) !== undefined) return null;
   if (context.cluster?.isStale) return REFUSAL.staleCatalog;
   const isVisible = grants.sees(kind, objectPath(...names));
-  return isVisible ? layoutRefusal(context.catalog, kind, ...names) : null;
+  return isVisible ? listedRefusal(context.catalog, kind, ...names) : null;
 }
 
 export function answerQuery(context: BrokerContext, client: ClientInfo, query: Query): Message {
