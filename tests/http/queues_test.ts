@@ -39,10 +39,10 @@ Deno.test("queues are managed over HTTP with the development token", async (test
       assertEquals(await code(`PUT ${path}`, { shards: 0 }), "400 invalid_request");
     }
     assertEquals(
-      await code("PUT queues/wide", { shards: 4, concurrency: 2 }),
+      await code("PUT queues/limited", { shards: 4, concurrency: 2 }),
       "400 invalid_argument",
     );
-    assertEquals(await code("PUT queues/wide", { shards: 2, concurrency: 2 }), "200");
+    assertEquals(await code("PUT queues/limited", { shards: 2, concurrency: 2 }), "200");
     assertEquals((await api("PUT streams/tasks")).json, { shards: 3 });
     assertEquals((await api("PUT caches/plain")).json, { shards: 1 });
   });
