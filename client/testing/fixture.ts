@@ -25,12 +25,14 @@ export function connectTo(
   options: Partial<ConnectOptions> = {},
 ): Promise<FelixClient> {
   const brokers = "address" in broker ? [broker] : broker;
+  const { transport, ca } = brokers[0]!.socket;
   return connect({
     addresses: brokers.map(({ address }) => address),
     tenant: "t1",
     token: "a-token",
     serverName: "localhost",
-    tls: { caCerts: [brokers[0]!.ca] },
+    transport,
+    ...ca !== "" && { tls: { caCerts: [ca] } },
     reconnect: { backoffMs: 5, maxBackoffMs: 40 },
     ...options,
   });

@@ -1,5 +1,5 @@
-// A test broker that serves streams and caches from memory. A test overrides behavior with a
-// script. Not part of the package's API.
+// A test broker that serves streams and caches from memory, on an in-memory network that runs on
+// virtual time. A test overrides behavior with a script. Not part of the package's API.
 
 import {
   decodeMessage,
@@ -29,11 +29,35 @@ import {
   KNOWN_FLAGS,
 } from "@felix/wire";
 import type { AuthMessage, Message, PublishFrame } from "@felix/wire";
-import { nativeTransport } from "@felix/transport";
-import type { Listener } from "@felix/transport";
-import { testCertificates } from "../../tests/support/certificates.ts";
+import type { Listener, Transport } from "@felix/transport";
+import { MemoryNetwork } from "@felix/transport/memory";
 import { BrokerConnection, BrokerStream } from "./broker_stream.ts";
 import { MemoryBroker } from "./memory_broker.ts";
+import { networkTimeout } from "./virtual_time.ts";
+
+const loopback = new MemoryNetwork().transport({
+  address: "127.0.0.1",
+  nowMs: () => performance.now(),
+  after: networkTimeout,
+  latencyMs: () => 0.125,
+});
+
+/** The transport that reaches scripted brokers, under any host name. */
+export const memoryTransport: Transport = {
+  ...loopback,
+  connect: (options) => loopback.connect({ ...options, hostname: "127.0.0.1" }),
+};
+
+/** Where a broker listens, and with which TLS settings. */
+export interface BrokerSocket {
+  readonly transport: Transport;
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+  readonly alpn: string[];
+}
+
+const IN_MEMORY: BrokerSocket = { transport: memoryTransport, ca: "", cert: "", key: "", alpn: [] };
 
 /** Handlers that run before the default behavior; true means handled. */
 export interface Script {
@@ -65,8 +89,7 @@ export const DEFAULT_FEATURES: number = (FEATURE_CACHE_DELETE | FEATURE_STREAM_S
 
 export class ScriptedBroker implements AsyncDisposable {
   readonly address: string;
-  /** The CA certificate that verifies the broker. */
-  readonly ca: string;
+  readonly socket: BrokerSocket;
   /** The test's overrides. */
   readonly script: Script;
   readonly advertised: Advertised;
@@ -82,13 +105,13 @@ export class ScriptedBroker implements AsyncDisposable {
 
   private constructor(
     listener: Listener,
-    ca: string,
+    socket: BrokerSocket,
     script: Script,
     advertised: Advertised,
     memory: MemoryBroker,
   ) {
     this.#listener = listener;
-    this.ca = ca;
+    this.socket = socket;
     this.script = script;
     this.advertised = advertised;
     this.memory = memory;
@@ -99,16 +122,12 @@ export class ScriptedBroker implements AsyncDisposable {
   /** Starts a broker; `port` 0 picks a free port. */
   static async start(
     script: Script = {},
-    options: Partial<Advertised> & { port?: number; memory?: MemoryBroker; alpn?: string[] } = {},
+    options: Partial<Advertised> & { port?: number; memory?: MemoryBroker; socket?: BrokerSocket } =
+      {},
   ): Promise<ScriptedBroker> {
-    const { ca, cert, key } = await testCertificates();
-    const listener = await nativeTransport.listen({
-      hostname: "127.0.0.1",
-      port: options.port ?? 0,
-      cert,
-      key,
-      alpn: options.alpn ?? [],
-    });
+    const { socket = IN_MEMORY, port = 0 } = options;
+    const { transport, cert, key, alpn } = socket;
+    const listener = await transport.listen({ hostname: "127.0.0.1", port, cert, key, alpn });
     const advertised: Advertised = {
       flags: options.flags ?? KNOWN_FLAGS,
       features: options.features ?? DEFAULT_FEATURES,
@@ -117,10 +136,10 @@ export class ScriptedBroker implements AsyncDisposable {
       ...(options.listenerPorts === undefined ? {} : { listenerPorts: options.listenerPorts }),
     };
     const memory = options.memory ?? new MemoryBroker();
-    return new ScriptedBroker(listener, ca, script, advertised, memory);
+    return new ScriptedBroker(listener, socket, script, advertised, memory);
   }
 
-  /** UDP port that the broker listens on. */
+  /** The port that the broker listens on. */
   get port(): number {
     return this.#listener.port;
   }
@@ -201,7 +220,8 @@ export class ScriptedBroker implements AsyncDisposable {
   }
 
   accept(stream: BrokerStream): void {
-    const { flags, features, featuresHigh, publishWindow, listenerPorts } = this.advertised;
+    const { flags, features, featuresHigh, publishWindow, listenerPorts } =
+      this.advertised;
     stream.send({
       type: "auth_ok",
       server_flags: flags,

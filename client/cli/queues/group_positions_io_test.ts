@@ -2,16 +2,16 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { connectTo } from "../../testing/fixture.ts";
-import { ScriptedBroker } from "../../testing/scripted_broker.ts";
 import type { CommandHost } from "../host.ts";
 import { runCommand } from "../run_command.ts";
+import { socketBroker } from "../../testing/socket_broker.ts";
 
 Deno.test("deleting a group with active consumers requires --yes", async () => {
-  await using broker = await ScriptedBroker.start();
+  await using broker = await socketBroker();
   broker.memory.fill("orders", ["a", "b"]);
   await using client = await connectTo(broker);
   const caFile = await Deno.makeTempFile();
-  await Deno.writeTextFile(caFile, broker.ca);
+  await Deno.writeTextFile(caFile, broker.socket.ca);
   const printed: string[] = [];
   const host: CommandHost = {
     environment: {

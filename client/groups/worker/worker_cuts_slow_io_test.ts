@@ -8,6 +8,7 @@ import type { BrokerStream } from "../../testing/broker_stream.ts";
 import { connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../testing/memory_broker.ts";
 import { ScriptedBroker } from "../../testing/scripted_broker.ts";
+import { networkTimeout, test } from "../../testing/virtual_time.ts";
 
 const CUTS = 500;
 const SHARDS = 2;
@@ -42,14 +43,14 @@ function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof m
       await served;
       return true;
     }
-    setTimeout(() => stream.connection.close(), random() * 10);
+    networkTimeout(random() * 10, () => stream.connection.close());
     return false;
   }
   const script = { cuts: 0, message };
   return script;
 }
 
-Deno.test(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, async () => {
+test(`${CUTS} random disconnects leave no record unhandled (seed ${seed})`, async () => {
   const memory = new MemoryBroker({ orders: SHARDS });
   memory.groups.visibilityMs = 150;
   memory.groups.maxAttempts = Infinity;

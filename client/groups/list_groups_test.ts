@@ -9,6 +9,7 @@ import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const entry = (group: string): GroupListEntry => ({
   group,
@@ -33,7 +34,7 @@ function onePerPage(stream: BrokerStream, message: Message): boolean {
   return true;
 }
 
-Deno.test("the groups of a stream are listed in pages", async () => {
+test("the groups of a stream are listed in pages", async () => {
   await using broker = await ScriptedBroker.start({ message: onePerPage });
   await using client = await connectTo(broker);
   const [first, second] = await client.stream("orders").groups();
@@ -56,7 +57,7 @@ Deno.test("the groups of a stream are listed in pages", async () => {
   await assertRejects(() => client.stream("nobody").groups(quick), NotFoundError);
 });
 
-Deno.test("listing groups fails as unsupported on an older broker", async () => {
+test("listing groups fails as unsupported on an older broker", async () => {
   await using broker = await ScriptedBroker.start(on("extension", (stream, { type, name }) => {
     stream.send({ type: "unsupported", request_type: type, extension: name });
   }));
@@ -65,7 +66,7 @@ Deno.test("listing groups fails as unsupported on an older broker", async () => 
   assertEquals(error.feature, GROUP_LIST);
 });
 
-Deno.test("another process's claim can be settled by its shard and offset", async () => {
+test("another process's claim can be settled by its shard and offset", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b"]);
   await using broker = await ScriptedBroker.start({}, { memory });

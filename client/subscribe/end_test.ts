@@ -16,8 +16,9 @@ import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
+import { test } from "../testing/virtual_time.ts";
 
-Deno.test("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
+test("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
   const deleted: Turn = (events) => {
     events.send({ type: "stream_deleted", subscription_id: 1n });
     events.finish();
@@ -31,7 +32,7 @@ Deno.test("a clean end stops iteration [client.subscription_ends_cleanly]", asyn
   }
 });
 
-Deno.test("a terminal error from the broker is thrown", async () => {
+test("a terminal error from the broker is thrown", async () => {
   await using broker = await scripted((events) => {
     events.send({ type: "error", message: "gone", code: "forbidden", retry: "fatal" });
     events.finish();
@@ -42,7 +43,7 @@ Deno.test("a terminal error from the broker is thrown", async () => {
   assertEquals(error.code, "forbidden");
 });
 
-Deno.test("a resume that times out throws with the resume offset", async () => {
+test("a resume that times out throws with the resume offset", async () => {
   const broker = await scripted((events) => events.texts(["a"], 0));
   const client = await connectTo(broker);
   const subscription = await open(client, { start: "earliest", resumeDeadlineMs: 300 });
@@ -54,7 +55,7 @@ Deno.test("a resume that times out throws with the resume offset", async () => {
   await client.close();
 });
 
-Deno.test("with `follow: false`, a subscription throws when its connection is lost", async () => {
+test("with `follow: false`, a subscription throws when its connection is lost", async () => {
   await using broker = await scripted((events) => events.texts(["a"], 0));
   await using client = await connectTo(broker);
   await using subscription = await open(client, { start: "earliest", follow: false });
@@ -64,7 +65,7 @@ Deno.test("with `follow: false`, a subscription throws when its connection is lo
   assertEquals(broker.starts.length, 1);
 });
 
-Deno.test("`onCursorError` decides if resuming at a trimmed offset throws or skips", async () => {
+test("`onCursorError` decides if resuming at a trimmed offset throws or skips", async () => {
   const turn: Turn = (events) => events.texts(["a"], 0);
   for (const onCursorError of ["throw", "nearest"] as const) {
     await using broker = await scripted(turn);
@@ -84,7 +85,7 @@ Deno.test("`onCursorError` decides if resuming at a trimmed offset throws or ski
   }
 });
 
-Deno.test("closing a subscription resolves reads with null and rejects `caughtUp`", async () => {
+test("closing a subscription resolves reads with null and rejects `caughtUp`", async () => {
   await using broker = await scripted(() => undefined);
   await using client = await connectTo(broker);
   const subscription = await open(client);
@@ -104,7 +105,7 @@ Deno.test("closing a subscription resolves reads with null and rejects `caughtUp
   assertInstanceOf(await caughtUp, ClosedError);
 });
 
-Deno.test("a subscription cut off before its `end` offset resumes and reaches it", async () => {
+test("a subscription cut off before its `end` offset resumes and reaches it", async () => {
   await using broker = await scripted((events) => {
     events.texts(["a"], 0);
     events.finish();
@@ -120,7 +121,7 @@ Deno.test("a subscription cut off before its `end` offset resumes and reaches it
   assertEquals(broker.of("subscribe").map(({ end }) => end), [2n, 2n]);
 });
 
-Deno.test("filters are never sent to a broker that would ignore them", async () => {
+test("filters are never sent to a broker that would ignore them", async () => {
   await using broker = await scripted((events) => events.texts(["unfiltered"], 0));
   await using client = await connectTo(broker);
   const subjects = ["a"];

@@ -3,16 +3,16 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_IDEMPOTENT_PRODUCER, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
-import { nativeTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import type { FelixClient } from "./client_types.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
 import type { ConnectOptions } from "./config/options.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "./testing/scripted_broker.ts";
+import { DEFAULT_FEATURES, memoryTransport, ScriptedBroker } from "./testing/scripted_broker.ts";
 import type { Script } from "./testing/scripted_broker.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
 import type { CallOptions } from "./types.ts";
+import { test } from "./testing/virtual_time.ts";
 
 const MINUTES = 300_000;
 const DEADLINE_MS = 30_000;
@@ -63,13 +63,13 @@ function phases(isOn: () => boolean): Record<string, Phase> {
   return {
     "a name or a handshake": {
       transport: {
-        ...nativeTransport,
+        ...memoryTransport,
         connect: (options) =>
           isOn()
             ? new Promise((_, reject) => {
               options.signal?.addEventListener("abort", () => reject(options.signal!.reason));
             })
-            : nativeTransport.connect(options),
+            : memoryTransport.connect(options),
       },
     },
     authentication: { script: { auth: isOn } },
@@ -88,7 +88,7 @@ function phases(isOn: () => boolean): Record<string, Phase> {
 }
 
 for (const name of Object.keys(phases(() => false))) {
-  Deno.test(`a call that waits for ${name} ends at its own timeout`, async () => {
+  test(`a call that waits for ${name} ends at its own timeout`, async () => {
     let isOn = false;
     const { script = {}, transport, token } = phases(() => isOn)[name]!;
     await using broker = await ScriptedBroker.start(script, { features: FEATURES });
@@ -121,7 +121,7 @@ for (const name of Object.keys(phases(() => false))) {
   });
 }
 
-Deno.test("a timeout above 2^31 ms does not overflow and fire at once", async () => {
+test("a timeout above 2^31 ms does not overflow and fire at once", async () => {
   await using broker = await ScriptedBroker.start({}, { features: FEATURES });
   const weeks = { timeoutMs: 2 ** 31 + 1 };
   await using client = await connectTo(broker, {
@@ -151,27 +151,15 @@ Deno.test("a timeout above 2^31 ms does not overflow and fire at once", async ()
   assertEquals(await stopped, true);
 });
 
-/** An address that receives packets but never responds. */
-class Silence implements Disposable {
-  readonly #socket = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
+/** Addresses at which nothing responds. */
+const SILENT = ["127.0.0.1:1", "127.0.0.1:2"];
 
-  get address(): string {
-    return `127.0.0.1:${(this.#socket.addr as Deno.NetAddr).port}`;
-  }
-
-  [Symbol.dispose](): void {
-    this.#socket.close();
-  }
-}
-
-Deno.test("connect obeys its own timeout and reports each broker's failure", async () => {
-  using first = new Silence();
-  using second = new Silence();
+test("connect obeys its own timeout and reports each broker's failure", async () => {
   await using broker = await ScriptedBroker.start();
   const attempt = (options: Partial<ConnectOptions>) =>
-    connectTo(broker, { addresses: [first.address, second.address], ...SLOW, ...options });
+    connectTo(broker, { addresses: SILENT, ...SLOW, ...options });
   const late = await assertRejects(() => attempt({ timeoutMs: 400 }), TimeoutError, "400 ms");
-  for (const { address } of [first, second]) {
+  for (const address of SILENT) {
     assert(late.message.includes(`${address} has not answered yet`), late.message);
   }
   assertEquals(late.retryable, true);
@@ -183,21 +171,20 @@ Deno.test("connect obeys its own timeout and reports each broker's failure", asy
     ConnectionError,
     "no broker could be reached",
   );
-  for (const { address } of [first, second]) {
+  for (const address of SILENT) {
     assert(failed.message.includes(`${address} did not answer within 200 ms`), failed.message);
   }
   assertEquals(failed.retryable, true);
 });
 
-Deno.test("a silent broker does not stop the client from trying the next one", async () => {
-  using silent = new Silence();
+test("a silent broker does not stop the client from trying the next one", async () => {
   await using broker = await ScriptedBroker.start();
-  const addresses = [silent.address, broker.address];
+  const addresses = [SILENT[0]!, broker.address];
   await using client = await connectTo(broker, { addresses, ...SLOW, timeoutMs: DEADLINE_MS });
   assertEquals((await client.stream("orders").publish("x")).broker, broker.address);
 });
 
-Deno.test("connect uses the first broker that authenticates it, and closes the rest", async () => {
+test("connect uses the first broker that authenticates it, and closes the rest", async () => {
   const { promise: faster, resolve: goOn } = Promise.withResolvers<void>();
   await using slow = await ScriptedBroker.start({ auth: () => faster.then(() => false) });
   await using fast = await ScriptedBroker.start();

@@ -11,6 +11,7 @@ import { brokerWith, connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../testing/memory_broker.ts";
 import { type Advertised, ScriptedBroker } from "../../testing/scripted_broker.ts";
 import { on } from "../../testing/scripts.ts";
+import { test } from "../../testing/virtual_time.ts";
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n}`);
 
@@ -20,7 +21,7 @@ async function start(texts: readonly string[], options: Partial<Advertised> = {}
   return Object.assign(broker, { group: broker.memory.groups.group("orders", "g") });
 }
 
-Deno.test("a worker drains the backlog, then waits for more records", async () => {
+test("a worker drains the backlog, then waits for more records", async () => {
   await using broker = await start(numbers(200));
   await using client = await connectTo(broker);
   const seen: string[] = [];
@@ -43,7 +44,7 @@ Deno.test("a worker drains the backlog, then waits for more records", async () =
   assertEquals([stats.handled, stats.failed, stats.running, stats.held], [201n, 0n, 0, 0]);
 });
 
-Deno.test("all shards are consumed, even with more shards than handlers", async () => {
+test("all shards are consumed, even with more shards than handlers", async () => {
   const memory = new MemoryBroker({ orders: 5 });
   for (let shard = 0; shard < 5; shard++) memory.fill("orders", numbers(20), shard);
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -57,7 +58,7 @@ Deno.test("all shards are consumed, even with more shards than handlers", async 
   await until(() => [0, 1, 2, 3, 4].every(done));
 });
 
-Deno.test("a failing record is retried after a delay, then dead-lettered", async () => {
+test("a failing record is retried after a delay, then dead-lettered", async () => {
   await using broker = await start(["bad", "good", "odd"]);
   await using client = await connectTo(broker);
   const attempts: number[] = [];
@@ -82,7 +83,7 @@ Deno.test("a failing record is retried after a delay, then dead-lettered", async
   assertEquals([failed, nacked, handled], [3n, 3n, 3n]);
 });
 
-Deno.test("claims are kept alive while their handlers run", async () => {
+test("claims are kept alive while their handlers run", async () => {
   await using broker = await start(["slow"]);
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -97,7 +98,7 @@ Deno.test("claims are kept alive while their handlers run", async () => {
   assertEquals(runs, 1);
 });
 
-Deno.test("claims are extended in time if the broker's default duration is short", async () => {
+test("claims are extended in time if the broker's default duration is short", async () => {
   await using broker = await start(["slow", "next"]);
   broker.memory.groups.visibilityMs = 2000;
   await using client = await connectTo(broker);
@@ -113,7 +114,7 @@ Deno.test("claims are extended in time if the broker's default duration is short
   await until(() => broker.group.committed === 2);
 });
 
-Deno.test("claims are extended in time if granted for less time than requested", async () => {
+test("claims are extended in time if granted for less time than requested", async () => {
   await using broker = await start(["slow"]);
   broker.memory.groups.maxVisibilityMs = 1500;
   await using client = await connectTo(broker);
@@ -127,7 +128,7 @@ Deno.test("claims are extended in time if granted for less time than requested",
   await until(() => broker.group.committed === 1);
 });
 
-Deno.test("claims are still extended after the wall clock is set back", async () => {
+test("claims are still extended after the wall clock is set back", async () => {
   await using broker = await start(["slow"]);
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -147,7 +148,7 @@ Deno.test("claims are still extended after the wall clock is set back", async ()
   }
 });
 
-Deno.test("losing a claim aborts the handler's signal, and that attempt is not acked", async () => {
+test("losing a claim aborts the handler's signal, and that attempt is not acked", async () => {
   await using broker = await start(["a"]);
   await using client = await connectTo(broker);
   const reasons: unknown[] = [];
@@ -165,7 +166,7 @@ Deno.test("losing a claim aborts the handler's signal, and that attempt is not a
 });
 
 for (const who of ["the worker", "the handler"]) {
-  Deno.test(`no signal fires if an ack by ${who} overtakes an extension`, async () => {
+  test(`no signal fires if an ack by ${who} overtakes an extension`, async () => {
     const extending = Promise.withResolvers<void>();
     const memory = new MemoryBroker({ orders: 1 });
     memory.fill("orders", ["a"]);
@@ -193,7 +194,7 @@ for (const who of ["the worker", "the handler"]) {
   });
 }
 
-Deno.test("stop waits for handlers and releases unstarted records", async () => {
+test("stop waits for handlers and releases unstarted records", async () => {
   await using broker = await start(numbers(10));
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -213,7 +214,7 @@ Deno.test("stop waits for handlers and releases unstarted records", async () => 
   assertEquals(polled.map((claim) => claim.text()), numbers(10).slice(2));
 });
 
-Deno.test("a handler that does not end is abandoned after drainMs", async () => {
+test("a handler that does not end is abandoned after drainMs", async () => {
   await using broker = await start(["a"]);
   await using client = await connectTo(broker);
   let stopped: unknown;
@@ -227,7 +228,7 @@ Deno.test("a handler that does not end is abandoned after drainMs", async () => 
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-Deno.test("closing the client stops its workers and settles their work", async () => {
+test("closing the client stops its workers and settles their work", async () => {
   await using broker = await start(["a"]);
   const client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -240,7 +241,7 @@ Deno.test("closing the client stops its workers and settles their work", async (
   assertEquals(broker.group.committed, 1);
 });
 
-Deno.test("closing releases records whose handlers do not finish in time", async () => {
+test("closing releases records whose handlers do not finish in time", async () => {
   await using broker = await start(["a"]);
   const client = await connectTo(broker);
   const worker = client.group("orders", "g").consume(() => new Promise<void>(() => undefined));
@@ -250,7 +251,7 @@ Deno.test("closing releases records whose handlers do not finish in time", async
   assertEquals(broker.of("group_nack").length, 1);
 });
 
-Deno.test("a permanent failure rejects a worker's `done` promise", async () => {
+test("a permanent failure rejects a worker's `done` promise", async () => {
   await using broker = await start([]);
   await using client = await connectTo(broker);
   Object.assign(broker.script, on("group_poll", (stream) => stream.refuse("forbidden", "fatal")));
@@ -263,7 +264,7 @@ Deno.test("a permanent failure rejects a worker's `done` promise", async () => {
   await assertRejects(() => refused.done, UnsupportedError);
 });
 
-Deno.test("a worker whose group is deleted fails instead of reprocessing the stream", async () => {
+test("a worker whose group is deleted fails instead of reprocessing the stream", async () => {
   await using broker = await start(numbers(20));
   await using client = await connectTo(broker);
   const orders = client.group("orders", "g");
@@ -281,7 +282,7 @@ Deno.test("a worker whose group is deleted fails instead of reprocessing the str
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
 });
 
-Deno.test("a worker retries failed records on a broker that cannot delay a nack", async () => {
+test("a worker retries failed records on a broker that cannot delay a nack", async () => {
   const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
   await using broker = await start(["a"], { features });
   await using client = await connectTo(broker);
@@ -292,7 +293,7 @@ Deno.test("a worker retries failed records on a broker that cannot delay a nack"
   assertEquals(broker.of("group_nack").length, 2);
 });
 
-Deno.test("a record redelivered while it is still held is not run twice", async () => {
+test("a record redelivered while it is still held is not run twice", async () => {
   await using broker = await start(["a"]);
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
@@ -311,7 +312,7 @@ Deno.test("a record redelivered while it is still held is not run twice", async 
   assertEquals(runs, 1);
 });
 
-Deno.test("a worker replaces an unresponsive connection, and resends its acks", async () => {
+test("a worker replaces an unresponsive connection, and resends its acks", async () => {
   await using broker = await start(numbers(40));
   await using client = await connectTo(broker);
   let silent: BrokerConnection | null = null;

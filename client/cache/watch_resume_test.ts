@@ -10,6 +10,7 @@ import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import { inTurn, items, watch, watchBroker, type WatchTurn } from "../testing/watches.ts";
+import { test } from "../testing/virtual_time.ts";
 
 /** The start position of each request. */
 function starts(asked: readonly { from_offset?: bigint; retained: boolean }[]): unknown[] {
@@ -28,7 +29,7 @@ function moved(events: EventSender, addr: string, resumeFrom?: bigint): void {
   events.finish();
 }
 
-Deno.test("a disconnected watch resumes at the next offset, without duplicates", async () => {
+test("a disconnected watch resumes at the next offset, without duplicates", async () => {
   await using broker = await watchBroker(inTurn(
     { at: 5, play: (events) => events.change("a", "1", 6) },
     {
@@ -54,7 +55,7 @@ Deno.test("a disconnected watch resumes at the next offset, without duplicates",
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-Deno.test("a watch with no events yet resumes at the offset where it started", async () => {
+test("a watch with no events yet resumes at the offset where it started", async () => {
   await using broker = await watchBroker(inTurn({ at: 5 }, { at: 8 }));
   await using client = await connectTo(broker);
   await using _watched = await watch(client);
@@ -63,7 +64,7 @@ Deno.test("a watch with no events yet resumes at the offset where it started", a
   assertEquals(starts(broker.asked), ["live", 5n]);
 });
 
-Deno.test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", async () => {
+test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", async () => {
   await using broker = await watchBroker(inTurn(
     { at: 5, retained: 2, play: (sender) => sender.change("a", "1", 1) },
     {
@@ -89,7 +90,7 @@ Deno.test("a watch disconnected mid-snapshot yields `resnapshot` and restarts", 
   assertEquals(starts(broker.asked), ["retained", "retained", 7n]);
 });
 
-Deno.test("a retained watch whose resume offset was compacted gets a new snapshot", async () => {
+test("a retained watch whose resume offset was compacted gets a new snapshot", async () => {
   await using broker = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (events) => events.change("a", "1", 1) },
     { at: 50, resnapshot: true, play: (events) => events.change("b", "1", 40) },
@@ -103,7 +104,7 @@ Deno.test("a retained watch whose resume offset was compacted gets a new snapsho
   assertEquals([starts(broker.asked), watched.resumeOffset], [["retained", 5n, "retained"], 51n]);
 });
 
-Deno.test("a watch resuming past the log's end closes; a `retained` one starts over", async () => {
+test("a watch resuming past the log's end closes; a `retained` one starts over", async () => {
   await using broker = await watchBroker((message) =>
     message.from_offset === undefined ? { at: 5, retained: 1, play: one } : undefined
   );
@@ -129,7 +130,7 @@ Deno.test("a watch resuming past the log's end closes; a `retained` one starts o
   assertEquals([await live.next(), broker.asked.length], [null, 3]);
 });
 
-Deno.test("a lagging watch says so and misses nothing [watch.lag_is_reported, CA23]", async () => {
+test("a lagging watch says so and misses nothing [watch.lag_is_reported, CA23]", async () => {
   await using broker = await watchBroker(inTurn(
     {
       at: 5,
@@ -149,7 +150,7 @@ Deno.test("a lagging watch says so and misses nothing [watch.lag_is_reported, CA
   assertEquals(starts(broker.asked), ["live", 9n]);
 });
 
-Deno.test("with onLag set to `end`, a watch that falls behind ends", async () => {
+test("with onLag set to `end`, a watch that falls behind ends", async () => {
   await using broker = await watchBroker(inTurn({
     play: (events) => {
       events.send({ type: "cache_watch_lagged", resume_from: 9n });
@@ -162,7 +163,7 @@ Deno.test("with onLag set to `end`, a watch that falls behind ends", async () =>
   assertEquals([broker.asked.length, watched.resumeOffsets()], [1, new Map([[0, 9n]])]);
 });
 
-Deno.test("a watch follows a moved shard to its new address", async () => {
+test("a watch follows a moved shard to its new address", async () => {
   await using other = await watchBroker(inTurn({
     at: 12,
     play: (events) => events.change("a", "2", 12),
@@ -185,7 +186,7 @@ Deno.test("a watch follows a moved shard to its new address", async () => {
   assertEquals(reported, [{ resource: "default/sessions/0", shard: 0, addr, generation: 2n }]);
 });
 
-Deno.test("if a shard move names no offset, a watch resumes after its last change", async () => {
+test("if a shard move names no offset, a watch resumes after its last change", async () => {
   await using broker = await watchBroker((_message, index) => ({
     at: 5,
     play: (events) => {
@@ -200,7 +201,7 @@ Deno.test("if a shard move names no offset, a watch resumes after its last chang
   assertEquals(starts(broker.asked), ["live", 7n]);
 });
 
-Deno.test("a redirected watch asks the new broker for the same start offset [RO9]", async () => {
+test("a redirected watch asks the new broker for the same start offset [RO9]", async () => {
   const turn: WatchTurn = { at: 8, play: (events) => events.change("a", "1", 3) };
   await using owner = await watchBroker(inTurn(turn));
   await using broker = await ScriptedBroker.start(on("cache_watch", (stream) => {
@@ -214,7 +215,7 @@ Deno.test("a redirected watch asks the new broker for the same start offset [RO9
   assertEquals(client.metrics().redirects, 1n);
 });
 
-Deno.test("a permanent shard failure yields an item; other shards continue", async () => {
+test("a permanent shard failure yields an item; other shards continue", async () => {
   await using broker = await watchBroker(({ shard }) => ({
     play: (events) => {
       if (shard === 0) {
@@ -240,7 +241,7 @@ Deno.test("a permanent shard failure yields an item; other shards continue", asy
   assertInstanceOf(failures.get(1), ClosedError);
 });
 
-Deno.test("an invalid frame counts as a lost stream, and the watch reopens", async () => {
+test("an invalid frame counts as a lost stream, and the watch reopens", async () => {
   await using broker = await watchBroker(inTurn(
     { at: 1, play: (events) => events.raw(new TextEncoder().encode("garbage garbage")) },
     { at: 1, play: (events) => events.texts(["no watch"], 0) },
@@ -253,7 +254,7 @@ Deno.test("an invalid frame counts as a lost stream, and the watch reopens", asy
   assertEquals(starts(broker.asked), ["live", 1n, 1n, 1n]);
 });
 
-Deno.test("a watch whose resume times out yields `shardClosed` with a resume offset", async () => {
+test("a watch whose resume times out yields `shardClosed` with a resume offset", async () => {
   await using broker = await watchBroker(inTurn({
     at: 5,
     play: (events) => events.change("a", "1", 6),
@@ -269,7 +270,7 @@ Deno.test("a watch whose resume times out yields `shardClosed` with a resume off
   assertEquals([await watched.next(), starts(broker.asked.slice(0, 2))], [null, ["live", 7n]]);
 });
 
-Deno.test("closing a reconnecting watch resolves its pending read with null", async () => {
+test("closing a reconnecting watch resolves its pending read with null", async () => {
   await using broker = await watchBroker(inTurn({}));
   await using client = await connectTo(broker);
   const watched = await watch(client);

@@ -7,6 +7,7 @@ import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import type { ShardedSubscription, ShardItem } from "./sharded_types.ts";
+import { test } from "../testing/virtual_time.ts";
 
 async function take(subscription: ShardedSubscription, count: number): Promise<ShardItem[]> {
   const items: ShardItem[] = [];
@@ -22,7 +23,7 @@ function texts(items: readonly ShardItem[]): string[] {
   return items.map((item) => item.type === "event" ? item.event.text() : item.type);
 }
 
-Deno.test("a subscription gets all shards' records, each in order [sharded.delivers]", async () => {
+test("a subscription gets all shards' records, each in order [sharded.delivers]", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 5) });
   await using client = await connectTo(broker);
   await using all = await client.stream("wide").subscribeSharded({ start: "earliest" });
@@ -35,7 +36,7 @@ Deno.test("a subscription gets all shards' records, each in order [sharded.deliv
   assertEquals(all.positions(), new Map([[0, 4n], [1, 4n], [2, 4n]]));
 });
 
-Deno.test("a sharded subscription can read a subset of the shards", async () => {
+test("a sharded subscription can read a subset of the shards", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 1) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -52,14 +53,14 @@ Deno.test("a sharded subscription can read a subset of the shards", async () => 
   await assertRejects(none, InvalidArgumentError, "must not be empty");
 });
 
-Deno.test("a sharded subscription to an unknown stream fails with NotFoundError", async () => {
+test("a sharded subscription to an unknown stream fails with NotFoundError", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.stream("none").subscribeSharded(), NotFoundError);
   assertEquals(broker.of("subscribe").length, 0);
 });
 
-Deno.test("a checkpoint includes shards without events [sharded.resumes_per_shard]", async () => {
+test("a checkpoint includes shards without events [sharded.resumes_per_shard]", async () => {
   const memory = wide(2, 2);
   await using broker = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo(broker);
@@ -79,7 +80,7 @@ Deno.test("a checkpoint includes shards without events [sharded.resumes_per_shar
   assertEquals(texts(await take(third, 2)).toSorted(), ["0/2", "1/1"]);
 });
 
-Deno.test("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]", async () => {
+test("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]", async () => {
   let refuse = false;
   const memory = wide(2, 1);
   await using broker = await ScriptedBroker.start({
@@ -104,7 +105,7 @@ Deno.test("a lost shard is reported, recovers [sharded.a_lost_shard_is_surfaced]
   assertEquals(texts(await take(all, 1)), ["to shard 0"]);
 });
 
-Deno.test("a sharded subscription yields shard moves and ends until all shards end", async () => {
+test("a sharded subscription yields shard moves and ends until all shards end", async () => {
   const script = accepting((events, { shard }, subscription_id) => {
     if (shard === 1 && subscription_id <= 2n) {
       events.send({ type: "shard_moved", subscription_id, generation: 9n });
@@ -122,7 +123,7 @@ Deno.test("a sharded subscription yields shard moves and ends until all shards e
   assertEquals(ended.toSorted(), [0, 1]);
 });
 
-Deno.test("a lost shard recovers only in the log that it was reading", async () => {
+test("a lost shard recovers only in the log that it was reading", async () => {
   const logIds: (string | undefined)[] = [];
   await using broker = await ScriptedBroker.start({
     message(stream, message) {

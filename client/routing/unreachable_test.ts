@@ -6,6 +6,7 @@ import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { ConnectionError } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 const ADVERTISED = "127.0.0.1:1";
@@ -44,7 +45,7 @@ async function deadAddress(): Promise<string> {
   return broker.address;
 }
 
-Deno.test("after one failed dial, calls bypass an unreachable leader until it is up", async () => {
+test("after one failed dial, calls bypass an unreachable leader until it is up", async () => {
   let target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, { dialTimeoutMs: 500, mapAddress: () => target });
@@ -62,7 +63,7 @@ Deno.test("after one failed dial, calls bypass an unreachable leader until it is
   assertEquals((await orders.publish("e")).broker, ADVERTISED);
 });
 
-Deno.test("the error for an unreachable leader explains how to fix it", async () => {
+test("the error for an unreachable leader explains how to fix it", async () => {
   const target = await deadAddress();
   await using entry = await startEntry();
   await using client = await connectTo(entry, {
@@ -79,7 +80,7 @@ Deno.test("the error for an unreachable leader explains how to fix it", async ()
   assertEquals(client.metrics().connections.failed, 1n);
 });
 
-Deno.test("mapAddress translates advertised addresses, but not the seeds", async () => {
+test("mapAddress translates advertised addresses, but not the seeds", async () => {
   await using entry = await startEntry();
   await using leader = await ScriptedBroker.start();
   const asked = new Set<string>();
@@ -94,7 +95,7 @@ Deno.test("mapAddress translates advertised addresses, but not the seeds", async
   assertEquals([...asked], [ADVERTISED]);
 });
 
-Deno.test("a put that no broker received does not report an unknown outcome", async () => {
+test("a put that no broker received does not report an unknown outcome", async () => {
   const broker = await ScriptedBroker.start();
   const reconnect = { attempts: 2, backoffMs: 1 };
   await using client = await connectTo(broker, { dialTimeoutMs: 300, reconnect });

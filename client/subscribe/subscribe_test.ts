@@ -14,6 +14,7 @@ import { brokerWith, connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on, refusingSubscribes } from "../testing/scripts.ts";
 import type { FelixEvent } from "./event.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const encoder = new TextEncoder();
 
@@ -32,7 +33,7 @@ async function manual(offsets: { start_offset?: bigint; live_offset?: bigint } =
 
 const texts = (events: readonly FelixEvent[]): string[] => events.map((event) => event.text());
 
-Deno.test("start earliest delivers history, then live events, in order [pubsub.*]", async () => {
+test("start earliest delivers history, then live events, in order [pubsub.*]", async () => {
   await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -56,7 +57,7 @@ Deno.test("start earliest delivers history, then live events, in order [pubsub.*
   assertEquals(subscription.stats.delivered, 4n);
 });
 
-Deno.test("a subscription starts at the given offset, or by default at the tail", async () => {
+test("a subscription starts at the given offset, or by default at the tail", async () => {
   await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -72,7 +73,7 @@ Deno.test("a subscription starts at the given offset, or by default at the tail"
   assertEquals(sent.map(({ shard }) => shard), [undefined, undefined]);
 });
 
-Deno.test("subscriptions read every event frame format, and skip empty batches", async () => {
+test("subscriptions read every event frame format, and skip empty batches", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
@@ -100,7 +101,7 @@ Deno.test("subscriptions read every event frame format, and skip empty batches",
   assert(subscription.closed);
 });
 
-Deno.test("events carry their publisher on request", async () => {
+test("events carry their publisher on request", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker, { publishers: true });
   assertEquals(broker.auths[0]!.client_flags! & 0x2000, 0x2000);
@@ -111,7 +112,7 @@ Deno.test("events carry their publisher on request", async () => {
   assertEquals((await subscription.next())?.publisher, undefined);
 });
 
-Deno.test("delivered payloads are never overwritten", async () => {
+test("delivered payloads are never overwritten", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   const buffer = { maxEvents: 10_000 };
@@ -129,7 +130,7 @@ Deno.test("delivered payloads are never overwritten", async () => {
   for (const [n, { payload }] of got.entries()) assert(payload.every((byte) => byte === n % 251));
 });
 
-Deno.test("cancelling a subscription's read loses no event", async () => {
+test("cancelling a subscription's read loses no event", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
@@ -144,7 +145,7 @@ Deno.test("cancelling a subscription's read loses no event", async () => {
   assertEquals((await subscription.next({ timeoutMs: 1000 }))?.text(), "b");
 });
 
-Deno.test("concurrent reads of a subscription are served in call order", async () => {
+test("concurrent reads of a subscription are served in call order", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe();
@@ -156,7 +157,7 @@ Deno.test("concurrent reads of a subscription are served in call order", async (
   assertEquals((three as FelixEvent).text(), "d");
 });
 
-Deno.test("a subscription can be read as a web stream", async () => {
+test("a subscription can be read as a web stream", async () => {
   await using broker = await brokerWith(["a", "b"]);
   await using client = await connectTo(broker);
   const subscription = await client.stream("orders").subscribe({ start: "earliest" });
@@ -169,7 +170,7 @@ Deno.test("a subscription can be read as a web stream", async () => {
   await until(() => subscription.closed);
 });
 
-Deno.test("with overflow `block`, a full buffer stops reading and loses nothing", async () => {
+test("with overflow `block`, a full buffer stops reading and loses nothing", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   await using subscription = await client.stream("orders").subscribe({ buffer: { maxEvents: 10 } });
@@ -184,7 +185,7 @@ Deno.test("with overflow `block`, a full buffer stops reading and loses nothing"
   assertEquals(subscription.stats.dropped, 0n);
 });
 
-Deno.test("the buffer is limited in bytes as well as in events", async () => {
+test("the buffer is limited in bytes as well as in events", async () => {
   await using broker = await manual();
   await using client = await connectTo(broker);
   const buffer = { maxBytes: 100 };
@@ -196,7 +197,7 @@ Deno.test("the buffer is limited in bytes as well as in events", async () => {
   for (let n = 0; n < 5; n++) assertEquals((await subscription.next())?.offset, BigInt(n));
 });
 
-Deno.test("dropNew and dropOld drop live events and report how many", async () => {
+test("dropNew and dropOld drop live events and report how many", async () => {
   const expected = {
     dropNew: ["0", "1", "2", "last"],
     dropOld: ["6", "7", "8", "last"],
@@ -220,7 +221,7 @@ Deno.test("dropNew and dropOld drop live events and report how many", async () =
   }
 });
 
-Deno.test("replayed history is never dropped, whatever the buffer's overflow policy", async () => {
+test("replayed history is never dropped, whatever the buffer's overflow policy", async () => {
   for (const overflow of ["dropNew", "dropOld"] as const) {
     await using broker = await manual({ start_offset: 0n, live_offset: 20n });
     await using client = await connectTo(broker);
@@ -239,7 +240,7 @@ Deno.test("replayed history is never dropped, whatever the buffer's overflow pol
   }
 });
 
-Deno.test("150 subscriptions on one connection all deliver", async () => {
+test("150 subscriptions on one connection all deliver", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { pools: { event: { connections: 1 } } });
   const orders = client.stream("orders");
@@ -253,7 +254,7 @@ Deno.test("150 subscriptions on one connection all deliver", async () => {
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-Deno.test("the subscribe response may arrive before the event stream", async () => {
+test("the subscribe response may arrive before the event stream", async () => {
   await using broker = await ScriptedBroker.start(on("subscribe", async (stream) => {
     stream.send({ type: "subscribed", subscription_id: 9n });
     await new Promise((resolve) => setTimeout(resolve, 30));
@@ -264,7 +265,7 @@ Deno.test("the subscribe response may arrive before the event stream", async () 
   assertEquals((await subscription.next())?.text(), "x");
 });
 
-Deno.test("subscribe times out if the broker never opens the event stream", async () => {
+test("subscribe times out if the broker never opens the event stream", async () => {
   await using broker = await ScriptedBroker.start(on("subscribe", (stream) => {
     stream.send({ type: "subscribed", subscription_id: 9n });
   }));
@@ -273,7 +274,7 @@ Deno.test("subscribe times out if the broker never opens the event stream", asyn
   assertEquals(client.metrics().subscribe.active, 0);
 });
 
-Deno.test("a bad start offset gives CursorError [error.bad_offset_is_typed]", async () => {
+test("a bad start offset gives CursorError [error.bad_offset_is_typed]", async () => {
   await using broker = await brokerWith(["a", "b", "c", "d"]);
   broker.memory.shard("orders").oldest = 2;
   await using client = await connectTo(broker);
@@ -291,7 +292,7 @@ Deno.test("a bad start offset gives CursorError [error.bad_offset_is_typed]", as
   assertEquals(latest.startOffset, 4n);
 });
 
-Deno.test("subscribe retries retryable refusals and throws typed errors otherwise", async () => {
+test("subscribe retries retryable refusals and throws typed errors otherwise", async () => {
   const script = refusingSubscribes(2);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -303,7 +304,7 @@ Deno.test("subscribe retries retryable refusals and throws typed errors otherwis
   );
 });
 
-Deno.test("no start position is sent to a broker that does not support offsets", async () => {
+test("no start position is sent to a broker that does not support offsets", async () => {
   await using broker = await ScriptedBroker.start({}, { flags: 0x0007, features: 0x800 });
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -313,7 +314,7 @@ Deno.test("no start position is sent to a broker that does not support offsets",
   assertEquals(broker.of("subscribe").map(({ start }) => start), [undefined]);
 });
 
-Deno.test("subscribe rejects invalid options", async () => {
+test("subscribe rejects invalid options", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

@@ -5,6 +5,7 @@ import type { FelixClient } from "./client_types.ts";
 import { FelixError } from "./errors/felix_error.ts";
 import { connectTo } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
+import { test } from "./testing/virtual_time.ts";
 
 /** Text that was cut in the middle of an emoji. */
 const CUT = "Zoë 👩".slice(0, -1);
@@ -47,7 +48,7 @@ const CALLS: Record<string, (client: FelixClient) => unknown> = {
   "nack": (client) => client.group("orders", "g").claimed(record).nack({ delayMs: 2 ** 64 }),
 };
 
-Deno.test("an unencodable argument fails only its own call, without a retry", async () => {
+test("an unencodable argument fails only its own call, without a retry", async () => {
   await using broker = await ScriptedBroker.start();
   const retried: string[] = [];
   await using client = await connectTo(broker, {

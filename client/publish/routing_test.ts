@@ -13,10 +13,11 @@ import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on, onPublish, reportingOwner } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 
-Deno.test(
+test(
   "the client sends its shard count once, and refetches it when the broker calls it stale",
   async () => {
     const memory = new MemoryBroker({ wide: 4 });
@@ -44,7 +45,7 @@ Deno.test(
   },
 );
 
-Deno.test("a keyed publish after an unkeyed one still fetches the shard count", async () => {
+test("a keyed publish after an unkeyed one still fetches the shard count", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   const script = on("shard_owners", (stream, message) => {
     stream.send({ type: "shard_owners_view", owners: [], request_id: message.request_id });
@@ -58,7 +59,7 @@ Deno.test("a keyed publish after an unkeyed one still fetches the shard count", 
   assertEquals(broker.of("stream_shards").length, 1);
 });
 
-Deno.test("shard leaders are looked up again after a publish gets `not_leader`", async () => {
+test("shard leaders are looked up again after a publish gets `not_leader`", async () => {
   const memory = new MemoryBroker({ wide: 4 });
   let asked = 0;
   await using broker = await ScriptedBroker.start({
@@ -89,7 +90,7 @@ Deno.test("shard leaders are looked up again after a publish gets `not_leader`",
   assertEquals(asked, 2);
 });
 
-Deno.test("after losing a leader, the client asks for the new one before redialling", async () => {
+test("after losing a leader, the client asks for the new one before redialling", async () => {
   const memory = new MemoryBroker();
   const lost = await ScriptedBroker.start({}, { memory });
   let owner = lost.address;
@@ -105,7 +106,7 @@ Deno.test("after losing a leader, the client asks for the new one before rediall
   assertEquals((await orders.publish("y", { timeoutMs: 20_000 })).attempts <= 2, true);
 });
 
-Deno.test("after a quota rejection, a publish is retried on the same shard leader", async () => {
+test("after a quota rejection, a publish is retried on the same shard leader", async () => {
   const memory = new MemoryBroker();
   let refusals = 0;
   await using owner = await ScriptedBroker.start({
@@ -127,7 +128,7 @@ Deno.test("after a quota rejection, a publish is retried on the same shard leade
   assertEquals(entry.of("shard_owners").length, asked);
 });
 
-Deno.test("shards beyond the `shardStreams` limit share pooled transport streams", async () => {
+test("shards beyond the `shardStreams` limit share pooled transport streams", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   const streams = new Map<string, Set<BrokerStream>>();
   await using broker = await ScriptedBroker.start({
@@ -149,7 +150,7 @@ Deno.test("shards beyond the `shardStreams` limit share pooled transport streams
   assertEquals(used.size, 3, "two of their own and one for all others");
 });
 
-Deno.test("`roundRobin` spreads publishes over all pooled transport streams", async () => {
+test("`roundRobin` spreads publishes over all pooled transport streams", async () => {
   const streams = new Set<BrokerStream>();
   await using broker = await ScriptedBroker.start({
     publish(stream) {
@@ -166,7 +167,7 @@ Deno.test("`roundRobin` spreads publishes over all pooled transport streams", as
   assertEquals(broker.memory.shard("orders").records.length, 12);
 });
 
-Deno.test("if a broker has no per-stream limit, unacked publishes share one limit", async () => {
+test("if a broker has no per-stream limit, unacked publishes share one limit", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   const held: (() => void)[] = [];
   const script = onPublish((stream, { requestId }) => {
@@ -189,7 +190,7 @@ Deno.test("if a broker has no per-stream limit, unacked publishes share one limi
   await Promise.all(sent);
 });
 
-Deno.test("a shard's publishes switch to the leader only once earlier ones are acked", async () => {
+test("a shard's publishes switch to the leader only once earlier ones are acked", async () => {
   const memory = new MemoryBroker();
   const order: string[] = [];
   await using owner = await ScriptedBroker.start({
@@ -220,7 +221,7 @@ Deno.test("a shard's publishes switch to the leader only once earlier ones are a
   assertEquals(order, ["entry a", "entry b", "owner c"]);
 });
 
-Deno.test("publishes with ack none still unsent at a disconnect count as lost", async () => {
+test("publishes with ack none still unsent at a disconnect count as lost", async () => {
   await using broker = await ScriptedBroker.start({
     // The broker stops reading, so flow control blocks the client.
     publish: () => new Promise<boolean>(() => undefined),
@@ -246,7 +247,7 @@ Deno.test("publishes with ack none still unsent at a disconnect count as lost", 
   assertEquals((await settled).length, 30);
 });
 
-Deno.test("batched records with mixed keys all fail if the shard count has changed", async () => {
+test("batched records with mixed keys all fail if the shard count has changed", async () => {
   const memory = new MemoryBroker({ wide: 2 });
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {

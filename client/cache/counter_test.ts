@@ -15,6 +15,7 @@ import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 type CounterMessage = Extract<Message, { type: "counter_add" | "counter_get" }>;
 
@@ -23,7 +24,7 @@ function first(act: (stream: BrokerStream, message: CounterMessage) => void): Sc
   return on(["counter_add", "counter_get"], act, 1);
 }
 
-Deno.test("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
+test("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -42,7 +43,7 @@ Deno.test("add sums [counter.add_returns_sum, get_absent_is_none, CA29, CA31]", 
   assertEquals(client.metrics().cache.hits, 0n, "a counter is no hit");
 });
 
-Deno.test("signed 64-bit deltas are sent, others are rejected locally", async () => {
+test("signed 64-bit deltas are sent, others are rejected locally", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -57,7 +58,7 @@ Deno.test("signed 64-bit deltas are sent, others are rejected locally", async ()
   assertEquals(await counters.add("zero", -0), 0n);
 });
 
-Deno.test("after a lost connection a counter get is retried, but an add is not", async () => {
+test("after a lost connection a counter get is retried, but an add is not", async () => {
   const lost = (stream: BrokerStream): void => stream.connection.close();
   await using broker = await ScriptedBroker.start(first(lost));
   await using client = await connectTo(broker);
@@ -70,7 +71,7 @@ Deno.test("after a lost connection a counter get is retried, but an add is not",
   assertEquals(broker.of("counter_get").length, 2);
 });
 
-Deno.test("a counter add is retried if rejected, but not if its outcome is unknown", async () => {
+test("a counter add is retried if rejected, but not if its outcome is unknown", async () => {
   await using broker = await ScriptedBroker.start(
     first((stream) => stream.refuse("quorum_timeout", "outcome_unknown")),
   );
@@ -81,7 +82,7 @@ Deno.test("a counter add is retried if rejected, but not if its outcome is unkno
   assertEquals(await counters.add("k", 1), 1n);
 });
 
-Deno.test("an add that is cancelled after it was sent has an unknown outcome", async () => {
+test("an add that is cancelled after it was sent has an unknown outcome", async () => {
   await using broker = await ScriptedBroker.start(first(() => undefined));
   await using client = await connectTo(broker);
   const abort = new AbortController();
@@ -91,7 +92,7 @@ Deno.test("an add that is cancelled after it was sent has an unknown outcome", a
   assertEquals((await assertRejects(() => adding, OutcomeUnknownError)).cause, abort.signal.reason);
 });
 
-Deno.test("a counter response of the wrong type, or with no sum, is a protocol error", async () => {
+test("a counter response of the wrong type, or with no sum, is a protocol error", async () => {
   const wrong = (answer: Partial<Message>): Script =>
     first((stream, { request_id }) => stream.send({ ...answer, request_id } as Message));
   await using broker = await ScriptedBroker.start(wrong({ type: "cache_ok" }));
@@ -107,7 +108,7 @@ Deno.test("a counter response of the wrong type, or with no sum, is a protocol e
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-Deno.test("no counter request is sent to a broker that does not support counters", async () => {
+test("no counter request is sent to a broker that does not support counters", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   const client = await connectTo(broker);
   const counters = client.counters("sessions");
@@ -120,7 +121,7 @@ Deno.test("no counter request is sent to a broker that does not support counters
   await assertRejects(() => counters.get("k"), ClosedError);
 });
 
-Deno.test("a counter's TTL or delete is unsupported on an older broker or cluster", async () => {
+test("a counter's TTL or delete is unsupported on an older broker or cluster", async () => {
   for (const isFleet of [false, true]) {
     const types = ["deno.counter_add_expiring", "deno.counter_delete"] as const;
     await using broker = await ScriptedBroker.start(on(types, (stream, { type, request_id }) => {

@@ -7,6 +7,7 @@ import { NotFoundError } from "./errors/classes.ts";
 import { connectTo } from "./testing/fixture.ts";
 import { MemoryBroker } from "./testing/memory_broker.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
+import { test } from "./testing/virtual_time.ts";
 
 const CALLS: Record<string, (client: FelixClient, name: string) => Promise<unknown>> = {
   publish: (client, name) => client.stream(name).publish("x"),
@@ -21,7 +22,7 @@ const CALLS: Record<string, (client: FelixClient, name: string) => Promise<unkno
   shards: (client, name) => client.cache(name).shards(),
 };
 
-Deno.test("a stream or cache that is created a moment later is found", async () => {
+test("a stream or cache that is created a moment later is found", async () => {
   const memory = new MemoryBroker();
   await using broker = await ScriptedBroker.start({}, { memory });
   await using client = await connectTo(broker, {
@@ -44,7 +45,7 @@ Deno.test("a stream or cache that is created a moment later is found", async () 
   }
 });
 
-Deno.test("a missing resource gives not_found if a retry would exceed the timeout", async () => {
+test("a missing resource gives not_found if a retry would exceed the timeout", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: new MemoryBroker() });
   const reconnect = { backoffMs: 1e12, maxBackoffMs: 1e12 };
   await using client = await connectTo(broker, { reconnect, requestTimeoutMs: 5000 });

@@ -6,8 +6,9 @@ import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/clas
 import { connectTo, until } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 import { on, onPublish } from "./testing/scripts.ts";
+import { test } from "./testing/virtual_time.ts";
 
-Deno.test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
+test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
   await using broker = await ScriptedBroker.start();
   const client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -36,7 +37,7 @@ Deno.test("close refuses new calls and is idempotent [client.close_is_idempotent
   assertEquals(client.metrics().connections.open, 0);
 });
 
-Deno.test("close waits for in-flight calls", async () => {
+test("close waits for in-flight calls", async () => {
   const held: (() => void)[] = [];
   await using broker = await ScriptedBroker.start(onPublish((stream, frame) => {
     const { requestId } = frame;
@@ -51,7 +52,7 @@ Deno.test("close waits for in-flight calls", async () => {
   await closing;
 });
 
-Deno.test("if `close` times out, pending reads fail and writes' outcomes are unknown", async () => {
+test("if `close` times out, pending reads fail and writes' outcomes are unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({
     publish: () => ++seen > 0,
@@ -68,7 +69,7 @@ Deno.test("if `close` times out, pending reads fail and writes' outcomes are unk
   await get;
 });
 
-Deno.test("unacked publishes are sent before close resolves", async () => {
+test("unacked publishes are sent before close resolves", async () => {
   await using broker = await ScriptedBroker.start();
   const client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -77,7 +78,7 @@ Deno.test("unacked publishes are sent before close resolves", async () => {
   await until(() => broker.memory.shard("orders").records.length === 200);
 });
 
-Deno.test("a publish aborted before sending sends nothing and frees its byte budget", async () => {
+test("a publish aborted before sending sends nothing and frees its byte budget", async () => {
   const script = onPublish(() => undefined);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker, { limits: { publishInflightBytes: 100 } });
@@ -95,7 +96,7 @@ Deno.test("a publish aborted before sending sends nothing and frees its byte bud
   assertEquals([script.seen, client.metrics().publish.inflightBytes], [1, 0]);
 });
 
-Deno.test("an abort after sending leaves a publish's outcome unknown", async () => {
+test("an abort after sending leaves a publish's outcome unknown", async () => {
   let seen = 0;
   await using broker = await ScriptedBroker.start({ publish: () => ++seen > 0 });
   await using client = await connectTo(broker);
@@ -109,7 +110,7 @@ Deno.test("an abort after sending leaves a publish's outcome unknown", async () 
   await client.close({ drainMs: 10 });
 });
 
-Deno.test("closing the client during a reconnect rejects the calls that wait for it", async () => {
+test("closing the client during a reconnect rejects the calls that wait for it", async () => {
   const broker = await ScriptedBroker.start();
   const client = await connectTo(broker, { dialTimeoutMs: 2000 });
   await client.cache("sessions").put("k", "v");
@@ -121,7 +122,7 @@ Deno.test("closing the client during a reconnect rejects the calls that wait for
   await Promise.all([get, publish]);
 });
 
-Deno.test("calls of all kinds can run concurrently [client.concurrent_calls]", async () => {
+test("calls of all kinds can run concurrently [client.concurrent_calls]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -140,7 +141,7 @@ Deno.test("calls of all kinds can run concurrently [client.concurrent_calls]", a
   assertEquals(broker.connections.length, 3);
 });
 
-Deno.test("hooks and logs report events; a hook that throws is harmless", async () => {
+test("hooks and logs report events; a hook that throws is harmless", async () => {
   await using broker = await ScriptedBroker.start();
   const heard: string[] = [];
   const lines: string[] = [];
@@ -175,7 +176,7 @@ Deno.test("hooks and logs report events; a hook that throws is harmless", async 
   assertEquals([connections.dialed, connections.closed, connections.open], [2n, 2n, 0]);
 });
 
-Deno.test("a stream that ends without a response fails the call", async () => {
+test("a stream that ends without a response fails the call", async () => {
   await using broker = await ScriptedBroker.start(on("stream_shards", (stream) => stream.finish()));
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => client.stream("orders").routing(), ConnectionError);

@@ -9,6 +9,7 @@ import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
 import { refusingPublishes } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
@@ -36,7 +37,7 @@ const MISMATCH = {
   reason: { offset_mismatch: { tail: 9n } },
 };
 
-Deno.test("publishing to a shard number on a standalone broker needs no lookup", async () => {
+test("publishing to a shard number on a standalone broker needs no lookup", async () => {
   await using broker = await answering([PRODUCER, WRITTEN, WRITTEN, WRITTEN]);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -55,7 +56,7 @@ Deno.test("publishing to a shard number on a standalone broker needs no lookup",
   assertEquals(broker.of("shard_owners"), []);
 });
 
-Deno.test("a call with an option that the broker would ignore fails as unsupported", async () => {
+test("a call with an option that the broker would ignore fails as unsupported", async () => {
   await using broker = await answering([], 0);
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -69,7 +70,7 @@ Deno.test("a call with an option that the broker would ignore fails as unsupport
   for (const call of calls) await assertRejects(call, errors.UnsupportedError);
 });
 
-Deno.test("records with mixed keys reach their shards and fail independently", async () => {
+test("records with mixed keys reach their shards and fail independently", async () => {
   await using broker = await answering([]);
   await using client = await connectTo(broker);
   const keyed = [..."abacdb"].map((key, at) => ({ key, payload: `${key}${at}` }));
@@ -89,7 +90,7 @@ Deno.test("records with mixed keys reach their shards and fail independently", a
   );
 });
 
-Deno.test("a keyed publish to another stream first sends that stream's shard count", async () => {
+test("a keyed publish to another stream first sends that stream's shard count", async () => {
   await using broker = await answering([]);
   const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
   await using client = await connectTo(broker, { pools });
@@ -99,7 +100,7 @@ Deno.test("a keyed publish to another stream first sends that stream's shard cou
   assertEquals(broker.of("publish_width").map(({ shards }) => shards), [4, 2, 4]);
 });
 
-Deno.test("a producer stops if the broker rejects its declared shard count as stale", async () => {
+test("a producer stops if the broker rejects its declared shard count as stale", async () => {
   const script = refusingPublishes("stale_width", "retry");
   await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, script);
   await using client = await connectTo(broker);
@@ -108,7 +109,7 @@ Deno.test("a producer stops if the broker rejects its declared shard count as st
   assertEquals([producer.state, broker.of("publish_width").length], ["stopped", 1]);
 });
 
-Deno.test("a commit is never resent, and the state it wrote can be read", async () => {
+test("a commit is never resent, and the state it wrote can be read", async () => {
   const value = { type: "state_value", value: utf8("1"), version: 5n, as_of: 6n };
   await using broker = await answering([
     { type: "commit_ok", offset: 5n },
@@ -132,7 +133,7 @@ Deno.test("a commit is never resent, and the state it wrote can be read", async 
   assertEquals(broker.of("state_get").map(({ shard }) => shard), [2, 2]);
 });
 
-Deno.test("a trim is never resent, and rejections keep their error codes", async () => {
+test("a trim is never resent, and rejections keep their error codes", async () => {
   const refusal = {
     type: "publish_error",
     message: "",

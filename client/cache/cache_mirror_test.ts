@@ -9,6 +9,7 @@ import { LiveMirror } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock, MirrorSource } from "./cache_mirror.ts";
 import type { CacheChange } from "./mirror_state.ts";
 import type { FeedItem } from "./watch_types.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const text = new TextDecoder();
 
@@ -115,7 +116,7 @@ function contents(mirror: CacheMirror): string[] {
   return [...mirror.entries()].map(([key, value]) => `${key}=${text.decode(value)}`).sort();
 }
 
-Deno.test("a mirror adds, updates and removes values as its watch reports them", async () => {
+test("a mirror adds, updates and removes values as its watch reports them", async () => {
   const { source, mirror, reported } = make();
   await source.bring(put("a", "1", 1), put("b", "", 2));
   let ready = false;
@@ -132,7 +133,7 @@ Deno.test("a mirror adds, updates and removes values as its watch reports them",
   assertEquals([mirror.failure, contents(mirror)], [null, ["a=2"]]);
 });
 
-Deno.test("an entry expires locally without an event from the broker", async () => {
+test("an entry expires locally without an event from the broker", async () => {
   const { source, clock, mirror, reported } = make();
   await source.bring(put("a", "1", 1, 2000), put("b", "1", 2, 3000), put("c", "1", 3));
   assertEquals(clock.timers, [2000]);
@@ -150,7 +151,7 @@ Deno.test("an entry expires locally without an event from the broker", async () 
   assertEquals(clock.timers, [], "no timer outlives it");
 });
 
-Deno.test("a newer write extends or removes an entry's expiry [CA6, CA7]", async () => {
+test("a newer write extends or removes an entry's expiry [CA6, CA7]", async () => {
   const { source, clock, mirror } = make();
   await source.bring(put("a", "1", 1, 2000), put("b", "1", 2, 2000));
   await source.bring(put("a", "2", 3, 2900), put("b", "2", 4));
@@ -161,7 +162,7 @@ Deno.test("a newer write extends or removes an entry's expiry [CA6, CA7]", async
   await mirror.close();
 });
 
-Deno.test("an expired entry is not returned, even if the timer is late", async () => {
+test("an expired entry is not returned, even if the timer is late", async () => {
   const { source, clock, mirror, reported } = make();
   await source.bring(put("a", "1", 1, 2000), put("old", "1", 2, 900));
   assertEquals(contents(mirror), ["a=1"]);
@@ -173,7 +174,7 @@ Deno.test("an expired entry is not returned, even if the timer is late", async (
   await mirror.close();
 });
 
-Deno.test("a wall clock change does not affect when a mirror's entry expires", async () => {
+test("a wall clock change does not affect when a mirror's entry expires", async () => {
   const { source, clock, mirror } = make();
   clock.wallMs = 50_000;
   await source.bring(put("a", "1", 1, 52_000), put("never", "1", 2, Infinity));
@@ -184,7 +185,7 @@ Deno.test("a wall clock change does not affect when a mirror's entry expires", a
   await mirror.close();
 });
 
-Deno.test("a mirror removes the keys that a new snapshot omits", async () => {
+test("a mirror removes the keys that a new snapshot omits", async () => {
   const { source, mirror, reported } = make();
   await source.bring(put("a", "1", 1), put("b", "1", 2), put("c", "1", 3));
   await source.bring({ ...put("far", "1", 4), shard: 1 } as FeedItem);
@@ -199,7 +200,7 @@ Deno.test("a mirror removes the keys that a new snapshot omits", async () => {
   await mirror.close();
 });
 
-Deno.test("a permanent watch failure on a shard fails the mirror and its readers", async () => {
+test("a permanent watch failure on a shard fails the mirror and its readers", async () => {
   const { source, mirror } = make();
   const changes = mirror.changes()[Symbol.asyncIterator]();
   await source.bring(put("a", "1", 1));
@@ -214,7 +215,7 @@ Deno.test("a permanent watch failure on a shard fails the mirror and its readers
   assertEquals(contents(mirror), ["a=1"], "the last that was known");
 });
 
-Deno.test("closing a mirror before it is ready rejects `ready`", async () => {
+test("closing a mirror before it is ready rejects `ready`", async () => {
   const { source, mirror } = make();
   await source.bring(null);
   await assertRejects(() => mirror.ready, ClosedError);
@@ -222,7 +223,7 @@ Deno.test("closing a mirror before it is ready rejects `ready`", async () => {
   for await (const _change of mirror.changes()) throw new Error("there is nothing");
 });
 
-Deno.test("a mirror survives the loss of its connection to the broker", async () => {
+test("a mirror survives the loss of its connection to the broker", async () => {
   await using broker = await watchBroker(inTurn(
     { at: 5, retained: 1, play: (sender) => sender.change("u:1", "a", 2) },
     { at: 6, play: (sender) => sender.change("u:2", "b", 5) },

@@ -14,6 +14,7 @@ import {
   refusingSubscribes,
   reportingOwner,
 } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 
@@ -25,7 +26,7 @@ function redirecting(addr: string, generation: bigint, times = Infinity) {
   }, times);
 }
 
-Deno.test(
+test(
   "the client switches brokers when its broker stops [reconnect.survives_broker_loss]",
   async () => {
     const memory = new MemoryBroker();
@@ -43,7 +44,7 @@ Deno.test(
   },
 );
 
-Deno.test("a broker known only from a redirect replaces a seed that is gone", async () => {
+test("a broker known only from a redirect replaces a seed that is gone", async () => {
   const memory = new MemoryBroker();
   await using added = await ScriptedBroker.start({}, { memory });
   const seed = await ScriptedBroker.start(redirecting(added.address, 1n), { memory });
@@ -54,7 +55,7 @@ Deno.test("a broker known only from a redirect replaces a seed that is gone", as
   assertEquals(await client.cache("sessions").get("k"), null);
 });
 
-Deno.test("transport failures are retried on another broker first", async () => {
+test("transport failures are retried on another broker first", async () => {
   const memory = new MemoryBroker();
   const unanswered = on("cache_get", (stream) => stream.finish());
   await using bad = await ScriptedBroker.start(unanswered, { memory });
@@ -65,7 +66,7 @@ Deno.test("transport failures are retried on another broker first", async () => 
   assertEquals(good.of("cache_get").length, 1);
 });
 
-Deno.test("the same broker is retried when there is no other", async () => {
+test("the same broker is retried when there is no other", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -75,7 +76,7 @@ Deno.test("the same broker is retried when there is no other", async () => {
   assertEquals(await sessions.getText("k"), "v");
 });
 
-Deno.test("the client switches to another broker when its broker is draining", async () => {
+test("the client switches to another broker when its broker is draining", async () => {
   const memory = new MemoryBroker();
   let draining = false;
   await using first = await ScriptedBroker.start({
@@ -95,7 +96,7 @@ Deno.test("the client switches to another broker when its broker is draining", a
   assertEquals(second.of("subscribe").length, 1);
 });
 
-Deno.test("brokers are discovered from one seed [reconnect.discovers_brokers]", async () => {
+test("brokers are discovered from one seed [reconnect.discovers_brokers]", async () => {
   const memory = new MemoryBroker();
   await using other = await ScriptedBroker.start({}, { memory });
   const script = on("topology", (stream) => {
@@ -113,7 +114,7 @@ Deno.test("brokers are discovered from one seed [reconnect.discovers_brokers]", 
   assertEquals((await client.stream("orders").publish("x")).broker, other.address);
 });
 
-Deno.test("topology requests are not sent to a broker that does not support them", async () => {
+test("topology requests are not sent to a broker that does not support them", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   await assertRejects(() => client.refreshTopology(), UnsupportedError);
@@ -121,7 +122,7 @@ Deno.test("topology requests are not sent to a broker that does not support them
   assertEquals(broker.messages.length, 0);
 });
 
-Deno.test("requests go to the shard leader named by the broker first connected to", async () => {
+test("requests go to the shard leader named by the broker first connected to", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   const script = reportingOwner(() => owner.address);
@@ -138,7 +139,7 @@ Deno.test("requests go to the shard leader named by the broker first connected t
   ]);
 });
 
-Deno.test("after `not_leader` from a cached leader, a publish tries the seed broker", async () => {
+test("after `not_leader` from a cached leader, a publish tries the seed broker", async () => {
   const memory = new MemoryBroker();
   const refusing = refusingPublishes("not_leader", "redirect");
   await using owner = await ScriptedBroker.start(refusing, { memory });
@@ -149,7 +150,7 @@ Deno.test("after `not_leader` from a cached leader, a publish tries the seed bro
   assertEquals([result.broker, result.attempts], [entry.address, 2]);
 });
 
-Deno.test("an ack that names the shard's leader sends later publishes straight to it", async () => {
+test("an ack that names the shard's leader sends later publishes straight to it", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   const script = onPublish((stream, frame) => {
@@ -171,7 +172,7 @@ Deno.test("an ack that names the shard's leader sends later publishes straight t
   assertEquals(memory.texts("orders"), ["a", "b"]);
 });
 
-Deno.test("a redirect is followed with the same request [redirect.*] [RO9]", async () => {
+test("a redirect is followed with the same request [redirect.*] [RO9]", async () => {
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);
   await using owner = await ScriptedBroker.start({}, { memory });
@@ -191,7 +192,7 @@ Deno.test("a redirect is followed with the same request [redirect.*] [RO9]", asy
   assertEquals(client.metrics().redirects, 2n);
 });
 
-Deno.test("endless or unusable redirects fail with NotLeaderError", async () => {
+test("endless or unusable redirects fail with NotLeaderError", async () => {
   const advertised: { addr?: string } = {};
   const script = on("subscribe", (stream) => {
     stream.send({ type: "not_leader", node_id: "n9", ...advertised, generation: 3n });
@@ -209,7 +210,7 @@ Deno.test("endless or unusable redirects fail with NotLeaderError", async () => 
   assertEquals(broker.of("subscribe").length, 4, "two attempts each, and no hop in a loop");
 });
 
-Deno.test("a redirect to a host name works like one to an IP address", async () => {
+test("a redirect to a host name works like one to an IP address", async () => {
   const memory = new MemoryBroker();
   await using owner = await ScriptedBroker.start({}, { memory });
   const script = redirecting(`localhost:${owner.port}`, 1n);
@@ -219,7 +220,7 @@ Deno.test("a redirect to a host name works like one to an IP address", async () 
   assertEquals(owner.of("subscribe").length, 1);
 });
 
-Deno.test("if a redirect's target is not ready, the redirecting broker is retried", async () => {
+test("if a redirect's target is not ready, the redirecting broker is retried", async () => {
   const memory = new MemoryBroker();
   await using target = await ScriptedBroker.start(refusingSubscribes(), { memory });
   const script = redirecting(target.address, 1n, 1);

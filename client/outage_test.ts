@@ -4,22 +4,23 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type { JobAddMessage } from "@felix/wire";
-import { nativeTransport, type Transport } from "@felix/transport";
+import { type Transport } from "@felix/transport";
 import { rateLimitStore } from "./adapters/express_rate_limit.ts";
 import { keyvStore } from "./adapters/keyv.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
 import { FelixError } from "./errors/felix_error.ts";
 import type { BrokerStream } from "./testing/broker_stream.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "./testing/scripted_broker.ts";
+import { DEFAULT_FEATURES, memoryTransport, ScriptedBroker } from "./testing/scripted_broker.ts";
 import { on } from "./testing/scripts.ts";
+import { test } from "./testing/virtual_time.ts";
 
 function accept(stream: BrokerStream, { request_id, jobs }: JobAddMessage): void {
   const receipts = jobs.map((_, at) => ({ offset: BigInt(at) }));
   stream.send({ type: "deno.job_added", request_id, jobs: receipts });
 }
 
-Deno.test("an add waits until its own timeout, and is not sent after it", async () => {
+test("an add waits until its own timeout, and is not sent after it", async () => {
   let isServed = false;
   const added: string[] = [];
   await using broker = await ScriptedBroker.start(on("deno.job_add", (stream, message) => {
@@ -43,7 +44,7 @@ Deno.test("an add waits until its own timeout, and is not sent after it", async 
   assertEquals(added, ["1"]);
 });
 
-Deno.test("an add is refused only if every attempt was refused", async () => {
+test("an add is refused only if every attempt was refused", async () => {
   const outcomes = { shard_unavailable: "forbidden", leadership_lost: "outcome_unknown" };
   for (const [first, outcome] of Object.entries(outcomes)) {
     const script = on("deno.job_add", (stream): void => {
@@ -57,7 +58,7 @@ Deno.test("an add is refused only if every attempt was refused", async () => {
   }
 });
 
-Deno.test("addMany is not retryable once it has added some of its jobs", async () => {
+test("addMany is not retryable once it has added some of its jobs", async () => {
   let accepts = 1;
   await using broker = await ScriptedBroker.start(on("deno.job_add", (stream, message) => {
     if (accepts-- > 0) accept(stream, message);
@@ -69,7 +70,7 @@ Deno.test("addMany is not retryable once it has added some of its jobs", async (
   assertEquals((await assertRejects(add, FelixError)).code, "shard_unavailable");
 });
 
-Deno.test("a conditional write that is cancelled in flight has an unknown outcome", async () => {
+test("a conditional write that is cancelled in flight has an unknown outcome", async () => {
   const abort = new AbortController();
   const features = (DEFAULT_FEATURES | FEATURE_CACHE_CONDITIONAL) >>> 0;
   const script = on("cache_put_if", () => abort.abort());
@@ -79,18 +80,18 @@ Deno.test("a conditional write that is cancelled in flight has an unknown outcom
   await assertRejects(put, OutcomeUnknownError);
 });
 
-Deno.test("an adapter's request ends at its timeout", async () => {
+test("an adapter's request ends at its timeout", async () => {
   await using broker = await ScriptedBroker.start(on("cache_get", () => {}));
   await using client = await connectTo(broker);
   const store = keyvStore(client.cache("sessions"), { timeoutMs: 50 });
   assertEquals((await assertRejects(() => store.get("k"), TimeoutError)).timeoutMs, 50);
 });
 
-Deno.test("the adapters and getOrSet fail fast while disconnected, and reconnect", async () => {
+test("the adapters and getOrSet fail fast while disconnected, and reconnect", async () => {
   let isDown = false;
   const connect: Transport["connect"] = (options) =>
-    isDown ? Promise.reject(new Error("refused")) : nativeTransport.connect(options);
-  const transport = { ...nativeTransport, connect };
+    isDown ? Promise.reject(new Error("refused")) : memoryTransport.connect(options);
+  const transport = { ...memoryTransport, connect };
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { transport, reconnect: {} });
   const cache = client.cache("sessions");

@@ -23,6 +23,7 @@ import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, type Script, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const FEATURES = (DEFAULT_FEATURES | FEATURE_IDEMPOTENT_PRODUCER) >>> 0;
 
@@ -93,7 +94,7 @@ class World implements Script {
   }
 }
 
-Deno.test("batches are numbered per shard and answered with offsets", async () => {
+test("batches are numbered per shard and answered with offsets", async () => {
   const world = new World(4);
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -116,7 +117,7 @@ Deno.test("batches are numbered per shard and answered with offsets", async () =
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-Deno.test("a producer pipelines its batches, up to its window of unacknowledged ones", async () => {
+test("a producer pipelines its batches, up to its window of unacknowledged ones", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -131,7 +132,7 @@ Deno.test("a producer pipelines its batches, up to its window of unacknowledged 
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, at) => `${at}`));
 });
 
-Deno.test("a producer has one batch in flight if the broker grants no publish window", async () => {
+test("a producer has one batch in flight if the broker grants no publish window", async () => {
   const world = new World();
   const features = FEATURES & ~FEATURE_PUBLISH_PIPELINE;
   await using broker = await world.start({ features: features >>> 0 });
@@ -145,7 +146,7 @@ Deno.test("a producer has one batch in flight if the broker grants no publish wi
   assertEquals((await results).map(({ offset }) => offset), [0n, 1n]);
 });
 
-Deno.test("a batch whose ack is lost is resent and written once", async () => {
+test("a batch whose ack is lost is resent and written once", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -161,7 +162,7 @@ Deno.test("a batch whose ack is lost is resent and written once", async () => {
   assertEquals(producer.state, "ready");
 });
 
-Deno.test("a batch is retried when the broker confirms that nothing was applied", async () => {
+test("a batch is retried when the broker confirms that nothing was applied", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -171,7 +172,7 @@ Deno.test("a batch is retried when the broker confirms that nothing was applied"
   assertEquals(broker.memory.texts("orders"), ["a", "b"]);
 });
 
-Deno.test("a producer's batch that was reported as refused is never written later", async () => {
+test("a producer's batch that was reported as refused is never written later", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -192,7 +193,7 @@ Deno.test("a producer's batch that was reported as refused is never written late
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "c"], "ready"]);
 });
 
-Deno.test("a producer's batch with an unknown outcome is resent before later batches", async () => {
+test("a producer's batch with an unknown outcome is resent before later batches", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 5 } });
@@ -208,7 +209,7 @@ Deno.test("a producer's batch with an unknown outcome is resent before later bat
   assertEquals([broker.memory.texts("orders"), producer.state], [["a", "b", "c"], "ready"]);
 });
 
-Deno.test("a batch cancelled after sending is completed in the background", async () => {
+test("a batch cancelled after sending is completed in the background", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -235,7 +236,7 @@ for (
     ["unknown_producer", "unknown_producer"],
   ] as const
 ) {
-  Deno.test(`a permanent refusal, ${code}, stops the producer`, async () => {
+  test(`a permanent refusal, ${code}, stops the producer`, async () => {
     const world = new World();
     await using broker = await world.start();
     await using client = await connectTo(broker);
@@ -253,7 +254,7 @@ for (
   });
 }
 
-Deno.test("a producer that the shard no longer knows gets a new id, if configured to", async () => {
+test("a producer that the shard no longer knows gets a new id, if configured to", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
@@ -271,7 +272,7 @@ Deno.test("a producer that the shard no longer knows gets a new id, if configure
   assertEquals(producer.state, "stopped");
 });
 
-Deno.test("a producer follows a redirect to the leader", async () => {
+test("a producer follows a redirect to the leader", async () => {
   const world = new World();
   await using leader = await world.start();
   await using entry = await world.start();
@@ -283,7 +284,7 @@ Deno.test("a producer follows a redirect to the leader", async () => {
   assertEquals(world.memory.texts("orders"), ["a", "b"]);
 });
 
-Deno.test("a producer sends JSON to a broker without binary idempotent publishes", async () => {
+test("a producer sends JSON to a broker without binary idempotent publishes", async () => {
   const world = new World();
   const got: string[] = [];
   world.message = (stream, message) => {
@@ -306,7 +307,7 @@ Deno.test("a producer sends JSON to a broker without binary idempotent publishes
   assertEquals(got, ["0: a", "1: b"]);
 });
 
-Deno.test("creating a producer fails, sending no batch, if the broker lacks support", async () => {
+test("creating a producer fails, sending no batch, if the broker lacks support", async () => {
   for (const features of [DEFAULT_FEATURES, FEATURES & ~FEATURE_STREAM_SHARDS]) {
     const world = new World();
     await using broker = await world.start({ features: features >>> 0 });
@@ -322,7 +323,7 @@ Deno.test("creating a producer fails, sending no batch, if the broker lacks supp
   await assertRejects(() => producer.publishBatch([]), InvalidArgumentError);
 });
 
-Deno.test("close waits for in-flight batches, then rejects new ones", async () => {
+test("close waits for in-flight batches, then rejects new ones", async () => {
   const world = new World();
   await using broker = await world.start();
   const client = await connectTo(broker);
@@ -343,7 +344,7 @@ Deno.test("close waits for in-flight batches, then rejects new ones", async () =
   await lost;
 });
 
-Deno.test("the error for an unreachable leader explains how to fix it", async () => {
+test("the error for an unreachable leader explains how to fix it", async () => {
   const world = new World();
   await using entry = await world.start();
   const gone = await world.start();

@@ -16,8 +16,9 @@ import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import { brief, inTurn, items, watch, watchBroker } from "../testing/watches.ts";
 import type { WatchOptions } from "./watch_types.ts";
+import { test } from "../testing/virtual_time.ts";
 
-Deno.test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () => {
+test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () => {
   await using broker = await watchBroker(inTurn({
     at: 7,
     play: (events) => {
@@ -57,7 +58,7 @@ Deno.test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", asyn
   assertEquals(watched.resumeOffsets(), new Map([[0, 10n]]));
 });
 
-Deno.test("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]", async () => {
+test("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]", async () => {
   await using broker = await watchBroker(inTurn({
     play: (events) => {
       events.change("u:1", "a", 0);
@@ -70,7 +71,7 @@ Deno.test("a prefix watch sees deletes [watch.deletes_arrive_as_changes, CA17]",
   assertEquals(await items(watched, 2), ["u:1=a@0", "u:1-@2"]);
 });
 
-Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]", async () => {
+test("a snapshot comes first [watch.retained_delivers_state_before_changes]", async () => {
   await using broker = await watchBroker(inTurn({
     at: 10,
     retained: 2,
@@ -89,7 +90,7 @@ Deno.test("a snapshot comes first [watch.retained_delivers_state_before_changes]
   assertEquals(watched.resumeOffset, 12n);
 });
 
-Deno.test("a watch that matches no existing key still yields stateComplete [CA20]", async () => {
+test("a watch that matches no existing key still yields stateComplete [CA20]", async () => {
   await using broker = await watchBroker(inTurn({
     at: 4,
     play: (events) => events.change("a", "1", 4),
@@ -100,7 +101,7 @@ Deno.test("a watch that matches no existing key still yields stateComplete [CA20
   assertEquals(await items(watched, 2), ["complete", "a=1@4"]);
 });
 
-Deno.test("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", async () => {
+test("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", async () => {
   await using broker = await watchBroker(inTurn({
     at: 9,
     play: (events) => {
@@ -116,7 +117,7 @@ Deno.test("a watch starts at an offset [watch.resumes_from_an_offset, CA18]", as
   assertEquals(watched.resumeOffset, 7n);
 });
 
-Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA19]", async () => {
+test("a watch from a compacted offset yields `resnapshot`, then values [CA19]", async () => {
   await using broker = await watchBroker(inTurn({
     at: 9,
     resnapshot: true,
@@ -134,7 +135,7 @@ Deno.test("a watch from a compacted offset yields `resnapshot`, then values [CA1
   assertEquals(watched.resumeOffset, 10n);
 });
 
-Deno.test("a prefix watch opens each shard [CA24] and yields stateComplete once", async () => {
+test("a prefix watch opens each shard [CA24] and yields stateComplete once", async () => {
   await using broker = await watchBroker(({ shard }) => ({
     at: 10 * shard!,
     retained: shard === 1 ? 1 : 0,
@@ -154,7 +155,7 @@ Deno.test("a prefix watch opens each shard [CA24] and yields stateComplete once"
   assertEquals(watched.resumeOffsets(), new Map([[0, 0n], [1, 10n], [2, 21n]]));
 });
 
-Deno.test("a watch opens only the named shard, or the key's shard", async () => {
+test("a watch opens only the named shard, or the key's shard", async () => {
   await using broker = await watchBroker((_message, index) => ({
     play: (events) => index === 1 && events.change("customer-1", "v", 0),
   }));
@@ -170,7 +171,7 @@ Deno.test("a watch opens only the named shard, or the key's shard", async () => 
   assertEquals("shard" in broker.asked[1]!, false, "the broker finds a key's shard itself");
 });
 
-Deno.test("options are validated before any request is sent [CA21, CA22]", async () => {
+test("options are validated before any request is sent [CA21, CA22]", async () => {
   await using broker = await watchBroker(inTurn());
   await using client = await connectTo(broker);
   const wrong: WatchOptions[] = [
@@ -193,7 +194,7 @@ Deno.test("options are validated before any request is sent [CA21, CA22]", async
   assertEquals(broker.of("cache_watch").length, 0);
 });
 
-Deno.test("no watch request is sent to a broker that does not support watches [CA26]", async () => {
+test("no watch request is sent to a broker that does not support watches [CA26]", async () => {
   for (const [features, missing] of [[0xc00, "cacheWatch"], [0xc40, "cacheWatchRetained"]]) {
     await using broker = await watchBroker(inTurn(), { features: features as number });
     await using client = await connectTo(broker);
@@ -210,7 +211,7 @@ Deno.test("no watch request is sent to a broker that does not support watches [C
   assertEquals((await assertRejects(() => watch(client), UnsupportedError)).feature, "cacheShards");
 });
 
-Deno.test("a watch with a bad start offset or no permission gets a typed error", async () => {
+test("a watch with a bad start offset or no permission gets a typed error", async () => {
   await using broker = await ScriptedBroker.start(on("cache_watch", (stream, message) => {
     if (message.prefix === "secret") stream.refuse("forbidden", "fatal");
     else {
@@ -230,7 +231,7 @@ Deno.test("a watch with a bad start offset or no permission gets a typed error",
   assertEquals([refused.operation, refused.resource], ["cache.watch", "default/sessions/0"]);
 });
 
-Deno.test("if one shard cannot be opened, the watch fails and closes the others", async () => {
+test("if one shard cannot be opened, the watch fails and closes the others", async () => {
   await using broker = await watchBroker(({ shard }) => shard === 1 ? undefined : {});
   broker.memory.cacheShardCount = 2;
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
@@ -246,7 +247,7 @@ Deno.test("if one shard cannot be opened, the watch fails and closes the others"
   );
 });
 
-Deno.test("cancelling a watch's read loses nothing, and reads are served in order", async () => {
+test("cancelling a watch's read loses nothing, and reads are served in order", async () => {
   await using broker = await watchBroker(inTurn({}));
   await using client = await connectTo(broker);
   await using watched = await watch(client);
@@ -262,7 +263,7 @@ Deno.test("cancelling a watch's read loses nothing, and reads are served in orde
   assertEquals([brief(await first), brief(await second)], ["a=1@0", "a=2@1"]);
 });
 
-Deno.test("opening a watch can be cancelled, and closing it ends pending reads", async () => {
+test("opening a watch can be cancelled, and closing it ends pending reads", async () => {
   // This broker neither responds nor ends the stream.
   await using silent = await ScriptedBroker.start({
     message: (_stream, { type }) => type === "cache_watch" && new Promise<boolean>(() => undefined),
@@ -292,7 +293,7 @@ Deno.test("opening a watch can be cancelled, and closing it ends pending reads",
   await assertRejects(() => watch(client), ClosedError);
 });
 
-Deno.test("a watch stops reading while its buffer is full [bounded in bytes]", async () => {
+test("a watch stops reading while its buffer is full [bounded in bytes]", async () => {
   const count = 400;
   const value = "x".repeat(16 * 1024);
   let sent = 0;

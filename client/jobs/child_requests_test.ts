@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { brokerWith, connectTo } from "../testing/fixture.ts";
 import { encodeStep } from "./step_format.ts";
+import { test } from "../testing/virtual_time.ts";
 
 /** Cancels a parent of `count` children on two shards, and returns the requests that cancel. */
 async function cancelRequests(count: number, hasBulk: boolean): Promise<string[]> {
@@ -36,10 +37,10 @@ async function cancelRequests(count: number, hasBulk: boolean): Promise<string[]
   return requests.sort();
 }
 
-Deno.test("children are cancelled with one request per shard", async () => {
+test("children are cancelled with one request per shard", async () => {
   assertEquals(await cancelRequests(2000, true), ["1000 on 0", "1000 on 1"]);
 });
 
-Deno.test("a broker without the bulk request gets one request per child", async () => {
+test("a broker without the bulk request gets one request per child", async () => {
   assertEquals(await cancelRequests(2, false), ["felix.child.n.0 on 0", "felix.child.n.1 on 1"]);
 });

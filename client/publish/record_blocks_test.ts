@@ -9,6 +9,7 @@ import { EventQueue } from "../subscribe/event_queue.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import { open, scripted } from "../testing/turns.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
@@ -63,7 +64,7 @@ function telemetry(span: string) {
   return { ...context, [Symbol.dispose]: () => Reflect.set(globalThis, name, before) };
 }
 
-Deno.test("every way to publish carries keys and headers", async () => {
+test("every way to publish carries keys and headers", async () => {
   const seen: string[] = [];
   await using broker = await noting(seen);
   await using client = await connectTo(broker);
@@ -78,7 +79,7 @@ Deno.test("every way to publish carries keys and headers", async () => {
   assertEquals(seen, ["", "own a=2"]);
 });
 
-Deno.test("headers that cannot be sent fail their call and no other", async () => {
+test("headers that cannot be sent fail their call and no other", async () => {
   await using broker = await noting([], "unknown");
   await using client = await connectTo(broker, { maxFrameBytes: 65_536 });
   const orders = client.stream("orders");
@@ -101,7 +102,7 @@ Deno.test("headers that cannot be sent fail their call and no other", async () =
   assertEquals(broker.memory.texts("orders"), ["before", "after", "before", "after"]);
 });
 
-Deno.test("a publish carries the active trace span, unless overridden or disabled", async () => {
+test("a publish carries the active trace span, unless overridden or disabled", async () => {
   using _telemetry = telemetry("span");
   const seen: string[] = [];
   await using broker = await noting(seen);
@@ -117,7 +118,7 @@ Deno.test("a publish carries the active trace span, unless overridden or disable
   assertEquals(seen, ["traceparent=span", "traceparent=own", "", ""]);
 });
 
-Deno.test("an automatic trace context header never makes a publish fail", async () => {
+test("an automatic trace context header never makes a publish fail", async () => {
   using _telemetry = telemetry("span");
   for (const headers of ["unknown", "refused"] as const) {
     for (const isIdempotent of [false, true]) {
@@ -132,7 +133,7 @@ Deno.test("an automatic trace context header never makes a publish fail", async 
   }
 });
 
-Deno.test("an event carries its key, its headers and its publisher's span", async () => {
+test("an event carries its key, its headers and its publisher's span", async () => {
   using spans = telemetry("reader");
   const headers = ["first", "last"].map((text) => ({ name: "traceparent", value: utf8(text) }));
   const blocks = [utf8(""), wire.encodeRecordBlock({ key: utf8("k"), headers })];
@@ -148,7 +149,7 @@ Deno.test("an event carries its key, its headers and its publisher's span", asyn
   assertEquals(broker.auths[0]!.client_flags_ext, 1);
 });
 
-Deno.test("headers count toward the byte limit of a subscription's buffer", () => {
+test("headers count toward the byte limit of a subscription's buffer", () => {
   const queue = new EventQueue({ tenant: "t", namespace: "n", stream: "s", shard: 0 }, 9, 100);
   const run = { records: new Uint8Array(4), prefixBytes: 4, count: 1 };
   const head = { base: null, skippedBefore: 0n, droppedBefore: 0n, publisher: undefined };
@@ -158,7 +159,7 @@ Deno.test("headers count toward the byte limit of a subscription's buffer", () =
   assertEquals(queue.bytes, 0);
 });
 
-Deno.test("each write to a stream's `writable()` carries its own caller's trace span", async () => {
+test("each write to a stream's `writable()` carries its own caller's trace span", async () => {
   const seen: string[] = [];
   await using broker = await noting(seen);
   await using client = await connectTo(broker);

@@ -4,8 +4,9 @@ import { assertEquals } from "@std/assert";
 import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { test } from "../testing/virtual_time.ts";
 
-Deno.test("an unknown option warns once, and the call succeeds", async () => {
+test("an unknown option warns once, and the call succeeds", async () => {
   const memory = new MemoryBroker();
   memory.caches.set("c", new Map());
   memory.streams.set("s", [{ records: [], oldest: 0, subscribers: new Set() }]);

@@ -24,10 +24,11 @@ import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import type { Claim } from "./claim_types.ts";
+import { test } from "../testing/virtual_time.ts";
 
 const texts = (claims: readonly Claim[]): string[] => claims.map((claim) => claim.text());
 
-Deno.test("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]", async () => {
+test("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]", async () => {
   await using broker = await brokerWith(["a", "b", "c"]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -49,7 +50,7 @@ Deno.test("an ack ends delivery [queue.poll_returns_claimed, acknowledged_are]",
   assert(client.supports("consumerGroup") && client.supports("groupAdmin"));
 });
 
-Deno.test("a long poll returns records published while it waits", async () => {
+test("a long poll returns records published while it waits", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const polled = client.stream("orders").group("g").poll({ waitMs: 20_000 });
@@ -59,7 +60,7 @@ Deno.test("a long poll returns records published while it waits", async () => {
   assertEquals(claim!.json(), { n: 1 });
 });
 
-Deno.test("nacked and expired records are redelivered [queue.unacknowledged]", async () => {
+test("nacked and expired records are redelivered [queue.unacknowledged]", async () => {
   await using broker = await brokerWith(["a"]);
   await using client = await connectTo(broker);
   const group = client.namespace("default").group("orders", "g");
@@ -79,7 +80,7 @@ Deno.test("nacked and expired records are redelivered [queue.unacknowledged]", a
   assertEquals(client.metrics().groups.staleClaims, 2n);
 });
 
-Deno.test("extending a claim moves its deadline; an extension of 0 ms is rejected", async () => {
+test("extending a claim moves its deadline; an extension of 0 ms is rejected", async () => {
   await using broker = await brokerWith(["a"]);
   await using client = await connectTo(broker);
   const [claim] = await client.group("orders", "g").poll({ visibilityMs: 5000 });
@@ -90,7 +91,7 @@ Deno.test("extending a claim moves its deadline; an extension of 0 ms is rejecte
   await assertRejects(() => claim!.extend(0), InvalidArgumentError);
 });
 
-Deno.test("dead letters: add, list, redrive, discard [queue.dead_letters]", async () => {
+test("dead letters: add, list, redrive, discard [queue.dead_letters]", async () => {
   await using broker = await brokerWith(["a", "b"]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -108,7 +109,7 @@ Deno.test("dead letters: add, list, redrive, discard [queue.dead_letters]", asyn
   await assertRejects(() => lapsed!.deadLetter(), StaleClaimError);
 });
 
-Deno.test("seek, describe and delete apply to all shards of a group", async () => {
+test("seek, describe and delete apply to all shards of a group", async () => {
   const memory = new MemoryBroker({ orders: 3 });
   for (const shard of [0, 1, 2]) memory.fill("orders", [`a${shard}`, `b${shard}`], shard);
   await using broker = await ScriptedBroker.start({}, { memory });
@@ -135,7 +136,7 @@ Deno.test("seek, describe and delete apply to all shards of a group", async () =
   assertEquals(await group.delete(), false);
 });
 
-Deno.test(
+test(
   "acks of all groups share one stream, and polls reuse their streams",
   async () => {
     const streams = new Set<BrokerStream>();
@@ -159,7 +160,7 @@ Deno.test(
   },
 );
 
-Deno.test("group requests follow a redirect; later ones go straight to the leader", async () => {
+test("group requests follow a redirect; later ones go straight to the leader", async () => {
   await using leader = await brokerWith(["a", "b", "c"]);
   const { memory } = leader;
   await using entry = await ScriptedBroker.start({
@@ -179,7 +180,7 @@ Deno.test("group requests follow a redirect; later ones go straight to the leade
   assertEquals(client.metrics().redirects, 1n);
 });
 
-Deno.test("an ack or nack follows a redirect", async () => {
+test("an ack or nack follows a redirect", async () => {
   await using leader = await brokerWith(["a", "b"]);
   const { memory } = leader;
   let moved = false;
@@ -199,7 +200,7 @@ Deno.test("an ack or nack follows a redirect", async () => {
   assertEquals(leader.of("group_ack").length, 1);
 });
 
-Deno.test("an ack survives a cut connection, whether or not its first try arrived", async () => {
+test("an ack survives a cut connection, whether or not its first try arrived", async () => {
   let cuts = 0;
   await using broker = await brokerWith(["a", "b"], {}, {
     async message(stream, message): Promise<boolean> {
@@ -216,7 +217,7 @@ Deno.test("an ack survives a cut connection, whether or not its first try arrive
   assertEquals([cuts, broker.memory.groups.group("orders", "g").committed], [2, 2]);
 });
 
-Deno.test("a retried nack or dead letter succeeds if the first was applied", async () => {
+test("a retried nack or dead letter succeeds if the first was applied", async () => {
   let cut = false;
   await using broker = await brokerWith(["a", "b"], {}, {
     async message(stream, message): Promise<boolean> {
@@ -237,7 +238,7 @@ Deno.test("a retried nack or dead letter succeeds if the first was applied", asy
   assertEquals([...broker.memory.groups.group("orders", "g").dead], [1]);
 });
 
-Deno.test("an ack rejected as stale is retried, and throws after its last attempt", async () => {
+test("an ack rejected as stale is retried, and throws after its last attempt", async () => {
   let refusals = 1;
   await using broker = await brokerWith(["a", "b"], {}, {
     message(stream, message): boolean {
@@ -256,7 +257,7 @@ Deno.test("an ack rejected as stale is retried, and throws after its last attemp
   assertEquals([error.code, error.attempts, second!.settled], ["stale_claim", 3, false]);
 });
 
-Deno.test("records that arrive for an abandoned poll are released at once", async () => {
+test("records that arrive for an abandoned poll are released at once", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -277,7 +278,7 @@ Deno.test("records that arrive for an abandoned poll are released at once", asyn
   assertEquals(client.connections().every(({ state }) => state === "open"), true);
 });
 
-Deno.test("a poll survives a cut connection", async () => {
+test("a poll survives a cut connection", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);
   const polled = client.group("orders", "g").poll({ waitMs: 20_000 });
@@ -288,7 +289,7 @@ Deno.test("a poll survives a cut connection", async () => {
   assertEquals(texts(await polled), ["a"]);
 });
 
-Deno.test("a consumer reclaims the records of its earlier connection", async () => {
+test("a consumer reclaims the records of its earlier connection", async () => {
   await using broker = await brokerWith(["a"]);
   await using first = await connectTo(broker);
   await first.group("orders", "g", { consumer: "me" }).poll();
@@ -298,7 +299,7 @@ Deno.test("a consumer reclaims the records of its earlier connection", async () 
   assertEquals(texts(mine), ["a"]);
 });
 
-Deno.test("no request is sent for a feature that the broker lacks", async () => {
+test("no request is sent for a feature that the broker lacks", async () => {
   await using none = await brokerWith(["a"], { features: FEATURE_ERROR_CODES });
   await using client = await connectTo(none);
   const group = client.group("orders", "g", { shards: 0 });
@@ -323,7 +324,7 @@ Deno.test("no request is sent for a feature that the broker lacks", async () => 
   assertEquals(DEFAULT_FEATURES & FEATURE_GROUP_CLAIM_CONTROL, FEATURE_GROUP_CLAIM_CONTROL);
 });
 
-Deno.test("arguments are checked before anything is sent", async () => {
+test("arguments are checked before anything is sent", async () => {
   await using broker = await brokerWith(["a"]);
   const client = await connectTo(broker);
   const group = client.group("orders", "g");
@@ -343,7 +344,7 @@ Deno.test("arguments are checked before anything is sent", async () => {
   assertThrows(() => group.consume(() => undefined), ClosedError);
 });
 
-Deno.test("group calls throw NotFoundError, or OutcomeUnknownError if unanswered", async () => {
+test("group calls throw NotFoundError, or OutcomeUnknownError if unanswered", async () => {
   await using broker = await brokerWith(["a"], {}, {
     message: (stream, message) => {
       if (message.type === "group_ack") return true;
@@ -364,7 +365,7 @@ Deno.test("group calls throw NotFoundError, or OutcomeUnknownError if unanswered
   assertInstanceOf(lost.cause, ConnectionError);
 });
 
-Deno.test("acks for different shards are sent on different transport streams", async () => {
+test("acks for different shards are sent on different transport streams", async () => {
   const streams: BrokerStream[] = [];
   const script = on("group_ack", (stream, message) => {
     streams.push(stream);

@@ -16,6 +16,7 @@ import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { type Advertised, ScriptedBroker } from "../testing/scripted_broker.ts";
 import { onPublish, refusingPublishes } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 /** Starts a broker that holds every publish in `held` until the test answers it. */
 async function holding(options: Partial<Advertised> = {}) {
@@ -28,7 +29,7 @@ async function holding(options: Partial<Advertised> = {}) {
   return Object.assign(await ScriptedBroker.start(script, options), { held, answer });
 }
 
-Deno.test(
+test(
   "a publish result has the offset, count, shard and broker [ack.carries_the_offset]",
   async () => {
     await using broker = await ScriptedBroker.start();
@@ -57,14 +58,14 @@ Deno.test(
   },
 );
 
-Deno.test("a stream without a log gives no offsets", async () => {
+test("a stream without a log gives no offsets", async () => {
   await using broker = await ScriptedBroker.start();
   broker.memory.durable = false;
   await using client = await connectTo(broker);
   assertEquals((await client.stream("orders").publish("a")).offset, null);
 });
 
-Deno.test("ack none does not wait for the broker [ack.none_does_not_wait]", async () => {
+test("ack none does not wait for the broker [ack.none_does_not_wait]", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker);
   const result = await client.stream("orders").publish("a", { ack: "none" });
@@ -75,7 +76,7 @@ Deno.test("ack none does not wait for the broker [ack.none_does_not_wait]", asyn
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-Deno.test("a publish resolves only once it is acked [ack.per_message_means_accepted]", async () => {
+test("a publish resolves only once it is acked [ack.per_message_means_accepted]", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -92,7 +93,7 @@ Deno.test("a publish resolves only once it is acked [ack.per_message_means_accep
   assertEquals((await sent[1]!).offset, 6n);
 });
 
-Deno.test("publishes are sent in order, and acks may arrive in any order", async () => {
+test("publishes are sent in order, and acks may arrive in any order", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -104,7 +105,7 @@ Deno.test("publishes are sent in order, and acks may arrive in any order", async
   assertEquals(new Set(broker.held.map(({ stream }) => stream)).size, 1);
 });
 
-Deno.test("unacknowledged publishes never exceed the window that the broker grants", async () => {
+test("unacknowledged publishes never exceed the window that the broker grants", async () => {
   await using broker = await holding({ publishWindow: 3 });
   await using client = await connectTo(broker);
   const sent = Array.from({ length: 10 }, (_, n) => client.stream("orders").publish(String(n)));
@@ -115,7 +116,7 @@ Deno.test("unacknowledged publishes never exceed the window that the broker gran
   }
 });
 
-Deno.test("with no window from the broker, `publishQueueDepth` limits publishes", async () => {
+test("with no window from the broker, `publishQueueDepth` limits publishes", async () => {
   await using broker = await holding({ publishWindow: 0, features: 0x800 });
   await using client = await connectTo(broker, { limits: { publishQueueDepth: 4 } });
   const sent = Array.from({ length: 6 }, (_, n) => client.stream("orders").publish(String(n)));
@@ -127,7 +128,7 @@ Deno.test("with no window from the broker, `publishQueueDepth` limits publishes"
   await Promise.all(sent);
 });
 
-Deno.test("in-flight bytes are bounded; an oversized frame is sent alone", async () => {
+test("in-flight bytes are bounded; an oversized frame is sent alone", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker, { limits: { publishInflightBytes: 1000 } });
   const orders = client.stream("orders");
@@ -147,7 +148,7 @@ Deno.test("in-flight bytes are bounded; an oversized frame is sent alone", async
   assertEquals(client.metrics().publish.inflightBytes, 0);
 });
 
-Deno.test("keys select shards, and each shard has its own stream", async () => {
+test("keys select shards, and each shard has its own stream", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   memory.mapping = "jump_hash";
   const streams = new Map<string, Set<BrokerStream>>();
@@ -171,14 +172,14 @@ Deno.test("keys select shards, and each shard has its own stream", async () => {
   assertEquals(await wide.routing(), { shards: 8, mapping: "jumpHash" });
 });
 
-Deno.test("a keyed publish reports shard null if the broker gives no shard counts", async () => {
+test("a keyed publish reports shard null if the broker gives no shard counts", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   assertEquals((await client.stream("orders").publish("x", { key: "" })).shard, null);
   assertEquals(broker.of("stream_shards").length, 0);
 });
 
-Deno.test("an unknown stream gives NotFoundError [error.unknown_stream_is_typed]", async () => {
+test("an unknown stream gives NotFoundError [error.unknown_stream_is_typed]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 2, backoffMs: 1 } });
   const error = await assertRejects(() => client.stream("nothing").publish("x"), NotFoundError);
@@ -187,7 +188,7 @@ Deno.test("an unknown stream gives NotFoundError [error.unknown_stream_is_typed]
   assertEquals(broker.connections.length, 1);
 });
 
-Deno.test(
+test(
   "a fatally refused publish is sent once [retry.terminal_failures_are_not_retried]",
   async () => {
     const script = refusingPublishes("forbidden", "fatal");
@@ -199,7 +200,7 @@ Deno.test(
   },
 );
 
-Deno.test("an unapplied publish is retried, unless retrySafe is false", async () => {
+test("an unapplied publish is retried, unless retrySafe is false", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -223,7 +224,7 @@ Deno.test("an unapplied publish is retried, unless retrySafe is false", async ()
   assertEquals([error.reason, error.retryAfterMs, error.attempts], ["publish_queue_full", 1, 1]);
 });
 
-Deno.test("an unknown outcome is never sent again [retry.ambiguous_outcomes]", async () => {
+test("an unknown outcome is never sent again [retry.ambiguous_outcomes]", async () => {
   const script = refusingPublishes("quorum_timeout", "outcome_unknown");
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -235,7 +236,7 @@ Deno.test("an unknown outcome is never sent again [retry.ambiguous_outcomes]", a
   assertEquals(client.metrics().publish.outcomeUnknown, 1n);
 });
 
-Deno.test("atLeastOnce resends and flags duplicates [ack.at_least_once]", async () => {
+test("atLeastOnce resends and flags duplicates [ack.at_least_once]", async () => {
   let frames = 0;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -250,7 +251,7 @@ Deno.test("atLeastOnce resends and flags duplicates [ack.at_least_once]", async 
   assertEquals([result.mayBeDuplicated, result.attempts, frames], [true, 3, 3]);
 });
 
-Deno.test(
+test(
   "a connection lost before the ack fails only that publish as unknown",
   async () => {
     const script = onPublish((stream) => stream.connection.close(), 1);
@@ -264,7 +265,7 @@ Deno.test(
   },
 );
 
-Deno.test("an ack with an unknown request id gives the publish an unknown outcome", async () => {
+test("an ack with an unknown request id gives the publish an unknown outcome", async () => {
   const script = onPublish((stream) => stream.ack({ requestId: 4711n }), 1);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -274,7 +275,7 @@ Deno.test("an ack with an unknown request id gives the publish an unknown outcom
   assertEquals((await orders.publish("b")).offset, 0n);
 });
 
-Deno.test("a publish error without a code is not retried and retires the connection", async () => {
+test("a publish error without a code is not retried and retires the connection", async () => {
   const script = refusingPublishes(undefined, undefined, 1);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -285,7 +286,7 @@ Deno.test("a publish error without a code is not retried and retires the connect
   assertEquals(broker.connections.length, 2);
 });
 
-Deno.test("a timeout gives an unknown outcome, and a late ack is harmless", async () => {
+test("a timeout gives an unknown outcome, and a late ack is harmless", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");
@@ -303,7 +304,7 @@ Deno.test("a timeout gives an unknown outcome, and a late ack is harmless", asyn
   assertEquals(broker.connections.length, 1);
 });
 
-Deno.test("a publish without its own timeout ends at the client's `requestTimeoutMs`", async () => {
+test("a publish without its own timeout ends at the client's `requestTimeoutMs`", async () => {
   await using broker = await holding();
   await using client = await connectTo(broker, { requestTimeoutMs: 100 });
   const error = await assertRejects(
@@ -313,7 +314,7 @@ Deno.test("a publish without its own timeout ends at the client's `requestTimeou
   assertInstanceOf(error.cause, TimeoutError);
 });
 
-Deno.test("arguments are checked before anything is sent", async () => {
+test("arguments are checked before anything is sent", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { maxFrameBytes: 2048 });
   const orders = client.stream("orders");

@@ -8,6 +8,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { test } from "../testing/virtual_time.ts";
 
 /** A broker that records how many records each frame had. */
 async function counting(memory = new MemoryBroker()) {
@@ -21,7 +22,7 @@ async function counting(memory = new MemoryBroker()) {
   return Object.assign(broker, { frames });
 }
 
-Deno.test("batched records share frames, and each gets its own offset", async () => {
+test("batched records share frames, and each gets its own offset", async () => {
   await using broker = await counting();
   await using client = await connectTo(broker);
   await using batcher = client.stream("orders").batcher({ maxRecords: 4, maxDelayMs: 60_000 });
@@ -39,7 +40,7 @@ Deno.test("batched records share frames, and each gets its own offset", async ()
   assertEquals(broker.memory.texts("orders"), Array.from({ length: 10 }, (_, n) => `r${n}`));
 });
 
-Deno.test("a batcher also sends a frame when it reaches the byte or delay limit", async () => {
+test("a batcher also sends a frame when it reaches the byte or delay limit", async () => {
   await using broker = await counting();
   await using client = await connectTo(broker);
   await using big = client.stream("orders").batcher({ maxBytes: 100, maxDelayMs: 60_000 });
@@ -51,7 +52,7 @@ Deno.test("a batcher also sends a frame when it reaches the byte or delay limit"
   assertEquals(broker.frames.length, 4);
 });
 
-Deno.test("a batcher groups by shard if it knows the shard count, and else by key", async () => {
+test("a batcher groups by shard if it knows the shard count, and else by key", async () => {
   await using broker = await counting(new MemoryBroker({ wide: 2 }));
   await using client = await connectTo(broker);
   const wide = client.stream("wide");
@@ -69,7 +70,7 @@ Deno.test("a batcher groups by shard if it knows the shard count, and else by ke
   assertEquals(new Set(shards), new Set([0, 1]));
 });
 
-Deno.test("a failed frame rejects its records' promises, but not flush", async () => {
+test("a failed frame rejects its records' promises, but not flush", async () => {
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
       const [first] = recordViews(frame.records, frame.count);
@@ -91,7 +92,7 @@ Deno.test("a failed frame rejects its records' promises, but not flush", async (
   await assertRejects(() => batcher.add("x"), ClosedError);
 });
 
-Deno.test("a web stream publishes every record and fails on the first error", async () => {
+test("a web stream publishes every record and fails on the first error", async () => {
   let refuse = false;
   await using broker = await ScriptedBroker.start({
     publish(stream, frame) {
@@ -111,7 +112,7 @@ Deno.test("a web stream publishes every record and fails on the first error", as
   await assertRejects(() => writer.close(), FelixError);
 });
 
-Deno.test("a batcher rejects invalid options", async () => {
+test("a batcher rejects invalid options", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

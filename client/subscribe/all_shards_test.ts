@@ -6,8 +6,9 @@ import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import { read } from "../testing/turns.ts";
+import { test } from "../testing/virtual_time.ts";
 
-Deno.test("a subscription reads all shards, in order within each", async () => {
+test("a subscription reads all shards, in order within each", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 5) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -28,7 +29,7 @@ Deno.test("a subscription reads all shards, in order within each", async () => {
   assertEquals(await read(all, 1), ["live"]);
 });
 
-Deno.test("a subscription with `shard` or a start offset reads only one shard", async () => {
+test("a subscription with `shard` or a start offset reads only one shard", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 4) });
   await using client = await connectTo(broker);
   const stream = client.stream("wide");
@@ -39,7 +40,7 @@ Deno.test("a subscription with `shard` or a start offset reads only one shard", 
   assertEquals(broker.of("subscribe").length, 2);
 });
 
-Deno.test("the shards of a subscription share one buffer limit", async () => {
+test("the shards of a subscription share one buffer limit", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(4, 50) });
   await using client = await connectTo(broker);
   const buffer = { maxEvents: 8 };
@@ -48,7 +49,7 @@ Deno.test("the shards of a subscription share one buffer limit", async () => {
   assertEquals(new Set(texts).size, 200);
 });
 
-Deno.test("a failed shard ends the subscription after the buffered events", async () => {
+test("a failed shard ends the subscription after the buffered events", async () => {
   const taken = Promise.withResolvers<void>();
   const script = accepting(async (events, { shard = 0 }) => {
     events.texts([`from ${shard}`], 0);
@@ -68,7 +69,7 @@ Deno.test("a failed shard ends the subscription after the buffered events", asyn
   assertEquals([error.code, all.closed, await all.next()], ["forbidden", true, null]);
 });
 
-Deno.test("a subscription ends when all its shards have ended", async () => {
+test("a subscription ends when all its shards have ended", async () => {
   const script = accepting((events, { shard = 0 }) => {
     events.texts([`from ${shard}`], 0);
     events.finish();

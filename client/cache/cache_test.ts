@@ -17,6 +17,7 @@ import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
+import { test } from "../testing/virtual_time.ts";
 
 type CacheMessage = Extract<Message, { type: "cache_get" | "cache_put" | "cache_delete" }>;
 
@@ -25,7 +26,7 @@ function first(times: number, act: (stream: BrokerStream, message: CacheMessage)
   return on(["cache_get", "cache_put", "cache_delete"], act, times);
 }
 
-Deno.test("basic cache calls work [cache.put_get, miss_is_absent, delete_returns]", async () => {
+test("basic cache calls work [cache.put_get, miss_is_absent, delete_returns]", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -45,7 +46,7 @@ Deno.test("basic cache calls work [cache.put_get, miss_is_absent, delete_returns
   assertEquals([cache.hits, cache.misses, cache.failed, cache.inflight], [3n, 2n, 0n, 0]);
 });
 
-Deno.test("a TTL is sent in whole milliseconds", async () => {
+test("a TTL is sent in whole milliseconds", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -61,7 +62,7 @@ Deno.test("a TTL is sent in whole milliseconds", async () => {
   assertEquals(broker.of("cache_put").length, 3);
 });
 
-Deno.test("getMany reads keys concurrently and omits misses", async () => {
+test("getMany reads keys concurrently and omits misses", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -74,7 +75,7 @@ Deno.test("getMany reads keys concurrently and omits misses", async () => {
   ]);
 });
 
-Deno.test("concurrent requests share streams; responses arrive in any order", async () => {
+test("concurrent requests share streams; responses arrive in any order", async () => {
   const waiting: { stream: BrokerStream; message: CacheMessage }[] = [];
   const script = first(200, (stream, message) => waiting.push({ stream, message }));
   await using broker = await ScriptedBroker.start(script);
@@ -103,7 +104,7 @@ Deno.test("concurrent requests share streams; responses arrive in any order", as
   assert(new Set(waiting.map(({ stream }) => stream)).size <= 4);
 });
 
-Deno.test("cache requests in flight never exceed `limits.cacheInflight`", async () => {
+test("cache requests in flight never exceed `limits.cacheInflight`", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(6, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -118,7 +119,7 @@ Deno.test("cache requests in flight never exceed `limits.cacheInflight`", async 
   }
 });
 
-Deno.test("a refused get fails with the broker's code, and the next get succeeds", async () => {
+test("a refused get fails with the broker's code, and the next get succeeds", async () => {
   await using broker = await ScriptedBroker.start(
     first(1, (stream) => stream.refuse("forbidden", "fatal")),
   );
@@ -134,7 +135,7 @@ Deno.test("a refused get fails with the broker's code, and the next get succeeds
   assertEquals(broker.connections.length, 2, "publish and cache");
 });
 
-Deno.test("an error without a request id fails only the oldest pending request", async () => {
+test("an error without a request id fails only the oldest pending request", async () => {
   const waiting: { stream: BrokerStream; id: bigint }[] = [];
   const script = first(2, (stream, { request_id }) => waiting.push({ stream, id: request_id! }));
   await using broker = await ScriptedBroker.start(script);
@@ -148,7 +149,7 @@ Deno.test("an error without a request id fails only the oldest pending request",
   await puts[1];
 });
 
-Deno.test("a put is resent if an earlier, forbidden put ended their transport stream", async () => {
+test("a put is resent if an earlier, forbidden put ended their transport stream", async () => {
   await using broker = await ScriptedBroker.start({
     message(stream, message) {
       if (message.type !== "cache_put" || message.key !== "bad") return false;
@@ -167,7 +168,7 @@ Deno.test("a put is resent if an earlier, forbidden put ended their transport st
   assertEquals(await sessions.getText("good"), "2");
 });
 
-Deno.test("on a lost connection a get is retried, a put only with `idempotentRetry`", async () => {
+test("on a lost connection a get is retried, a put only with `idempotentRetry`", async () => {
   const script = first(2, (stream) => stream.connection.close());
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -188,7 +189,7 @@ Deno.test("on a lost connection a get is retried, a put only with `idempotentRet
   assertEquals(await sessions.getText("k"), "v");
 });
 
-Deno.test("an unknown outcome is reported for a write and retried for a read", async () => {
+test("an unknown outcome is reported for a write and retried for a read", async () => {
   const script = first(1, (stream) => stream.refuse("internal", "outcome_unknown"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -200,7 +201,7 @@ Deno.test("an unknown outcome is reported for a write and retried for a read", a
   assertEquals(script.seen, 2);
 });
 
-Deno.test("a cache response with an unknown request id is a protocol error", async () => {
+test("a cache response with an unknown request id is a protocol error", async () => {
   const script = first(2, (stream) => stream.send({ type: "cache_ok", request_id: 9999n }));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -212,7 +213,7 @@ Deno.test("a cache response with an unknown request id is a protocol error", asy
   assertEquals(await sessions.get("k"), null);
 });
 
-Deno.test("a response of the wrong type fails the stream", async () => {
+test("a response of the wrong type fails the stream", async () => {
   const script = first(1, (stream, { request_id }) => {
     stream.send({ type: "cache_ok", request_id: request_id! });
   });
@@ -221,14 +222,14 @@ Deno.test("a response of the wrong type fails the stream", async () => {
   await assertRejects(() => client.cache("sessions").get("k"), ProtocolError);
 });
 
-Deno.test("an unknown cache fails with a typed error", async () => {
+test("an unknown cache fails with a typed error", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker, { reconnect: { attempts: 1 } });
   await assertRejects(() => client.cache("none").get("k"), NotFoundError);
   await assertRejects(() => client.cache("none").shards(), NotFoundError);
 });
 
-Deno.test("a get retries after an error without a code, unless it says `Forbidden`", async () => {
+test("a get retries after an error without a code, unless it says `Forbidden`", async () => {
   const script = first(1, (stream) => stream.refuse(undefined, undefined, "Forbidden"));
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -239,7 +240,7 @@ Deno.test("a get retries after an error without a code, unless it says `Forbidde
   assertEquals(await sessions.get("k"), null);
 });
 
-Deno.test("delete is not sent to a broker that does not support it", async () => {
+test("delete is not sent to a broker that does not support it", async () => {
   await using broker = await ScriptedBroker.start({}, { features: 0x800 });
   await using client = await connectTo(broker);
   const sessions = client.cache("sessions");
@@ -249,7 +250,7 @@ Deno.test("delete is not sent to a broker that does not support it", async () =>
   assertEquals(broker.messages.length, 0);
 });
 
-Deno.test("a request can be aborted before and after it is sent", async () => {
+test("a request can be aborted before and after it is sent", async () => {
   const script = first(2, () => undefined);
   await using broker = await ScriptedBroker.start(script);
   await using client = await connectTo(broker);
@@ -270,7 +271,7 @@ Deno.test("a request can be aborted before and after it is sent", async () => {
   assertEquals(broker.connections.length, 2);
 });
 
-Deno.test("after a timeout, a read fails and a write has an unknown outcome", async () => {
+test("after a timeout, a read fails and a write has an unknown outcome", async () => {
   const script = first(3, () => undefined);
   await using broker = await ScriptedBroker.start(script);
   // Open the cache connection first: a put that times out during the dial was never sent.

@@ -6,8 +6,9 @@ import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { test } from "../testing/virtual_time.ts";
 
-Deno.test("polls of a shard with a backlog share a stream; long polls use their own", async () => {
+test("polls of a shard with a backlog share a stream; long polls use their own", async () => {
   const streams = new Map<BrokerStream, bigint[]>();
   const memory = new MemoryBroker();
   memory.fill("orders", Array.from({ length: 20 }, (_, n) => `${n}`));
@@ -37,7 +38,7 @@ Deno.test("polls of a shard with a backlog share a stream; long polls use their 
   assertEquals(await take(), ["late"]);
 });
 
-Deno.test("an ack and the next poll are sent in order on one stream", async () => {
+test("an ack and the next poll are sent in order on one stream", async () => {
   const asked: [string, BrokerStream][] = [];
   const memory = new MemoryBroker();
   memory.fill("orders", ["a", "b", "c"]);

@@ -3,8 +3,9 @@
 import { assert, assertEquals } from "@std/assert";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 import { connectTo } from "./testing/fixture.ts";
+import { test } from "./testing/virtual_time.ts";
 
-Deno.test("a client publishes, subscribes and uses a cache", async () => {
+test("a client publishes, subscribes and uses a cache", async () => {
   await using broker = await ScriptedBroker.start();
   await using client = await connectTo(broker);
   const orders = client.stream("orders");

@@ -8,8 +8,9 @@ import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { refusingSubscribes } from "../testing/scripts.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
+import { test } from "../testing/virtual_time.ts";
 
-Deno.test("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
+test("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
   await using broker = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["c"], 2),
@@ -24,7 +25,7 @@ Deno.test("a lost connection resumes at the next offset [reconnect.subscription]
   assertEquals(client.metrics().subscribe.resumes, 1n);
 });
 
-Deno.test("a resumed subscription does not request the events already in its buffer", async () => {
+test("a resumed subscription does not request the events already in its buffer", async () => {
   await using broker = await scripted(
     (events) => events.texts(["a", "b", "c"], 0),
     (events) => events.texts(["d"], 3),
@@ -38,7 +39,7 @@ Deno.test("a resumed subscription does not request the events already in its buf
   assertEquals(broker.starts, ["earliest", { offset: 3n }]);
 });
 
-Deno.test("a subscription with no events yet resumes where it first started", async () => {
+test("a subscription with no events yet resumes where it first started", async () => {
   for (const [start, again] of [["earliest", "earliest"], [0n, { offset: 0n }]] as const) {
     await using broker = await scripted(() => undefined, (events) => events.texts(["x"], 0));
     await using client = await connectTo(broker);
@@ -55,7 +56,7 @@ Deno.test("a subscription with no events yet resumes where it first started", as
   assertEquals(broker.starts, ["latest", { offset: 0n }]);
 });
 
-Deno.test("a resumed subscription discards events that it has already received", async () => {
+test("a resumed subscription discards events that it has already received", async () => {
   await using broker = await scripted(
     (events) => events.texts(["a", "b"], 0),
     (events) => events.texts(["b", "c"], 1),
@@ -68,7 +69,7 @@ Deno.test("a resumed subscription discards events that it has already received",
   assertEquals(subscription.stats.duplicatesDiscarded, 1n);
 });
 
-Deno.test(
+test(
   "a stream without offsets resumes at its tail and reports a possible gap",
   async () => {
     await using broker = await ScriptedBroker.start();
@@ -90,7 +91,7 @@ Deno.test(
   },
 );
 
-Deno.test("a subscription follows a moved shard to its new broker and offset", async () => {
+test("a subscription follows a moved shard to its new broker and offset", async () => {
   await using other = await scripted((events) => events.texts(["c"], 5));
   await using broker = await scripted((events) => {
     events.texts(["a"], 0);
@@ -118,7 +119,7 @@ Deno.test("a subscription follows a moved shard to its new broker and offset", a
   assertEquals(moves, [{ resource: "default/orders/0", shard: 0, addr: address, generation: 2n }]);
 });
 
-Deno.test(
+test(
   "after a shard moves, a subscription retries until the new leader serves it",
   async () => {
     await using other = await ScriptedBroker.start(refusingSubscribes(8));
@@ -138,7 +139,7 @@ Deno.test(
   },
 );
 
-Deno.test(
+test(
   "after a lag notice, a subscription resumes after its last event, not at resume_from",
   async () => {
     await using broker = await scripted((events) => {
@@ -153,7 +154,7 @@ Deno.test(
   },
 );
 
-Deno.test("missing records are read again before any later event is delivered", async () => {
+test("missing records are read again before any later event is delivered", async () => {
   await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -169,7 +170,7 @@ Deno.test("missing records are read again before any later event is delivered", 
   assertEquals(client.metrics().subscribe.gaps, 1n);
 });
 
-Deno.test("a subscription skips a gap in offsets if a second read has the same gap", async () => {
+test("a subscription skips a gap in offsets if a second read has the same gap", async () => {
   await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);
@@ -183,7 +184,7 @@ Deno.test("a subscription skips a gap in offsets if a second read has the same g
   assertEquals(broker.starts.length, 2);
 });
 
-Deno.test("with onGap report, the next event has the number of missing records", async () => {
+test("with onGap report, the next event has the number of missing records", async () => {
   await using broker = await scripted((events) => {
     events.texts(["a"], 0);
     events.texts(["d"], 3);
@@ -209,7 +210,7 @@ Deno.test("with onGap report, the next event has the number of missing records",
   ]);
 });
 
-Deno.test("with onGap throw, the next read rejects and the subscription ends", async () => {
+test("with onGap throw, the next read rejects and the subscription ends", async () => {
   const lagged: Turn = (events) => {
     events.texts(["a"], 0);
     events.send({ type: "subscription_lagged", subscription_id: 1n, resume_from: 7n });
@@ -229,7 +230,7 @@ Deno.test("with onGap throw, the next read rejects and the subscription ends", a
   }
 });
 
-Deno.test("an unreadable event stream is abandoned and resumed", async () => {
+test("an unreadable event stream is abandoned and resumed", async () => {
   await using broker = await scripted(
     (events) => {
       events.texts(["a"], 0);
