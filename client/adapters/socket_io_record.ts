@@ -2,6 +2,7 @@
 // values. Rule: a value arrives as Socket.IO's own parser would deliver it, `toJSON` included.
 
 import { fromUtf8, toBytes } from "../internal/bytes.ts";
+import { isArrayBuffer } from "../internal/realm.ts";
 
 const NEWLINE = 10;
 
@@ -60,7 +61,7 @@ export function decodeRecord<Value>(record: Uint8Array): Envelope<Value> {
 }
 
 function isBinary(value: unknown): value is ArrayBuffer | ArrayBufferView {
-  return value instanceof ArrayBuffer || ArrayBuffer.isView(value);
+  return isArrayBuffer(value) || ArrayBuffer.isView(value);
 }
 
 function plainOf(value: unknown): unknown {

@@ -4,6 +4,7 @@ import { requireText } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { Offset } from "../types.ts";
 import type { WatchOptions } from "./watch_types.ts";
+import { isMap } from "../internal/realm.ts";
 
 /** Which keys are watched; exactly one is not `null`. */
 export interface WatchFilter {
@@ -52,7 +53,7 @@ export function fromOffset(from: WatchOptions["from"], shard: number): Offset | 
   if (from === undefined) return null;
   const offset = typeof from === "bigint"
     ? from
-    : from instanceof Map
+    : isMap(from)
     ? from.get(shard)
     : (from as Readonly<Record<number, Offset>>)[shard];
   if (typeof offset === "bigint" && offset >= 0n) return offset;

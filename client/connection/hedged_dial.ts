@@ -3,6 +3,7 @@
 // cancelled.
 
 import type { Connection } from "@felix/transport";
+import { isError } from "../internal/realm.ts";
 
 /** Delay before another attempt starts in parallel. */
 const STAGGER_MS = 500;
@@ -18,7 +19,7 @@ export function staggerAfter(failingMs: number): number {
 
 /** Whether a dial failed on a closed or unreachable TCP port, where QUIC would time out. */
 export function isUnreachable(error: unknown): error is Error {
-  if (!(error instanceof Error)) return false;
+  if (!isError(error)) return false;
   // A WebSocket dial reports this code when a proxy or the browser hides the TCP error.
   if ("code" in error && error.code === "server_unavailable") return true;
   return ("syscall" in error && error.syscall === "connect") || isUnreachable(error.cause);

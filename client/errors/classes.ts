@@ -1,15 +1,15 @@
 // One class per kind of failure (the table in spec/client.md §4). Each adds the fields that a
 // caller acts on, and a default for `retryable` when the broker sends no retry class.
 
-import { FelixError } from "./felix_error.ts";
+import { brand, FelixError } from "./felix_error.ts";
 import type { FelixErrorInit } from "./felix_error.ts";
 
 /** Where a {@link ConnectionError} happened. */
 export type ConnectionPhase = "dial" | "handshake" | "auth" | "request";
 
 /**
- * The connection failed or was lost before the request was sent (see `phase`), or the broker is
- * shutting down. Nothing was applied.
+ * The connection failed or was lost (see `phase`), or the broker is shutting down. Nothing was
+ * applied, unless `outcomeUnknown` is set.
  */
 export class ConnectionError extends FelixError {
   /** Name of the class. */
@@ -27,7 +27,7 @@ export class ConnectionError extends FelixError {
   }
 }
 
-/** A time limit passed before the request was sent, or while a read waited for its answer. */
+/** A time limit has passed. Nothing was applied, unless `outcomeUnknown` is set. */
 export class TimeoutError extends FelixError {
   /** Name of the class. */
   override readonly name = "TimeoutError";
@@ -94,8 +94,8 @@ export class OverloadedError extends FelixError {
 }
 
 /**
- * The write may or may not have been applied; it was not sent again. `cause` holds the trigger:
- * a lost connection, an abort reason, a time-out.
+ * The write may or may not have been applied. `cause` holds the trigger: a lost connection, an
+ * abort reason, a time-out. `instanceof` also matches any other error with `outcomeUnknown`.
  */
 export class OutcomeUnknownError extends FelixError {
   /** Name of the class. */
@@ -301,3 +301,26 @@ export class JobError extends FelixError {
     super(`job_${state}`, { ...init, retryable: false });
   }
 }
+
+brand({
+  AuthError,
+  ClosedError,
+  ConnectionError,
+  CursorError,
+  InvalidArgumentError,
+  JobError,
+  LockLostError,
+  NotFoundError,
+  NotLeaderError,
+  OffsetMismatchError,
+  OutcomeUnknownError,
+  OverloadedError,
+  ProducerError,
+  ProtocolError,
+  ShardUnavailableError,
+  StaleClaimError,
+  SubscriptionLaggedError,
+  SubscriptionLostError,
+  TimeoutError,
+  UnsupportedError,
+});

@@ -129,3 +129,28 @@ export class FelixError extends Error {
     if (init.broker !== undefined) this.broker = init.broker;
   }
 }
+
+/**
+ * Makes `instanceof` recognize these classes' errors from any copy of this package, since bundlers
+ * may put several into one program. A subclass that is not listed keeps the usual check.
+ */
+export function brand(classes: Readonly<Record<string, { readonly prototype: FelixError }>>): void {
+  for (const [name, errorClass] of Object.entries(classes)) {
+    const mark = Symbol.for(`felix.${name}`);
+    Object.defineProperty(errorClass.prototype, mark, { value: true });
+    Object.defineProperty(errorClass, Symbol.hasInstance, {
+      value(this: unknown, value: Partial<Record<symbol, true>> | null | undefined): boolean {
+        if (this === errorClass) return value?.[mark] === true;
+        return Function.prototype[Symbol.hasInstance].call(this, value);
+      },
+    });
+  }
+}
+
+brand({ FelixError });
+// Any error with `outcomeUnknown` is an `OutcomeUnknownError`, whatever its class.
+Object.defineProperty(FelixError.prototype, Symbol.for("felix.OutcomeUnknownError"), {
+  get(this: FelixError): boolean {
+    return this.outcomeUnknown;
+  },
+});

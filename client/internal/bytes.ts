@@ -4,19 +4,16 @@
 
 import type { BytesLike } from "../types.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
+import { isArrayBuffer, isBytes } from "./realm.ts";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** The bytes of `value`; a view for binary input, UTF-8 for a string. */
 export function toBytes(value: BytesLike, operation: string): Uint8Array {
-  if (value instanceof Uint8Array) return value;
   if (typeof value === "string") return encoder.encode(value);
-  // Check the tag instead of `instanceof`: under jsdom, Node's `Buffer` and `TextEncoder` belong to
-  // another realm.
-  const tag = Object.prototype.toString.call(value);
-  if (tag === "[object ArrayBuffer]") return new Uint8Array(value);
-  if (tag === "[object Uint8Array]") return value as unknown as Uint8Array;
+  if (isBytes(value)) return value;
+  if (isArrayBuffer(value)) return new Uint8Array(value);
   throw new InvalidArgumentError({
     message: "bytes must be a Uint8Array, an ArrayBuffer or a string",
     operation,

@@ -134,7 +134,7 @@ export function validateStored(
     outputOf(result, operation, " (after encoding; change the schema, or pass a codec)");
   };
   const result = standard.validate(stored);
-  if (result instanceof Promise) return result.then(explain);
+  if ("then" in result) return result.then(explain);
   if (result.issues) return explain(result);
 }
 

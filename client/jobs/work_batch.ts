@@ -12,6 +12,7 @@ import { refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { NoResult } from "./job_outcomes.ts";
 import type { BatchHandler, BatchJob, BatchOptions, Job, WorkOptions } from "./queue_types.ts";
+import { isError } from "../internal/realm.ts";
 
 const OPERATION = "queue.workBatch";
 /** After this wait for its batch, a job's claim is confirmed: it may have been cancelled. */
@@ -64,7 +65,7 @@ export function batching<Data, Result>(
         jobs[at] = job;
         arrive();
         const outcome = (await outcomes)[at];
-        if (outcome instanceof Error) throw outcome;
+        if (isError(outcome)) throw outcome;
         return outcome;
       });
       const run = Promise.resolve(each.run()).finally(() => {
@@ -81,14 +82,14 @@ export function batching<Data, Result>(
       const joined = jobs.flatMap((job, at) => job === undefined ? [] : [{ job, at }]);
       if (joined.length === 0) return [];
       const returned: unknown = await handler(joined.map(({ job }) => withoutSteps(job)));
-      if (returned instanceof Error) throw returned;
+      if (isError(returned)) throw returned;
       const isList = Array.isArray(returned) || ArrayBuffer.isView(returned);
       const list = isList ? Array.from(returned as ArrayLike<unknown>) : [];
       const byPlace: unknown[] = [];
       if (list.length === joined.length) joined.forEach(({ at }, n) => byPlace[at] = list[n]);
       else if (isList) {
         // The outcomes cannot be matched to the jobs. Without an error, the work has succeeded.
-        const error = list.find((outcome) => outcome instanceof Error);
+        const error = list.find((outcome) => isError(outcome));
         if (error !== undefined) throw error;
         const reason = `the handler returned ${list.length} outcomes for ${joined.length} jobs`;
         for (const { at } of joined) byPlace[at] = new NoResult(reason);

@@ -10,6 +10,7 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
 import { activeTrace } from "../runtime/tracing.ts";
 import type { BytesLike } from "../types.ts";
+import { isBytes } from "../internal/realm.ts";
 
 /** Headers by name, or as pairs, among which a name may repeat. Text is encoded as UTF-8. */
 export type HeadersLike =
@@ -47,7 +48,7 @@ export interface RecordBlocks {
 
 /** Whether a record is an object with fields rather than a bare payload. */
 export function hasFields<T extends RecordLike>(record: T): record is Exclude<T, BytesLike> {
-  return typeof record === "object" && !(record instanceof Uint8Array) && record !== null &&
+  return typeof record === "object" && !isBytes(record) && record !== null &&
     "payload" in record;
 }
 

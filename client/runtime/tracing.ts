@@ -3,6 +3,7 @@
 // without OpenTelemetry.
 
 import { describeError } from "../groups/worker/describe_error.ts";
+import { isError } from "../internal/realm.ts";
 
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");
 /**
@@ -131,9 +132,9 @@ export function startSpan(
     fail(error, more) {
       if (hasEnded) return;
       const { reason } = describeError(error);
-      span.recordException(error instanceof Error ? error : reason);
+      span.recordException(isError(error) ? error : reason);
       span.setStatus({ code: STATUS_ERROR, message: reason });
-      end({ ...more, "error.type": error instanceof Error ? error.constructor.name : "_OTHER" });
+      end({ ...more, "error.type": isError(error) ? error.constructor.name : "_OTHER" });
     },
   };
 }

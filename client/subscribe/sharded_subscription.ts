@@ -20,6 +20,7 @@ import type {
 } from "./sharded_types.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import type { EventSubscription } from "./subscription.ts";
+import { isMap } from "../internal/realm.ts";
 
 export interface ShardedContext {
   readonly core: ClientCore;
@@ -61,7 +62,7 @@ function resumeFrom(
     const next = resume.next[String(shard)];
     return next === undefined ? undefined : BigInt(next);
   }
-  const last = resume instanceof Map
+  const last = isMap(resume)
     ? resume.get(shard)
     : (resume as Readonly<Record<string, Offset>>)[String(shard)];
   return last === undefined ? undefined : last + 1n;

@@ -4,6 +4,7 @@
 import { backgroundTimeout } from "../runtime/runtime.ts";
 import { refreshAtMs, remainingMs, tokenLife } from "./token_life.ts";
 import type { TokenProvider } from "./token_provider.ts";
+import { isError } from "../internal/realm.ts";
 
 /** Settings of {@link refreshingToken}. */
 export interface RefreshingTokenOptions {
@@ -120,7 +121,7 @@ class RefreshingToken implements TokenProvider {
       this.#options.onRefresh?.({ expiresAt: life === null ? null : new Date(life.expiresMs) });
       return token;
     } catch (cause) {
-      const error = cause instanceof Error ? cause : new Error(String(cause));
+      const error = isError(cause) ? cause : new Error(String(cause));
       if (!signal.aborted) this.#options.onRefresh?.({ expiresAt: null, error });
       throw cause;
     }

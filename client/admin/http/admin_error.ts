@@ -1,7 +1,7 @@
 // Error responses of the control plane (spec/controlplane.md §2.1). A request that gets no response
 // fails with another error class, which tells whether it may have been applied.
 
-import { FelixError } from "../../errors/felix_error.ts";
+import { brand, FelixError } from "../../errors/felix_error.ts";
 import type { FelixErrorInit, RetryClass } from "../../errors/felix_error.ts";
 
 /**
@@ -20,6 +20,8 @@ export class AdminError extends FelixError {
     this.status = status;
   }
 }
+
+brand({ AdminError });
 
 /** Classifies an error response by whether the request can safely be retried. */
 export function retryClassOf(status: number, code: string, isWrite: boolean): RetryClass {

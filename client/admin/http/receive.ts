@@ -5,6 +5,7 @@ import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../../errors
 import type { FelixErrorInit } from "../../errors/felix_error.ts";
 import { startTimeout } from "../../internal/timeout.ts";
 import { AdminError, retryClassOf } from "./admin_error.ts";
+import { isError } from "../../internal/realm.ts";
 
 /** A request that is ready to be sent. */
 export interface Sending {
@@ -74,7 +75,7 @@ async function exchange(
 
 /** The root cause of a failure, without the URL that the message already contains. */
 function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  if (!isError(error)) return String(error);
   if (error.cause !== undefined) return reasonOf(error.cause);
   return error.message.replace(/^error sending request for url \(.*?\): /, "");
 }

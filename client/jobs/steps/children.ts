@@ -17,6 +17,7 @@ import type { Wait } from "./call_order.ts";
 import { type NewEntry, stepLimit, type StepStore } from "./step_store.ts";
 import type { ParentPlace } from "../job_meta.ts";
 import type { ChildOptions } from "../queue_types.ts";
+import { isBytes } from "../../internal/realm.ts";
 
 const OPERATION = "job.children";
 const DAY_MS = 86_400_000;
@@ -234,7 +235,7 @@ async function plan(call: ChildrenCall, jobs: readonly RoutedJob[]): Promise<Chi
   ]);
   const first = parseInt(digestOf([nonce]).slice(8), 16);
   const shards = jobs.map(({ to }, index) =>
-    to instanceof Uint8Array ? route.shardOf(to) ?? 0 : (first + index) % shardCount
+    isBytes(to) ? route.shardOf(to) ?? 0 : (first + index) % shardCount
   );
   const set = { ...placeOf(link), nonce, count: jobs.length };
   return { ...set, ...shardCount > 1 && { shards }, digest, owner };

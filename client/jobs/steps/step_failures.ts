@@ -5,6 +5,7 @@
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { type Call, isInside } from "./call_order.ts";
 import type { Entry, StepStore } from "./step_store.ts";
+import { isError } from "../../internal/realm.ts";
 
 /** Levels of `cause` that are searched for a call's error. */
 const MAX_CAUSES = 8;
@@ -136,7 +137,7 @@ export class StepFailures {
   #causing(thrown: unknown): Failure[] {
     const errors = new Set([thrown]);
     for (let [level, depth] = [[thrown], 0]; depth < MAX_CAUSES; depth++) {
-      level = level.flatMap((error) => error instanceof Error ? causesOf(error) : []);
+      level = level.flatMap((error) => isError(error) ? causesOf(error) : []);
       for (const error of level) errors.add(error);
     }
     return [...this.#all].filter(({ error }) => errors.has(error));
@@ -144,7 +145,7 @@ export class StepFailures {
 }
 
 function causesOf(error: Error): unknown[] {
-  const errors = error instanceof AggregateError ? error.errors : [];
+  const errors = "errors" in error && Array.isArray(error.errors) ? error.errors : [];
   return error.cause === undefined ? errors : [error.cause, ...errors];
 }
 

@@ -5,6 +5,7 @@ import * as classes from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import type { ErrorClass } from "../queue_types.ts";
+import { isDate, isError, isPlain } from "../../internal/realm.ts";
 
 /** Limits for one error: levels of causes and of members, and characters of one member as JSON. */
 const ERROR = { causes: 3, members: 32, depth: 2, length: 1000, messageLength: 4096 };
@@ -27,10 +28,10 @@ class Copier {
 
   copy(value: unknown, depth: number): unknown {
     if (typeof value === "bigint") return { [TAG]: "bigint", text: `${value}` };
-    if (value instanceof Date) return { [TAG]: "Date", text: value.toJSON() };
+    if (isDate(value)) return { [TAG]: "Date", text: value.toJSON() };
     if (value === null || !["object", "function", "symbol"].includes(typeof value)) return value;
     if (depth > 0 && Array.isArray(value)) return value.map((each) => this.copy(each, depth - 1));
-    if (depth > 0 && [Object.prototype, null].includes(Object.getPrototypeOf(value))) {
+    if (depth > 0 && isPlain(value!)) {
       const members = Object.entries(value!);
       return Object.fromEntries(members.map(([name, each]) => [name, this.copy(each, depth - 1)]));
     }
@@ -127,7 +128,7 @@ export class StoredErrors {
         JSON.stringify([name, each]).length < 100;
       return Object.fromEntries(Object.entries(copy!).filter(isShort).slice(0, ERROR.members));
     };
-    if (!(thrown instanceof Error)) {
+    if (!isError(thrown)) {
       return { members: { value: member(thrown) }, ...copier.isPartial && { isPartial: true } };
     }
     const { name, message, stack, cause, ...rest } = thrown;
@@ -136,15 +137,17 @@ export class StoredErrors {
       ...all.slice(0, ERROR.members).map(([key, value]) => [key, member(value)]),
       ["message", member(message, ERROR.messageLength)],
     ]);
-    const errors: unknown[] = thrown instanceof AggregateError ? thrown.errors : [];
+    const classes = this.#classesOf(thrown);
+    const isAggregate = classes.includes("AggregateError");
+    const errors: unknown[] = isAggregate ? (thrown as AggregateError).errors : [];
     const kept = errors.slice(0, causes === ERROR.causes ? ERROR.members : 0);
     const isCut = all.length > ERROR.members || kept.length < errors.length ||
       (cause !== undefined && causes === 0);
     return {
-      classes: this.#classesOf(thrown),
+      classes,
       members: { ...members, stack: stack?.slice(0, ERROR.length) },
       ...cause !== undefined && causes > 0 && { cause: this.#describe(cause, causes - 1) },
-      ...thrown instanceof AggregateError &&
+      ...isAggregate &&
         { errors: kept.map((each) => this.#describe(each, 0)) },
       ...(copier.isPartial || isCut) && { isPartial: true },
     };
@@ -152,14 +155,13 @@ export class StoredErrors {
 
   #classesOf(error: Error): string[] {
     const names: string[] = [];
-    for (let each = Object.getPrototypeOf(error); each instanceof Error;) {
+    for (const each of prototypesOf(error)) {
       const { name } = each.constructor;
       names.push(name);
       if (!this.#prototypes.has(name)) {
         this.#prototypes.set(name, each);
         this.#onUnlisted(name);
       }
-      each = Object.getPrototypeOf(each);
     }
     return [...names, "Error"];
   }
@@ -168,7 +170,7 @@ export class StoredErrors {
 /** The values of the getters of an error's classes, which may read private fields. */
 function gettersOf(error: Error): Record<string, unknown> {
   const values: Record<string, unknown> = {};
-  for (let each = Object.getPrototypeOf(error); each instanceof Error;) {
+  for (const each of prototypesOf(error)) {
     for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(each))) {
       try {
         if (get !== undefined) values[name] ??= get.call(error);
@@ -176,7 +178,11 @@ function gettersOf(error: Error): Record<string, unknown> {
         // The copy's getter throws too.
       }
     }
-    each = Object.getPrototypeOf(each);
   }
   return values;
+}
+
+/** The prototypes of an error's classes below `Error`, whose own prototype is a plain object. */
+function* prototypesOf(error: Error): Generator<Error> {
+  for (let each = error; !isPlain(each = Object.getPrototypeOf(each));) yield each;
 }

@@ -2,6 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
+import { runInNewContext } from "node:vm";
 import { decodeValue, encodeValue, StoredErrors } from "./stored_value.ts";
 
 class Declined extends Error {
@@ -43,4 +44,11 @@ Deno.test("any value can be thrown, and plain data comes back equal", () => {
   }));
   const data = { at: new Date(5), big: 2n ** 70n, list: [{ a: null }] };
   assertEquals([decodeValue(encodeValue(data)!), encodeValue(new Map())], [data, undefined]);
+});
+
+Deno.test("errors, dates and plain objects from another realm are stored like any other", () => {
+  const data = runInNewContext("({ at: new Date(5) })");
+  assertEquals(decodeValue(encodeValue(data)!), { at: new Date(5) });
+  const { error } = copyOf(runInNewContext('new AggregateError([new Error("inner")], "outer")'));
+  assertEquals([error.message, error.errors[0].message], ["outer", "inner"]);
 });
