@@ -8,6 +8,7 @@ import type { LockingCacheHandle } from "./cache/cache_handle.ts";
 import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
+import type { Call } from "./call/call.ts";
 import { CallGuard } from "./call/call_guard.ts";
 import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
@@ -80,6 +81,7 @@ const DISCOVERY_MS = 60_000;
 
 class Core implements ClientCore {
   readonly clock: TurnClock = new TurnClock();
+  readonly calls = new Set<Call>();
   readonly random = Math.random;
   readonly tokenRequests: TokenRequests;
   closed = false;
@@ -489,6 +491,10 @@ export class Client implements CreatingClient {
     this.#controlPlane?.close();
     this.#core.tokenRequests.close();
     await this.#brokers.close();
+    // No sweep runs any longer, so end the calls that wait for something besides a connection.
+    for (const call of this.#core.calls) {
+      call.fail(new ClosedError({ message: "the client is closed", operation: call.operation }));
+    }
   }
 
   #handle<Handle extends object>(handle: Handle, route: Route, { create }: HandleOptions): Handle {
@@ -518,12 +524,7 @@ export class Client implements CreatingClient {
     run: () => Promise<T>,
   ): Promise<T> {
     if (this.closed) throw new ClosedError({ message: "the client is closed", operation });
-    const guard = new CallGuard(operation, options, this.#core.settings.requestTimeoutMs);
-    try {
-      return await withRetries(this.#core, { operation, resource, guard }, run);
-    } finally {
-      guard.dispose();
-    }
+    return await withRetries(this.#core, { operation, resource, options }, run);
   }
 
   async #openAll(): Promise<void> {
@@ -554,6 +555,7 @@ export class Client implements CreatingClient {
 
   #sweep(): void {
     const now = this.#core.clock.now();
+    for (const call of this.#core.calls) call.expire(now);
     this.#routes.sweep();
     this.#publisher.sweep(now);
     this.#cache.sweep(now);

@@ -77,3 +77,4 @@ export { DISK_FULL_MESSAGE } from "./publish/publish_outcomes.ts";
 export { Ring } from "./ring.ts";
 export { asCommitter, asJournalLeader, asLedCache } from "./earlier_forms.ts";
 export type { KeptCache, KeptJournal, PromisingCommitter } from "./earlier_forms.ts";
+export { marksLapse } from "./queue/group/group_progress.ts";

@@ -1,10 +1,10 @@
 // Kafka's topic and broker configuration, mapped to a stream's settings (spec/kafka.md §8).
 
+import { MAX_RECORD_BYTES } from "@felix/wire";
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import type { RetentionPolicy } from "@felix/storage";
 import type { Stream } from "../core/mod.ts";
-import { MAX_RECORD_BYTES } from "../server/record_forms.ts";
 import { namesOf } from "../server/redirect.ts";
 import { type Call, type Failure, failure } from "./call.ts";
 import type { TopicSettings } from "./topic_admin.ts";

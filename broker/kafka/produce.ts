@@ -3,6 +3,7 @@
 // a batch cannot be admitted, the connection's next request waits; only the request's own timeout
 // ends a wait, because clients send a batch again after `REQUEST_TIMED_OUT`.
 
+import { MAX_RECORD_BYTES } from "@felix/wire";
 import { decodeBatches, ErrorCode, KafkaError } from "@felix/kafka";
 import type { RecordBatch as KafkaBatch, Request, Response } from "@felix/kafka";
 import { KAFKA_FEATURE } from "@felix/service";
@@ -10,7 +11,7 @@ import { packSequence } from "@felix/storage";
 import type { KafkaSettings } from "../catalog/catalog_file.ts";
 import { bodyBytes, hasRecordOver, publisherBytes } from "../core/mod.ts";
 import type { ProducerStamp, PublishOutcome, RecordBatch } from "../core/mod.ts";
-import { MAX_RECORD_BYTES, notEnabled, principalOf } from "../server/record_forms.ts";
+import { notEnabled, principalOf } from "../server/record_forms.ts";
 import { publisherOn, writes } from "../server/record_forms.ts";
 import { REFUSAL } from "../server/refusal.ts";
 import { chargeWrite, countWrite, quotaBytes, submitWrite } from "../server/streams/write_steps.ts";

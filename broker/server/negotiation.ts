@@ -66,6 +66,8 @@ export interface AdvertiseSettings {
   readonly nodeId: string | null;
   /** The number of workers. Clients see several workers as a cluster. */
   readonly workers: number;
+  /** The largest frame payload that the broker reads. */
+  readonly maxFrameBytes: number;
 }
 
 /** A client's identity and features; transport streams that negotiated alike share one. */
@@ -181,5 +183,6 @@ export function authOk(
     ...(takesHeaders ? { server_flags_ext: wire.EXTENSION_RECORD_HEADERS } : {}),
     ...(client.publishWindow > 0 ? { publish_window: client.publishWindow } : {}),
     ...(deno_features === 0 ? {} : { deno_features }),
+    ...(client.privateFeatures === 0 ? {} : { deno_max_frame_bytes: settings.maxFrameBytes }),
   };
 }

@@ -3,16 +3,13 @@
 // receives a record that it cannot read. A batch is stored completely or refused.
 
 import { MAX_PUBLISHER_BYTES } from "@felix/storage";
-import { decodeRecordBlock, hasReservedHeader, WireError } from "@felix/wire";
+import { decodeRecordBlock, hasReservedHeader, MAX_RECORD_BYTES, WireError } from "@felix/wire";
 import type { Grants } from "../auth/grants.ts";
 import { bodyBytes, hasRecordOver, publisherBytes, recordBatchOf } from "../core/mod.ts";
 import type { RecordBatch, StreamShard } from "../core/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import { REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
-
-/** Largest single record (spec/wire.md §1.7). */
-export const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 
 /** The optional record formats, named after their fleet features. */
 export const RECORD_FORMS = [

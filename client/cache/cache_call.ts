@@ -2,7 +2,8 @@
 
 import type { CounterValueMessage, Message } from "@felix/wire";
 import type { FeatureName } from "../config/features.ts";
-import type { CallWork, PendingCall } from "../connection/pending_call.ts";
+import type { Call, CallWork } from "../call/call.ts";
+import type { Effect } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 
@@ -43,12 +44,11 @@ export interface OtherRequest {
   message(requestId: bigint): Message;
 }
 
-export type CacheCall = PendingCall<CacheRequest, CacheAnswer>;
+export type CacheCall = Call<CacheRequest, CacheAnswer>;
 
 /** A request's arguments and routing state. */
 export class CacheRequest implements CallWork {
-  readonly idempotent: boolean;
-  readonly retrySafe = true;
+  readonly effect: Effect;
   /** Byte offset at which the key is expected to end in this request's `cache_value` response. */
   keyEnd = 0;
   /** Whether the request was sent straight to the broker that is cached as the shard's leader. */
@@ -71,15 +71,15 @@ export class CacheRequest implements CallWork {
     readonly ttlMs: number | null = null,
     readonly other: OtherRequest | null = null,
   ) {
-    this.idempotent = mayRepeat || this.reads;
+    this.effect = KINDS[kind].reads ? "read" : mayRepeat ? "repeatable" : "once";
   }
 
   get operation(): string {
     return operationOf(this.kind);
   }
 
-  get reads(): boolean {
-    return KINDS[this.kind].reads;
+  get isOneWrite(): boolean {
+    return true;
   }
 
   get resource(): string {

@@ -3,15 +3,15 @@
 // (spec/client.md §13.1).
 
 import { Deque } from "../internal/deque.ts";
-import { ClosedError, ShardUnavailableError } from "../errors/classes.ts";
+import { ClosedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
 import { endedAtOnce } from "../connection/connection.ts";
-import { asFelixError, classify } from "../connection/retrier.ts";
-import { microtask } from "../internal/microtask.ts";
-import { PendingCall } from "../connection/pending_call.ts";
+import { asFelixError } from "../connection/retrier.ts";
+import { Call } from "../call/call.ts";
+import { nextAttempt } from "../routing/next_attempt.ts";
 import type { Routes } from "../routing/routes.ts";
 import type { CallOptions } from "../types.ts";
 import type { CacheAnswer, CacheCall, CacheRequest, CacheScope } from "./cache_call.ts";
@@ -73,7 +73,7 @@ export class CacheEngine implements CacheStreamHost {
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
     const { settings, counters, clock } = this.#core;
     const timeoutMs = settings.requestTimeoutMs;
-    const call = new PendingCall(request, options, timeoutMs, clock.now(), this.#settled);
+    const call = new Call(request, options, timeoutMs, clock.now(), this.#settled);
     counters.cache.requests++;
     if (this.#inflight >= settings.cacheInflight) this.#waiting.push(call);
     else this.#admit(call);
@@ -99,7 +99,7 @@ export class CacheEngine implements CacheStreamHost {
   close(): void {
     const error = this.#closed("cache");
     for (const call of this.#waiting.takeAll()) call.fail(error);
-    for (const call of [...this.#parked]) call.cancel(error);
+    for (const call of [...this.#parked]) call.fail(error);
     const open = [...this.#streams.values()].flatMap((streams) => [...streams.open]);
     for (const stream of open) stream.channel.abandon(error);
   }
@@ -107,25 +107,20 @@ export class CacheEngine implements CacheStreamHost {
   // Implements `CacheStreamHost`: retries or rejects a failed request.
 
   failed(call: CacheCall, error: FelixError): void {
-    const mayBeApplied = call.state === "sent" && !call.work.reads &&
-      (error.brokerCode === undefined || error.outcomeUnknown);
-    this.#routes.failed(call.work.scope.route, error);
-    const decision = classify(this.#core, call, error, call.work.viaOwner);
-    if (decision.kind === "reject") return this.#reject(call, error);
-    if (mayBeApplied) call.ambiguous = true;
-    const { route } = call.work.scope;
-    if (call.work.viaOwner) route.forget(call.work.shard, error.broker);
-    else if (error instanceof ShardUnavailableError) route.askAgain();
-    this.#parked.add(call);
-    if (decision.kind === "again") {
-      call.later(decision.delayMs, () => this.#route(call));
-    } else this.#routeAgain(call);
+    call.attemptFailed(error);
+    const { scope: { route }, viaOwner, shard } = call.work;
+    const ledShard = viaOwner ? shard : null;
+    const target = { routes: this.#routes, route, ledShard, isForwarded: true };
+    const next = nextAttempt(this.#core, call, target, error);
+    if ("afterMs" in next) return this.#later(call, next.afterMs);
+    this.#core.counters.cache.failed++;
+    call.fail(next.reject);
   }
 
   unread(call: CacheCall): void {
+    call.notApplied();
     call.attempts--;
-    this.#parked.add(call);
-    this.#routeAgain(call);
+    this.#later(call, null);
   }
 
   ended(stream: CacheStream): void {
@@ -135,9 +130,10 @@ export class CacheEngine implements CacheStreamHost {
     }
   }
 
-  #routeAgain(call: CacheCall): void {
-    call.state = "waiting";
-    microtask(() => call.state === "waiting" && this.#route(call));
+  #later(call: CacheCall, delayMs: number | null): void {
+    if (call.isDone) return;
+    this.#parked.add(call);
+    call.later(delayMs, () => this.#route(call));
   }
 
   #admit(call: CacheCall): void {
@@ -224,11 +220,6 @@ export class CacheEngine implements CacheStreamHost {
     } finally {
       streams.opening = null;
     }
-  }
-
-  #reject(call: CacheCall, error: FelixError): void {
-    this.#core.counters.cache.failed++;
-    call.giveUp(error);
   }
 
   #onSettled(call: CacheCall, answer: CacheAnswer | undefined): void {

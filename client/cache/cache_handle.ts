@@ -2,7 +2,7 @@
 // validated here, before a request is created.
 
 import { fromUtf8, requireKey, toBytes } from "../internal/bytes.ts";
-import { CallGuard, checkTimeout } from "../call/call_guard.ts";
+import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -378,18 +378,9 @@ export class FelixCache implements VersionedCache {
 
   async shards(options: CallOptions = {}): Promise<number> {
     this.#core.hooks.optionNames.check("cache.shards", options, known.CALL);
-    const operation = "cache.shards";
-    const { resource } = this.#scope;
-    const guard = new CallGuard(operation, options, this.#core.settings.requestTimeoutMs);
-    try {
-      return await withRetries(
-        this.#core,
-        { operation, resource, guard },
-        () => this.#queries.cacheShards(this.namespace, this.name),
-      );
-    } finally {
-      guard.dispose();
-    }
+    const call = { operation: "cache.shards", resource: this.#scope.resource, options };
+    const ask = () => this.#queries.cacheShards(this.namespace, this.name);
+    return await withRetries(this.#core, call, ask);
   }
 
   #lock(operation: string, name: string, options: LockOptions): LockRequest {
@@ -409,7 +400,7 @@ export class FelixCache implements VersionedCache {
     } catch (error) {
       return Promise.reject(error);
     }
-    if (!request.reads) this.#engine.loads.invalidate(this, request.key);
+    if (request.effect !== "read") this.#engine.loads.invalidate(this, request.key);
     // The cast is safe: `CacheStream` rejects any response but `cache_value` or `cache_ok` here.
     return this.#engine.request(request, options) as Promise<Uint8Array | null>;
   }

@@ -44,7 +44,7 @@ export async function listKeys(
       operation,
       feature: "unsupported",
       answers: ["deno.cache_key_page"],
-      idempotent: true,
+      effect: "read",
       message: ({ stream: cache, ...fields }) => ({
         type: "deno.cache_keys",
         cache,

@@ -2,10 +2,10 @@
 // `connection/unanswered.ts` matches responses to requests.
 
 import { ValueSlab } from "../internal/value_slab.ts";
-import { decodeMessage } from "@felix/wire";
+import { decodeMessage, HEADER_BYTES } from "@felix/wire";
 import type { Message } from "@felix/wire";
 import { ProtocolError } from "../errors/classes.ts";
-import type { FelixError } from "../errors/felix_error.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
@@ -73,7 +73,7 @@ export class CacheStream implements ChannelUser {
     } catch (error) {
       return call.fail(error);
     }
-    call.state = "sent";
+    call.sent();
     call.sentMs = nowMs;
     call.requestId = requestId;
     this.#pending.push(call);
@@ -115,11 +115,17 @@ export class CacheStream implements ChannelUser {
     const { kind, key, value, ttlMs, other, scope: { pieces } } = call.work;
     const { out } = this.channel;
     if (other !== null) return this.channel.append(other.message(BigInt(requestId)), call);
+    const start = out.length;
     const keyBytes = kind === "put"
       ? appendPut(out, pieces.put, { key, value: value!, ttlMs, requestId })
       : kind === "get"
       ? appendKeyRequest(out, pieces.get, key, requestId, true)
       : appendKeyRequest(out, pieces.delete, key, requestId);
+    const error = this.channel.overLimit(out.length - start - HEADER_BYTES, call);
+    if (error !== null) {
+      out.length = start;
+      throw error;
+    }
     call.work.keyEnd = pieces.valuePrefixBytes + keyBytes;
   }
 
@@ -134,6 +140,7 @@ export class CacheStream implements ChannelUser {
       }
       case "unsupported": {
         const call = this.#pending.unsupported(message.request_id);
+        call.notApplied();
         return call.fail(this.#pending.unknownType(call, message.request_type));
       }
       case "cache_value":
@@ -162,10 +169,8 @@ export class CacheStream implements ChannelUser {
   }
 
   #lost(call: CacheCall, cause: unknown): FelixError {
-    if (!call.idempotent) {
-      return call.unknown(cause ?? undefined, this.broker, "the stream ended before the answer");
-    }
-    if (cause instanceof ProtocolError && call.work.reads) return cause;
+    const isFinal = cause instanceof ProtocolError && call.effect !== "repeatable";
+    if (isFinal || cause instanceof FelixError && call.effect === "once") return cause;
     return this.#pending.lost(call, cause);
   }
 

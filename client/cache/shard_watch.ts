@@ -4,15 +4,11 @@
 
 import { decodeMessage } from "@felix/wire";
 import type { CacheEventMessage } from "@felix/wire";
-import { parseAdvertisedAddress } from "../internal/address.ts";
-import type { BrokerAddress } from "../internal/address.ts";
-import { CallGuard } from "../call/call_guard.ts";
+import type { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
 import { ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { asFelixError } from "../connection/retrier.ts";
-import { backoffDelayMs } from "../call/retry_policy.ts";
-import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { endOf, logIdIn, readEventStream, violation } from "../subscribe/read_event_stream.ts";
 import type { FrameReceiver, StreamContext, StreamEnd } from "../subscribe/read_event_stream.ts";
 import { ChangeItem } from "./change_item.ts";
@@ -21,6 +17,11 @@ import type { WatchStart } from "./watch_position.ts";
 import { discardWatch, openWatch, WATCH_OPERATION, watchContext } from "./watch_request.ts";
 import type { OpenWatch, WatchTarget } from "./watch_request.ts";
 import type { FeedItem } from "./watch_types.ts";
+import {
+  type Follower,
+  followEventStream,
+  type Opening,
+} from "../subscribe/follow_event_stream.ts";
 
 /** Bytes charged per item in addition to key and value. */
 const ITEM_BYTES = 128;
@@ -41,7 +42,7 @@ interface Queued {
   readonly resume: bigint | null;
 }
 
-export class ShardWatch implements FrameReceiver {
+export class ShardWatch implements FrameReceiver, Follower<OpenWatch> {
   readonly shard: number;
   /** Called when an item is available or the watch has ended. */
   onChange: () => void = () => undefined;
@@ -49,6 +50,8 @@ export class ShardWatch implements FrameReceiver {
   resume: bigint | null = null;
   /** Size of the initial snapshot; `null` if none was requested. */
   retainedCount: bigint | null = null;
+  hasProgressed = false;
+  resuming: CallGuard | null = null;
   readonly #setup: ShardWatchSetup;
   readonly #position: WatchPosition;
   readonly #queue: Deque<Queued> = new Deque();
@@ -58,10 +61,7 @@ export class ShardWatch implements FrameReceiver {
   /** Whether the watch is counted in the active subscriptions metric. */
   #counted = false;
   #open: OpenWatch | null = null;
-  #resuming: CallGuard | null = null;
   #resumeReading: (() => void) | null = null;
-  /** Number of consecutive times that the watch was reopened without delivering a change. */
-  #failedResumes = 0;
   /** Whether this watch has ever buffered a change of a key. */
   #changed = false;
 
@@ -72,6 +72,10 @@ export class ShardWatch implements FrameReceiver {
     this.#position = new WatchPosition(setup.start);
   }
 
+  get ended(): boolean {
+    return this.#ended;
+  }
+
   /** Whether the watch has ended and its buffer is empty. */
   get done(): boolean {
     return this.#ended && this.#queue.size === 0;
@@ -80,7 +84,7 @@ export class ShardWatch implements FrameReceiver {
   /** Opens the watch for the first time. @throws {FelixError} */
   async open(guard: CallGuard): Promise<void> {
     const { start } = this.#setup;
-    const open = await this.#ask(start, null, guard);
+    const open = await this.#ask(start, { hint: null, guard });
     if (this.#ended) return discardWatch(open);
     const { retained_count } = open.started;
     this.retainedCount = start.kind === "retained" ? retained_count ?? null : null;
@@ -89,7 +93,8 @@ export class ShardWatch implements FrameReceiver {
     this.#counted = true;
     this.#accept(start, open);
     if (start.kind === "live") this.resume = this.#position.resume;
-    void this.#run(open);
+    const target = { ...this.#setup, operation: WATCH_OPERATION };
+    void followEventStream(this.#setup.context, target, open, this);
   }
 
   take(): FeedItem | undefined {
@@ -107,7 +112,7 @@ export class ShardWatch implements FrameReceiver {
     this.#bytes = 0;
     this.#end();
     this.#open?.source.stream.cancel();
-    this.#resuming?.cancel(new ClosedError({ message: "the watch is closed", ...this.#where() }));
+    this.resuming?.cancel(new ClosedError({ message: "the watch is closed", ...this.#where() }));
     this.#readOn();
   }
 
@@ -134,7 +139,7 @@ export class ShardWatch implements FrameReceiver {
     const { key, value, offset } = message;
     const kind = this.#position.see(offset);
     if (kind === "known") return;
-    this.#failedResumes = 0;
+    this.hasProgressed = true;
     this.#changed = true;
     const item = new ChangeItem(message, this.shard, kind !== "news");
     this.#push(item, ITEM_BYTES + key.length * 2 + (value?.length ?? 0));
@@ -170,113 +175,62 @@ export class ShardWatch implements FrameReceiver {
     }
   }
 
-  async #run(first: OpenWatch): Promise<void> {
-    let open: OpenWatch | null = first;
-    while (open !== null) {
-      if (this.#ended) return discardWatch(open);
-      this.#open = open;
-      const end = await readEventStream(open.source, this.#streamContext(), this);
-      this.#open = null;
-      open.link.subscriptionEnded();
-      open = this.#ended ? null : await this.#after(end, open.link.broker);
-    }
+  // Implements `Follower`: reads one event stream after another.
+
+  async read(open: OpenWatch): Promise<StreamEnd> {
+    this.#open = open;
+    const end = await readEventStream(open.source, this.#streamContext(), this);
+    this.#open = null;
+    if (this.#ended || end.kind !== "finished" && end.kind !== "deleted") return end;
+    const about = { ...this.#where(), broker: open.link.broker };
+    const error = new ClosedError({ message: "the broker ended the watch", ...about });
+    return { kind: "refused", error };
   }
 
-  /** Reopens the watch after its event stream has ended; returns `null` if the watch is over. */
-  async #after(end: StreamEnd, broker: string): Promise<OpenWatch | null> {
-    switch (end.kind) {
-      case "moved": {
-        const { addr, node_id, generation, resume_from } = end.message;
-        this.#moved(node_id, addr, generation);
-        this.#position.moved(resume_from);
-        this.#push({ type: "shardMoved", shard: this.shard, addr: addr ?? null });
-        return await this.#again(parseAdvertisedAddress(addr), undefined);
-      }
-      case "lagged":
-        this.#position.lagged(end.resumeFrom);
-        if (this.#setup.onLag === "end") this.#end();
-        this.#push({ type: "lagged", shard: this.shard, resumeFrom: end.resumeFrom });
-        return this.#ended ? null : await this.#again(null, undefined);
-      case "lost":
-        this.#log("debug", "watch lost", end.cause, broker);
-        return await this.#again(null, end.cause);
-      case "refused":
-        return this.#fail(end.error);
-      default:
-        return this.#fail(
-          new ClosedError({ message: "the broker ended the watch", ...this.#where(), broker }),
-        );
-    }
+  resumesAfter(end: StreamEnd): boolean {
+    if (end.kind === "moved") {
+      this.#position.moved(end.message.resume_from);
+      this.#push({ type: "shardMoved", shard: this.shard, addr: end.message.addr ?? null });
+    } else if (end.kind === "lagged") {
+      this.#position.lagged(end.resumeFrom);
+      if (this.#setup.onLag === "end") this.#end();
+      this.#push({ type: "lagged", shard: this.shard, resumeFrom: end.resumeFrom });
+    } else if (end.kind === "refused") this.#fail(end.error);
+    return !this.#ended;
   }
 
-  #moved(nodeId: string | undefined, addr: string | undefined, generation: bigint): void {
-    const { context, route } = this.#setup;
-    const { shard } = this;
-    route.forget(shard);
-    if (nodeId !== undefined) context.routes.learn(route, shard, { nodeId, addr, generation });
-    const { resource } = this.#where();
-    const moved = { resource, shard, addr: addr ?? null, generation };
-    context.core.hooks.call("onShardMoved", moved);
+  async reopen(opening: Opening): Promise<OpenWatch> {
+    const { asked, open } = await this.#askAgain(opening);
+    if (!this.#ended) this.#accept(asked, open);
+    return open;
   }
 
-  /** Resumes the watch; on failure, queues `shardClosed` and returns `null`. */
-  async #again(hint: BrokerAddress | null, cause: unknown): Promise<OpenWatch | null> {
-    const { core } = this.#setup.context;
-    const policy = { ...core.settings.policy, attempts: Infinity, deadlineMs: Infinity };
-    const guard = new CallGuard(WATCH_OPERATION, {}, this.#setup.resumeDeadlineMs);
-    this.#resuming = guard;
-    try {
-      // Reopen at once the first time; back off if reopened watches keep ending without a change.
-      const rests = this.#failedResumes++;
-      if (rests > 0) await guard.delay(backoffDelayMs(policy, rests - 1, core.random()));
-      const { asked, open } = await this.#askAgain(hint, guard, policy);
-      if (this.#ended) return open;
-      core.counters.subscribe.resumes++;
-      this.#accept(asked, open);
-      return open;
-    } catch (thrown) {
-      return this.#ended ? null : this.#fail(this.#failure(thrown, cause));
-    } finally {
-      this.#resuming = null;
-      guard.dispose();
-    }
+  lost(error: unknown, cause: unknown): void {
+    this.#fail(this.#failure(error, cause));
   }
 
   /** Reopens the watch. One that began with a snapshot and cannot resume asks for a new one. */
-  async #askAgain(
-    hint: BrokerAddress | null,
-    guard: CallGuard,
-    policy: ResolvedPolicy,
-  ): Promise<{ asked: WatchStart; open: OpenWatch }> {
+  async #askAgain(opening: Opening): Promise<{ asked: WatchStart; open: OpenWatch }> {
     const asked = this.#position.start;
     const retained: WatchStart = { kind: "retained" };
     const restarts = this.#setup.start.kind === "retained" && asked.kind === "from";
     try {
-      const open = await this.#ask(asked, hint, guard, policy);
+      const open = await this.#ask(asked, opening);
       // A snapshot that the broker sends unasked has no entry count, so the client could not detect
       // its end. Discard it and request a snapshot explicitly.
       if (!restarts || !open.started.resnapshot) return { asked, open };
       discardWatch(open);
     } catch (error) {
       if (!restarts || !(error instanceof CursorError)) throw error;
-      this.#log("warn", "watch restarted", error, error.broker);
+      const { context, route: { namespace, name: cache }, shard } = this.#setup;
+      const fields = { namespace, cache, shard, broker: error.broker, reason: String(error) };
+      context.core.hooks.log("warn", "watch restarted", fields);
     }
-    return { asked: retained, open: await this.#ask(retained, null, guard, policy) };
+    return { asked: retained, open: await this.#ask(retained, { ...opening, hint: null }) };
   }
 
-  #ask(
-    start: WatchStart,
-    hint: BrokerAddress | null,
-    guard: CallGuard,
-    policy?: ResolvedPolicy,
-  ): Promise<OpenWatch> {
-    return openWatch(this.#setup, {
-      start,
-      logId: this.#logId,
-      hint,
-      guard,
-      ...(policy === undefined ? {} : { policy }),
-    });
+  #ask(start: WatchStart, opening: Opening): Promise<OpenWatch> {
+    return openWatch(this.#setup, { start, logId: this.#logId, ...opening });
   }
 
   #failure(thrown: unknown, cause: unknown): FelixError {
@@ -297,16 +251,9 @@ export class ShardWatch implements FrameReceiver {
     this.#ended = true;
   }
 
-  #fail(error: FelixError): null {
+  #fail(error: FelixError): void {
     this.#end();
     this.#push({ type: "shardClosed", shard: this.shard, error });
-    return null;
-  }
-
-  #log(level: "debug" | "warn", message: string, reason: unknown, broker?: string): void {
-    const { context, route } = this.#setup;
-    const fields = { namespace: route.namespace, cache: route.name, shard: this.shard };
-    context.core.hooks.log(level, message, { ...fields, broker, reason: String(reason) });
   }
 
   #where(): { operation: string; resource: string } {

@@ -9,6 +9,7 @@ import { askShard } from "../routing/ask_shard.ts";
 import type { ShardAnswer } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import type { CacheScope } from "./cache_call.ts";
+import type { Effect } from "../call/retry_policy.ts";
 
 /** A value and its version. */
 export interface CacheEntry {
@@ -48,15 +49,15 @@ async function ask<T extends Message["type"]>(
   context: LeaderContext,
   { route }: CacheScope,
   key: string,
-  request: { readonly operation: string; readonly answer: T; readonly idempotent: boolean },
+  request: { readonly operation: string; readonly answer: T; readonly effect: Effect },
   message: (fields: CacheFields) => Message,
   options: VersionOptions,
 ): Promise<ShardAnswer<T>> {
-  const { operation, idempotent } = request;
+  const { operation, effect } = request;
   const shard = route.shardOfText(key);
   const { answer } = await askShard(context, route, shard, {
     operation,
-    idempotent,
+    effect,
     feature: "cacheConditional",
     offers: FEATURE_CACHE_CONDITIONAL,
     reusesStream: true,
@@ -74,7 +75,7 @@ export async function getEntry(
   key: string,
   options: CallOptions,
 ): Promise<CacheEntry | null> {
-  const request = { operation: "cache.entry", answer: "cache_value", idempotent: true } as const;
+  const request = { operation: "cache.entry", answer: "cache_value", effect: "read" } as const;
   const message = (fields: CacheFields): Message => ({ type: "cache_get", ...fields });
   const answer = await ask(context, scope, key, request, message, options);
   const { value } = answer;
@@ -99,7 +100,7 @@ export async function putIf(
   const request = {
     operation: "cache.putIf",
     answer: "cache_condition_result",
-    idempotent: false,
+    effect: "once",
   } as const;
   const answer = await ask(context, scope, key, request, (fields) => ({
     type: "cache_put_if",
@@ -122,7 +123,7 @@ export async function deleteIf(
   const request = {
     operation: "cache.deleteIf",
     answer: "cache_condition_result",
-    idempotent: false,
+    effect: "once",
   } as const;
   const message = (fields: CacheFields): Message => ({
     type: "cache_delete_if",

@@ -3,7 +3,7 @@
 // (spec/client.md §15).
 
 import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
 
@@ -40,6 +40,8 @@ export function watchCall(
 export class CallGuard {
   /** When the call began, on the monotonic clock. */
   readonly startedMs: number = monotonicMs();
+  /** Whether the call changes nothing, which makes its timeout retryable. */
+  isRead = false;
   readonly #operation: string;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
@@ -122,7 +124,29 @@ export class CallGuard {
     return new TimeoutError(this.#timeoutMs, {
       message: `${this.#operation} took longer than ${this.#timeoutMs} ms`,
       operation: this.#operation,
-      retryable: false,
+      retryable: this.isRead,
     });
+  }
+}
+
+/**
+ * Repeats `attempt` until it succeeds. `pauseAfter` returns the milliseconds to wait after a
+ * failure, or `null` if that is final. Without a guard, a pause does not keep the process alive.
+ */
+export async function outlast<Result>(
+  guard: CallGuard | null,
+  attempt: () => Promise<Result>,
+  pauseAfter: (error: unknown) => number | null,
+): Promise<Result> {
+  for (;;) {
+    try {
+      return await (guard?.wait(attempt()) ?? attempt());
+    } catch (error) {
+      guard?.check();
+      const pauseMs = pauseAfter(error);
+      if (pauseMs === null) throw error;
+      if (pauseMs === 0) continue;
+      await (guard?.delay(pauseMs) ?? new Promise<void>((end) => backgroundTimeout(end, pauseMs)));
+    }
   }
 }

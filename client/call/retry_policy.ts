@@ -1,7 +1,7 @@
 // When a failed call is tried again, where, and after how long (spec/client.md §12.5). Pure: time
 // and randomness come in as arguments.
 
-import { ConnectionError } from "../errors/classes.ts";
+import { ConnectionError, InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 
 /** How often and how fast failed calls are tried again. */
@@ -17,6 +17,26 @@ export interface ReconnectPolicy {
   readonly maxBackoffMs?: number;
   /** Milliseconds after which a call is not tried again; none by default. */
   readonly deadlineMs?: number;
+}
+
+/** What a request does: it changes nothing, is safe to apply twice, or must be applied once. */
+export type Effect = "read" | "repeatable" | "once";
+
+/** What the decision to retry needs to know of a call. Times are on the monotonic clock. */
+export interface RetryState {
+  readonly operation: string;
+  readonly resource: string | undefined;
+  readonly effect: Effect;
+  /** The request may be retried once the broker confirms that nothing was applied. */
+  readonly retrySafe: boolean;
+  readonly startedMs: number;
+  readonly deadlineMs: number;
+  /** Attempts so far, the present one included. */
+  readonly attempts: number;
+  /** Attempts that a broker may have applied. */
+  readonly inDoubt: number;
+  /** When the call first failed with `not_found`; 0 = not yet. */
+  notFoundSinceMs: number;
 }
 
 /** A policy with its defaults filled in. */
@@ -46,13 +66,22 @@ export function isOutage(error: FelixError): boolean {
 }
 
 /**
- * Whether the error is a broker's response that proves that the request changed nothing. For a
- * request that is safe to repeat, a broker marks `leadership_lost` and `storage` as retryable even
- * if it has written some of it.
+ * Whether the error of an attempt proves that it changed nothing. For a request that is safe to
+ * repeat, a broker marks `leadership_lost` and `storage` as retryable even if it has written some
+ * of it.
  */
-export function isRefusal(error: unknown): boolean {
+export function isRefusal(
+  error: unknown,
+  request: { readonly effect: Effect; readonly isOneWrite?: boolean },
+): boolean {
   if (!(error instanceof FelixError) || error.outcomeUnknown) return false;
-  return ![undefined, "leadership_lost", "storage"].includes(error.brokerCode);
+  if (error instanceof InvalidArgumentError || error instanceof UnsupportedError) return true;
+  const { brokerCode, code } = error;
+  const isOnce = request.effect === "once";
+  // A broker that predates error codes sends only text.
+  if (brokerCode === undefined) return code === "forbidden" || isOnce && code === "broker_error";
+  if (isOnce || request.isOneWrite && error.detail?.reason === "disk_full") return true;
+  return brokerCode !== "leadership_lost" && brokerCode !== "storage";
 }
 
 /** Fills in the defaults. */

@@ -67,6 +67,8 @@ export interface Negotiated {
   readonly publishWindow: number;
   /** The broker's other client ports, besides the one dialled; usually empty. */
   readonly listenerPorts: readonly number[];
+  /** The largest frame payload that the broker reads, if it reports that. */
+  readonly maxFrameBytes?: number | undefined;
 }
 
 type Place = "flags" | "features" | "featuresHigh" | "extensions" | "privateFeatures";

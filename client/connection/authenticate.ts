@@ -47,6 +47,7 @@ function negotiated(message: AuthOkMessage): Negotiated {
     privateFeatures: message.deno_features ?? 0,
     publishWindow: message.publish_window ?? 0,
     listenerPorts: message.listener_ports ?? [],
+    maxFrameBytes: message.deno_max_frame_bytes,
   };
 }
 

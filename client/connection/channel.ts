@@ -2,7 +2,13 @@
 // frames are passed to the channel's user without a copy. The cost is per read and write, so
 // everything appended in one turn, or during a write, is sent in a single write.
 
-import { assertKnownFlags, ByteWriter, encodeMessage, FrameReader } from "@felix/wire";
+import {
+  assertKnownFlags,
+  ByteWriter,
+  encodeMessage,
+  FrameReader,
+  HEADER_BYTES,
+} from "@felix/wire";
 import type { Message } from "@felix/wire";
 import type { ByteStream } from "@felix/transport";
 import { InvalidArgumentError, ProtocolError } from "../errors/classes.ts";
@@ -11,6 +17,7 @@ import type { Negotiated } from "../config/features.ts";
 import { microtask } from "../internal/microtask.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
 import type { Carrier } from "./shared_connections.ts";
+import { errorFromRefusal, type FailureContext } from "../errors/broker_failure.ts";
 
 /** A write buffer larger than this is not reused. */
 const KEEP_BYTES = 1024 * 1024;
@@ -128,18 +135,37 @@ export class Channel {
   ): void {
     const out = this.#filling;
     const start = out.length;
+    let refusal: FelixError | null;
     try {
       encodeMessage(request, out);
       const bytes = out.length - start;
       if (bytes > this.#maxFrameBytes) {
         throw new RangeError(`${bytes} bytes exceed the frame limit`);
       }
+      refusal = this.overLimit(bytes - HEADER_BYTES, context);
     } catch (cause) {
       out.length = start;
       const message = `an argument cannot be sent: ${cause instanceof Error ? cause.message : ""}`;
       const { operation, resource } = context;
       throw new InvalidArgumentError({ message, operation, resource, cause });
     }
+    if (refusal === null) return;
+    out.length = start;
+    throw refusal;
+  }
+
+  /**
+   * The refusal of a frame whose payload exceeds the broker's limit, or `null`. Such a frame must
+   * not be sent: the broker would end the stream, and every request on it would be in doubt.
+   */
+  overLimit(bytes: number, about: FailureContext): FelixError | null {
+    const limit = this.negotiated?.maxFrameBytes;
+    if (limit === undefined || bytes <= limit) return null;
+    const { operation, resource } = about;
+    const message = `a request of ${bytes} bytes exceeds the broker's limit of ${limit}: ` +
+      "send less at once, or raise its FELIX_MAX_FRAME_BYTES";
+    const context = { operation, resource, broker: this.broker };
+    return errorFromRefusal({ message, code: "limit_exceeded", retry: "fatal" }, context);
   }
 
   /** Schedules one write for everything appended in this turn. */

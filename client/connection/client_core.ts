@@ -6,6 +6,7 @@ import type { Counters } from "../metrics.ts";
 import type { Settings } from "../config/settings.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import type { TokenRequests } from "../token/token_requests.ts";
+import type { Call } from "../call/call.ts";
 import type { TurnClock } from "../call/turn_clock.ts";
 import type { Sharing } from "./sharing.ts";
 
@@ -19,6 +20,8 @@ export interface ClientCore {
   readonly sharing?: Sharing | undefined;
   /** Clock for call deadlines. */
   readonly clock: TurnClock;
+  /** Unsettled calls that no sender's queue holds, for the sweep to expire. */
+  readonly calls: Set<Call>;
   /** Uniform in `[0, 1)`. */
   readonly random: () => number;
   /** Returns the next request id; all requests except publishes share one counter. */

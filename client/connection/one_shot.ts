@@ -10,6 +10,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import type { Channel, ChannelUser } from "./channel.ts";
 import type { Link } from "./connection.ts";
 import { refusalOf } from "./refusal.ts";
+import { lostAnswer } from "./unanswered.ts";
 
 /** The operation and resource that a request's errors name. */
 export type OneShotContext = Omit<FailureContext, "broker">;
@@ -53,11 +54,7 @@ class OneShot implements ChannelUser {
     this.#reject(
       cause instanceof FelixError && !(cause instanceof ConnectionError)
         ? cause
-        : new ConnectionError("request", {
-          message: "the stream ended before the answer",
-          ...this.#context,
-          cause: cause ?? undefined,
-        }),
+        : lostAnswer(this.#context, this.#context.broker!, cause),
     );
   }
 }

@@ -4,7 +4,7 @@
 
 import type { ErrorMessage } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
-import { errorFromRefusal } from "../errors/broker_failure.ts";
+import { errorFromRefusal, type FailureContext } from "../errors/broker_failure.ts";
 import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Channel } from "./channel.ts";
@@ -126,15 +126,7 @@ export class Unanswered<C extends PipelinedCall> {
 
   /** The error for a request whose stream ended before the response. */
   lost(call: C, cause: unknown): ConnectionError {
-    const { operation, resource, attempts } = call;
-    return new ConnectionError("request", {
-      message: "the stream ended before the answer",
-      operation,
-      resource,
-      attempts,
-      broker: this.#channel.broker,
-      cause: cause ?? undefined,
-    });
+    return lostAnswer(call, this.#channel.broker, cause);
   }
 
   /** The error for a request type that the broker does not support. */
@@ -155,4 +147,15 @@ export class Unanswered<C extends PipelinedCall> {
       broker: this.#channel.broker,
     });
   }
+}
+
+/** The error for a request whose stream to `broker` ended before the response. */
+export function lostAnswer(
+  { operation, resource, attempts }: FailureContext,
+  broker: string,
+  cause: unknown,
+): ConnectionError {
+  const message = "the stream ended before the answer";
+  const about = { operation, resource, attempts, broker };
+  return new ConnectionError("request", { message, ...about, cause: cause ?? undefined });
 }

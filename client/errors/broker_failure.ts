@@ -1,7 +1,7 @@
-// Maps a broker's error response to an error class, by code and retry class. The message is matched
-// only for `forbidden`, and only if the broker sends no codes (spec/client.md §4, rules 1 and 2).
+// Maps a broker's error response to an error class, by code and retry class. Text is matched only
+// here, and only if the broker is too old to send a code (spec/client.md §4, rules 1 and 2).
 
-import { retryFromText } from "@felix/wire";
+import { type JobFailure, retryFromText } from "@felix/wire";
 import {
   AuthError,
   ConnectionError,
@@ -90,4 +90,9 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
     default:
       return new FelixError(refusal.code, init);
   }
+}
+
+/** Whether a job's attempt failed because its claim expired. */
+export function hasLapsed({ lapsed, text }: JobFailure): boolean {
+  return lapsed ?? text.startsWith("the claim expired");
 }

@@ -46,7 +46,7 @@ interface Polled {
 
 /** Whether a retry was rejected with `code` because its earlier attempt had been applied. */
 export function wasDoneBefore(error: unknown, code: string | null): boolean {
-  return error instanceof FelixError && error.code === code && error.attempts > 1;
+  return error instanceof FelixError && error.code === code && error.outcomeUnknown;
 }
 
 export class FelixClaim implements HeldClaim {

@@ -36,6 +36,7 @@ import { checkNumber, resolveWorker } from "./worker/worker_options.ts";
 import type { WorkerSettings } from "./worker/worker_options.ts";
 import type { PollOrder } from "./worker/worker_plan.ts";
 import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
+import { allWrites } from "../call/call.ts";
 
 /** Assumed duration of a claim, unless the options or the broker give one. */
 const VISIBILITY_MS = 30_000;
@@ -53,7 +54,7 @@ const DESCRIBE: GroupRequest<"group_info"> = {
   operation: "group.describe",
   feature: "groupAdmin",
   answer: "group_info",
-  idempotent: true,
+  effect: "read",
   message: (fields, request_id) => ({
     type: "group_describe",
     ...fields,
@@ -187,7 +188,7 @@ export class FelixGroup implements GroupHandle {
       operation: "group.deadLetters",
       feature: "groupDeadLetters",
       answer: "group_dead_letter_list",
-      idempotent: true,
+      effect: "read",
       message: (fields, request_id) => ({ type: "group_dead_letters", ...fields, request_id }),
     }, options);
     return lists.flatMap(({ shard, answer }) =>
@@ -225,7 +226,7 @@ export class FelixGroup implements GroupHandle {
         operation: "group.seek",
         feature: "groupAdmin",
         answer: "group_position",
-        idempotent: ifNew,
+        effect: ifNew ? "repeatable" : "once",
         message: (fields, request_id) => {
           const start = typeof to === "object" ? to[fields.shard]! : to;
           return {
@@ -265,7 +266,7 @@ export class FelixGroup implements GroupHandle {
       operation: "group.delete",
       feature: "groupAdmin",
       answer: "group_deleted",
-      idempotent: false,
+      effect: "once",
       message: (fields, request_id) => ({ type: "group_delete", ...fields, request_id }),
     }, options);
     return removed.some(({ answer }) => answer.existed);
@@ -407,10 +408,12 @@ export class FelixGroup implements GroupHandle {
   ): Promise<(Answered<T> & { shard: number })[]> {
     this.#groups.checkOpen(request.operation);
     const shards = only ?? await this.#allShards(options);
-    return await Promise.all(shards.map(async (shard) => ({
+    const asked = shards.map(async (shard) => ({
       shard,
       ...await askGroup(this.#groups.context, this.#scope, shard, request, options),
-    })));
+    }));
+    const { effect, operation } = request;
+    return await (effect === "read" ? Promise.all(asked) : allWrites(operation, asked));
   }
 
   async #settleDeadLetter(
@@ -425,7 +428,7 @@ export class FelixGroup implements GroupHandle {
           operation,
           feature: "groupDeadLetters",
           answer: "cache_ok",
-          idempotent: true,
+          effect: "repeatable",
           message: (fields, request_id) => ({ type, ...fields, offset, request_id }),
         },
         options,

@@ -1,6 +1,7 @@
 // Infrequent group requests: dead letters, positions and state.
 
 import type { Message } from "@felix/wire";
+import type { Effect } from "../call/retry_policy.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
@@ -17,8 +18,7 @@ export interface GroupRequest<T extends Message["type"]> {
   readonly feature: FeatureName;
   /** Type of the response. */
   readonly answer: T;
-  /** Whether it is safe to send twice. */
-  readonly idempotent: boolean;
+  readonly effect: Effect;
   message(fields: GroupFields, requestId: bigint): Message;
 }
 
@@ -30,11 +30,11 @@ export async function askGroup<T extends Message["type"]>(
   request: GroupRequest<T>,
   options: CallOptions,
 ): Promise<Answered<T>> {
-  const { operation, feature, idempotent } = request;
+  const { operation, feature, effect } = request;
   return await askShard(context, scope.route, shard, {
     operation,
     feature,
-    idempotent,
+    effect,
     answers: [request.answer],
     message: ({ request_id }) => request.message(groupFields(scope, shard), request_id),
   }, options);

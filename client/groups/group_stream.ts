@@ -12,7 +12,7 @@ import type {
   JobSentMessage,
   Message,
 } from "@felix/wire";
-import { isRefusal } from "../call/retry_policy.ts";
+import type { Call } from "../call/call.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
@@ -35,10 +35,10 @@ export interface StreamRequest {
   readonly answer: GroupAnswer["type"];
   /** Builds the request; `named` is true if the broker accepts fields that identify the claim. */
   message(requestId: bigint, named: boolean): Message;
-  /** Called after a redirect or a refusal, both of which mean that nothing was applied. */
-  notApplied?(): void;
-  /** Called when the broker rejects the request because its disk is full. */
-  refusedAsFull?(): void;
+  /** Whether the broker stores the request in one write, so that a full disk leaves no part. */
+  isOneWrite?(): boolean;
+  /** Whether every error in doubt has the code `outcome_unknown`, instead of its cause's. */
+  readonly wrapsCause?: true;
 }
 
 /** A response to a `StreamRequest`. */
@@ -50,18 +50,18 @@ export type GroupAnswer =
   | JobSavedMessage
   | JobSentMessage;
 
-/** Id, time and attempt number of a sent request. */
+/** Id and time of a sent request, and the call that it belongs to, if it is a write. */
 export interface SentAs {
   readonly requestId: number;
   readonly sentMs: number;
-  /** Number of times the request was sent, including this time. */
-  readonly attempts: number;
+  readonly write: Call | undefined;
 }
 
 class GroupCall implements PipelinedCall {
   readonly request: StreamRequest;
   readonly requestId: number;
   readonly sentMs: number;
+  readonly write: Call | undefined;
   readonly attempts: number;
   readonly answer: Promise<GroupAnswer | Redirect>;
   resolve!: (answer: GroupAnswer | Redirect) => void;
@@ -71,7 +71,8 @@ class GroupCall implements PipelinedCall {
     this.request = request;
     this.requestId = sent.requestId;
     this.sentMs = sent.sentMs;
-    this.attempts = sent.attempts;
+    this.write = sent.write;
+    this.attempts = sent.write?.attempts ?? 1;
     this.answer = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
@@ -138,6 +139,7 @@ export class GroupStream implements ChannelUser {
     }
     const named = serves(with_, "groupClaimControl");
     this.#channel.append(request.message(BigInt(sent.requestId), named), call);
+    sent.write?.sent();
     this.#usedMs = sent.sentMs;
     this.#pending.push(call);
     this.#channel.flushSoon();
@@ -146,7 +148,7 @@ export class GroupStream implements ChannelUser {
 
   /** Ends the stream if it is stalled or has been idle for `IDLE_MS`. */
   sweep(nowMs: number, stallMs: number): void {
-    this.#pending.sweep(nowMs, stallMs, () => undefined);
+    this.#pending.sweep(nowMs, stallMs, ({ write }) => write?.expire(nowMs));
     if (nowMs - this.#usedMs > IDLE_MS && this.#pending.size === 0) void this.#channel.finish();
   }
 
@@ -163,18 +165,17 @@ export class GroupStream implements ChannelUser {
         return this.#answer(message);
       case "not_leader": {
         const call = this.#pending.takeOldest(message.type);
-        call.request.notApplied?.();
+        call.write?.notApplied();
         return call.resolve(new Redirect(message));
       }
       case "error": {
         const { call, error } = this.#pending.refused(message);
-        if (message.detail?.reason === "disk_full") call.request.refusedAsFull?.();
-        else if (isRefusal(error)) call.request.notApplied?.();
+        call.write?.attemptFailed(error);
         return call.reject(error);
       }
       case "unsupported": {
         const call = this.#pending.unsupported(message.request_id);
-        call.request.notApplied?.();
+        call.write?.notApplied();
         return call.reject(this.#pending.unknownType(call, message.request_type));
       }
       default:

@@ -2,6 +2,7 @@
 // and a moving shard delays them. A stalled stream is ended, so that its pending requests are
 // retried elsewhere.
 
+import type { Call } from "../call/call.ts";
 import type { Broker } from "../connection/broker.ts";
 import { endedAtOnce } from "../connection/connection.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -50,9 +51,9 @@ export class GroupStreams {
   }
 
   /** Allocates the id and send time of a request. */
-  sentAs(attempts: number): SentAs {
+  sentAs(write?: Call): SentAs {
     const { core } = this.#context;
-    return { requestId: core.nextRequestId(), sentMs: core.clock.now(), attempts };
+    return { requestId: core.nextRequestId(), sentMs: core.clock.now(), write };
   }
 
   /** The stream to a broker, if it is open and takes requests. */

@@ -125,7 +125,7 @@ export class Polls {
     try {
       const answer = await withRetries(
         core,
-        { operation: OPERATION, resource, guard, ...(policy === undefined ? {} : { policy }) },
+        { operation: OPERATION, resource, guard, policy },
         (attempt) => {
           const ask = (broker: Broker): Promise<PollAnswer | Redirect> =>
             this.#ask(broker, request, guard, attempt.attempts);
@@ -170,7 +170,7 @@ export class Polls {
         answer: "group_records",
         // Ask the broker not to wait, by passing the whole of `waitMs` as the time already spent.
         message: (requestId) => pollMessage(request, requestId, waitMs),
-      }, this.#shared.sentAs(1)).finally(watch.stop);
+      }, this.#shared.sentAs()).finally(watch.stop);
       watch.answered();
       if (answer instanceof Redirect || answer.type !== "group_records") return null;
       const found = this.#answerOf(answer, sentAtMs);

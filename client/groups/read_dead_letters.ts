@@ -22,7 +22,7 @@ export async function* readDeadLetters(
       operation,
       feature: "groupDeadLetters",
       answer: "group_dead_letter_list",
-      idempotent: true,
+      effect: "read",
       message: (fields, request_id) => ({
         type: "group_dead_letters",
         ...fields,

@@ -1,24 +1,40 @@
 // Settles claims and adds jobs, for all groups of one client. Requests for one shard are written
-// directly to one stream. Only a request that failed, or has its own signal or timeout, takes the
-// slower retry path. Every request is safe to send twice.
+// directly to one stream; only one that fails there takes the slower path to the shard's leader.
+// Every request is safe to send twice.
 
-import { CallGuard } from "../call/call_guard.ts";
-import { isRefusal } from "../call/retry_policy.ts";
-import { ClosedError, OutcomeUnknownError } from "../errors/classes.ts";
+import { Call, type CallWork } from "../call/call.ts";
+import { checkTimeout } from "../call/call_guard.ts";
 import type { Broker } from "../connection/broker.ts";
-import { withRetries } from "../connection/retrier.ts";
-import { askLeader, Redirect } from "../routing/ask_leader.ts";
-import type { LeaderContext } from "../routing/ask_leader.ts";
+import { ClosedError } from "../errors/classes.ts";
+import { type LeaderContext, Redirect, sendToLeader } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupAnswer, StreamRequest } from "./group_stream.ts";
 import type { GroupStreams } from "./group_streams.ts";
 
-/** The failure of a first attempt on the fast path. */
-interface FirstFailure {
-  readonly error: unknown;
-  readonly broker: Broker;
+class SettleWork implements CallWork {
+  readonly effect = "repeatable";
+
+  constructor(readonly request: StreamRequest) {}
+
+  get operation(): string {
+    return this.request.operation;
+  }
+
+  get resource(): string {
+    return groupResource(this.request.scope, this.request.shard);
+  }
+
+  get keepsClass(): CallWork["keepsClass"] {
+    return this.request.wrapsCause ? undefined : "unlessCancelled";
+  }
+
+  get isOneWrite(): boolean {
+    return this.request.isOneWrite?.() ?? false;
+  }
 }
+
+export type SettleCall = Call<SettleWork, GroupAnswer>;
 
 /** Sends the requests that settle (ack, nack or dead-letter) claims, for all groups. */
 export class Settles {
@@ -36,29 +52,39 @@ export class Settles {
   /**
    * Sends a request, retrying until it is answered.
    * @throws {StaleClaimError} the claim is no longer this client's
-   * @throws {OutcomeUnknownError} cancelled before the response arrived
+   * @throws {OutcomeUnknownError} an attempt may have been applied
    */
   async settle(request: StreamRequest, options: CallOptions = {}): Promise<GroupAnswer> {
+    checkTimeout(options.timeoutMs, request.operation);
+    options.signal?.throwIfAborted();
+    const call = this.begin(request, options);
+    this.send(call);
+    return await call.promise;
+  }
+
+  /** Creates a request's call, which the caller must `send`. @throws {ClosedError} */
+  begin(request: StreamRequest, options: CallOptions, maxMs = Infinity): SettleCall {
     if (this.#closed) {
       throw new ClosedError({ message: "the client is closed", operation: request.operation });
     }
-    this.#context.core.clock.noticeStall();
+    const { settings, clock } = this.#context.core;
+    const timeoutMs = Math.min(settings.requestTimeoutMs, maxMs);
     this.#unanswered++;
+    return new Call(new SettleWork(request), options, timeoutMs, clock.now(), this.#settled);
+  }
+
+  send(call: SettleCall): void {
+    const { request } = call.work;
+    const broker = this.#streams.brokerOf(request.scope, request.shard);
+    const stream = broker && this.#streams.ready(broker, request);
+    if (broker === null || stream === null) return this.#toLeader(call);
+    call.attempts++;
+    const retry = (result: unknown): void => this.#toLeader(call, { broker, result });
     try {
-      const plain = options.signal === undefined && options.timeoutMs === undefined;
-      const broker = plain ? this.#streams.brokerOf(request.scope, request.shard) : null;
-      const stream = broker === null ? null : this.#streams.ready(broker, request);
-      if (broker === null || stream === null) return await this.#retrying(request, options, null);
-      try {
-        const answer = await stream.ask(request, this.#streams.sentAs(1));
-        if (!(answer instanceof Redirect)) return answer;
-      } catch (error) {
-        return await this.#retrying(request, options, { error, broker });
-      }
-      return await this.#retrying(request, options, null);
-    } finally {
-      this.#unanswered--;
-      this.#settleIdle();
+      stream.ask(request, this.#streams.sentAs(call))
+        .then((answer) => answer instanceof Redirect ? retry(answer) : call.succeed(answer), retry);
+    } catch (error) {
+      retry(error);
     }
   }
 
@@ -76,54 +102,20 @@ export class Settles {
     this.#closed = true;
   }
 
-  async #retrying(
-    request: StreamRequest,
-    options: CallOptions,
-    first: FirstFailure | null,
-  ): Promise<GroupAnswer> {
-    const { core } = this.#context;
-    const { operation, scope, shard } = request;
-    const resource = groupResource(scope, shard);
-    const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
-    let failed = first;
-    /** Attempts that a broker may have applied. */
-    let inDoubt = first === null || isRefusal(first.error) ? 0 : 1;
-    try {
-      return await withRetries(core, { operation, resource, guard }, (attempt) => {
-        if (failed !== null) {
-          const { error, broker } = failed;
-          failed = null;
-          if (this.#context.routes.ownerOf(scope.route, shard) === broker) {
-            attempt.forgetOwner = () => scope.route.forget(shard, broker.address.text);
-          }
-          throw error;
-        }
-        const ask = async (broker: Broker): Promise<GroupAnswer | Redirect> => {
-          const stream = await this.#streams.take(broker, request);
-          guard.check();
-          const asked = stream.ask(request, this.#streams.sentAs(attempt.attempts));
-          inDoubt++;
-          const answer = await asked.catch((error) => {
-            if (isRefusal(error)) inDoubt--;
-            throw error;
-          });
-          if (answer instanceof Redirect) inDoubt--;
-          return answer;
-        };
-        const question = { operation, resource, route: scope.route, shard, ask };
-        return askLeader(this.#context, question, attempt);
-      });
-    } catch (cause) {
-      if (inDoubt === 0 || !guard.signal.aborted) throw cause;
-      const message = "cancelled before the response arrived";
-      throw new OutcomeUnknownError({ message, operation, resource, cause });
-    } finally {
-      guard.dispose();
-    }
+  #toLeader(call: SettleCall, first?: { broker: Broker; result: unknown }): void {
+    const { operation, resource, request } = call.work;
+    const { scope: { route }, shard } = request;
+    const ask = async (broker: Broker): Promise<GroupAnswer | Redirect> => {
+      const stream = await this.#streams.take(broker, request);
+      if (call.isDone) throw new ClosedError({ message: "the call has ended", operation });
+      return await stream.ask(request, this.#streams.sentAs(call));
+    };
+    sendToLeader(this.#context, call, { operation, resource, route, shard, ask }, first);
   }
 
-  #settleIdle(): void {
-    if (this.#unanswered > 0 || this.#idle.length === 0) return;
+  readonly #settled = (call: SettleCall): void => {
+    this.#context.core.calls.delete(call);
+    if (--this.#unanswered > 0 || this.#idle.length === 0) return;
     for (const resolve of this.#idle.splice(0)) resolve();
-  }
+  };
 }

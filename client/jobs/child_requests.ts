@@ -161,7 +161,7 @@ export async function cancelChildrenOfDiscarded(
     // The broker may have no jobs. Ask only one that can answer a request that it does not know.
     feature: "unsupported",
     answers: ["deno.job_page"],
-    idempotent: true,
+    effect: "read",
     message: (fields) => ({ type: "deno.job_get", ...fields, ...body }),
   }, options).catch((error) => {
     if (!(error instanceof UnsupportedError || error instanceof AuthError)) throw error;

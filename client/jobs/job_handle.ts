@@ -11,14 +11,14 @@ import {
   POSITION_ID,
 } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
-import { CallGuard } from "../call/call_guard.ts";
-import { JobError, NotFoundError, StaleClaimError } from "../errors/classes.ts";
-import { isPassing } from "../groups/worker/worker_plan.ts";
+import { afterWrite } from "../call/call.ts";
+import { CallGuard, outlast } from "../call/call_guard.ts";
+import { JobError, StaleClaimError } from "../errors/classes.ts";
 import * as known from "../internal/known_options.ts";
 import type { CallOptions } from "../types.ts";
 import { decoded, encode, refuse } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";
-import type { QueueLink } from "./queue_link.ts";
+import { operationOf, pauseAfter, type QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
 import { ChildCensus, type ParentJob } from "./child_census.ts";
@@ -28,8 +28,6 @@ import { decodeProgress, decodeSteps, logLinesOf } from "./step_format.ts";
 import { callsOf } from "./steps/step_info.ts";
 import { withStoredFields } from "./stored_fields.ts";
 
-/** Pause before a failed request for a job's state is retried. */
-const RETRY_MS = 250;
 /** `follow` sees progress and a job's end at once, and other state changes within this time. */
 const FOLLOW_MS = 1000;
 /** Matches the `ref` of a delayed job, which has no offset yet: `SHARD@~NONCE~ID`. */
@@ -170,7 +168,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const guard = new CallGuard("job.follow", options, Infinity);
     const call = { signal: guard.signal, timeoutMs: FOLLOW_MS + 10_000 };
     try {
-      let entry = await this.#outlasting(guard, () => this.#get({}, call));
+      let entry = await outlast(guard, () => this.#get({}, call), pauseAfter);
       const { payload, block, priority = 0, added_ms } = entry ?? {};
       const content = { priority, ...payload && { payload }, ...block && { block } };
       const replacements = this.#replacements;
@@ -183,7 +181,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
         if (state === "completed" || state in NO_RESULT) return;
         seen = current;
         const wait = { wait_ms: FOLLOW_MS, progress_version };
-        entry = await this.#outlasting(guard, () => this.#get(wait, call));
+        entry = await outlast(guard, () => this.#get(wait, call), pauseAfter);
       }
       const message = `job ${this.id} ${NO_RESULT.unknown}`;
       throw new JobError("unknown", { message, operation: "job.follow" });
@@ -222,7 +220,8 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     jobs.groups.context.core.hooks.optionNames.check("job.cancel", options, known.CANCEL_JOB);
     const { force, ...call } = options;
     const answer = await this.#change("deno.job_cancel", force ? { force: true } : {}, call);
-    await cancelChildrenIn(jobs, this.#link.scope.route, answer?.steps, call);
+    const children = cancelChildrenIn(jobs, this.#link.scope.route, answer?.steps, call);
+    await afterWrite("job.cancel", children);
     return answer?.found ?? false;
   }
 
@@ -279,7 +278,9 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
       const body = { ...job, ...members };
       const answer = await this.#link.ask(this.#shard!, type, body, options).catch(ifGone);
       // A replaced job counts as cancelled, so the answer does not show that it has a replacement.
-      if ("nonce" in job && this.#mayBeReplaced) await this.#get({ wait_ms: 0 }, options);
+      if ("nonce" in job && this.#mayBeReplaced) {
+        await afterWrite(operationOf(type), this.#get({ wait_ms: 0 }, options));
+      }
       if (replacements === this.#replacements) return answer;
     }
   }
@@ -311,20 +312,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const link = this.#link;
     const ask = (shard: number, job: JobReference) =>
       link.jobs.results.wait(link, shard, job, guard.signal);
-    return this.#outlasting(guard, () => this.#find(ask, { signal: guard.signal }));
-  }
-
-  /** Retries `ask` after transient failures until a broker responds. */
-  async #outlasting<Answer>(guard: CallGuard, ask: () => Promise<Answer>): Promise<Answer> {
-    for (;;) {
-      try {
-        return await guard.wait(ask());
-      } catch (error) {
-        guard.check();
-        if (error instanceof NotFoundError || !isPassing(error)) throw error;
-        await guard.delay(RETRY_MS);
-      }
-    }
+    return outlast(guard, () => this.#find(ask, { signal: guard.signal }), pauseAfter);
   }
 
   #get(

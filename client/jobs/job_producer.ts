@@ -3,16 +3,12 @@
 
 import { JOB_LIMITS, type JobAddedMessage, type JobContent, type JobReceipt } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
+import { type Call, unknownOutcome } from "../call/call.ts";
 import { isOutage } from "../call/retry_policy.ts";
-import {
-  ClosedError,
-  InvalidArgumentError,
-  OutcomeUnknownError,
-  ProtocolError,
-  TimeoutError,
-} from "../errors/classes.ts";
+import { ClosedError, ProtocolError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
+import type { StreamRequest } from "../groups/group_stream.ts";
 import type { Groups } from "../groups/groups.ts";
 import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
@@ -32,8 +28,8 @@ export interface AddCall {
   readonly deadlineMs: number;
   /** Whether the call has failed or was cancelled; its remaining jobs are then not sent. */
   readonly isOver: boolean;
-  /** Counts the jobs in attempts that a broker has applied or may have: sent, and not refused. */
-  inDoubt(change: number): void;
+  /** Called when a producer drops one of the call's jobs unsent. */
+  dropped(): void;
   added(index: number, receipt: JobReceipt, logId: string | undefined): void;
   fail(error: unknown): void;
   /** Fails the call because its deadline has passed. */
@@ -43,8 +39,8 @@ export interface AddCall {
 /** The jobs of one request. */
 interface Batch {
   items: readonly Queued[];
-  /** Attempts that a broker may have applied. While there are none, `items` may still change. */
-  inDoubt: number;
+  /** The request's call. While no attempt of it is in doubt, `items` may still change. */
+  request: Call | null;
 }
 
 interface Queued {
@@ -112,6 +108,12 @@ export class JobProducer {
     }
   }
 
+  /** Whether the request in flight has jobs of `add`, and a broker may have applied it. */
+  isInDoubt(add: AddCall): boolean {
+    const { request, items } = this.#batch ?? {};
+    return Boolean(request?.inDoubt) && items!.some(({ call }) => call === add);
+  }
+
   async #run(): Promise<void> {
     for (let batch = this.#take(); batch.length > 0; batch = this.#take()) await this.#add(batch);
     this.#batch = null;
@@ -123,7 +125,7 @@ export class JobProducer {
    * fail.
    */
   async #add(items: readonly Queued[]): Promise<void> {
-    const batch = { items: items.filter(isWanted), inDoubt: 0 };
+    const batch: Batch = { items: items.filter(isWanted), request: null };
     if (batch.items.length === 0) return;
     this.#batch = batch;
     this.#sweepMs = this.#groups.context.core.clock.now() + SWEEP_MS;
@@ -133,7 +135,7 @@ export class JobProducer {
     } catch (error) {
       const calls = [...new Set(batch.items.map(({ call }) => call))];
       // Do not send jobs that may have been added: a new sequence number would add them again.
-      const isRefused = batch.inDoubt === 0;
+      const isRefused = !batch.request?.inDoubt;
       if (isRefused && this.#hasRunOutOfTime(error)) {
         // A request has the client's default timeout, but some calls may have longer.
         const soonMs = monotonicMs() + SWEEP_MS;
@@ -171,61 +173,49 @@ export class JobProducer {
   /** Sends one request. */
   async #send(batch: Batch): Promise<JobAddedMessage> {
     const { operation } = batch.items[0]!.call;
-    const count = (change: number): void => {
-      batch.inDoubt += change;
-      for (const { call } of batch.items) call.inDoubt(change);
-    };
     const [scope, shard, sequence] = [this.#scope, this.#shard, this.#sequence++ % 2 ** 32];
     const producer = this.#name = sequence === 0 ? randomName() : this.#name;
     const { group, ...fields } = groupFields(scope, shard);
-    const { settles, context: { core: { settings } } } = this.#groups;
+    const { settles } = this.#groups;
     const { shards, mapping } = this.#routing;
     const routing = mapping === "jumpHash" && { routing: "jump_hash" as const };
     const about = { operation, resource: groupResource(scope, shard) };
+    const request: StreamRequest = {
+      operation,
+      scope,
+      shard,
+      feature: "consumerGroup",
+      answer: "deno.job_added",
+      wrapsCause: true,
+      // The broker writes delayed jobs separately.
+      isOneWrite: () =>
+        batch.items.length === 1 ||
+        batch.items.every(({ job }) => job.delay_ms === undefined && job.at_ms === undefined),
+      message: (request_id) => {
+        // A call that has ended with a refusal must not have its jobs added by a retry.
+        if (call.inDoubt === 0) batch.items = batch.items.filter(isWanted);
+        if (batch.items.length === 0) throw new ClosedError({ message: "cancelled", ...about });
+        const jobs = batch.items.map(({ job }) => job);
+        const body = { request_id, producer, sequence, jobs, shards, ...routing };
+        return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
+      },
+    };
+    const call = batch.request = settles.begin(request, {}, MAX_RETRY_MS);
+    settles.send(call);
     try {
-      const answer = await settles.settle({
-        operation,
-        scope,
-        shard,
-        feature: "consumerGroup",
-        answer: "deno.job_added",
-        notApplied: () => count(-1),
-        refusedAsFull: () => {
-          // Count the attempt as not applied only for a single job or a batch without delayed jobs:
-          // the broker writes delayed jobs separately, so on a full disk it may have added part of
-          // the batch.
-          const isPlain = batch.items.every(({ job }) =>
-            job.delay_ms === undefined && job.at_ms === undefined
-          );
-          if (isPlain || batch.items.length === 1) count(-1);
-        },
-        message: (request_id) => {
-          // A call that has ended with a refusal must not have its jobs added by a retry.
-          if (batch.inDoubt === 0) batch.items = batch.items.filter(isWanted);
-          if (batch.items.length === 0) throw new ClosedError({ message: "cancelled", ...about });
-          count(1);
-          const jobs = batch.items.map(({ job }) => job);
-          const body = { request_id, producer, sequence, jobs, shards, ...routing };
-          return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
-        },
-      }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
-      const added = answer as JobAddedMessage;
+      const added = await call.promise as JobAddedMessage;
       if (added.jobs.length === batch.items.length) return added;
-      throw new ProtocolError({ message: "the response does not match the jobs sent", ...about });
+      const message = "the response does not match the jobs sent";
+      throw unknownOutcome(new ProtocolError({ message, ...about }), about, false);
     } catch (cause) {
       if (cause instanceof FelixError && cause.code === "stale_width") scope.route.reset();
-      // The request could not be encoded, so no attempt was sent.
-      if (cause instanceof InvalidArgumentError) count(-batch.inDoubt);
-      if (batch.inDoubt === 0 || !(cause instanceof FelixError) || cause.outcomeUnknown) {
-        throw cause;
-      }
-      const message = `the jobs may have been added: ${cause.message}`;
-      throw new OutcomeUnknownError({ message, ...about, cause });
+      throw cause;
     }
   }
 }
 
 function isWanted({ call }: Queued): boolean {
+  if (call.isOver) call.dropped();
   return !call.isOver;
 }
 
@@ -235,5 +225,5 @@ function isWanted({ call }: Queued): boolean {
  */
 function mayConcernOneCall(error: unknown): boolean {
   if (!(error instanceof FelixError) || error.detail?.reason === "queue_full") return false;
-  return error.code === "limit_exceeded" || error.code === "invalid_request";
+  return ["limit_exceeded", "invalid_request", "invalid_argument"].includes(error.code);
 }

@@ -2,6 +2,7 @@
 // the streams that wait for results.
 
 import { type JobContent, type JobReceipt, shardForKey } from "@felix/wire";
+import { unknownOutcome } from "../call/call.ts";
 import { checkTimeout, watchCall } from "../call/call_guard.ts";
 import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
@@ -31,7 +32,7 @@ export interface PlacedJob {
   readonly logId?: string | undefined;
 }
 
-/** One add call. It fails with a retryable error or at a limit only if it has added no job. */
+/** One add call. It is in doubt if one of its requests is in doubt or has succeeded. */
 class PendingAdd implements AddCall {
   readonly operation: string;
   readonly deadlineMs: number;
@@ -43,13 +44,19 @@ class PendingAdd implements AddCall {
   readonly #timeoutMs: number;
   readonly #placed: PlacedJob[];
   #unplaced: number;
-  #inDoubt = 0;
-  /** Such a failure, which is held back until the call's other requests are answered. */
-  #failure: FelixError | undefined;
+  readonly #producers: ReadonlySet<JobProducer>;
+  /** A refusal, which is held back until the call's other requests are answered. */
+  #failure: unknown;
   #resolve!: (placed: PlacedJob[]) => void;
   #reject!: (error: unknown) => void;
 
-  constructor(about: { operation: string; resource: string }, count: number, timeoutMs: number) {
+  constructor(
+    about: { operation: string; resource: string },
+    count: number,
+    timeoutMs: number,
+    producers: ReadonlySet<JobProducer>,
+  ) {
+    this.#producers = producers;
     this.operation = about.operation;
     this.deadlineMs = monotonicMs() + timeoutMs;
     this.#about = about;
@@ -61,24 +68,24 @@ class PendingAdd implements AddCall {
     });
   }
 
-  inDoubt(change: number): void {
-    this.#inDoubt += change;
-    if (this.#inDoubt === 0 && this.#failure !== undefined) this.#reject(this.#failure);
+  dropped(): void {
+    if (this.#failure !== undefined) this.fail(this.#failure);
   }
 
   added(index: number, receipt: JobReceipt, logId: string | undefined): void {
     this.#placed[index] = { shard: this.shards[index]!, receipt, logId };
     if (--this.#unplaced === 0) this.#resolve(this.#placed);
-    else if (this.#failure !== undefined) this.cancel(this.#failure);
+    else if (this.#failure !== undefined) this.fail(this.#failure);
   }
 
   fail(error: unknown): void {
     this.isOver = true;
-    const isPassing = error instanceof TimeoutError ||
-      error instanceof FelixError && (error.retryable || error.code === "limit_exceeded");
-    if (!isPassing) this.#reject(error);
-    else if (this.#inDoubt === 0 || this.#unplaced < this.#placed.length) this.cancel(error);
-    else this.#failure ??= error;
+    const cause = this.#failure ?? error;
+    const isUnknown = error instanceof OutcomeUnknownError;
+    if (!isUnknown && !this.#hasAdded && this.#isInFlight) return void (this.#failure = cause);
+    const isPassing = cause instanceof TimeoutError ||
+      cause instanceof FelixError && (cause.retryable || cause.code === "limit_exceeded");
+    this.cancel(isUnknown ? error : cause, !isPassing);
   }
 
   expire(): void {
@@ -87,11 +94,19 @@ class PendingAdd implements AddCall {
   }
 
   /** Rejects with `cause`, or as outcome unknown if any job may have been added. */
-  cancel(cause: unknown): void {
+  cancel(cause: unknown, keepsClass = false): void {
     this.isOver = true;
-    if (this.#inDoubt === 0) return this.#reject(cause);
-    const message = `jobs may have been added: ${cause instanceof Error ? cause.message : cause}`;
-    this.#reject(new OutcomeUnknownError({ message, ...this.#about, cause }));
+    this.#failure = undefined;
+    const isInDoubt = this.#hasAdded || this.#isInFlight;
+    this.#reject(isInDoubt ? unknownOutcome(cause, this.#about, keepsClass) : cause);
+  }
+
+  get #hasAdded(): boolean {
+    return this.#unplaced < this.#placed.length;
+  }
+
+  get #isInFlight(): boolean {
+    return [...this.#producers].some((producer) => producer.isInDoubt(this));
   }
 }
 
@@ -160,7 +175,12 @@ export class Jobs {
       });
     }
     const { requestTimeoutMs } = this.groups.context.core.settings;
-    const call = new PendingAdd(about, jobs.length, options.timeoutMs ?? requestTimeoutMs);
+    const call = new PendingAdd(
+      about,
+      jobs.length,
+      options.timeoutMs ?? requestTimeoutMs,
+      this.#running,
+    );
     const stopWatching = watchCall(options, (cause) => call.cancel(cause), () => call.expire());
     const bytes = jobs.reduce((sum, { job }) => sum + sizeOf(job), 0);
     this.#pendingBytes += bytes;

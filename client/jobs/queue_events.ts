@@ -3,16 +3,14 @@
 // gap.
 
 import type { QueueEventPageMessage } from "@felix/wire";
-import { NotFoundError } from "../errors/classes.ts";
-import { isPassing } from "../groups/worker/worker_plan.ts";
+import { CallGuard, outlast } from "../call/call_guard.ts";
 import { positionId } from "./job_handle.ts";
-import type { QueueLink } from "./queue_link.ts";
+import { pauseAfter, type QueueLink } from "./queue_link.ts";
 import type { QueueEvent, QueueEvents } from "./queue_types.ts";
 
 const WAIT_MS = 5000;
-/** Time allowed for a response beyond the requested wait; also the pause after a failure. */
+/** Time allowed for a response beyond the requested wait. */
 const ANSWER_MS = 10_000;
-const RETRY_MS = 250;
 
 /** Subscribes to a queue's events; resolves once every shard is recording state changes. */
 export async function followQueue(link: QueueLink, signal?: AbortSignal): Promise<QueueEvents> {
@@ -69,12 +67,7 @@ async function read(
   signal: AbortSignal,
 ): Promise<QueueEventPageMessage> {
   const options = { signal, timeoutMs: WAIT_MS + ANSWER_MS };
-  for (;;) {
-    try {
-      return await link.ask(shard, "deno.queue_events", { after, wait_ms: WAIT_MS }, options);
-    } catch (error) {
-      if (signal.aborted || error instanceof NotFoundError || !isPassing(error)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-    }
-  }
+  const ask = () => link.ask(shard, "deno.queue_events", { after, wait_ms: WAIT_MS }, options);
+  const guard = new CallGuard("queue.events", { signal }, Infinity);
+  return await outlast(guard, ask, pauseAfter).finally(() => guard.dispose());
 }

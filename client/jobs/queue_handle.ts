@@ -36,6 +36,7 @@ import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
 import { request } from "./request.ts";
 import { batching } from "./work_batch.ts";
+import { afterWrite, allWrites } from "../call/call.ts";
 
 export const JOB_STATES: readonly types.JobState[] = [
   "delayed",
@@ -178,18 +179,19 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async drain(options: CallOptions & { readonly delayed?: boolean } = {}): Promise<number> {
     this.#core.hooks.optionNames.check("queue.drain", options, known.DRAIN_JOBS);
-    const link = this.#link;
+    const [operation, link] = ["queue.drain", this.#link];
     const fields = { delayed: Boolean(options.delayed), markers: CHILD_MARKERS };
     let total = 0;
-    await Promise.all((await link.shards(options)).map(async (shard) => {
-      for (let from: { before?: bigint } | null = {}; from !== null;) {
-        const body: typeof fields = { ...fields, ...from };
-        const { count, next, steps } = await link.ask(shard, "deno.queue_drain", body, options);
-        if (steps !== undefined) await cancelOrphans(link.jobs, link.scope.route, steps, options);
-        total += count;
-        from = next === undefined ? null : { before: next };
+    const drain = async (shard: number, from: { before?: bigint } = {}): Promise<void> => {
+      const body: typeof fields = { ...fields, ...from };
+      const { count, next, steps } = await link.ask(shard, "deno.queue_drain", body, options);
+      total += count;
+      if (steps !== undefined) {
+        await afterWrite(operation, cancelOrphans(link.jobs, link.scope.route, steps, options));
       }
-    }));
+      if (next !== undefined) await afterWrite(operation, drain(shard, { before: next }));
+    };
+    await allWrites(operation, (await link.shards(options)).map((shard) => drain(shard)));
     return total;
   }
 
@@ -197,7 +199,9 @@ export class FelixQueue<Data, Result, Input = Data>
     const { group } = this.#link;
     const dead = await group.deadLetters(options);
     for (let at = 0; at < dead.length; at += RETRY_BATCH) {
-      await Promise.all(dead.slice(at, at + RETRY_BATCH).map((job) => group.redrive(job, options)));
+      const batch = dead.slice(at, at + RETRY_BATCH).map((job) => group.redrive(job, options));
+      const all = allWrites("queue.retryDead", batch);
+      await (at === 0 ? all : afterWrite("queue.retryDead", all));
     }
     return dead.length;
   }
@@ -250,7 +254,8 @@ export class FelixQueue<Data, Result, Input = Data>
     await link.ask(own, type, { name, rule, job }, options);
     // An earlier version of the schedule with another key may be on another shard; delete it.
     const others = shards.filter((shard) => shard !== own);
-    await Promise.all(others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options)));
+    const deleted = others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options));
+    await afterWrite(operation, Promise.all(deleted));
   }
 
   async unschedule(name: string, options: CallOptions = {}): Promise<boolean> {
@@ -387,7 +392,7 @@ export class FelixQueue<Data, Result, Input = Data>
       const { payload } = routed[at]!.job;
       // Await only an asynchronous validation, so that concurrent calls keep their order.
       const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
-      if (checked instanceof Promise) await checked;
+      if (checked !== undefined) await checked;
     }
     const add = () => link.jobs.add(link.scope, routed, operation, options);
     const placed = await this.#recreating(add);

@@ -1,8 +1,9 @@
 // Sends a queue's infrequent requests to the leaders of its shards. All are safe to retry.
 
 import type { Message } from "@felix/wire";
-import { CallGuard } from "../call/call_guard.ts";
-import { TimeoutError } from "../errors/classes.ts";
+import { allWrites } from "../call/call.ts";
+import { CallGuard, outlast } from "../call/call_guard.ts";
+import { NotFoundError, TimeoutError } from "../errors/classes.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_shard.ts";
@@ -10,26 +11,30 @@ import type { CallOptions } from "../types.ts";
 import type { Jobs } from "./jobs.ts";
 import type { JobCodec } from "./queue_types.ts";
 import type { WaitLink } from "./result_waits.ts";
+import { isPassing } from "../groups/worker/worker_plan.ts";
 
+const RETRY_MS = 250;
+
+/** Each request's response and effect. */
 const ANSWERS = {
-  "deno.job_cancel": "deno.job_changed",
-  "deno.job_cancel_many": "deno.jobs_cancelled",
-  "deno.job_get": "deno.job_page",
-  "deno.job_promote": "deno.job_changed",
-  "deno.queue_drain": "deno.queue_drained",
-  "deno.job_hold": "deno.job_changed",
-  "deno.job_save": "deno.job_saved",
-  "deno.job_send": "deno.job_sent",
-  "deno.job_wake": "deno.job_changed",
-  "deno.queue_events": "deno.queue_event_page",
-  "deno.job_list": "deno.job_page",
-  "deno.job_wait": "deno.job_waited",
-  "deno.queue_configure": "deno.queue_info",
-  "deno.queue_describe": "deno.queue_info",
-  "deno.schedule_put": "deno.job_changed",
-  "deno.schedule_set": "deno.job_changed",
-  "deno.schedule_delete": "deno.job_changed",
-  "deno.schedule_list": "deno.schedule_page",
+  "deno.job_cancel": ["deno.job_changed", "repeatable"],
+  "deno.job_cancel_many": ["deno.jobs_cancelled", "repeatable"],
+  "deno.job_get": ["deno.job_page", "read"],
+  "deno.job_promote": ["deno.job_changed", "repeatable"],
+  "deno.queue_drain": ["deno.queue_drained", "repeatable"],
+  "deno.job_hold": ["deno.job_changed", "repeatable"],
+  "deno.job_save": ["deno.job_saved", "repeatable"],
+  "deno.job_send": ["deno.job_sent", "repeatable"],
+  "deno.job_wake": ["deno.job_changed", "repeatable"],
+  "deno.queue_events": ["deno.queue_event_page", "read"],
+  "deno.job_list": ["deno.job_page", "read"],
+  "deno.job_wait": ["deno.job_waited", "read"],
+  "deno.queue_configure": ["deno.queue_info", "repeatable"],
+  "deno.queue_describe": ["deno.queue_info", "read"],
+  "deno.schedule_put": ["deno.job_changed", "repeatable"],
+  "deno.schedule_set": ["deno.job_changed", "repeatable"],
+  "deno.schedule_delete": ["deno.job_changed", "repeatable"],
+  "deno.schedule_list": ["deno.schedule_page", "read"],
 } as const;
 
 type Type = keyof typeof ANSWERS;
@@ -61,16 +66,12 @@ export class QueueLink implements WaitLink {
     this.jobs.groups.checkOpen("routing");
     const { requestTimeoutMs } = this.core.settings;
     const guard = new CallGuard("routing", options, requestTimeoutMs);
+    guard.isRead = true;
     try {
-      for (;; guard.check()) {
-        try {
-          const length = await guard.wait(this.jobs.currentShardCount(this.scope.route));
-          return Array.from({ length }, (_, shard) => shard);
-        } catch (error) {
-          // Calls share a lookup, which may have begun long before this one.
-          if (!(error instanceof TimeoutError)) throw error;
-        }
-      }
+      const ask = () => this.jobs.currentShardCount(this.scope.route);
+      // Calls share a lookup, which may have begun long before this one.
+      const length = await outlast(guard, ask, (error) => error instanceof TimeoutError ? 0 : null);
+      return Array.from({ length }, (_, shard) => shard);
     } finally {
       guard.dispose();
     }
@@ -83,15 +84,15 @@ export class QueueLink implements WaitLink {
     body: Body<T>,
     options: CallOptions,
     stopWaiting?: AbortSignal,
-  ): Promise<ShardAnswer<typeof ANSWERS[T]>> {
+  ): Promise<ShardAnswer<typeof ANSWERS[T][0]>> {
     const { jobs: { groups }, scope: { route, group } } = this;
-    const operation = type.slice("deno.".length).replace("_", ".");
+    const operation = operationOf(type);
     groups.checkOpen(operation);
     const { answer } = await askShard(groups.context, route, shard, {
       operation,
       feature: "consumerGroup",
-      answers: [ANSWERS[type]],
-      idempotent: true,
+      answers: [ANSWERS[type][0] as typeof ANSWERS[T][0]],
+      effect: ANSWERS[type][1],
       stopWaiting,
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
@@ -103,8 +104,21 @@ export class QueueLink implements WaitLink {
     type: T,
     body: Body<T>,
     options: CallOptions,
-  ): Promise<ShardAnswer<typeof ANSWERS[T]>[]> {
+  ): Promise<ShardAnswer<typeof ANSWERS[T][0]>[]> {
     const shards = await this.shards(options);
-    return await Promise.all(shards.map((shard) => this.ask(shard, type, body, options)));
+    const asked = shards.map((shard) => this.ask(shard, type, body, options));
+    return await (ANSWERS[type][1] === "read"
+      ? Promise.all(asked)
+      : allWrites(operationOf(type), asked));
   }
+}
+
+/** A request's name in errors and hooks. */
+export function operationOf(type: Type): string {
+  return type.slice("deno.".length).replace("_", ".");
+}
+
+/** For `outlast`: the pause after a transient failure of a request; `null` for any other. */
+export function pauseAfter(error: unknown): number | null {
+  return error instanceof NotFoundError || !isPassing(error) ? null : RETRY_MS;
 }

@@ -9,6 +9,7 @@ import { refuse, whole } from "./job_content.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { QueueRetention, QueueSettings } from "./queue_types.ts";
 import { checkBackoff } from "./job_meta.ts";
+import { allWrites } from "../call/call.ts";
 
 const OPERATION = "queue.configure";
 
@@ -37,17 +38,20 @@ export async function configure(
   options: CallOptions,
 ): Promise<QueueSettings> {
   const shards = await link.shards(options);
-  const answers = await Promise.all(shards.map(async (shard) => {
-    const asked = limitsOf(change, shard, shards.length);
-    const body = { settings: asked, ...ifUnset && { if_unset: true } };
-    const { settings } = await link.ask(shard, "deno.queue_configure", body, options);
-    for (const name of ["retention_ms", "dead_retention_ms"] as const) {
-      if (asked[name] && !settings[name]) throw tooOld("a queue's retention", OPERATION);
-    }
-    if (asked.key_rate_max && !settings.key_rate_max) throw tooOld("keyRate", OPERATION);
-    if (asked.backoff_ms && !settings.backoff_ms) throw tooOld("backoff", OPERATION);
-    return settings;
-  }));
+  const answers = await allWrites(
+    OPERATION,
+    shards.map(async (shard) => {
+      const asked = limitsOf(change, shard, shards.length);
+      const body = { settings: asked, ...ifUnset && { if_unset: true } };
+      const { settings } = await link.ask(shard, "deno.queue_configure", body, options);
+      for (const name of ["retention_ms", "dead_retention_ms"] as const) {
+        if (asked[name] && !settings[name]) throw tooOld("a queue's retention", OPERATION);
+      }
+      if (asked.key_rate_max && !settings.key_rate_max) throw tooOld("keyRate", OPERATION);
+      if (asked.backoff_ms && !settings.backoff_ms) throw tooOld("backoff", OPERATION);
+      return settings;
+    }),
+  );
   return settingsOf(answers);
 }
 

@@ -94,7 +94,7 @@ export async function commit(
     feature: "atomicCommit",
     alsoNeeds: condition === null ? needs : [...needs, "publishConditional"],
     answers: ["commit_ok", "publish_refused"],
-    idempotent: false,
+    effect: "once",
     message: ({ shard: _, ...names }) => ({
       type: "commit",
       ...names,
@@ -124,7 +124,7 @@ export async function readState(
     feature: "atomicCommit",
     alsoNeeds: needs,
     answers: ["state_value"],
-    idempotent: true,
+    effect: "read",
     message: ({ shard: _, ...names }) => ({ type: "state_get", ...names, ...members, key }),
   }, options);
   const { value, version = null, as_of: asOf = null } = answer;

@@ -167,7 +167,7 @@ class Producer implements IdempotentProducer, ShardHost {
 
   get state(): "ready" | "inDoubt" | "stopped" {
     if (this.#stoppedBy !== null) return "stopped";
-    for (const shard of this.#shards.values()) if (shard.inDoubt) return "inDoubt";
+    for (const shard of this.#shards.values()) if (shard.inDoubt > 0) return "inDoubt";
     return "ready";
   }
 
@@ -228,17 +228,13 @@ class Producer implements IdempotentProducer, ShardHost {
 
   /** Fails all pending batches. */
   end(error: FelixError): void {
-    for (const batch of this.#waiting) {
-      this.budget.cancel(batch);
-      batch.fail(error);
-    }
-    this.#waiting.clear();
+    for (const batch of this.#waiting) batch.abandon(error);
     for (const shard of this.#shards.values()) shard.end(error);
   }
 
   async #close(): Promise<void> {
     const shards = [...this.#shards.values()];
-    await Promise.allSettled([...this.#waiting].map(({ promise }) => promise));
+    await Promise.allSettled([...this.#waiting].map(({ call }) => call.promise));
     await Promise.allSettled(shards.map((shard) => shard.whenIdle()));
     await Promise.allSettled(shards.map((shard) => shard.finish()));
     this.end(new ClosedError({ message: "the producer is closed", operation: "publish" }));
@@ -282,24 +278,18 @@ class Producer implements IdempotentProducer, ShardHost {
     }
     const shard = this.#shardAt(key === null ? named : scope.route.shardOf(key) ?? 0);
     const { resource } = shard;
-    const content = { operation, resource, budgetBytes, ...frame };
-    const timeoutMs = options.timeoutMs ?? settings.requestTimeoutMs;
-    const batch = new ProducerBatch(content, options, timeoutMs, {
-      admitted: (admitted) => {
-        this.#waiting.delete(admitted);
-        shard.enqueue(admitted);
-      },
-      givenUp: (givenUp) => {
-        if (this.#waiting.delete(givenUp)) this.budget.cancel(givenUp);
-        else shard.givenUp(givenUp);
-      },
-    });
+    const effect = "repeatable" as const;
+    const content = { operation, resource, effect, isOneWrite: true, budgetBytes, ...frame };
+    const batch: ProducerBatch = new ProducerBatch(content, options, this.core, () => {
+      this.#waiting.delete(batch);
+      shard.enqueue(batch);
+    }, () => this.#waiting.delete(batch) ? this.budget.cancel(batch) : shard.givenUp(batch));
     counters.publish.requests++;
     counters.publish.records += bytes.length;
     counters.publish.bytes += budgetBytes;
     if (this.budget.acquire(batch)) shard.enqueue(batch);
     else this.#waiting.add(batch);
-    return batch.promise;
+    return batch.call.promise;
   }
 
   #shardAt(index: number): ProducerShard {

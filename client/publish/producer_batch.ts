@@ -2,87 +2,52 @@
 // cancel it, but once it has a sequence number it is retained and completed, because that number
 // must never carry other data (spec/client.md §6).
 
+import { Call, type CallWork } from "../call/call.ts";
+import type { ClientCore } from "../connection/client_core.ts";
 import type { BudgetWaiter } from "../internal/byte_budget.ts";
-import { watchCall } from "../call/call_guard.ts";
-import { OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 import type { FrameContent } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
 
 /** A batch's records and metadata. */
-export interface BatchContent extends FrameContent {
-  readonly operation: string;
-  readonly resource: string;
+export interface BatchContent extends FrameContent, CallWork {
+  /** Bytes of the in-flight byte budget that the batch holds until it is known to be written. */
   readonly budgetBytes: number;
 }
 
 export class ProducerBatch implements BudgetWaiter {
-  readonly content: BatchContent;
-  readonly promise: Promise<PublishResult>;
-  /** When the call times out, on the monotonic clock. */
-  readonly deadlineMs: number;
+  readonly call: Call<BatchContent, PublishResult>;
   /** The batch's sequence number on its shard; `null` until it is first sent. */
   sequence: bigint | null = null;
-  /** The batch's request id on the current stream. */
-  requestId = 0;
-  attempts = 0;
-  /** Whether an attempt to send this batch had an unknown outcome, so it may have been written. */
-  ambiguous = false;
-  /** Whether the caller's promise is settled. */
-  settled = false;
-  readonly #onAdmitted: (batch: ProducerBatch) => void;
-  readonly #onGivenUp: (batch: ProducerBatch) => void;
-  readonly #stopWatching: (() => void) | null;
-  #resolve!: (result: PublishResult) => void;
-  #reject!: (error: unknown) => void;
 
   /**
-   * `on.admitted` is called when the batch is granted byte budget, `on.givenUp` on a timeout or
-   * abort.
+   * `admitted` is called when the batch is granted byte budget, and `unsent` if its call fails
+   * before it has a sequence number.
    */
   constructor(
-    content: BatchContent,
+    readonly content: BatchContent,
     options: CallOptions,
-    timeoutMs: number,
-    on: {
-      admitted: (batch: ProducerBatch) => void;
-      givenUp: (batch: ProducerBatch) => void;
-    },
+    { settings, clock, calls }: ClientCore,
+    readonly admitted: () => void,
+    unsent: () => void,
   ) {
-    this.content = content;
-    this.deadlineMs = monotonicMs() + timeoutMs;
-    this.#onAdmitted = on.admitted;
-    this.#onGivenUp = on.givenUp;
-    this.promise = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
+    this.call = new Call(content, options, settings.requestTimeoutMs, clock.now(), () => {
+      calls.delete(this.call);
+      if (this.sequence === null) unsent();
     });
-    const limits = timeoutMs === Infinity ? options : { ...options, timeoutMs };
-    this.#stopWatching = watchCall(
-      limits,
-      (reason) => this.#giveUp(reason),
-      () => this.#giveUp(this.#expired(timeoutMs)),
-    );
+    calls.add(this.call);
   }
 
-  /** Bytes of the in-flight byte budget that the batch holds until it is known to be written. */
   get budgetBytes(): number {
     return this.content.budgetBytes;
   }
 
-  /** Called when the in-flight byte budget has reserved this batch's bytes. */
-  admitted(): void {
-    this.#onAdmitted(this);
-  }
-
   /** Resolves the caller's promise. */
   succeed(offset: bigint | null, shard: number, broker: string): void {
-    if (!this.#settle()) return;
-    const { attempts, content: { payloads } } = this;
-    this.#resolve({
+    const { call: { attempts }, content: { payloads: { length: count } } } = this;
+    this.call.succeed({
       offset,
-      count: payloads.length,
+      count,
       shard,
       broker,
       forwarded: false,
@@ -91,43 +56,9 @@ export class ProducerBatch implements BudgetWaiter {
     });
   }
 
-  /** Rejects with `error`, or as outcome unknown if an attempt may have been written. */
-  fail(error: unknown): void {
-    if (!this.#settle()) return;
-    this.#reject(
-      this.ambiguous && !(error instanceof OutcomeUnknownError)
-        ? this.#unknown(error, "the batch may have been written; the producer retains it")
-        : error,
-    );
-  }
-
-  #giveUp(reason: unknown): void {
-    if (!this.#settle()) return;
-    const sent = this.sequence !== null;
-    this.#reject(sent ? this.#unknown(reason, "cancelled before the response arrived") : reason);
-    this.#onGivenUp(this);
-  }
-
-  #settle(): boolean {
-    if (this.settled) return false;
-    this.settled = true;
-    this.#stopWatching?.();
-    return true;
-  }
-
-  #unknown(cause: unknown, message: string): OutcomeUnknownError {
-    const { content: { operation, resource }, attempts } = this;
-    return new OutcomeUnknownError({ message, operation, resource, attempts, cause });
-  }
-
-  #expired(limitMs: number): TimeoutError {
-    const { content: { operation, resource }, attempts } = this;
-    return new TimeoutError(limitMs, {
-      message: `${operation} took longer than ${limitMs} ms`,
-      operation,
-      resource,
-      attempts,
-      retryable: false,
-    });
+  /** Fails a batch that the producer will not send again. */
+  abandon(error: unknown): void {
+    this.call.isRetained = false;
+    this.call.fail(error);
   }
 }

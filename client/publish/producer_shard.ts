@@ -6,17 +6,16 @@
 import type { ByteBudget } from "../internal/byte_budget.ts";
 import { Deque } from "../internal/deque.ts";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
-import {
-  ClosedError,
-  NotLeaderError,
-  OutcomeUnknownError,
-  ProducerError,
-} from "../errors/classes.ts";
+import { ProducerError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
-import { asFelixError, classify } from "../connection/retrier.ts";
-import type { RetryState } from "../connection/retrier.ts";
+import { asFelixError } from "../connection/retrier.ts";
+import { unknownOutcome } from "../call/call.ts";
+import type { RetryState } from "../call/retry_policy.ts";
+import type { Broker } from "../connection/broker.ts";
+import { lostAnswer } from "../connection/unanswered.ts";
+import { nextAttempt, nextHop } from "../routing/next_attempt.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { startTimeout } from "../internal/timeout.ts";
@@ -25,9 +24,6 @@ import { ProducerStream } from "./producer_stream.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
 import { shedTrace } from "./publish_frame.ts";
-
-/** Redirects followed before an attempt counts as failed (spec/client.md §12.4). */
-const MAX_HOPS = 3;
 
 /** State shared by a producer's shards. */
 export interface ShardHost {
@@ -46,7 +42,7 @@ export interface ShardHost {
 
 export class ProducerShard implements RetryState {
   readonly operation = "publish";
-  readonly idempotent = true;
+  readonly effect = "repeatable";
   readonly retrySafe = true;
   readonly resource: string;
   startedMs = 0;
@@ -71,7 +67,9 @@ export class ProducerShard implements RetryState {
   readonly #waiting: Deque<ProducerBatch> = new Deque();
   #stream: ProducerStream | null = null;
   #viaOwner = false;
-  #hops = 0;
+  /** The brokers that have redirected the current attempt. */
+  readonly #visited: Broker[] = [];
+  #broker: Broker | null = null;
   #opening = false;
   #stopRetry: (() => void) | undefined;
   #ended = false;
@@ -85,9 +83,9 @@ export class ProducerShard implements RetryState {
     this.resource = `${scope.resource}/${shard}`;
   }
 
-  /** Whether a batch is held for resending although its caller was told "outcome unknown". */
-  get inDoubt(): boolean {
-    return this.#numbered.some((batch) => batch.settled);
+  /** Batches that are held for resending although their callers were told "outcome unknown". */
+  get inDoubt(): number {
+    return this.#numbered.filter(({ call }) => call.isDone).length;
   }
 
   /** Queues a batch that already holds its byte budget. */
@@ -96,10 +94,10 @@ export class ProducerShard implements RetryState {
     this.#pump();
   }
 
-  /** Drops a batch whose call timed out or was aborted, unless it has a sequence number already. */
+  /** Drops a batch without a sequence number whose call has failed. */
   givenUp(batch: ProducerBatch): void {
-    if (batch.sequence !== null) return;
-    if (this.#waiting.remove(batch)) this.#host.budget.release(batch.budgetBytes);
+    if (!this.#waiting.remove(batch)) return;
+    this.#host.budget.release(batch.budgetBytes);
     this.#notifyIdle();
   }
 
@@ -120,7 +118,7 @@ export class ProducerShard implements RetryState {
     this.#leaveStream();
     const all = [...this.#numbered.splice(0), ...this.#waiting.takeAll()];
     for (const batch of all) {
-      batch.fail(error);
+      batch.abandon(error);
       this.#host.budget.release(batch.budgetBytes);
     }
     this.#rejectIdle(error);
@@ -139,7 +137,7 @@ export class ProducerShard implements RetryState {
     if (refusal === undefined) {
       this.#numbered.shift();
       this.attempts = 0;
-      this.#hops = 0;
+      this.#visited.length = 0;
       this.notFoundSinceMs = 0;
       counters.publish.acked++;
       this.#host.budget.release(batch.budgetBytes);
@@ -150,35 +148,27 @@ export class ProducerShard implements RetryState {
     const { broker } = stream;
     this.#leaveStream();
     const { resource } = this;
-    const init = { operation: "publish", resource, broker, attempts: batch.attempts };
+    const init = { operation: "publish", resource, broker, attempts: batch.call.attempts };
     if (refused === undefined) {
-      if (shedTrace(batch.content, refusal)) return this.#pump();
       const error = errorFromRefusal(refusal, init);
+      batch.call.attemptFailed(error);
+      if (shedTrace(batch.content, refusal)) return this.#pump();
       if (refusal.code === "stale_width") {
         // Stop the producer: its sequence numbers are per shard, and the shard count has changed.
         const message = "the stream's shard count has changed since the producer started";
         return this.#host.stop(new ProducerError("producer_stopped", { ...init, message }));
       }
-      if (error.outcomeUnknown) batch.ambiguous = true;
       return this.#failed(error);
     }
+    batch.call.notApplied();
     this.#refused(refused, { ...init, message: refusal.message });
   }
 
   lost(cause: unknown, stream: ProducerStream): void {
-    for (const batch of stream.unanswered) batch.ambiguous = true;
     this.#stream = null;
     const idle = this.#numbered.length === 0 && this.#waiting.size === 0;
     if (this.#ended || idle) return;
-    this.#failed(
-      new OutcomeUnknownError({
-        message: "the stream ended before the batch was answered",
-        operation: "publish",
-        resource: this.resource,
-        broker: stream.broker,
-        cause: cause ?? undefined,
-      }),
-    );
+    this.#failed(lostAnswer(this, stream.broker, cause));
   }
 
   #refused(
@@ -186,7 +176,7 @@ export class ProducerShard implements RetryState {
     init: { message: string; operation: string; resource: string; broker: string },
   ): void {
     if (typeof reason === "object") {
-      if ("not_leader" in reason) return this.#redirected(reason.not_leader, init);
+      if ("not_leader" in reason) return this.#redirected(reason.not_leader);
       if ("sequence_gap" in reason) {
         const { expected } = reason.sequence_gap;
         const detail = { expected: String(expected) };
@@ -194,7 +184,7 @@ export class ProducerShard implements RetryState {
       }
       return this.#host.stop(new ProducerError("producer_stopped", init));
     }
-    const once = this.#numbered.every((batch) => batch.attempts <= 1);
+    const once = this.#numbered.every(({ call }) => call.attempts <= 1);
     if (reason === "unknown_producer" && this.#host.reinitialises && once) {
       // Continue under a new producer id, which is safe because the broker wrote none of these
       // batches. The old id is unusable: the broker now accepts only sequence 0 for it.
@@ -218,52 +208,43 @@ export class ProducerShard implements RetryState {
     }
   }
 
-  #redirected(
-    leader: { readonly node_id: string; readonly addr?: string },
-    init: { message: string; operation: string; resource: string; broker: string },
-  ): void {
-    const { route } = this.#scope;
-    const generation = route.owner(this.#shard)?.generation ?? 0n;
-    const advertised = { nodeId: leader.node_id, addr: leader.addr, generation };
-    const known = this.#host.routes.learn(route, this.#shard, advertised);
-    const next = known ? this.#host.brokers.broker(route.owner(this.#shard)!.address) : null;
-    if (next?.isOutOfReach) {
+  #redirected(leader: { readonly node_id: string; readonly addr?: string }): void {
+    const [{ operation, resource }, { route }, shard] = [this, this.#scope, this.#shard];
+    const generation = route.owner(shard)?.generation ?? 0n;
+    this.#visited.push(this.#broker!);
+    try {
+      const request = { operation, resource, route, shard };
+      void this.#open(nextHop(this.#host, request, this.#visited, { ...leader, generation }));
+    } catch (error) {
       this.#viaOwner = false;
-      return this.#failed(next.outOfReachError());
+      this.#failed(error as FelixError);
     }
-    if (known && ++this.#hops <= MAX_HOPS) return this.#pump();
-    this.#hops = 0;
-    this.#viaOwner = false;
-    route.forget(this.#shard);
-    this.#failed(new NotLeaderError({ ...init, detail: { node_id: leader.node_id } }));
   }
 
   #failed(error: FelixError): void {
     if (this.#ended) return;
-    const { core } = this.#host;
+    const { core, routes } = this.#host;
+    this.#visited.length = 0;
     if (this.attempts++ === 0) this.startedMs = monotonicMs();
-    const pending = [...this.#numbered, ...this.#waiting].filter(({ settled }) => !settled);
-    this.deadlineMs = pending.reduce((ms, batch) => Math.max(ms, batch.deadlineMs), 0) || Infinity;
-    this.#host.routes.failed(this.#scope.route, error);
-    const decision = classify(core, this, error, this.#viaOwner);
-    if (this.#viaOwner) this.#scope.route.forget(this.#shard, error.broker);
-    if (decision.kind === "reject") return this.#giveUp(error);
-    const delayMs = decision.kind === "again" ? decision.delayMs : 0;
+    this.deadlineMs = [...this.#numbered, ...this.#waiting]
+      .reduce((ms, { call }) => call.isDone ? ms : Math.max(ms, call.deadlineMs), 0) || Infinity;
+    const ledShard = this.#viaOwner ? this.#shard : null;
+    const next = nextAttempt(core, this, { routes, route: this.#scope.route, ledShard }, error);
+    if ("reject" in next) return this.#giveUp(next.reject);
     this.#stopRetry?.();
     this.#opening = true;
     this.#stopRetry = startTimeout(() => {
       this.#opening = false;
       this.#pump();
-    }, delayMs);
+    }, next.afterMs ?? 0);
   }
 
   /** Fails all callers once the retries are exhausted. */
   #giveUp(error: FelixError): void {
     this.attempts = 0;
     this.notFoundSinceMs = 0;
-    const oldest = this.#numbered[0];
-    if (oldest === undefined) this.#drop(error.outcomeUnknown ? unsent(error) : error);
-    else if (error.outcomeUnknown || oldest.ambiguous || oldest.settled) this.#keep(error);
+    const oldest = this.#numbered[0]?.call;
+    if (oldest !== undefined && (oldest.inDoubt > 0 || oldest.isDone)) this.#keep(error);
     else this.#drop(error);
   }
 
@@ -274,9 +255,8 @@ export class ProducerShard implements RetryState {
   #keep(error: FelixError): void {
     const { counters } = this.#host.core;
     for (const batch of this.#numbered) {
-      batch.ambiguous = true;
       counters.publish.outcomeUnknown++;
-      batch.fail(error);
+      batch.call.fail(error);
     }
     this.#dropWaiting(
       new ProducerError("producer_in_doubt", {
@@ -286,7 +266,7 @@ export class ProducerShard implements RetryState {
         cause: error,
       }),
     );
-    this.#rejectIdle(error);
+    this.#rejectIdle(unknownOutcome(error, this, true));
   }
 
   /**
@@ -299,7 +279,7 @@ export class ProducerShard implements RetryState {
     if (batches.length === 1) this.#nextSequence = batches[0]!.sequence!;
     else if (batches.length > 1) this.#isSpent = true;
     for (const batch of batches) {
-      if (batch.settled) this.#numbered.push(batch);
+      if (batch.call.isDone) this.#numbered.push(batch);
       else this.#refuse(batch, error);
     }
     this.#dropWaiting(error);
@@ -314,8 +294,8 @@ export class ProducerShard implements RetryState {
   #refuse(batch: ProducerBatch, error: FelixError): void {
     this.#host.core.counters.publish.failed++;
     this.#host.budget.release(batch.budgetBytes);
-    batch.ambiguous = false;
-    batch.fail(error);
+    batch.call.inDoubt = 0;
+    batch.abandon(error);
   }
 
   #pump(): void {
@@ -330,6 +310,13 @@ export class ProducerShard implements RetryState {
       if (at === this.#numbered.length) {
         const next = this.#waiting.shift();
         if (next === undefined) return;
+        const tooLarge = stream.overLimit(next);
+        if (tooLarge !== null) {
+          this.#refuse(next, tooLarge);
+          this.#notifyIdle();
+          continue;
+        }
+        next.call.isRetained = true;
         next.sequence = this.#nextSequence++;
         this.#numbered.push(next);
       }
@@ -342,13 +329,13 @@ export class ProducerShard implements RetryState {
     }
   }
 
-  async #open(): Promise<void> {
+  async #open(leader?: Broker): Promise<void> {
     const { routes, brokers, window, stallMs } = this.#host;
     this.#opening = true;
     try {
-      const owner = routes.ownerOf(this.#scope.route, this.#shard);
+      const owner = leader ?? routes.ownerOf(this.#scope.route, this.#shard);
       this.#viaOwner = owner !== null;
-      const broker = owner ?? await brokers.reach();
+      const broker = this.#broker = owner ?? await brokers.reach();
       const link = await broker.pool("publish").acquire();
       const channel = await link.openChannel();
       if (this.#ended) return void channel.finish();
@@ -365,7 +352,6 @@ export class ProducerShard implements RetryState {
     const stream = this.#stream;
     if (stream === null) return;
     this.#stream = null;
-    for (const batch of stream.unanswered) batch.ambiguous = true;
     stream.leave();
   }
 
@@ -377,11 +363,4 @@ export class ProducerShard implements RetryState {
   #rejectIdle(error: unknown): void {
     for (const { reject } of this.#idle.splice(0)) reject(error);
   }
-}
-
-/** The error for a stream that ended before anything was sent. */
-function unsent(error: FelixError): FelixError {
-  return error.cause === undefined
-    ? new ClosedError({ message: "the stream ended", operation: "publish" })
-    : asFelixError(error.cause, "publish");
 }

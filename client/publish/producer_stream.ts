@@ -2,8 +2,10 @@
 // otherwise the stream is broken and the batches are resent on another (spec/client.md §6,
 // spec/wire.md §8.3).
 
-import { encodeMessage, encodePublishScoped } from "@felix/wire";
+import { encodeMessage, encodePublishScoped, HEADER_BYTES, MAX_RECORD_BYTES } from "@felix/wire";
+import { errorFromRefusal } from "../errors/broker_failure.ts";
 import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
@@ -82,17 +84,34 @@ export class ProducerStream implements ChannelUser {
     return unserved(batch.content, this.#channel);
   }
 
+  /**
+   * The refusal of a batch that exceeds one of the broker's size limits; otherwise `null`. If the
+   * broker refused it, the batches with later sequence numbers would fail too.
+   */
+  overLimit({ content, call }: ProducerBatch): FelixError | null {
+    const { payloads, blocks, budgetBytes } = content;
+    const isOver = ({ length }: Uint8Array, at: number) =>
+      length + (blocks?.isTraceOnly === false ? blocks.each[at]!.length : 0) > MAX_RECORD_BYTES;
+    if (budgetBytes <= MAX_RECORD_BYTES || !payloads.some(isOver)) {
+      return this.#channel.overLimit(budgetBytes - HEADER_BYTES, call);
+    }
+    const message = `a record exceeds the limit of ${MAX_RECORD_BYTES} bytes`;
+    const about = { operation: call.operation, resource: call.resource, broker: this.broker };
+    return errorFromRefusal({ message, code: "limit_exceeded", retry: "fatal" }, about);
+  }
+
   /** Sends a batch that already has its sequence number. */
   send(batch: ProducerBatch, producerId: bigint): void {
     const { content: { payloads, key, shard } } = batch;
     const { out } = this.#channel;
     const sequence = batch.sequence!;
-    batch.attempts++;
-    batch.requestId = this.#nextId++;
+    batch.call.attempts++;
+    batch.call.sent();
+    batch.call.requestId = this.#nextId++;
     if (key !== null) this.#shardCount?.declare(out, this.#scope);
     if (this.#binary && shard === 0) {
       const blocks = blocksFor(batch.content, this.#channel);
-      const requestId = batch.requestId;
+      const requestId = batch.call.requestId;
       const fields = { key, requestId, ack: 2, producerId, sequence, blocks } as const;
       encodePublishScoped(out, this.#scope.bytes, payloads, fields);
     } else {
@@ -106,7 +125,7 @@ export class ProducerStream implements ChannelUser {
         ...blocksMember(batch.content.blocks),
         ...(key === null ? {} : { key }),
         ...(shard === 0 ? {} : { shard }),
-        request_id: BigInt(batch.requestId),
+        request_id: BigInt(batch.call.requestId),
         producer_id: producerId,
         sequence,
       }, out);
@@ -134,7 +153,7 @@ export class ProducerStream implements ChannelUser {
   onFrame(flags: number, payload: Uint8Array): void {
     const answer = readAnswer(flags, payload, this.broker);
     const batch = this.unanswered[0];
-    if (batch === undefined || batch.requestId !== answer.id) {
+    if (batch === undefined || batch.call.requestId !== answer.id) {
       throw new ProtocolError({
         message: `out-of-order response to publish ${answer.id}`,
         operation: "publish",

@@ -2,7 +2,8 @@
 
 import type { BudgetWaiter } from "../internal/byte_budget.ts";
 import type { FelixError } from "../errors/felix_error.ts";
-import type { CallWork, PendingCall } from "../connection/pending_call.ts";
+import type { Call, CallWork } from "../call/call.ts";
+import type { Effect } from "../call/retry_policy.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import type { RecordBlocks } from "./record_blocks.ts";
@@ -35,7 +36,7 @@ export interface CallLane {
 /** Per-stream state shared by publishes and their per-shard queues (lanes). */
 export type PublishScope = StreamScope<PublishCall, CallLane>;
 
-export type PublishCall = PendingCall<PublishWork, PublishResult>;
+export type PublishCall = Call<PublishWork, PublishResult>;
 
 /** A frame's parameters other than its payloads. */
 export type PublishRequest =
@@ -54,8 +55,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
   readonly ack: 0 | 1 | 2;
   /** Frame size excluding the header. */
   readonly frameBytes: number;
-  readonly reads = false;
-  readonly idempotent: boolean;
+  readonly isOneWrite = true;
+  readonly effect: Effect;
   readonly retrySafe: boolean;
   /** The shard's publish queue (lane) that holds this publish; set once the shard is known. */
   lane: CallLane | null = null;
@@ -78,7 +79,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.ack = ack;
     this.staysTogether = staysTogether;
     this.frameBytes = framePayloadBytes(this);
-    this.idempotent = delivery === "atLeastOnce";
+    this.effect = delivery === "atLeastOnce" ? "repeatable" : "once";
     this.retrySafe = retrySafe;
     this.#admitted = admitted;
   }

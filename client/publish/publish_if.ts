@@ -36,7 +36,7 @@ export async function publishIf(
     feature: "publishConditional",
     alsoNeeds: member.blocks === undefined ? [] : ["jsonHeaders"],
     answers: ["publish_ok", "publish_refused"],
-    idempotent: false,
+    effect: "once",
     message: (fields) => ({
       type: "publish_if",
       ...fields,

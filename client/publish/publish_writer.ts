@@ -29,7 +29,7 @@ export interface Window {
 export interface WriterHost {
   /** Called when a publish is answered or, with ack `none`, sent (`answer` is then `null`). */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
-  /** A frame was not sent because the broker lacks a feature that it needs. */
+  /** A frame was not sent because the broker lacks a feature that it needs, or it is too large. */
   unsent(call: PublishCall, error: FelixError): void;
   /** Called when a publish was sent but its response was lost, so that its outcome is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
@@ -218,13 +218,13 @@ export class PublishWriter implements ChannelUser {
 
   #append(call: PublishCall): void {
     const channel = this.#channel;
-    const error = unserved(call.work, channel);
+    const error = unserved(call.work, channel) ?? channel.overLimit(call.work.frameBytes, call);
     if (error !== null) {
       this.#host.unsent(call, error);
       return call.work.lane!.released();
     }
     call.attempts++;
-    call.state = "sent";
+    call.sent();
     if (call.work.key !== null) this.#shardCount?.declare(channel.out, call.work.scope);
     if (call.work.ack === 0) {
       appendPublish(channel, call.work, 0);

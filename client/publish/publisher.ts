@@ -5,13 +5,15 @@
 import { ByteBudget } from "../internal/byte_budget.ts";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
 import { ClosedError, InvalidArgumentError, ShardUnavailableError } from "../errors/classes.ts";
-import type { FelixError } from "../errors/felix_error.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
-import { asFelixError, classify } from "../connection/retrier.ts";
+import { asFelixError } from "../connection/retrier.ts";
 import { microtask } from "../internal/microtask.ts";
-import { PendingCall } from "../connection/pending_call.ts";
+import { Call } from "../call/call.ts";
+import { lostAnswer } from "../connection/unanswered.ts";
+import { nextAttempt } from "../routing/next_attempt.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { BrokerWriters } from "./broker_writers.ts";
@@ -98,7 +100,7 @@ export class Publisher implements LaneHost, WriterHost {
       return Promise.reject(this.#tooLarge(work));
     }
     const timeoutMs = settings.requestTimeoutMs;
-    const call = new PendingCall(work, options, timeoutMs, clock.now(), this.#settled);
+    const call = new Call(work, options, timeoutMs, clock.now(), this.#settled);
     counters.publish.requests++;
     counters.publish.records += payloads.length;
     counters.publish.bytes += work.budgetBytes;
@@ -144,7 +146,7 @@ export class Publisher implements LaneHost, WriterHost {
       for (const lane of scope.lanes) lane.close(error);
     }
     for (const call of [...this.#waitingForBytes.values()]) call.fail(error);
-    for (const call of [...this.#backingOff]) call.cancel(error);
+    for (const call of [...this.#backingOff]) call.fail(error);
     for (const writer of writers) writer.close(error);
   }
 
@@ -156,11 +158,12 @@ export class Publisher implements LaneHost, WriterHost {
     const { refusal, owner } = answer;
     const { counters } = this.#core;
     if (refusal !== undefined) {
-      if (shedTrace(call.work, refusal)) return this.#again(call);
       const { operation, resource, attempts } = call;
       const context = { operation, resource, broker, attempts };
       if (refusal.code === "stale_width") call.work.scope.route.forgetShardCount();
       const error = errorFromRefusal(refusal, context);
+      call.attemptFailed(error);
+      if (shedTrace(call.work, refusal)) return this.#later(call, null);
       if (refusal.reason === "tenant_quota") {
         const untilMs = monotonicMs() + Math.min(refusal.retryAfterMs ?? 0, MAX_HOLD_MS);
         call.work.lane!.overQuota = { error, untilMs };
@@ -177,8 +180,8 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void {
-    const why = "the stream ended before the publish was answered";
-    this.#failed(call, call.unknown(cause ?? undefined, writer.broker, why));
+    const isFinal = cause instanceof FelixError && (call.effect === "once" || this.#core.closed);
+    this.#failed(call, isFinal ? cause : lostAnswer(call, writer.broker, cause));
   }
 
   unackedTaken(bytes: number): void {
@@ -233,17 +236,17 @@ export class Publisher implements LaneHost, WriterHost {
     thrown: unknown,
   ): { retried: PublishCall[]; delayMs: number } {
     const error = asFelixError(thrown, "publish");
-    this.#routes.failed(lane.scope.route, error);
+    const target = { routes: this.#routes, route: lane.scope.route, ledShard: null };
     const retried: PublishCall[] = [];
     let delayMs = 0;
     for (const call of calls) {
       call.attempts++;
-      const decision = classify(this.#core, call, error, false);
-      if (decision.kind !== "again") {
-        this.#reject(call, error);
+      const next = nextAttempt(this.#core, call, target, error);
+      if ("reject" in next) {
+        this.#reject(call, next.reject);
         continue;
       }
-      if (retried.length === 0) delayMs = decision.delayMs;
+      if (retried.length === 0) delayMs = next.afterMs ?? 0;
       retried.push(call);
     }
     return { retried, delayMs };
@@ -295,26 +298,16 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   #failed(call: PublishCall, error: FelixError): void {
-    const lane = call.work.lane!;
-    this.#routes.failed(lane.scope.route, error);
-    const decision = classify(this.#core, call, error, lane.viaOwner);
-    if (decision.kind === "reject") return this.#reject(call, error);
-    if (error.outcomeUnknown) call.ambiguous = true;
-    const { route } = lane.scope;
-    const isOwnerInDoubt = lane.viaOwner && error.detail?.reason !== "tenant_quota";
-    if (isOwnerInDoubt && lane.shard !== null) route.forget(lane.shard, error.broker);
-    else if (error instanceof ShardUnavailableError) route.askAgain();
-    if (decision.kind === "again") return this.#later(call, decision.delayMs);
-    this.#again(call);
+    const { scope: { route }, viaOwner, shard } = call.work.lane!;
+    const ledShard = viaOwner ? shard : null;
+    const target = { routes: this.#routes, route, ledShard, isForwarded: true };
+    const next = nextAttempt(this.#core, call, target, error);
+    if ("reject" in next) this.#reject(call, next.reject);
+    else this.#later(call, next.afterMs);
   }
 
-  #again(call: PublishCall): void {
-    call.state = "waiting";
-    // Defer the retry: the publish stream is still settling this call.
-    microtask(() => call.state === "waiting" && this.#start(call));
-  }
-
-  #later(call: PublishCall, delayMs: number): void {
+  #later(call: PublishCall, delayMs: number | null): void {
+    if (call.isDone) return;
     this.#backingOff.add(call);
     call.later(delayMs, () => {
       this.#backingOff.delete(call);
@@ -324,9 +317,9 @@ export class Publisher implements LaneHost, WriterHost {
 
   #reject(call: PublishCall, error: FelixError): void {
     const { counters } = this.#core;
-    if (error.outcomeUnknown || call.ambiguous) counters.publish.outcomeUnknown++;
+    if (call.inDoubt > 0) counters.publish.outcomeUnknown++;
     else counters.publish.failed++;
-    call.giveUp(error);
+    call.fail(error);
   }
 
   #onSettled(call: PublishCall): void {
@@ -383,12 +376,12 @@ export class Publisher implements LaneHost, WriterHost {
 }
 
 function resultOf(
-  { work, attempts, ambiguous }: PublishCall,
+  { work, attempts, inDoubt }: PublishCall,
   offset: bigint | null,
   broker: string,
   forwarded: boolean,
 ): PublishResult {
   const { payloads: { length: count }, lane } = work;
   const shard = lane?.shard ?? null;
-  return { offset, count, shard, broker, forwarded, attempts, mayBeDuplicated: ambiguous };
+  return { offset, count, shard, broker, forwarded, attempts, mayBeDuplicated: inDoubt > 1 };
 }

@@ -51,7 +51,7 @@ export async function trim(
     operation,
     feature: "headTrim",
     answers: ["trim_ok", "publish_refused"],
-    idempotent: false,
+    effect: "once",
     message: (fields) => ({ type: "trim_before", ...fields, ...members }),
   }, options);
   if (answer.type === "trim_ok") return { offset: answer.offset ?? null, oldest: answer.oldest };

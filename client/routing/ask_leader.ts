@@ -3,19 +3,17 @@
 // returns to the entry broker once (spec/client.md §12.4).
 
 import type { NotLeaderMessage } from "@felix/wire";
-import { parseAdvertisedAddress } from "../internal/address.ts";
+import type { Call, CallWork } from "../call/call.ts";
 import type { BrokerAddress } from "../internal/address.ts";
-import { ConnectionError, NotLeaderError } from "../errors/classes.ts";
+import { ConnectionError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
-import type { Attempt } from "../connection/retrier.ts";
+import { asFelixError, type Attempt } from "../connection/retrier.ts";
+import { nextAttempt, nextHop, type Target } from "./next_attempt.ts";
 import type { Route } from "./route.ts";
 import type { Routes } from "./routes.ts";
-
-/** Redirects followed in one attempt. */
-const MAX_HOPS = 3;
 
 export interface LeaderContext {
   readonly core: ClientCore;
@@ -49,98 +47,67 @@ export async function askLeader<T>(
   context: LeaderContext,
   request: LeaderRequest<T>,
   attempt: Attempt,
+  call?: Call,
 ): Promise<T> {
-  try {
-    return await new Search(context, request).run(attempt);
-  } catch (error) {
-    context.routes.failed(request.route, error);
-    throw error;
+  const { brokers, routes } = context;
+  const { route, shard, hint } = request;
+  const owner = hint ? brokers.broker(hint) : routes.ownerOf(route, shard);
+  attempt.target = { routes, route, ledShard: owner && shard, leader: owner?.address.text };
+  const visited: Broker[] = [];
+  let hasReturned = false;
+  for (let broker = owner ?? await brokers.reach();;) {
+    visited.push(broker);
+    try {
+      const answer = await request.ask(broker);
+      if (!(answer instanceof Redirect)) return answer;
+      broker = nextHop(context, request, visited, answer.message);
+    } catch (error) {
+      // If a redirect target cannot serve yet, go back to the entry broker, but only once.
+      const mayReturn = visited.length > 1 && !hasReturned && call?.maySend !== false;
+      if (!mayReturn || !isNotReady(error)) throw error;
+      hasReturned = true;
+      route.forget(shard, broker.address.text);
+      broker = await brokers.reach();
+    }
   }
 }
 
-/** One attempt of a request: follows redirects from the first broker to the shard's leader. */
-class Search<T> {
-  readonly #context: LeaderContext;
-  readonly #request: LeaderRequest<T>;
-  readonly #visited = new Set<Broker>();
-  #hops = 0;
-  #returned = false;
-
-  constructor(context: LeaderContext, request: LeaderRequest<T>) {
-    this.#context = context;
-    this.#request = request;
-  }
-
-  async run(attempt: Attempt): Promise<T> {
-    const { brokers, routes } = this.#context;
-    const { route, shard, hint } = this.#request;
-    let broker: Broker;
-    const owner = hint ? brokers.broker(hint) : routes.ownerOf(route, shard);
-    if (owner !== null) {
-      broker = owner;
-      attempt.forgetOwner = () => route.forget(shard, owner.address.text);
-    } else broker = await brokers.reach();
-    for (;;) {
-      this.#visited.add(broker);
-      const next = await this.#ask(broker);
-      if ("answer" in next) return next.answer;
-      broker = next.to;
-    }
-  }
-
-  async #ask(broker: Broker): Promise<{ answer: T } | { to: Broker }> {
-    try {
-      const answer = await this.#request.ask(broker);
-      return answer instanceof Redirect ? { to: this.#follow(broker, answer.message) } : { answer };
-    } catch (error) {
-      // If a redirect target cannot serve yet, go back to the entry broker, but only once.
-      if (this.#hops === 0 || this.#returned || !isNotReady(error)) throw error;
-      this.#returned = true;
-      this.#request.route.forget(this.#request.shard, broker.address.text);
-      return { to: await this.#context.brokers.reach() };
-    }
-  }
-
-  #follow(from: Broker, message: NotLeaderMessage): Broker {
-    const { core, brokers, routes } = this.#context;
-    const { route, shard, operation, resource } = this.#request;
-    const advertised = {
-      nodeId: message.node_id,
-      addr: message.addr ?? null,
-      generation: message.generation,
-    };
-    // Forget this broker as the shard's leader even if its redirect has an older generation: the
-    // stream may have been recreated.
-    route.forget(shard, from.address.text);
-    const known = route.owner(shard);
-    const address = known !== undefined && known.generation > message.generation
-      ? known.address
-      : parseAdvertisedAddress(message.addr) ?? brokers.addressOfNode(message.node_id);
-    const next = address === null ? null : brokers.broker(address);
-    if (next?.isOutOfReach) throw next.outOfReachError();
-    if (next === null || this.#visited.has(next) || this.#hops >= MAX_HOPS) {
-      route.forget(shard);
-      throw new NotLeaderError({
-        message: next === null
-          ? `the leader ${message.node_id} has no address`
-          : "redirects did not reach the shard's leader",
-        operation,
-        resource,
-        broker: from.address.text,
-        ...advertised,
-      });
-    }
-    this.#hops++;
-    routes.learn(route, shard, advertised);
-    core.counters.redirects++;
-    core.hooks.call("onRedirect", {
-      operation,
-      resource,
-      from: from.address.text,
-      to: next.address.text,
-      generation: message.generation,
-    });
-    return next;
+/**
+ * Makes attempts at a shard's leader until `call` settles, which must remove it from `core.calls`.
+ * `first` is the result of an attempt that the sender has already made.
+ */
+export function sendToLeader<T>(
+  context: LeaderContext,
+  call: Call<CallWork, T>,
+  request: LeaderRequest<T>,
+  first?: { readonly broker: Broker; readonly result: unknown },
+): void {
+  if (call.isDone) return;
+  const { core, routes } = context;
+  const { route, shard } = request;
+  const failed = (target: Target | null, thrown: unknown): void => {
+    if (call.isDone) return;
+    const next = nextAttempt(core, call, target, asFelixError(thrown, call.operation));
+    if ("reject" in next) call.fail(next.reject);
+    else call.later(next.afterMs, () => send(request, ++call.attempts));
+  };
+  const send = (to: LeaderRequest<T>, attempts: number): void => {
+    core.clock.noticeStall();
+    const attempt: Attempt = { attempts, target: null };
+    askLeader(context, to, attempt, call)
+      .then((answer) => call.succeed(answer), (thrown) => failed(attempt.target, thrown));
+  };
+  core.calls.add(call);
+  if (first === undefined) return send(request, ++call.attempts);
+  const { broker, result } = first;
+  const ledShard = routes.ownerOf(route, shard) === broker ? shard : null;
+  const target = { routes, route, ledShard, leader: broker.address.text };
+  if (!(result instanceof Redirect)) return failed(target, result);
+  try {
+    const { address: hint } = nextHop(context, request, [broker], result.message);
+    send({ ...request, hint }, call.attempts);
+  } catch (error) {
+    failed(target, error);
   }
 }
 

@@ -1,23 +1,19 @@
-// Infrequent requests to a shard's leader. Each uses its own stream; a non-idempotent one is not
-// retried when its outcome is unknown.
+// Infrequent requests to a shard's leader. Each uses its own stream; one whose effect is `once` is
+// not resent while it is in doubt.
 
 import type { Message } from "@felix/wire";
-import { CallGuard } from "../call/call_guard.ts";
-import {
-  ConnectionError,
-  OutcomeUnknownError,
-  ProtocolError,
-  UnsupportedError,
-} from "../errors/classes.ts";
+import { Call, type CallWork } from "../call/call.ts";
+import { checkTimeout } from "../call/call_guard.ts";
+import type { Effect } from "../call/retry_policy.ts";
+import { ClosedError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
 import { cursorError } from "../errors/cursor_error.ts";
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { Broker } from "../connection/broker.ts";
 import { exchange } from "../connection/one_shot.ts";
-import { withRetries } from "../connection/retrier.ts";
 import { checkFiltersServed } from "../subscribe/subjects.ts";
 import type { CallOptions } from "../types.ts";
-import { askLeader, Redirect } from "./ask_leader.ts";
+import { Redirect, sendToLeader } from "./ask_leader.ts";
 import type { LeaderContext } from "./ask_leader.ts";
 import type { Route } from "./route.ts";
 
@@ -43,8 +39,7 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly reusesStream?: boolean;
   /** The accepted response types. */
   readonly answers: readonly T[];
-  /** Whether the request is safe to send twice. */
-  readonly idempotent: boolean;
+  readonly effect: Effect;
   /** Makes the broker answer a long poll immediately. */
   readonly stopWaiting?: AbortSignal | undefined;
   message(fields: ShardFields): Message;
@@ -59,18 +54,6 @@ export interface Answered<T extends Message["type"]> {
   readonly attempts: number;
 }
 
-interface About {
-  readonly operation: string;
-  readonly resource: string;
-  readonly attempts: number;
-}
-
-interface ShardCall {
-  readonly guard: CallGuard;
-  /** Whether the request has been sent and its response has not arrived. */
-  isInFlight: boolean;
-}
-
 /** Sends a request to a shard's leader. For a cache, the field `stream` holds the cache's name. */
 export async function askShard<T extends Message["type"]>(
   context: LeaderContext,
@@ -80,9 +63,10 @@ export async function askShard<T extends Message["type"]>(
   options: CallOptions,
 ): Promise<Answered<T>> {
   const { core } = context;
-  const { operation, idempotent } = request;
+  const { operation, effect } = request;
   const resource = `${route.resource}/${shard}`;
-  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
+  checkTimeout(options.timeoutMs, operation);
+  options.signal?.throwIfAborted();
   const message = request.message({
     tenant_id: core.settings.tenant,
     namespace: route.namespace,
@@ -90,30 +74,26 @@ export async function askShard<T extends Message["type"]>(
     shard,
     request_id: BigInt(core.nextRequestId()),
   });
-  const call = { guard, isInFlight: false };
-  try {
-    return await withRetries(core, { operation, resource, guard, idempotent }, (attempt) => {
-      const about = { operation, resource, attempts: attempt.attempts };
-      const ask = (broker: Broker): Promise<Answered<T> | Redirect> =>
-        askBroker(broker, message, request, about, call);
-      return askLeader(context, { operation, resource, route, shard, ask }, attempt);
-    });
-  } catch (cause) {
-    if (idempotent || !call.isInFlight) throw cause;
-    const message = "cancelled before the response arrived";
-    throw new OutcomeUnknownError({ message, operation, resource, cause });
-  } finally {
-    guard.dispose();
-  }
+  const keeps = effect === "repeatable" && { keepsClass: "always" as const };
+  const call = new Call<CallWork, Answered<T>>(
+    { operation, resource, effect, ...keeps },
+    options,
+    core.settings.requestTimeoutMs,
+    core.clock.now(),
+    (call) => core.calls.delete(call),
+  );
+  const ask = (broker: Broker) => askBroker(broker, message, request, call);
+  sendToLeader(context, call, { operation, resource, route, shard, ask });
+  return await call.promise;
 }
 
 async function askBroker<T extends Message["type"]>(
   broker: Broker,
   message: Message,
   request: ShardRequest<T>,
-  about: About,
-  call: ShardCall,
+  call: Call,
 ): Promise<Answered<T> | Redirect> {
+  const about = { operation: call.operation, resource: call.resource, attempts: call.attempts };
   const link = await broker.pool("event").acquire();
   const context = { ...about, broker: link.broker };
   const needed = [request.feature, ...request.alsoNeeds ?? []];
@@ -127,16 +107,18 @@ async function askBroker<T extends Message["type"]>(
   }
   checkFiltersServed(link, message, about);
   const channel = await link.openChannel(request.offers);
-  if (call.guard.signal.aborted) void channel.finish();
-  call.guard.check();
-  call.isInFlight = true;
+  if (call.isDone) {
+    void channel.finish();
+    throw new ClosedError({ message: "the call has ended", ...context });
+  }
+  call.sent();
   const asked = exchange(channel, message, about, request.stopWaiting);
   if (request.stopWaiting?.aborted) void channel.finish();
-  const answer = await asked.finally(() => call.isInFlight = false).catch((error: unknown) => {
-    const lost = error instanceof ConnectionError && error.brokerCode === undefined;
-    if (request.idempotent || !lost) throw error;
-    throw new OutcomeUnknownError({ message: error.message, ...context, cause: error });
+  const answer = await asked.catch((error: unknown) => {
+    call.attemptFailed(error);
+    throw error;
   });
+  if (answer.type === "not_leader" || answer.type === "subscribe_cursor_error") call.notApplied();
   if (request.reusesStream) link.reuse(channel, request.offers!);
   else void channel.finish();
   if (answer.type === "not_leader") return new Redirect(answer);

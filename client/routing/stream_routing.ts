@@ -1,6 +1,5 @@
 // Fetches a stream's shard count, which is cached, and its ack durability.
 
-import { CallGuard } from "../call/call_guard.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
@@ -27,20 +26,11 @@ export async function askRouting(
   options: CallOptions & { readonly policy?: ResolvedPolicy } = {},
 ): Promise<StreamRouting> {
   const { core, queries } = parts;
-  const { policy } = options;
-  const operation = "routing";
-  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
-  try {
-    const known = await withRetries(
-      core,
-      { operation, resource: route.resource, guard, ...(policy === undefined ? {} : { policy }) },
-      () => queries.streamRouting(route.namespace, route.name),
-    );
-    route.learnRouting(known);
-    return known;
-  } finally {
-    guard.dispose();
-  }
+  const call = { operation: "routing", resource: route.resource, options, policy: options.policy };
+  const ask = () => queries.streamRouting(route.namespace, route.name);
+  const known = await withRetries(core, call, ask);
+  route.learnRouting(known);
+  return known;
 }
 
 /** Refreshes a stale shard count in the background; on failure the old one remains. */
@@ -72,12 +62,6 @@ export async function askDurability(
   { namespace, name, resource }: Route,
   options: CallOptions,
 ): Promise<AckDurability> {
-  const operation = "ackDurability";
-  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
-  try {
-    const ask = (): Promise<AckDurability> => queries.ackDurability(namespace, name);
-    return await withRetries(core, { operation, resource, guard }, ask);
-  } finally {
-    guard.dispose();
-  }
+  const call = { operation: "ackDurability", resource, options };
+  return await withRetries(core, call, () => queries.ackDurability(namespace, name));
 }

@@ -164,7 +164,7 @@ async function readFrom(
     operation,
     feature: "streamRead",
     answers: ["stream_records"],
-    idempotent: true,
+    effect: "read",
     message: (fields) => ({
       type: "stream_read",
       ...fields,
@@ -222,7 +222,7 @@ export async function offsetAt(
     operation,
     feature: "recordTimes",
     answers: ["offset_value"],
-    idempotent: true,
+    effect: "read",
     message: (fields) => ({ type: "offset_for_time", ...fields, at_micros: BigInt(ms) * 1000n }),
   }, options);
   return answer.offset ?? null;

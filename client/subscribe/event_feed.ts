@@ -2,13 +2,10 @@
 // a lost connection or a lag. Every gap is counted, and replayed history is never dropped
 // (spec/client.md §7).
 
-import { parseAdvertisedAddress } from "../internal/address.ts";
-import type { BrokerAddress } from "../internal/address.ts";
 import type { ValueSlab } from "../internal/value_slab.ts";
-import { CallGuard } from "../call/call_guard.ts";
+import type { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, CursorError, TimeoutError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
-import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import type { StartPosition } from "../types.ts";
 import { placeOf } from "./event.ts";
@@ -24,6 +21,7 @@ import type { StreamEnd } from "./read_event_stream.ts";
 import { resumeStart } from "./resume_start.ts";
 import { startSubscription } from "./start_subscription.ts";
 import type { ShardOptions } from "./subscribe_options.ts";
+import { type Follower, followEventStream, type Opening } from "./follow_event_stream.ts";
 
 export interface FeedStats {
   dropped: bigint;
@@ -40,7 +38,7 @@ export type MoveListener = (move: {
 }) => void;
 
 /** Fills the buffer of one subscription. */
-export class EventFeed implements EventSink {
+export class EventFeed implements EventSink, Follower<OpenSubscription> {
   readonly origin: EventOrigin;
   readonly queue: EventQueue;
   readonly stats: FeedStats = { dropped: 0n, duplicatesDiscarded: 0n, resumes: 0, moves: 0 };
@@ -55,15 +53,15 @@ export class EventFeed implements EventSink {
   /** Whether reading is paused because the buffer is full. */
   paused = false;
   logId = "";
+  hasProgressed = false;
+  resuming: CallGuard | null = null;
   readonly #context: LeaderContext;
   readonly #route: Route;
   readonly #options: ShardOptions;
   readonly #slab: ValueSlab;
   readonly #onEnded: (feed: EventFeed) => void;
   readonly #gaps = new GapDetector();
-  #open: OpenSubscription | null = null;
   #reader: EventReader | null = null;
-  #resuming: CallGuard | null = null;
   #resumeReading: (() => void) | null = null;
   #ended = false;
   #failure: unknown = null;
@@ -73,6 +71,10 @@ export class EventFeed implements EventSink {
   #unreportedDrops = 0n;
   /** Set when the feed stopped reading its stream because records were missing. */
   #gapped = false;
+  /** The offset at which the last stream's broker said to resume after a move. */
+  #movedFrom: bigint | undefined;
+  /** The next offset when the feed last resumed, which `onCursorError` may then have reset. */
+  #resumedFrom: bigint | null = null;
   /** The broker's latest position, and the latest one before which no event is buffered. */
   #position = 0n;
   #passed = 0n;
@@ -116,11 +118,13 @@ export class EventFeed implements EventSink {
 
   /** Opens the subscription for the first time. @throws {FelixError} */
   async start(guard: CallGuard): Promise<void> {
-    const open = await this.#openAt(this.#options.start, null, guard);
+    const open = await this.#openAt(this.#options.start, { hint: null, guard });
     this.startOffset = open.startOffset;
     this.liveOffset = open.liveOffset;
     this.#context.core.counters.subscribe.active++;
-    void this.#run(open);
+    const { shard, resumeDeadlineMs } = this.#options;
+    const target = { operation: "subscribe", route: this.#route, shard, resumeDeadlineMs };
+    void followEventStream(this.#context, target, open, this);
   }
 
   /**
@@ -153,7 +157,7 @@ export class EventFeed implements EventSink {
     if (this.#ended) return;
     this.#end(null);
     this.#reader?.cancel();
-    this.#resuming?.cancel(
+    this.resuming?.cancel(
       new ClosedError({ message: "the subscription is closed", operation: "subscribe" }),
     );
     this.resumeReading();
@@ -177,6 +181,7 @@ export class EventFeed implements EventSink {
         dropped = verdict.dropped;
       }
     }
+    this.hasProgressed = true;
     if (this.#overflows(base, run.count - next)) return true;
     const { counters } = this.#context.core;
     const bytes = this.queue.push({
@@ -199,6 +204,7 @@ export class EventFeed implements EventSink {
   pass(next: bigint): void {
     if (this.#ended) return;
     this.#gaps.pass(next);
+    this.hasProgressed ||= next > this.#position;
     this.#position = next;
     this.onChange();
   }
@@ -263,155 +269,84 @@ export class EventFeed implements EventSink {
     this.#end(laggedError(this.resource, this.#gaps.next, resumeFrom));
   }
 
-  async #run(first: OpenSubscription): Promise<void> {
-    let open: OpenSubscription | null = first;
-    while (open !== null && !this.#ended) {
-      const reader = new EventReader(
-        open.source,
-        open.id,
-        open.link.broker,
-        this.#slab,
-        this.#options.end,
-      );
-      this.#open = open;
-      this.logId = open.logId;
-      this.#reader = reader;
-      const end = await reader.run(this);
-      open.link.subscriptionEnded();
-      this.#open = null;
-      open = await this.#after(end, open);
-    }
-    // The feed was closed while resubscribing: discard the new subscription.
-    if (open !== null) this.#discard(open);
+  // Implements `Follower`: reads one event stream after another.
+
+  read({ source, id, link, logId }: OpenSubscription): Promise<StreamEnd> {
+    this.logId = logId;
+    this.#reader = new EventReader(source, id, link.broker, this.#slab, this.#options.end);
+    return this.#reader.run(this);
   }
 
-  #discard(open: OpenSubscription): void {
-    if (this.#open === open) return;
-    open.source.stream.cancel();
-    open.link.subscriptionEnded();
-  }
-
-  /** Resubscribes after an event stream has ended; returns `null` if the feed is over. */
-  async #after(end: StreamEnd, was: OpenSubscription): Promise<OpenSubscription | null> {
-    if (this.#ended) return null;
+  resumesAfter(end: StreamEnd): boolean {
+    this.#movedFrom = undefined;
     switch (end.kind) {
       case "finished":
       case "deleted":
-        this.#end(null);
-        return null;
       case "refused":
-        this.#end(end.error);
-        return null;
+        this.#end(end.kind === "refused" ? end.error : null);
+        return false;
       case "moved": {
-        const { addr, generation, resume_from } = end.message;
-        this.#moved(end.message.node_id, addr, generation);
-        return await this.#resume(resume_from, parseAdvertisedAddress(addr), end);
+        const { node_id, addr, generation, resume_from } = end.message;
+        this.stats.moves++;
+        this.#movedFrom = resume_from;
+        this.onMoved({ nodeId: node_id ?? null, addr: addr ?? null, generation });
+        break;
       }
       case "lagged":
         this.#context.core.counters.subscribe.gaps++;
-        if (this.#options.onGap === "throw") {
-          this.#lagged(end.resumeFrom);
-          return null;
-        }
-        return await this.#resume(undefined, null, end);
+        if (this.#options.onGap === "throw") this.#lagged(end.resumeFrom);
+        break;
       case "stopped":
-        return this.#gapped ? await this.#resume(undefined, null, end) : null;
-      case "lost":
-        this.#context.core.hooks.log("debug", "event stream lost", {
-          broker: was.link.broker,
-          stream: this.origin.stream,
-          shard: this.#options.shard,
-          reason: String(end.cause),
-        });
-        return await this.#resume(undefined, null, end);
-    }
-  }
-
-  #moved(nodeId: string | undefined, addr: string | undefined, generation: bigint): void {
-    const { shard } = this.#options;
-    this.stats.moves++;
-    this.#route.forget(shard);
-    if (nodeId !== undefined) {
-      this.#context.routes.learn(this.#route, shard, { nodeId, addr, generation });
-    }
-    this.onMoved({ nodeId: nodeId ?? null, addr: addr ?? null, generation });
-    this.#context.core.hooks.call("onShardMoved", {
-      resource: this.resource,
-      shard,
-      addr: addr ?? null,
-      generation,
-    });
-  }
-
-  async #resume(
-    movedFrom: bigint | undefined,
-    hint: BrokerAddress | null,
-    end: StreamEnd,
-  ): Promise<OpenSubscription | null> {
-    const next = this.#gaps.next;
-    const cause = end.kind === "lost" ? end.cause : undefined;
-    if (!this.#options.follow) {
-      this.#lost(next, cause);
-      return null;
+        if (!this.#gapped) return false;
     }
     this.#gapped = false;
+    if (!this.#options.follow) this.#lost(end.kind === "lost" ? end.cause : undefined);
+    return !this.#ended;
+  }
+
+  async reopen(opening: Opening): Promise<OpenSubscription> {
+    const next = this.#resumedFrom = this.#gaps.next;
     const start = resumeStart({
       next,
       start: this.#options.start,
       liveOffset: this.liveOffset,
-      movedFrom,
+      movedFrom: this.#movedFrom,
       receivedAny: this.#receivedAny,
     });
-    const { core } = this.#context;
-    const guard = new CallGuard("subscribe", {}, this.#options.resumeDeadlineMs);
-    this.#resuming = guard;
-    try {
-      const policy = { ...core.settings.policy, attempts: Infinity, deadlineMs: Infinity };
-      const open = await this.#openAt(start, hint, guard, policy);
-      // Check whether `onCursorError` has moved the start back to an earlier offset.
-      const isRewound = typeof start === "bigint" && (open.startOffset ?? start) < start;
-      this.#resumed(isRewound ? open.startOffset! : start, next);
-      return open;
-    } catch (error) {
-      if (this.#ended) return null;
-      if (isOtherLog(error) || error instanceof CursorError) this.#end(error);
-      else this.#lost(next, error instanceof TimeoutError ? cause ?? error : error);
-      return null;
-    } finally {
-      this.#resuming = null;
-      guard.dispose();
-    }
+    const open = await this.#openAt(start, opening);
+    // Check whether `onCursorError` has moved the start back to an earlier offset.
+    const isRewound = typeof start === "bigint" && (open.startOffset ?? start) < start;
+    this.#resumed(isRewound ? open.startOffset! : start, next);
+    return open;
+  }
+
+  lost(error: unknown, cause: unknown): void {
+    if (isOtherLog(error) || error instanceof CursorError) this.#end(error);
+    else this.#lost(error instanceof TimeoutError ? cause ?? error : error);
   }
 
   #resumed(start: StartPosition, next: bigint | null): void {
-    const { counters, hooks } = this.#context.core;
+    const { hooks } = this.#context.core;
     this.stats.resumes++;
-    counters.subscribe.resumes++;
     if (typeof start === "bigint") this.#gaps.resume(start);
     else this.#gaps.reset();
     if (next !== null || typeof start === "bigint") return;
     hooks.call("onGapPossible", { resource: this.resource, shard: this.#options.shard });
   }
 
-  #lost(next: bigint | null, cause: unknown): void {
+  #lost(cause: unknown): void {
+    const next = this.#gaps.next ?? this.#resumedFrom;
     this.#end(lostError(this.resource, next ?? this.liveOffset, cause));
   }
 
-  #openAt(
-    start: StartPosition,
-    hint: BrokerAddress | null,
-    guard: CallGuard,
-    policy?: ResolvedPolicy,
-  ): Promise<OpenSubscription> {
+  #openAt(start: StartPosition, opening: Opening): Promise<OpenSubscription> {
     return startSubscription(this.#context, {
       origin: this.origin,
       route: this.#route,
       options: this.#options,
       start,
       logId: this.logId,
-      hint,
-      guard,
-      ...(policy === undefined ? {} : { policy }),
+      ...opening,
       moved: (error) => {
         this.#gaps.reset();
         this.#position = this.#passed = 0n;

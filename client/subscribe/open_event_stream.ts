@@ -67,7 +67,7 @@ export async function openEventStream<T extends StartedType>(
   let hint = request.hint;
   return await withRetries(
     context.core,
-    { operation, resource, guard, ...(policy === undefined ? {} : { policy }) },
+    { operation, resource, guard, policy },
     (attempt) => {
       const first = hint;
       hint = null;

@@ -76,6 +76,7 @@ export interface Advertised {
   featuresHigh: number;
   publishWindow: number;
   listenerPorts?: readonly number[];
+  maxFrameBytes?: number | undefined;
 }
 
 /** The features that `MemoryBroker` implements. */
@@ -133,6 +134,7 @@ export class ScriptedBroker implements AsyncDisposable {
       features: options.features ?? DEFAULT_FEATURES,
       featuresHigh: options.featuresHigh ?? 0,
       publishWindow: options.publishWindow ?? 256,
+      maxFrameBytes: options.maxFrameBytes,
       ...(options.listenerPorts === undefined ? {} : { listenerPorts: options.listenerPorts }),
     };
     const memory = options.memory ?? new MemoryBroker();
@@ -220,7 +222,7 @@ export class ScriptedBroker implements AsyncDisposable {
   }
 
   accept(stream: BrokerStream): void {
-    const { flags, features, featuresHigh, publishWindow, listenerPorts } =
+    const { flags, features, featuresHigh, publishWindow, listenerPorts, maxFrameBytes } =
       this.advertised;
     stream.send({
       type: "auth_ok",
@@ -230,6 +232,7 @@ export class ScriptedBroker implements AsyncDisposable {
       ...((features & FEATURE_EXTENDED) === 0 ? {} : { server_features_hi: featuresHigh }),
       ...(listenerPorts === undefined ? {} : { listener_ports: [...listenerPorts] }),
       ...(publishWindow === 0 ? {} : { publish_window: publishWindow }),
+      ...(maxFrameBytes === undefined ? {} : { deno_max_frame_bytes: maxFrameBytes }),
     });
   }
 

@@ -63,6 +63,11 @@ export function networkTimeout(delayMs: number, task: () => void): void {
   running.start(new Timer(task, delayMs, "network"));
 }
 
+/** Waits on the virtual clock, which the timers of `node:timers` do not use. */
+export function sleep(delayMs: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, delayMs));
+}
+
 /** Replaces members of `target` until `stack` is disposed. */
 function replace<T extends object>(stack: DisposableStack, target: T, members: object): void {
   const real = Object.keys(members).map((name) => [name, target[name as keyof T]]);

@@ -42,6 +42,12 @@ Deno.test("a file opens with one to six lines of comment", () => {
   ]);
 });
 
+Deno.test("in the client, only a call decides that an outcome is unknown", () => {
+  const text = "throw new OutcomeUnknownError(init);\n";
+  const paths = ["call/call.ts", "errors/a.ts", "admin/a.ts", "jobs/a_test.ts", "jobs/a.ts"];
+  assertEquals(paths.map((path) => check(lint, `client/${path}`, text).length), [0, 0, 0, 0, 1]);
+});
+
 Deno.test("leftover work markers are found in comments, not in strings or code", () => {
   const marker = ["TO", "DO"].join("");
   assertEquals(check(lint, "a.ts", `const a = "${marker}";\n`), []);

@@ -23,6 +23,8 @@ export interface RecordBlock {
 
 /** Prefix of the header names reserved for the broker, which rejects them on a publish. */
 export const RESERVED_HEADER_PREFIX = "felix.";
+/** Largest single record, with its block (spec/wire.md §1.7). */
+export const MAX_RECORD_BYTES: number = 8 * 1024 * 1024;
 
 const RESERVED = new TextEncoder().encode(RESERVED_HEADER_PREFIX);
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });

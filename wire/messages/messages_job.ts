@@ -69,6 +69,8 @@ export interface JobFailure {
   readonly at_ms: bigint;
   /** The error that the consumer reported; the first line is a summary. */
   readonly text: string;
+  /** Whether the claim expired, so that no consumer reported this; absent from older brokers. */
+  readonly lapsed?: boolean;
 }
 
 /** A job as one group sees it. */

@@ -43,6 +43,8 @@ export interface AuthOkMessage {
   readonly publish_window?: number;
   /** This implementation only: the client's `deno_features` bits that the broker supports too. */
   readonly deno_features?: number;
+  /** This implementation only: the largest frame payload that the broker reads. */
+  readonly deno_max_frame_bytes?: number;
 }
 
 /** Accepts an `auth` without flags, and a `cache_put` without a request id. */

@@ -215,6 +215,7 @@ export const JOB_FAILURE: JsonShape = object(
   required("attempt", U32),
   required("at_ms", U64),
   required("text", TEXT),
+  optional("lapsed", BOOL),
 );
 export const JOB_ENTRY: JsonShape = object(
   required("state", JOB_STATE),

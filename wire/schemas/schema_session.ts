@@ -43,6 +43,7 @@ export const SESSION_MESSAGES: readonly MessageSchema[] = [
     optional("listener_ports", list(U16)),
     optional("publish_window", U32),
     optional("deno_features", U32),
+    optional("deno_max_frame_bytes", U32),
   ),
   message("ok"),
   message(

@@ -2,6 +2,7 @@
 // in-memory cache complete synchronously, and those to a durable cache when its log has committed
 // them.
 
+import { MAX_RECORD_BYTES } from "@felix/wire";
 import type { CacheDeleteIfMessage, CachePutIfMessage, CachePutMessage } from "@felix/wire";
 import { CacheLimitError } from "../../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../../core/mod.ts";
@@ -20,7 +21,7 @@ import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
-import { featureRefusal, MAX_RECORD_BYTES } from "../record_forms.ts";
+import { featureRefusal } from "../record_forms.ts";
 import { QuickCache } from "./cache_fast_path.ts";
 import { errorMessage, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";

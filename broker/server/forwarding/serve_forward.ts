@@ -1,6 +1,7 @@
 // Serves requests forwarded by other brokers (spec/replication.md §11.3). The client's own token is
 // verified, and the request takes the same path as a direct one. It is never forwarded again.
 
+import { MAX_RECORD_BYTES } from "@felix/wire";
 import { AuthRefused } from "../../auth/grants.ts";
 import type { Grants } from "../../auth/grants.ts";
 import { CacheLimitError, CommitUnknownError, RECORD_PREFIX_BYTES } from "../../core/mod.ts";
@@ -21,13 +22,7 @@ import type {
 import { submitAlone } from "../streams/publish_request.ts";
 import { deniedSubject, subjectPermissions } from "../streams/subject_permissions.ts";
 import { quotaBytes } from "../streams/write_steps.ts";
-import {
-  batchRefusal,
-  MAX_RECORD_BYTES,
-  principalOf,
-  publisherOn,
-  writes,
-} from "../record_forms.ts";
+import { batchRefusal, principalOf, publisherOn, writes } from "../record_forms.ts";
 import { QUOTA_REASON, retryOf } from "../refusal.ts";
 import { verifyUnrevoked } from "../revocation.ts";
 import { storageRefusal } from "../storage_refusal.ts";

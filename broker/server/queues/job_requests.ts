@@ -12,7 +12,7 @@ import {
 } from "@felix/wire";
 import type * as wire from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
-import { GroupRefused, NEVER_MS, NO_BLOCK } from "../../core/mod.ts";
+import { GroupRefused, marksLapse, NEVER_MS, NO_BLOCK } from "../../core/mod.ts";
 import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
@@ -316,7 +316,14 @@ function entryOf(job: JobView): wire.JobEntry {
     ...startedMs !== undefined && { started_ms: BigInt(startedMs) },
     ...finishedMs !== undefined && { finished_ms: BigInt(finishedMs) },
     ...resultError !== undefined && { result_error: resultError },
-    ...errors && { errors: errors.map(({ atMs, ...each }) => ({ ...each, at_ms: BigInt(atMs) })) },
+    ...errors &&
+      {
+        errors: errors.map(({ atMs, ...each }) => ({
+          ...each,
+          at_ms: BigInt(atMs),
+          lapsed: marksLapse(each.text),
+        })),
+      },
   };
 }
 

@@ -3,7 +3,6 @@
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } from "@felix/wire";
-import { setTimeout as sleep } from "node:timers/promises";
 import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BrokerConnection } from "../../testing/broker_stream.ts";
@@ -11,7 +10,7 @@ import { brokerWith, connectTo, until } from "../../testing/fixture.ts";
 import { MemoryBroker } from "../../testing/memory_broker.ts";
 import { type Advertised, ScriptedBroker } from "../../testing/scripted_broker.ts";
 import { on } from "../../testing/scripts.ts";
-import { test } from "../../testing/virtual_time.ts";
+import { sleep, test } from "../../testing/virtual_time.ts";
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n}`);
 

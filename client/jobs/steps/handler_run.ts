@@ -18,6 +18,7 @@ import { JobReports } from "./job_reports.ts";
 import { type Failure, StepFailures } from "./step_failures.ts";
 import { StepStore } from "./step_store.ts";
 import type { StoredErrors } from "./stored_value.ts";
+import { hasLapsed } from "../../errors/broker_failure.ts";
 
 const OPERATION = "job.step";
 /** The longest that a worker holds a job for a handler that awaits something other than a call. */
@@ -406,8 +407,8 @@ export class HandlerRun {
     const ask = () => link.ask(shard, "deno.job_get", { offset, wait_ms: 0 }, {});
     const { errors = [] } = (await store.retrying(ask)).jobs[0] ?? {};
     const sinceMs = Math.min(...deaths.map(({ at }) => at));
-    const hasDied = errors.some(({ attempt, at_ms, text }) =>
-      at_ms >= sinceMs && attempt >= attempts && !text.startsWith("the claim expired")
+    const hasDied = errors.some((failure) =>
+      failure.at_ms >= sinceMs && failure.attempt >= attempts && !hasLapsed(failure)
     );
     if (!hasDied) return;
     const names = deaths.map(({ name }) => name);

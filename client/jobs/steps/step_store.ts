@@ -5,22 +5,20 @@
 import { JOB_LIMITS } from "@felix/wire";
 import type { JobParkMessage, JobSavedMessage, JobSaveMessage } from "@felix/wire";
 import { FelixError } from "../../errors/felix_error.ts";
-import { NotFoundError, StaleClaimError } from "../../errors/classes.ts";
+import { StaleClaimError } from "../../errors/classes.ts";
 import type { FelixClaim } from "../../groups/claim.ts";
 import type { HeldClaim } from "../../groups/claim_types.ts";
 import { groupFields } from "../../groups/group_scope.ts";
 import { logField } from "../../groups/settle_request.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
-import { isPassing } from "../../groups/worker/worker_plan.ts";
-import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
-import type { QueueLink } from "../queue_link.ts";
+import { monotonicMs } from "../../runtime/runtime.ts";
+import { pauseAfter, type QueueLink } from "../queue_link.ts";
 import { tooOld } from "../queue_settings.ts";
 import { decodeProgress, decodeSteps, encodeProgress, encodeStep } from "../step_format.ts";
 import { childrenIn, identityOf, type ProgressEntry, type StepEntry } from "../step_format.ts";
+import { outlast } from "../../call/call_guard.ts";
 
 const OPERATION = "job.step";
-/** The pause before a failed request is repeated. */
-const RETRY_MS = 250;
 /**
  * Initial size limit for loading steps. A broker reserves that much memory per load, so small
  * limits let it serve more loads at once.
@@ -270,23 +268,18 @@ export class StepStore {
   }
 
   /** Retries `work` after transient failures, for as long as the handler is running. */
-  async retrying<Result>(work: () => Promise<Result>): Promise<Result> {
-    for (const job = this.#job;;) {
-      const { claim } = job;
-      try {
-        return await work();
-      } catch (error) {
-        if (error instanceof StaleClaimError && claim !== job.claim) continue;
-        if (error instanceof StaleClaimError) {
-          job.abort(error);
-          this.stop(error);
-        }
-        const isOver = job.state !== "running" || this.interruption !== undefined;
-        const isFinal = !(error instanceof FelixError) || error instanceof NotFoundError;
-        if (isOver || isFinal || !isPassing(error)) throw error;
+  retrying<Result>(work: () => Promise<Result>): Promise<Result> {
+    const job = this.#job;
+    let claim: HeldClaim;
+    return outlast(null, () => (claim = job.claim, work()), (error) => {
+      if (error instanceof StaleClaimError) {
+        if (claim !== job.claim) return 0;
+        job.abort(error);
+        this.stop(error);
       }
-      await new Promise<void>((resolve) => backgroundTimeout(resolve, RETRY_MS));
-    }
+      const isOver = job.state !== "running" || this.interruption !== undefined;
+      return isOver || !(error instanceof FelixError) ? null : pauseAfter(error);
+    });
   }
 
   #check(): void {

@@ -98,6 +98,14 @@ const rules = {
       report(node, "bare Error; a failure has a typed class"),
   })),
 
+  "one-judge-of-outcomes": rule(
+    (path) => /^client\/(?!errors\/|admin\/|call\/call\.ts$)/.test(path) && !isForTests(path),
+    (report) => ({
+      'NewExpression[callee.name="OutcomeUnknownError"]': (node: Node) =>
+        report(node, "report the facts to a Call, which decides whether the outcome is unknown"),
+    }),
+  ),
+
   "only-reexports": rule((path) => /^[a-z]+\/(?:[a-z]+\/)*mod\.ts$/.test(path), (report) => ({
     Program({ body }) {
       for (const node of body) {

@@ -33,6 +33,12 @@ const RETIME_MS = 250;
 
 /** The error text recorded for an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
+const CLAIM_EXPIRED = "the claim expired";
+
+/** Whether a failed attempt's stored text is one that marks an expired claim. */
+export function marksLapse(text: string): boolean {
+  return text === WORKER_LOST || text === CLAIM_EXPIRED;
+}
 
 /** What a `GroupProgress` needs from its group. */
 export interface ProgressHost {
@@ -230,7 +236,7 @@ export class GroupProgress implements TrackerObserver {
         break;
       case "lapse":
         if (before?.state === "claimed" && before.phase === "started") {
-          const text = typeof before.token === "number" ? WORKER_LOST : "the claim expired";
+          const text = typeof before.token === "number" ? WORKER_LOST : CLAIM_EXPIRED;
           this.failed(offset, before.attempts, before, text);
         }
         this.#returned(offset, after, 0);
