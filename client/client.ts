@@ -9,16 +9,12 @@ import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
 import type { Call } from "./call/call.ts";
-import { CallGuard } from "./call/call_guard.ts";
+import { CallGuard, guarded } from "./call/call_guard.ts";
 import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
 import { checkShards, Creator } from "./create/creation.ts";
-import {
-  ClosedError,
-  InvalidArgumentError,
-  TimeoutError,
-  UnsupportedError,
-} from "./errors/classes.ts";
+import { InvalidArgumentError, TimeoutError, UnsupportedError } from "./errors/classes.ts";
+import { clientClosed } from "./errors/broker_failure.ts";
 import { serves } from "./config/features.ts";
 import type { FeatureName } from "./config/features.ts";
 import { FelixGroup } from "./groups/group_handle.ts";
@@ -192,11 +188,8 @@ export class Client implements CreatingClient {
     const { settings, sharing } = this.#core;
     const guard = new CallGuard("connect", options, Infinity);
     try {
-      await withRetries(
-        this.#core,
-        { operation: "connect", resource: undefined, guard },
-        () => this.#brokers.reach(),
-      );
+      const call = { operation: "connect", resource: undefined, guard };
+      await withRetries(this.#core, call, () => this.#brokers.reach());
       if (settings.pools.eager) await guard.wait(this.#openAll());
     } catch (error) {
       const { lastErrors } = this.#brokers;
@@ -374,7 +367,7 @@ export class Client implements CreatingClient {
   async createToken(options: CreateTokenOptions): Promise<string> {
     const [core, operation] = [this.#core, "createToken"];
     core.hooks.optionNames.check(operation, options, known.CREATE_TOKEN);
-    if (this.closed) throw new ClosedError({ message: "the client is closed", operation });
+    if (this.closed) throw clientClosed(operation);
     if (this.#access === undefined) {
       const message = "creating a token needs a control plane: " +
         "connect with credentials, without arguments, or with controlPlane";
@@ -386,14 +379,11 @@ export class Client implements CreatingClient {
     }
     const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
     const { rest } = this.#controlPlane ??= controlPlaneLink(core, this.#access, pause);
-    const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
-    try {
+    return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
       const asked = { ...options, signal: guard.signal };
       const scope = { tenant: this.tenant, namespace: this.#namespace(options) };
       return await guard.wait(createUserToken(rest, scope, asked));
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   endpoints(): readonly string[] {
@@ -438,14 +428,11 @@ export class Client implements CreatingClient {
 
   async flush(options: CallOptions = {}): Promise<void> {
     this.#core.hooks.optionNames.check("flush", options, known.CALL);
-    const guard = new CallGuard("flush", options, this.#core.settings.requestTimeoutMs);
-    try {
+    return await guarded("flush", options, this.#core.settings.requestTimeoutMs, async (guard) => {
       const creating = this.#creator.settled();
       if (creating !== null) await guard.wait(creating);
       await guard.wait(this.#publisher.flush());
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   metrics(): ClientMetrics {
@@ -492,9 +479,7 @@ export class Client implements CreatingClient {
     this.#core.tokenRequests.close();
     await this.#brokers.close();
     // No sweep runs any longer, so end the calls that wait for something besides a connection.
-    for (const call of this.#core.calls) {
-      call.fail(new ClosedError({ message: "the client is closed", operation: call.operation }));
-    }
+    for (const call of this.#core.calls) call.fail(clientClosed(call.operation));
   }
 
   #handle<Handle extends object>(handle: Handle, route: Route, { create }: HandleOptions): Handle {
@@ -523,7 +508,7 @@ export class Client implements CreatingClient {
     options: CallOptions,
     run: () => Promise<T>,
   ): Promise<T> {
-    if (this.closed) throw new ClosedError({ message: "the client is closed", operation });
+    if (this.closed) throw clientClosed(operation);
     return await withRetries(this.#core, { operation, resource, options }, run);
   }
 

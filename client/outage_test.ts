@@ -4,7 +4,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type { JobAddMessage } from "@felix/wire";
-import { type Transport } from "@felix/transport";
+import type { Transport } from "@felix/transport";
 import { rateLimitStore } from "./adapters/express_rate_limit.ts";
 import { keyvStore } from "./adapters/keyv.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";

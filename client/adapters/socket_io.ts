@@ -13,7 +13,7 @@
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
-import { CallGuard } from "../call/call_guard.ts";
+import { CallGuard, guarded } from "../call/call_guard.ts";
 import { ClosedError, CursorError } from "../errors/classes.ts";
 import { microtask } from "../internal/microtask.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
@@ -232,8 +232,7 @@ async function replay(
   if (log.next === null || log.next - offset > MAX_REPLAY_RECORDS + 1n) return null;
   const end = log.next > offset ? log.next : offset + 1n;
   const events: unknown[][] = [];
-  const guard = new CallGuard(OPERATION, {}, REPLAY_TIMEOUT_MS);
-  try {
+  return await guarded(OPERATION, {}, REPLAY_TIMEOUT_MS, async (guard) => {
     let [from, bytes, isKnown] = [offset, 0, false];
     while (from < end) {
       const { records, next } = await stream.read({ shard: 0, from, end, signal: guard.signal });
@@ -256,9 +255,7 @@ async function replay(
     // A server that is behind the socket's previous one would repeat events.
     while (recovery.events !== null && log.next! < end) await guard.delay(10);
     return recovery.events === null ? null : events;
-  } finally {
-    guard.dispose();
-  }
+  });
 }
 
 /** The arguments of the event that `message` holds for a recovering socket in `rooms`, if any. */

@@ -1,7 +1,7 @@
 // One process's writer and reader of the Socket.IO adapter's stream (spec/client.md §20). Rule: a
 // process acts on its own messages when it reads them, so that all servers keep the log's order.
 
-import { CallGuard } from "../call/call_guard.ts";
+import { CallGuard, guarded } from "../call/call_guard.ts";
 import { NotFoundError, OverloadedError, ProtocolError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { Deque } from "../internal/deque.ts";
@@ -172,15 +172,17 @@ export class MessageLog {
 
   /** Replaces the producer, which would resend a batch above the broker's limit forever. */
   async #renew(): Promise<IdempotentProducer> {
-    const guard = new CallGuard(OPERATION, { signal: this.#open.signal }, PUBLISH_TIMEOUT_MS);
-    try {
-      // Closing resends the batch in doubt, which must not follow newer ones.
-      await guard.wait(this.#producer?.close() ?? Promise.resolve());
-      const options = { onUnknownProducer: "reinitialise", signal: guard.signal } as const;
-      return this.#producer = await this.#stream.producer(options);
-    } finally {
-      guard.dispose();
-    }
+    return await guarded(
+      OPERATION,
+      { signal: this.#open.signal },
+      PUBLISH_TIMEOUT_MS,
+      async (guard) => {
+        // Closing resends the batch in doubt, which must not follow newer ones.
+        await guard.wait(this.#producer?.close() ?? Promise.resolve());
+        const options = { onUnknownProducer: "reinitialise", signal: guard.signal } as const;
+        return this.#producer = await this.#stream.producer(options);
+      },
+    );
   }
 
   async #subscribe(): Promise<void> {

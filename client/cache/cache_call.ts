@@ -49,6 +49,7 @@ export type CacheCall = Call<CacheRequest, CacheAnswer>;
 /** A request's arguments and routing state. */
 export class CacheRequest implements CallWork {
   readonly effect: Effect;
+  readonly isOneWrite = true;
   /** Byte offset at which the key is expected to end in this request's `cache_value` response. */
   keyEnd = 0;
   /** Whether the request was sent straight to the broker that is cached as the shard's leader. */
@@ -76,10 +77,6 @@ export class CacheRequest implements CallWork {
 
   get operation(): string {
     return operationOf(this.kind);
-  }
-
-  get isOneWrite(): boolean {
-    return true;
   }
 
   get resource(): string {

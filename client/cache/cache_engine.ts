@@ -3,7 +3,7 @@
 // (spec/client.md §13.1).
 
 import { Deque } from "../internal/deque.ts";
-import { ClosedError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -49,7 +49,7 @@ export class CacheEngine implements CacheStreamHost {
   readonly #settled = (call: CacheCall, answer: CacheAnswer | undefined): void =>
     this.#onSettled(call, answer);
   #inflight = 0;
-  #idle: (() => void)[] = [];
+  readonly #idle: (() => void)[] = [];
 
   /** Creates an engine; streams open on demand. */
   constructor(core: ClientCore, brokers: BrokerSet, routes: Routes) {
@@ -69,7 +69,7 @@ export class CacheEngine implements CacheStreamHost {
   }
 
   request(request: CacheRequest, options: CallOptions): Promise<CacheAnswer> {
-    if (this.#core.closed) return Promise.reject(this.#closed(request.operation));
+    if (this.#core.closed) return Promise.reject(clientClosed(request.operation));
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
     const { settings, counters, clock } = this.#core;
     const timeoutMs = settings.requestTimeoutMs;
@@ -97,7 +97,7 @@ export class CacheEngine implements CacheStreamHost {
 
   /** Fails pending calls and closes all streams. */
   close(): void {
-    const error = this.#closed("cache");
+    const error = clientClosed("cache");
     for (const call of this.#waiting.takeAll()) call.fail(error);
     for (const call of [...this.#parked]) call.fail(error);
     const open = [...this.#streams.values()].flatMap((streams) => [...streams.open]);
@@ -239,12 +239,6 @@ export class CacheEngine implements CacheStreamHost {
 
   #settleIdle(): void {
     if (this.#idle.length === 0 || this.#inflight + this.#waiting.size > 0) return;
-    const waiting = this.#idle;
-    this.#idle = [];
-    for (const resolve of waiting) resolve();
-  }
-
-  #closed(operation: string): ClosedError {
-    return new ClosedError({ message: "the client is closed", operation });
+    for (const resolve of this.#idle.splice(0)) resolve();
   }
 }

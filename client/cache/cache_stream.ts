@@ -9,7 +9,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
-import { Unanswered } from "../connection/unanswered.ts";
+import { lostAnswer, Unanswered } from "../connection/unanswered.ts";
 import type { CacheAnswer, CacheCall, CacheKind } from "./cache_call.ts";
 import { appendKeyRequest, appendPut, quickValue, rawValue, readQuickly } from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";
@@ -171,7 +171,7 @@ export class CacheStream implements ChannelUser {
   #lost(call: CacheCall, cause: unknown): FelixError {
     const isFinal = cause instanceof ProtocolError && call.effect !== "repeatable";
     if (isFinal || cause instanceof FelixError && call.effect === "once") return cause;
-    return this.#pending.lost(call, cause);
+    return lostAnswer(call, this.broker, cause);
   }
 
   #unexpected(what: string, call: CacheCall | undefined): ProtocolError {

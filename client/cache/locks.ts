@@ -2,7 +2,7 @@
 // one lock only the first asks the broker, and whatever a caller that gave up may hold is released.
 
 import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { CallOptions } from "../types.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
@@ -98,7 +98,7 @@ export class Locks {
 
   /** Ends all waits and holds. A held lock is left to expire, since its holder may still work. */
   close(): void {
-    for (const guard of this.#waiting) guard.cancel(closed("cache"));
+    for (const guard of this.#waiting) guard.cancel(clientClosed("cache"));
     for (const lock of this.#held) lock.lose("the client is closed");
   }
 
@@ -178,7 +178,7 @@ export class Locks {
   }
 
   #begin({ operation }: LockRequest, options: CallOptions, defaultMs: number): CallGuard {
-    if (this.#core.closed) throw closed(operation);
+    if (this.#core.closed) throw clientClosed(operation);
     const guard = new CallGuard(operation, options, defaultMs);
     this.#waiting.add(guard);
     return guard;
@@ -188,8 +188,4 @@ export class Locks {
     guard.dispose();
     this.#waiting.delete(guard);
   }
-}
-
-function closed(operation: string): ClosedError {
-  return new ClosedError({ message: "the client is closed", operation });
 }

@@ -1,8 +1,9 @@
 // Opens a client's watches and closes them with the client. An ended watch is removed from the set,
 // so it does not leak.
 
-import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
+import { type CallGuard, guarded } from "../call/call_guard.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
@@ -44,9 +45,8 @@ export class Watches {
     call: CallOptions,
   ): Promise<MergedWatch<I>> {
     const { core } = this.#context;
-    if (core.closed) throw this.#closed();
-    const guard = new CallGuard(WATCH_OPERATION, call, core.settings.requestTimeoutMs);
-    try {
+    if (core.closed) throw clientClosed(WATCH_OPERATION);
+    return await guarded(WATCH_OPERATION, call, core.settings.requestTimeoutMs, async (guard) => {
       const numbers = await this.#shards(route, options, guard);
       const shards = this.#prepared(route, options, purpose, numbers);
       await openAll(shards, guard);
@@ -60,10 +60,8 @@ export class Watches {
       this.#open.add(watch);
       if (!core.closed) return watch;
       await watch.close();
-      throw this.#closed();
-    } finally {
-      guard.dispose();
-    }
+      throw clientClosed(WATCH_OPERATION);
+    });
   }
 
   close(): void {
@@ -119,10 +117,6 @@ export class Watches {
     const call = { operation: WATCH_OPERATION, resource, guard };
     const ask = (): Promise<number> => this.#queries.cacheShards(route.namespace, route.name);
     return route.shardCount = await withRetries(this.#context.core, call, ask);
-  }
-
-  #closed(): ClosedError {
-    return new ClosedError({ message: "the client is closed", operation: WATCH_OPERATION });
   }
 }
 

@@ -129,6 +129,17 @@ export class CallGuard {
   }
 }
 
+/** Runs `call` under a new guard, which ends with it. */
+export async function guarded<Result>(
+  operation: string,
+  options: CallOptions,
+  defaultTimeoutMs: number,
+  call: (guard: CallGuard) => Promise<Result>,
+): Promise<Result> {
+  const guard = new CallGuard(operation, options, defaultTimeoutMs);
+  return await call(guard).finally(() => guard.dispose());
+}
+
 /**
  * Repeats `attempt` until it succeeds. `pauseAfter` returns the milliseconds to wait after a
  * failure, or `null` if that is final. Without a guard, a pause does not keep the process alive.

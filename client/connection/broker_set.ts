@@ -4,7 +4,8 @@
 
 import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
-import { ClosedError, ConnectionError } from "../errors/classes.ts";
+import { ConnectionError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import type { BrokerInfo, ConnectionInfo } from "../types.ts";
 import { Broker } from "./broker.ts";
 import type { ClientCore } from "./client_core.ts";
@@ -106,7 +107,7 @@ export class BrokerSet {
     const order = this.#order();
     try {
       const broker = await firstToAnswer(order, async (broker, isLate) => {
-        if (this.#core.closed) throw this.#closed();
+        if (this.#core.closed) throw clientClosed("connect");
         const link = await broker.anyLink();
         if (isLate()) link.retireUnused();
         return broker;
@@ -155,9 +156,5 @@ export class BrokerSet {
     broker.suspect = false;
     this.#entry = broker;
     this.#onEntryChanged(broker);
-  }
-
-  #closed(): ClosedError {
-    return new ClosedError({ message: "client closed", operation: "connect" });
   }
 }

@@ -11,7 +11,7 @@ import {
 } from "@felix/wire";
 import type { Message } from "@felix/wire";
 import type { ByteStream } from "@felix/transport";
-import { InvalidArgumentError, ProtocolError } from "../errors/classes.ts";
+import { ConnectionError, InvalidArgumentError, ProtocolError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { Negotiated } from "../config/features.ts";
 import { microtask } from "../internal/microtask.ts";
@@ -166,6 +166,18 @@ export class Channel {
       "send less at once, or raise its FELIX_MAX_FRAME_BYTES";
     const context = { operation, resource, broker: this.broker };
     return errorFromRefusal({ message, code: "limit_exceeded", retry: "fatal" }, context);
+  }
+
+  /** Retires the connection unless an error's code shows a live broker (spec/client.md §12.5). */
+  noteError(code: string | undefined): void {
+    if (code === undefined || code === "draining") this.distrust();
+  }
+
+  /** Aborts the stream and retires its connection, because a response is overdue. */
+  stalled(operation: string, stallMs: number): void {
+    const message = `a request was not answered within ${stallMs} ms`;
+    this.distrust();
+    this.abandon(new ConnectionError("request", { message, operation, broker: this.broker }));
   }
 
   /** Schedules one write for everything appended in this turn. */

@@ -87,11 +87,8 @@ export async function exchange(
     return await user.answer;
   } catch (error) {
     channel.abandon(error);
-    if (givenUp?.aborted) throw error;
-    // Retire the connection if the broker is draining or gave no error code: only a coded error
-    // proves that the broker is alive (spec/client.md §12.5).
-    if (!(error instanceof FelixError) || error.brokerCode === undefined) channel.distrust();
-    else if (error.brokerCode === "draining") channel.distrust();
+    const code = error instanceof FelixError ? error.brokerCode : undefined;
+    if (!givenUp?.aborted) channel.noteError(code);
     throw error;
   } finally {
     givenUp?.removeEventListener("abort", leave);

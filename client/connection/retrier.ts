@@ -1,7 +1,7 @@
-// Retries a request that changes nothing and is one step of a guarded wait, such as a lookup, a poll
-// or the opening of an event stream.
+// Retries a request that changes nothing and is one step of a guarded wait, such as a lookup, a
+// poll or the opening of an event stream.
 
-import { CallGuard } from "../call/call_guard.ts";
+import { type CallGuard, guarded } from "../call/call_guard.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { ConnectionError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
@@ -9,6 +9,8 @@ import { isError } from "../internal/realm.ts";
 import { nextAttempt, type Target } from "../routing/next_attempt.ts";
 import type { CallOptions } from "../types.ts";
 import type { ClientCore } from "./client_core.ts";
+
+const FIRST_READ = { effect: "read", retrySafe: true, inDoubt: 0, notFoundSinceMs: 0 } as const;
 
 /** One attempt of a call. */
 export interface Attempt {
@@ -38,37 +40,25 @@ export async function withRetries<T>(
   run: (attempt: Attempt) => Promise<T>,
 ): Promise<T> {
   const { operation, resource } = call;
-  const guard = "guard" in call
-    ? call.guard
-    : new CallGuard(operation, call.options, core.settings.requestTimeoutMs);
+  if (!("guard" in call)) {
+    const again = (guard: CallGuard) => withRetries(core, { ...call, guard }, run);
+    return await guarded(operation, call.options, core.settings.requestTimeoutMs, again);
+  }
+  const { guard, guard: { startedMs, deadlineMs } } = call;
   guard.isRead = true;
-  const { startedMs, deadlineMs } = guard;
-  const read = { effect: "read", retrySafe: true, inDoubt: 0 } as const;
-  const state = {
-    operation,
-    resource,
-    startedMs,
-    deadlineMs,
-    attempts: 0,
-    notFoundSinceMs: 0,
-    ...read,
-  };
-  try {
-    for (;;) {
+  const state = { operation, resource, startedMs, deadlineMs, attempts: 0, ...FIRST_READ };
+  for (;;) {
+    guard.check();
+    core.clock.noticeStall();
+    const attempt: Attempt = { attempts: ++state.attempts, target: null };
+    try {
+      return await guard.wait(run(attempt));
+    } catch (thrown) {
       guard.check();
-      core.clock.noticeStall();
-      const attempt: Attempt = { attempts: ++state.attempts, target: null };
-      try {
-        return await guard.wait(run(attempt));
-      } catch (thrown) {
-        guard.check();
-        const error = asFelixError(thrown, operation);
-        const next = nextAttempt(core, state, attempt.target, error, call.policy);
-        if ("reject" in next) throw next.reject;
-        if (next.afterMs !== null) await guard.delay(next.afterMs);
-      }
+      const error = asFelixError(thrown, operation);
+      const next = nextAttempt(core, state, attempt.target, error, call.policy);
+      if ("reject" in next) throw next.reject;
+      if (next.afterMs !== null) await guard.delay(next.afterMs);
     }
-  } finally {
-    if (!("guard" in call)) guard.dispose();
   }
 }

@@ -4,7 +4,7 @@
 
 import { TransportError } from "@felix/transport";
 import type { ByteStream, CloseInfo, Connection, ReceiveStream } from "@felix/transport";
-import { CallGuard } from "../call/call_guard.ts";
+import { guarded } from "../call/call_guard.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { EventRouter } from "./event_router.ts";
 
@@ -57,16 +57,18 @@ export class SharedConnections {
 
   /** Returns a lease once the broker is connected. `signal` ends the wait, but not the dial. */
   async lease(signal: AbortSignal | undefined): Promise<Connection> {
-    const guard = new CallGuard("connect", signal === undefined ? {} : { signal }, Infinity);
-    try {
-      for (;;) {
-        const free = this.free;
-        if (free !== undefined) return new Lease(this, free);
-        await guard.wait(this.dial());
-      }
-    } finally {
-      guard.dispose();
-    }
+    return await guarded(
+      "connect",
+      signal === undefined ? {} : { signal },
+      Infinity,
+      async (guard) => {
+        for (;;) {
+          const free = this.free;
+          if (free !== undefined) return new Lease(this, free);
+          await guard.wait(this.dial());
+        }
+      },
+    );
   }
 
   /** A connection that has capacity for another stream. */

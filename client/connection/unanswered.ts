@@ -81,8 +81,7 @@ export class Unanswered<C extends PipelinedCall> {
     this.#refusedLast = true;
     const refusal = refusalOf(message);
     this.#wasForbidden ||= refusal.code === "forbidden";
-    // Retire the connection if the broker is draining or gives no code (spec/client.md §12.5).
-    if (refusal.code === undefined || refusal.code === "draining") this.#channel.distrust();
+    this.#channel.noteError(refusal.code);
     const { operation, resource, attempts } = call;
     const context = { operation, resource, attempts, broker: this.#channel.broker };
     return { call, error: errorFromRefusal(refusal, context) };
@@ -100,19 +99,8 @@ export class Unanswered<C extends PipelinedCall> {
   sweep(nowMs: number, stallMs: number, visit: (call: C) => void): void {
     if (!this.usable && this.size === 0) void this.#channel.finish();
     for (const call of this.#calls) {
-      if (nowMs - call.sentMs < stallMs) {
-        visit(call);
-        continue;
-      }
-      this.#channel.distrust();
-      this.#channel.abandon(
-        new ConnectionError("request", {
-          message: `a request was not answered within ${stallMs} ms`,
-          operation: call.operation,
-          broker: this.#channel.broker,
-        }),
-      );
-      return;
+      if (nowMs - call.sentMs >= stallMs) return this.#channel.stalled(call.operation, stallMs);
+      visit(call);
     }
   }
 
@@ -122,11 +110,6 @@ export class Unanswered<C extends PipelinedCall> {
     const untouched = cause === null && this.#refusedLast;
     if (owed.length > 0 && !untouched) this.#channel.distrust();
     return { owed, untouched };
-  }
-
-  /** The error for a request whose stream ended before the response. */
-  lost(call: C, cause: unknown): ConnectionError {
-    return lostAnswer(call, this.#channel.broker, cause);
   }
 
   /** The error for a request type that the broker does not support. */

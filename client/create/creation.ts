@@ -6,13 +6,9 @@ import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
 import { streamsOver } from "../admin/streams.ts";
 import { namespacesOver } from "../admin/tenants.ts";
-import { CallGuard } from "../call/call_guard.ts";
-import {
-  ClosedError,
-  InvalidArgumentError,
-  NotFoundError,
-  TimeoutError,
-} from "../errors/classes.ts";
+import { CallGuard, guarded } from "../call/call_guard.ts";
+import { InvalidArgumentError, NotFoundError, TimeoutError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { controlPlaneLink } from "../connection/control_plane_link.ts";
 import { withRetries } from "../connection/retrier.ts";
@@ -121,7 +117,7 @@ export class Creator {
 
   /** Fails the pending attempts to create a missing stream or cache. */
   close(): void {
-    for (const guard of this.#running.values()) guard.cancel(closed());
+    for (const guard of this.#running.values()) guard.cancel(clientClosed(operation));
   }
 
   #once(creation: Creation, work: (guard: CallGuard) => Promise<void>): void {
@@ -134,7 +130,7 @@ export class Creator {
   }
 
   async #start<Result>(work: (guard: CallGuard) => Promise<Result>): Promise<Result> {
-    if (this.#core.closed) throw closed();
+    if (this.#core.closed) throw clientClosed(operation);
     const guard = new CallGuard(operation, {}, Infinity);
     const running = guard.wait(work(guard));
     this.#running.set(running, guard);
@@ -152,9 +148,8 @@ export class Creator {
     step: (guard: CallGuard) => Promise<Result>,
   ): Promise<Result> {
     call.check();
-    const { requestTimeoutMs } = this.#core.settings;
-    const guard = new CallGuard(operation, { signal: call.signal }, requestTimeoutMs);
-    return await guard.wait(step(guard)).finally(() => guard.dispose());
+    const [{ signal }, timeoutMs] = [call, this.#core.settings.requestTimeoutMs];
+    return await guarded(operation, { signal }, timeoutMs, (guard) => guard.wait(step(guard)));
   }
 
   async #ensureInTurn(route: Route, shards: number | undefined, call: CallGuard): Promise<number> {
@@ -238,10 +233,6 @@ export class Creator {
       close();
     }
   }
-}
-
-function closed(): ClosedError {
-  return new ClosedError({ message: "the client is closed", operation });
 }
 
 /**

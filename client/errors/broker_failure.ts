@@ -4,6 +4,7 @@
 import { type JobFailure, retryFromText } from "@felix/wire";
 import {
   AuthError,
+  ClosedError,
   ConnectionError,
   NotFoundError,
   NotLeaderError,
@@ -95,4 +96,9 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
 /** Whether a job's attempt failed because its claim expired. */
 export function hasLapsed({ lapsed, text }: JobFailure): boolean {
   return lapsed ?? text.startsWith("the claim expired");
+}
+
+/** The error of a call on a closed client. */
+export function clientClosed(operation: string): ClosedError {
+  return new ClosedError({ message: "the client is closed", operation });
 }

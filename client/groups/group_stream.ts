@@ -17,8 +17,9 @@ import { ProtocolError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
+import type { ClientCore } from "../connection/client_core.ts";
 import type { Link } from "../connection/connection.ts";
-import { Unanswered } from "../connection/unanswered.ts";
+import { lostAnswer, Unanswered } from "../connection/unanswered.ts";
 import type { PipelinedCall } from "../connection/unanswered.ts";
 import { Redirect } from "../routing/ask_leader.ts";
 import { groupResource } from "./group_scope.ts";
@@ -50,33 +51,26 @@ export type GroupAnswer =
   | JobSavedMessage
   | JobSentMessage;
 
-/** Id and time of a sent request, and the call that it belongs to, if it is a write. */
-export interface SentAs {
-  readonly requestId: number;
-  readonly sentMs: number;
-  readonly write: Call | undefined;
-}
-
+/** One attempt of a request; `write` is its call, unless it is a poll. */
 class GroupCall implements PipelinedCall {
-  readonly request: StreamRequest;
-  readonly requestId: number;
-  readonly sentMs: number;
-  readonly write: Call | undefined;
-  readonly attempts: number;
   readonly answer: Promise<GroupAnswer | Redirect>;
   resolve!: (answer: GroupAnswer | Redirect) => void;
   reject!: (error: unknown) => void;
 
-  constructor(request: StreamRequest, sent: SentAs) {
-    this.request = request;
-    this.requestId = sent.requestId;
-    this.sentMs = sent.sentMs;
-    this.write = sent.write;
-    this.attempts = sent.write?.attempts ?? 1;
+  constructor(
+    readonly request: StreamRequest,
+    readonly write: Call | undefined,
+    readonly requestId: number,
+    readonly sentMs: number,
+  ) {
     this.answer = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
     });
+  }
+
+  get attempts(): number {
+    return this.write?.attempts ?? 1;
   }
 
   get operation(): string {
@@ -99,7 +93,7 @@ export class GroupStream implements ChannelUser {
   #usedMs = Infinity;
 
   /** Takes over an authenticated channel; `ended` is called once. */
-  constructor(link: Link, channel: Channel, ended: () => void) {
+  constructor(readonly core: ClientCore, link: Link, channel: Channel, ended: () => void) {
     this.#link = link;
     this.#ended = ended;
     this.#channel = channel;
@@ -130,17 +124,17 @@ export class GroupStream implements ChannelUser {
    * @throws {ConnectionError} the stream ended first; the request may have been applied
    * @throws {InvalidArgumentError} an argument is out of range
    */
-  ask(request: StreamRequest, sent: SentAs): Promise<GroupAnswer | Redirect> {
-    const call = new GroupCall(request, sent);
+  ask(request: StreamRequest, write?: Call): Promise<GroupAnswer | Redirect> {
+    const call = new GroupCall(request, write, this.core.nextRequestId(), this.core.clock.now());
     const with_ = this.#channel.negotiated!;
     if (!serves(with_, request.feature)) {
       call.reject(this.#pending.unknownType(call, request.feature));
       return call.answer;
     }
     const named = serves(with_, "groupClaimControl");
-    this.#channel.append(request.message(BigInt(sent.requestId), named), call);
-    sent.write?.sent();
-    this.#usedMs = sent.sentMs;
+    this.#channel.append(request.message(BigInt(call.requestId), named), call);
+    write?.sent();
+    this.#usedMs = call.sentMs;
     this.#pending.push(call);
     this.#channel.flushSoon();
     return call.answer;
@@ -184,9 +178,10 @@ export class GroupStream implements ChannelUser {
   }
 
   onEnd(cause: unknown): void {
+    const { broker } = this.#channel;
     this.#ended();
     for (const call of this.#pending.ended(cause).owed) {
-      call.reject(cause instanceof ProtocolError ? cause : this.#pending.lost(call, cause));
+      call.reject(cause instanceof ProtocolError ? cause : lostAnswer(call, broker, cause));
     }
   }
 

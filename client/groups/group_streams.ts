@@ -2,14 +2,13 @@
 // and a moving shard delays them. A stalled stream is ended, so that its pending requests are
 // retried elsewhere.
 
-import type { Call } from "../call/call.ts";
 import type { Broker } from "../connection/broker.ts";
 import { endedAtOnce } from "../connection/connection.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Route } from "../routing/route.ts";
 import type { GroupScope } from "./group_scope.ts";
 import { GroupStream } from "./group_stream.ts";
-import type { SentAs, StreamRequest } from "./group_stream.ts";
+import type { StreamRequest } from "./group_stream.ts";
 
 /**
  * Milliseconds without a response after which a stream counts as stalled. Shorter on a connection
@@ -50,12 +49,6 @@ export class GroupStreams {
     return brokers.entry.connected && !brokers.entry.suspect ? brokers.entry : null;
   }
 
-  /** Allocates the id and send time of a request. */
-  sentAs(write?: Call): SentAs {
-    const { core } = this.#context;
-    return { requestId: core.nextRequestId(), sentMs: core.clock.now(), write };
-  }
-
   /** The stream to a broker, if it is open and takes requests. */
   ready(broker: Broker, target: Target): GroupStream | null {
     const open = this.#streams.get(broker)?.[this.#laneOf(target)]?.open;
@@ -90,7 +83,8 @@ export class GroupStreams {
     try {
       const link = await broker.pool("event").acquire();
       const channel = await link.openChannel();
-      const stream = new GroupStream(link, channel, () => this.#unended.delete(stream));
+      const { core } = this.#context;
+      const stream = new GroupStream(core, link, channel, () => this.#unended.delete(stream));
       this.#unended.add(stream);
       return streams.open = stream;
     } finally {

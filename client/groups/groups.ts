@@ -1,7 +1,7 @@
 // State shared by all consumer groups of one client, and its shutdown order: stop the workers, wait
 // for their acks and nacks, then reject new requests.
 
-import { ClosedError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
@@ -37,8 +37,7 @@ export class Groups {
 
   /** Refuses a call on a closed client. @throws {ClosedError} */
   checkOpen(operation: string): void {
-    if (!this.context.core.closed) return;
-    throw new ClosedError({ message: "the client is closed", operation });
+    if (this.context.core.closed) throw clientClosed(operation);
   }
 
   /** Registers a worker, to be stopped when the client closes. */

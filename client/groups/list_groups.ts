@@ -3,7 +3,7 @@
 // exists.
 
 import type { GroupListEntry } from "@felix/wire";
-import { CallGuard } from "../call/call_guard.ts";
+import { guarded } from "../call/call_guard.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -31,10 +31,9 @@ export async function listGroups(
   const { core, queries, routes } = parts;
   const { namespace, name, resource } = route;
   const operation = "groups";
-  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
-  const ask = <T>(run: () => Promise<T>): Promise<T> =>
-    withRetries(core, { operation, resource, guard }, run);
-  try {
+  return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
+    const ask = <T>(run: () => Promise<T>): Promise<T> =>
+      withRetries(core, { operation, resource, guard }, run);
     // Keyed by group and shard, because a broker with two addresses is queried twice.
     const found = new Map<string, StreamGroupShard>();
     const tails = new Map<number, number>();
@@ -60,9 +59,7 @@ export async function listGroups(
     return [...found.values()].sort((a, b) =>
       a.group < b.group ? -1 : a.group > b.group ? 1 : a.shard - b.shard
     );
-  } finally {
-    guard.dispose();
-  }
+  });
 }
 
 function entryOf(entry: GroupListEntry): StreamGroupShard {

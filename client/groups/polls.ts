@@ -123,16 +123,13 @@ export class Polls {
     let asked = null as Promise<PollAnswer> | null;
     core.counters.groups.polls++;
     try {
-      const answer = await withRetries(
-        core,
-        { operation: OPERATION, resource, guard, policy },
-        (attempt) => {
-          const ask = (broker: Broker): Promise<PollAnswer | Redirect> =>
-            this.#ask(broker, request, guard, attempt.attempts);
-          const question = { operation: OPERATION, resource, route: scope.route, shard, ask };
-          return asked = askLeader(this.#context, question, attempt);
-        },
-      );
+      const call = { operation: OPERATION, resource, guard, policy };
+      const answer = await withRetries(core, call, (attempt) => {
+        const ask = (broker: Broker): Promise<PollAnswer | Redirect> =>
+          this.#ask(broker, request, guard, attempt.attempts);
+        const question = { operation: OPERATION, resource, route: scope.route, shard, ask };
+        return asked = askLeader(this.#context, question, attempt);
+      });
       core.counters.groups.claims += answer.records.length;
       this.#note(request, answer);
       return answer;
@@ -170,7 +167,7 @@ export class Polls {
         answer: "group_records",
         // Ask the broker not to wait, by passing the whole of `waitMs` as the time already spent.
         message: (requestId) => pollMessage(request, requestId, waitMs),
-      }, this.#shared.sentAs()).finally(watch.stop);
+      }).finally(watch.stop);
       watch.answered();
       if (answer instanceof Redirect || answer.type !== "group_records") return null;
       const found = this.#answerOf(answer, sentAtMs);

@@ -6,6 +6,7 @@ import { Call, type CallWork } from "../call/call.ts";
 import { checkTimeout } from "../call/call_guard.ts";
 import type { Broker } from "../connection/broker.ts";
 import { ClosedError } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import { type LeaderContext, Redirect, sendToLeader } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
 import { groupResource } from "./group_scope.ts";
@@ -64,9 +65,7 @@ export class Settles {
 
   /** Creates a request's call, which the caller must `send`. @throws {ClosedError} */
   begin(request: StreamRequest, options: CallOptions, maxMs = Infinity): SettleCall {
-    if (this.#closed) {
-      throw new ClosedError({ message: "the client is closed", operation: request.operation });
-    }
+    if (this.#closed) throw clientClosed(request.operation);
     const { settings, clock } = this.#context.core;
     const timeoutMs = Math.min(settings.requestTimeoutMs, maxMs);
     this.#unanswered++;
@@ -81,7 +80,7 @@ export class Settles {
     call.attempts++;
     const retry = (result: unknown): void => this.#toLeader(call, { broker, result });
     try {
-      stream.ask(request, this.#streams.sentAs(call))
+      stream.ask(request, call)
         .then((answer) => answer instanceof Redirect ? retry(answer) : call.succeed(answer), retry);
     } catch (error) {
       retry(error);
@@ -108,7 +107,7 @@ export class Settles {
     const ask = async (broker: Broker): Promise<GroupAnswer | Redirect> => {
       const stream = await this.#streams.take(broker, request);
       if (call.isDone) throw new ClosedError({ message: "the call has ended", operation });
-      return await stream.ask(request, this.#streams.sentAs(call));
+      return await stream.ask(request, call);
     };
     sendToLeader(this.#context, call, { operation, resource, route, shard, ask }, first);
   }

@@ -12,7 +12,7 @@ import {
 } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
 import { afterWrite } from "../call/call.ts";
-import { CallGuard, outlast } from "../call/call_guard.ts";
+import { CallGuard, guarded, outlast } from "../call/call_guard.ts";
 import { JobError, StaleClaimError } from "../errors/classes.ts";
 import * as known from "../internal/known_options.ts";
 import type { CallOptions } from "../types.ts";
@@ -194,8 +194,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const operation = "job.result";
     const { jobs, codec, scope: { route: { resource } } } = this.#link;
     jobs.groups.context.core.hooks.optionNames.check(operation, options, known.CALL);
-    const guard = new CallGuard(operation, options, Infinity);
-    try {
+    return await guarded(operation, options, Infinity, async (guard) => {
       for (;;) {
         const { state = "unknown", result, result_error, reason } = await this.#wait(guard) ?? {};
         if (result_error !== undefined) {
@@ -210,9 +209,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
         const message = `job ${this.id} ${NO_RESULT[why]}${reason ? `: ${reason}` : ""}`;
         throw new JobError(why, { message, operation, resource });
       }
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   async cancel(options: CallOptions & { readonly force?: boolean } = {}): Promise<boolean> {

@@ -3,7 +3,7 @@
 // gap.
 
 import type { QueueEventPageMessage } from "@felix/wire";
-import { CallGuard, outlast } from "../call/call_guard.ts";
+import { guarded, outlast } from "../call/call_guard.ts";
 import { positionId } from "./job_handle.ts";
 import { pauseAfter, type QueueLink } from "./queue_link.ts";
 import type { QueueEvent, QueueEvents } from "./queue_types.ts";
@@ -68,6 +68,10 @@ async function read(
 ): Promise<QueueEventPageMessage> {
   const options = { signal, timeoutMs: WAIT_MS + ANSWER_MS };
   const ask = () => link.ask(shard, "deno.queue_events", { after, wait_ms: WAIT_MS }, options);
-  const guard = new CallGuard("queue.events", { signal }, Infinity);
-  return await outlast(guard, ask, pauseAfter).finally(() => guard.dispose());
+  return await guarded(
+    "queue.events",
+    { signal },
+    Infinity,
+    (guard) => outlast(guard, ask, pauseAfter),
+  );
 }

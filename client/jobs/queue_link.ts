@@ -2,7 +2,7 @@
 
 import type { Message } from "@felix/wire";
 import { allWrites } from "../call/call.ts";
-import { CallGuard, outlast } from "../call/call_guard.ts";
+import { guarded, outlast } from "../call/call_guard.ts";
 import { NotFoundError, TimeoutError } from "../errors/classes.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
@@ -65,16 +65,13 @@ export class QueueLink implements WaitLink {
   async shards(options: CallOptions): Promise<number[]> {
     this.jobs.groups.checkOpen("routing");
     const { requestTimeoutMs } = this.core.settings;
-    const guard = new CallGuard("routing", options, requestTimeoutMs);
-    guard.isRead = true;
-    try {
+    return await guarded("routing", options, requestTimeoutMs, async (guard) => {
+      guard.isRead = true;
       const ask = () => this.jobs.currentShardCount(this.scope.route);
       // Calls share a lookup, which may have begun long before this one.
       const length = await outlast(guard, ask, (error) => error instanceof TimeoutError ? 0 : null);
       return Array.from({ length }, (_, shard) => shard);
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   /** Sends a request to one shard; `stopWaiting` makes a long-polling request return early. */

@@ -2,7 +2,7 @@
 // (spec/client.md §6).
 
 import type { ByteBudget } from "../internal/byte_budget.ts";
-import { CallGuard, checkTimeout } from "../call/call_guard.ts";
+import { checkTimeout, guarded } from "../call/call_guard.ts";
 import {
   ClosedError,
   InvalidArgumentError,
@@ -10,6 +10,7 @@ import {
   ProtocolError,
   UnsupportedError,
 } from "../errors/classes.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -63,22 +64,15 @@ export class Producers {
       const message = `window must be 1 or more, not ${window}`;
       throw new InvalidArgumentError({ message, operation });
     }
-    if (core.closed) throw new ClosedError({ message: "the client is closed", operation });
-    const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
-    const { resource } = scope;
-    try {
-      const routing = await withRetries(
-        core,
-        { operation, resource, guard },
-        () => queries.streamRouting(scope.namespace, scope.stream),
-      );
+    if (core.closed) throw clientClosed(operation);
+    return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
+      const { resource } = scope;
+      const call = { operation, resource, guard };
+      const ask = () => queries.streamRouting(scope.namespace, scope.stream);
+      const routing = await withRetries(core, call, ask);
       scope.route.shardCount = routing.shards;
       scope.route.mapping = routing.mapping;
-      const id = await withRetries(
-        core,
-        { operation, resource, guard },
-        () => this.#newId(resource),
-      );
+      const id = await withRetries(core, call, () => this.#newId(resource));
       const producer = new Producer(scope, id, options, {
         ...this.#parts,
         window,
@@ -87,9 +81,7 @@ export class Producers {
       });
       this.#open.add(producer);
       return producer;
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   /** Closes all producers and waits for their in-flight batches. */
@@ -99,7 +91,7 @@ export class Producers {
 
   /** Fails all pending batches. */
   close(): void {
-    const error = new ClosedError({ message: "the client is closed", operation: "publish" });
+    const error = clientClosed("publish");
     for (const producer of this.#open) producer.end(error);
     this.#open.clear();
   }
@@ -197,13 +189,10 @@ class Producer implements IdempotentProducer, ShardHost {
   async resolve(options: CallOptions = {}): Promise<void> {
     this.core.hooks.optionNames.check("producer.resolve", options, known.CALL);
     this.#check("resolve");
-    const guard = new CallGuard("resolve", options, this.core.settings.requestTimeoutMs);
-    try {
+    return await guarded("resolve", options, this.core.settings.requestTimeoutMs, async (guard) => {
       const shards = [...this.#shards.values()];
       await guard.wait(Promise.all(shards.map((shard) => shard.whenIdle())).then(() => {}));
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   close(): Promise<void> {

@@ -4,7 +4,7 @@
 
 import { encodeMessage, encodePublishScoped, HEADER_BYTES, MAX_RECORD_BYTES } from "@felix/wire";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
-import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import { ProtocolError, UnsupportedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
@@ -182,14 +182,7 @@ export class ProducerStream implements ChannelUser {
     this.#stopStallTimer = backgroundTimeout(() => {
       if (this.unanswered.length === 0) return;
       if (monotonicMs() - this.#progressMs < this.#stallMs) return this.#watch(this.#progressMs);
-      this.#channel.distrust();
-      this.#channel.abandon(
-        new ConnectionError("request", {
-          message: `a batch was not answered within ${this.#stallMs} ms`,
-          operation: "publish",
-          broker: this.broker,
-        }),
-      );
+      this.#channel.stalled("publish", this.#stallMs);
     }, Math.max(1, leftMs));
   }
 }

@@ -3,7 +3,7 @@
 // publish queues, called lanes (spec/client.md §5.2).
 
 import { Deque } from "../internal/deque.ts";
-import { ConnectionError, ProtocolError } from "../errors/classes.ts";
+import { ProtocolError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { serves } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
@@ -29,8 +29,8 @@ export interface Window {
 export interface WriterHost {
   /** Called when a publish is answered or, with ack `none`, sent (`answer` is then `null`). */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
-  /** A frame was not sent because the broker lacks a feature that it needs, or it is too large. */
-  unsent(call: PublishCall, error: FelixError): void;
+  /** Fails a publish, such as one that needs a feature that the broker lacks, or is too large. */
+  reject(call: PublishCall, error: FelixError): void;
   /** Called when a publish was sent but its response was lost, so that its outcome is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
   /** Called when the transport has accepted `bytes` of frames with ack mode `none`. */
@@ -117,20 +117,10 @@ export class PublishWriter implements ChannelUser {
   sweep(nowMs: number): void {
     if (!this.usable && this.#isIdle) void this.#channel.finish();
     for (const call of this.#queue) call.expire(nowMs);
+    const { stallMs } = this.#host;
     for (const call of this.#pending) {
-      if (nowMs - call.sentMs < this.#host.stallMs) {
-        call.expire(nowMs);
-        continue;
-      }
-      this.#channel.distrust();
-      this.#channel.abandon(
-        new ConnectionError("request", {
-          message: `a publish was not answered within ${this.#host.stallMs} ms`,
-          operation: call.operation,
-          broker: this.broker,
-        }),
-      );
-      return;
+      if (nowMs - call.sentMs >= stallMs) return this.#channel.stalled(call.operation, stallMs);
+      call.expire(nowMs);
     }
   }
 
@@ -147,7 +137,7 @@ export class PublishWriter implements ChannelUser {
     this.#window.used--;
     if (call.state === "sent") this.#host.answered(call, answer, this);
     call.work.lane!.released();
-    if (answer.refusal !== undefined) this.#classifyRefusal(answer.refusal.code);
+    if (answer.refusal !== undefined) this.#channel.noteError(answer.refusal.code);
     for (const pump of this.#window.pumps) pump();
   }
 
@@ -193,11 +183,6 @@ export class PublishWriter implements ChannelUser {
     for (const pump of this.#window.pumps) pump();
   }
 
-  /** Retires the connection if the broker is draining or gives no code (spec/client.md §12.5). */
-  #classifyRefusal(code: string | undefined): void {
-    if (code === undefined || code === "draining") this.#channel.distrust();
-  }
-
   #hasCapacity(call: PublishCall): boolean {
     return this.#channel.writable && this.#channel.queuedBytes < HIGH_WATER_BYTES &&
       (call.work.ack === 0 || this.#window.used < this.#window.limit);
@@ -220,7 +205,7 @@ export class PublishWriter implements ChannelUser {
     const channel = this.#channel;
     const error = unserved(call.work, channel) ?? channel.overLimit(call.work.frameBytes, call);
     if (error !== null) {
-      this.#host.unsent(call, error);
+      this.#host.reject(call, error);
       return call.work.lane!.released();
     }
     call.attempts++;

@@ -3,8 +3,8 @@
 // is unknown is resent only with `atLeastOnce` (spec/client.md §5).
 
 import { ByteBudget } from "../internal/byte_budget.ts";
-import { errorFromRefusal } from "../errors/broker_failure.ts";
-import { ClosedError, InvalidArgumentError, ShardUnavailableError } from "../errors/classes.ts";
+import { clientClosed, errorFromRefusal } from "../errors/broker_failure.ts";
+import { InvalidArgumentError, ShardUnavailableError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -92,7 +92,7 @@ export class Publisher implements LaneHost, WriterHost {
     request: PublishRequest,
     options: PublishOptions,
   ): Promise<PublishResult> {
-    if (this.#core.closed) return Promise.reject(this.#closed(request.operation));
+    if (this.#core.closed) return Promise.reject(clientClosed(request.operation));
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
     const { settings, counters, clock } = this.#core;
     const work = new PublishWork(scope, payloads, request, options, this.#admitted);
@@ -139,7 +139,7 @@ export class Publisher implements LaneHost, WriterHost {
 
   /** Fails pending calls and closes all streams. */
   close(): void {
-    const error = this.#closed("publish");
+    const error = clientClosed("publish");
     const writers = this.#allWriters();
     for (const scope of this.#scopes.values()) {
       for (const call of scope.starting.takeAll()) call.fail(error);
@@ -175,8 +175,9 @@ export class Publisher implements LaneHost, WriterHost {
     call.succeed(resultOf(call, answer.offset, broker, owner !== undefined));
   }
 
-  unsent(call: PublishCall, error: FelixError): void {
-    this.#reject(call, error);
+  reject(call: PublishCall, error: FelixError): void {
+    this.#core.counters.publish[call.inDoubt > 0 ? "outcomeUnknown" : "failed"]++;
+    call.fail(error);
   }
 
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void {
@@ -243,7 +244,7 @@ export class Publisher implements LaneHost, WriterHost {
       call.attempts++;
       const next = nextAttempt(this.#core, call, target, error);
       if ("reject" in next) {
-        this.#reject(call, next.reject);
+        this.reject(call, next.reject);
         continue;
       }
       if (retried.length === 0) delayMs = next.afterMs ?? 0;
@@ -278,7 +279,7 @@ export class Publisher implements LaneHost, WriterHost {
     if (staysTogether?.() === false) {
       const message = "the stream's shard count has changed: add the records of this batch again";
       const { resource } = scope;
-      return this.#reject(call, new ShardUnavailableError({ message, operation, resource }));
+      return this.reject(call, new ShardUnavailableError({ message, operation, resource }));
     }
     const shard = key === null ? call.work.shard : scope.route.shardOf(key);
     const { roundRobin, publishConnections, publishStreams } = this.#core.settings.pools;
@@ -302,7 +303,7 @@ export class Publisher implements LaneHost, WriterHost {
     const ledShard = viaOwner ? shard : null;
     const target = { routes: this.#routes, route, ledShard, isForwarded: true };
     const next = nextAttempt(this.#core, call, target, error);
-    if ("reject" in next) this.#reject(call, next.reject);
+    if ("reject" in next) this.reject(call, next.reject);
     else this.#later(call, next.afterMs);
   }
 
@@ -313,13 +314,6 @@ export class Publisher implements LaneHost, WriterHost {
       this.#backingOff.delete(call);
       this.#start(call);
     });
-  }
-
-  #reject(call: PublishCall, error: FelixError): void {
-    const { counters } = this.#core;
-    if (call.inDoubt > 0) counters.publish.outcomeUnknown++;
-    else counters.publish.failed++;
-    call.fail(error);
   }
 
   #onSettled(call: PublishCall): void {
@@ -360,10 +354,6 @@ export class Publisher implements LaneHost, WriterHost {
       done();
       return false;
     });
-  }
-
-  #closed(operation: string): ClosedError {
-    return new ClosedError({ message: "the client is closed", operation });
   }
 
   #tooLarge({ operation, frameBytes }: PublishWork): InvalidArgumentError {

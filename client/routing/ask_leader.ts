@@ -92,7 +92,9 @@ export function sendToLeader<T>(
     else call.later(next.afterMs, () => send(request, ++call.attempts));
   };
   const send = (to: LeaderRequest<T>, attempts: number): void => {
-    core.clock.noticeStall();
+    // After a blocked event loop, a retry may run before the sweep that would have ended it.
+    call.expire(core.clock.now());
+    if (call.isDone) return;
     const attempt: Attempt = { attempts, target: null };
     askLeader(context, to, attempt, call)
       .then((answer) => call.succeed(answer), (thrown) => failed(attempt.target, thrown));

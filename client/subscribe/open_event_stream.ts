@@ -65,22 +65,19 @@ export async function openEventStream<T extends StartedType>(
   const { operation, guard, policy } = request;
   const resource = `${request.route.resource}/${request.shard}`;
   let hint = request.hint;
-  return await withRetries(
-    context.core,
-    { operation, resource, guard, policy },
-    (attempt) => {
-      const first = hint;
-      hint = null;
-      const { route, shard } = request;
-      const ask = (broker: Broker): Promise<OpenEventStream<T> | Redirect> =>
-        askBroker(request, resource, broker, attempt);
-      const open = () =>
-        askLeader(context, { operation, resource, route, shard, hint: first, ask }, attempt);
-      const { sharing, settings } = context.core;
-      const turnstile = sharing?.turnstile(`${route.kind} ${settings.tenant}/${resource}`);
-      return turnstile?.run(open, attempt.attempts > 1, guard.signal) ?? open();
-    },
-  );
+  const call = { operation, resource, guard, policy };
+  return await withRetries(context.core, call, (attempt) => {
+    const first = hint;
+    hint = null;
+    const { route, shard } = request;
+    const ask = (broker: Broker): Promise<OpenEventStream<T> | Redirect> =>
+      askBroker(request, resource, broker, attempt);
+    const open = () =>
+      askLeader(context, { operation, resource, route, shard, hint: first, ask }, attempt);
+    const { sharing, settings } = context.core;
+    const turnstile = sharing?.turnstile(`${route.kind} ${settings.tenant}/${resource}`);
+    return turnstile?.run(open, attempt.attempts > 1, guard.signal) ?? open();
+  });
 }
 
 async function askBroker<T extends StartedType>(

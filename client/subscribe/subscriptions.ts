@@ -1,8 +1,8 @@
 // Opens a client's subscriptions and closes them with the client. An ended one is removed from the
 // set, so it does not leak.
 
-import { CallGuard } from "../call/call_guard.ts";
-import { ClosedError } from "../errors/classes.ts";
+import { type CallGuard, guarded } from "../call/call_guard.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
 import { withRetries } from "../connection/retrier.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -43,10 +43,9 @@ export class Subscriptions {
     logId = "",
   ): Promise<EventSubscription> {
     const { core } = this.#context;
-    if (core.closed) throw this.#closed();
+    if (core.closed) throw clientClosed("subscribe");
     const resolved = resolveSubscribe(options, core.settings.subscribe);
-    const guard = new CallGuard("subscribe", options, core.settings.requestTimeoutMs);
-    try {
+    return await guarded("subscribe", options, core.settings.requestTimeoutMs, async (guard) => {
       const { shard } = resolved;
       const shards = shard === null ? await this.#allShards(route, guard) : [shard];
       const feeds = optionsOfShards(resolved, shards).map((one) => {
@@ -59,9 +58,7 @@ export class Subscriptions {
       });
       await this.#start(feeds, guard);
       return new EventSubscription(new EventSource(feeds, resolved.end));
-    } finally {
-      guard.dispose();
-    }
+    });
   }
 
   close(): void {
@@ -77,28 +74,21 @@ export class Subscriptions {
     const failed = started.find((result) => result.status === "rejected");
     if (failed === undefined && !this.#context.core.closed) return;
     for (const feed of feeds) if (this.#feeds.has(feed)) feed.close();
-    throw failed?.reason ?? this.#closed();
+    throw failed?.reason ?? clientClosed("subscribe");
   }
 
   /** A stream's shards; only shard 0 if the broker does not report the count. */
   async #allShards(route: Route, guard: CallGuard): Promise<number[]> {
     const { core, brokers } = this.#context;
     const { namespace, name, resource } = route;
-    const shardCount = await withRetries(
-      core,
-      { operation: "subscribe", resource, guard },
-      async () => {
-        await brokers.reach();
-        if (!this.#queries.canAsk("streamShards")) return 1;
-        const known = await this.#queries.streamRouting(namespace, name, "subscribe");
-        route.mapping = known.mapping;
-        return route.shardCount = known.shards;
-      },
-    );
+    const call = { operation: "subscribe", resource, guard };
+    const shardCount = await withRetries(core, call, async () => {
+      await brokers.reach();
+      if (!this.#queries.canAsk("streamShards")) return 1;
+      const known = await this.#queries.streamRouting(namespace, name, "subscribe");
+      route.mapping = known.mapping;
+      return route.shardCount = known.shards;
+    });
     return Array.from({ length: shardCount }, (_, shard) => shard);
-  }
-
-  #closed(): ClosedError {
-    return new ClosedError({ message: "the client is closed", operation: "subscribe" });
   }
 }

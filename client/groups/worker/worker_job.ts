@@ -8,6 +8,7 @@ import { FelixError } from "../../errors/felix_error.ts";
 import { backgroundTimeout, monotonicMs } from "../../runtime/runtime.ts";
 import type { HeldClaim } from "../claim_types.ts";
 import type { Settled, Settlement } from "./worker_verdict.ts";
+import { outlast } from "../../call/call_guard.ts";
 
 /** Delay between attempts to settle a record. */
 const SETTLE_AGAIN_MS = 250;
@@ -203,25 +204,21 @@ export class WorkerJob {
     settlement: Settlement,
     hasEnded: () => boolean,
   ): Promise<Settled> {
-    for (;;) {
-      const { claim } = this;
-      try {
-        return await this.#settleOnce(settlement);
-      } catch (error) {
-        if (claim !== this.claim) continue;
-        if (error instanceof StaleClaimError) return "stale";
-        // If the cluster cannot store results yet, ack without one rather than rerun the job.
-        const hasResult = settlement.kind === "ack" && settlement.outcome !== undefined;
-        if (hasResult && (error as FelixError).brokerCode === "feature_not_enabled") {
-          settlement = { kind: "ack" };
-          continue;
-        }
-        const again = error instanceof FelixError && (error.retryable || error.outcomeUnknown);
-        const hasLapsed = !this.isFenced && claim.lapsesMs - monotonicMs() <= SETTLE_AGAIN_MS;
-        if (!again || hasLapsed || hasEnded()) return "lapsed";
-        await sleep(SETTLE_AGAIN_MS);
+    let { claim } = this;
+    const attempt = () => (claim = this.claim, this.#settleOnce(settlement));
+    return await outlast<Settled>(null, attempt, (error) => {
+      if (claim !== this.claim) return 0;
+      if (error instanceof StaleClaimError || !(error instanceof FelixError)) return null;
+      // If the cluster cannot store results yet, ack without one rather than rerun the job.
+      const hasResult = settlement.kind === "ack" && settlement.outcome !== undefined;
+      if (hasResult && error.brokerCode === "feature_not_enabled") {
+        settlement = { kind: "ack" };
+        return 0;
       }
-    }
+      const hasLapsed = !this.isFenced && claim.lapsesMs - monotonicMs() <= SETTLE_AGAIN_MS;
+      const again = error.retryable || error.outcomeUnknown;
+      return again && !hasLapsed && !hasEnded() ? SETTLE_AGAIN_MS : null;
+    }).catch((error) => error instanceof StaleClaimError ? "stale" : "lapsed");
   }
 
   async #settleOnce(settlement: Settlement): Promise<Settlement["kind"]> {
