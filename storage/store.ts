@@ -424,8 +424,8 @@ export class LogStore {
 
   /**
    * Removes the shared fsync files that should not stay: one with copies of removed records, and
-   * those for whose records the disk had no space at the start. Call it every few seconds; what
-   * fails is retried on the next call.
+   * those for whose records the disk had no space at the start. Makes the length of the file in use
+   * durable. Call it every few seconds; what fails is retried on the next call.
    */
   async checkpoint(): Promise<void> {
     const ignoreDiskError = (error: unknown): void => {
@@ -433,7 +433,7 @@ export class LogStore {
     };
     if (this.#closed) return;
     if (this.#lock !== null) await this.#deferred.replay().catch(ignoreDiskError);
-    await this.#environment.sharedFsync?.eraseRemoved().catch(ignoreDiskError);
+    await this.#environment.sharedFsync?.maintain().catch(ignoreDiskError);
   }
 
   /** Closes every log and releases the lock, then throws an `AggregateError` of any failures. */

@@ -3,6 +3,7 @@
 
 import { StorageError } from "../storage_error.ts";
 import { crc32 } from "./crc32.ts";
+import type { DurableMark } from "./durable_mark.ts";
 import { getU64, setU64 } from "./integers.ts";
 
 /** ASCII `FLSW`. */
@@ -33,6 +34,8 @@ export interface SharedContents {
   readonly entries: readonly SharedEntry[];
   /** Where bytes that had been fsynced are damaged; `null` if none are. */
   readonly damagedAt: number | null;
+  /** Where an unfinished write begins; `null` if the file ends with a whole frame. */
+  readonly tornAt: number | null;
 }
 
 /** The header of a file. `salt` seeds the checksums, so that no record can pose as a frame. */
@@ -101,25 +104,32 @@ export class FrameWriter {
 }
 
 /**
- * The entries of a file, as views of `bytes`. A damaged last frame counts as a torn write.
+ * The entries of a file, as views of `bytes`. `mark` holds the file's salt and a length that was
+ * fsynced; only beyond it does a damaged last frame count as a torn write.
  * @throws {StorageError} `corruption` if the file is from a newer release
  */
-export function decodeSharedFile(bytes: Uint8Array, path: string): SharedContents {
-  // The header is fsynced before a frame is written.
-  if (bytes.length <= SHARED_HEADER_BYTES) return { entries: [], damagedAt: null };
+export function decodeSharedFile(
+  bytes: Uint8Array,
+  path: string,
+  mark: DurableMark | null,
+): SharedContents {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const hasHeader = view.getUint32(0) === MAGIC && view.getUint32(12) === crc32(bytes, 0, 12);
+  const hasHeader = bytes.length >= SHARED_HEADER_BYTES && view.getUint32(0) === MAGIC &&
+    view.getUint32(12) === crc32(bytes, 0, 12);
   if (hasHeader && view.getUint16(4) !== VERSION) {
     throw new StorageError("corruption", `${path} is from a newer release; start that one once`);
   }
-  const salt = view.getUint32(8);
+  const salt = bytes.length < SHARED_HEADER_BYTES ? 0 : view.getUint32(8);
+  const synced = mark === null || hasHeader && mark.segment !== salt ? 0 : mark.syncedBytes;
   const isFrameAt = (at: number): boolean =>
     at + FRAME_HEADER_BYTES <= bytes.length && view.getUint32(at) === at &&
     view.getUint32(at + 12) === crc32(bytes, at, at + 12, salt);
   const entries: SharedEntry[] = [];
-  let damagedAt = hasHeader ? null : 0;
+  // The header is fsynced before a frame is written.
+  let damagedAt = hasHeader || bytes.length <= SHARED_HEADER_BYTES ? null : 0;
   let doubtful = 0;
-  for (let frame = SHARED_HEADER_BYTES; frame + FRAME_HEADER_BYTES <= bytes.length;) {
+  let frame = SHARED_HEADER_BYTES;
+  while (frame + FRAME_HEADER_BYTES <= bytes.length) {
     const start = frame + FRAME_HEADER_BYTES;
     let end = frame + view.getUint32(frame + 4);
     // The salt may be what is damaged. A frame that follows an intact one needs none.
@@ -129,7 +139,7 @@ export function decodeSharedFile(bytes: Uint8Array, path: string): SharedContent
       end = frame + 1;
       while (end < bytes.length && !isFrameAt(end)) end++;
       // A frame is written only once the one before it is fsynced.
-      if (end === bytes.length) break;
+      if (end === bytes.length && frame >= synced) break;
     }
     if (!readEntries(bytes, view, start, end, entries) || !isWhole) {
       damagedAt ??= frame;
@@ -137,8 +147,12 @@ export function decodeSharedFile(bytes: Uint8Array, path: string): SharedContent
     }
     frame = end;
   }
+  if (frame < synced) {
+    damagedAt ??= Math.min(frame, bytes.length);
+    doubtful = entries.length;
+  }
   for (let at = 0; at < doubtful; at++) entries[at]!.isDoubtful = true;
-  return { entries, damagedAt };
+  return { entries, damagedAt, tornAt: frame < bytes.length ? frame : null };
 }
 
 const decoder = new TextDecoder();

@@ -12,6 +12,7 @@ import { patchesOf, readSharedLogs, type SharedLogs } from "./replay_plan.ts";
 import {
   DEFERRED,
   missingFiles,
+  moveWitness,
   removeGuard,
   removeWitness,
   type Root,
@@ -33,6 +34,8 @@ export async function recoverSharedFiles(at: Root, mayDefer = false): Promise<vo
     const shared = await readSharedLogs(disk, root, path);
     if (shared.damagedAt !== null) {
       await distrust(at, damageOf(path, shared), logDirectories(disk, root));
+    } else if (shared.tornAt !== null) {
+      at.warn?.(`${path} ends in an unfinished write at byte ${shared.tornAt}, which is dropped`);
     }
     try {
       await replayAndRemove(at, path, shared);
@@ -78,12 +81,12 @@ async function defer(at: Root, path: string): Promise<void> {
   const target = (number: number): string => `${dirname(path)}/${number}${DEFERRED}`;
   let number = 0;
   while (disk.fileSize(target(number)) !== null) number++;
-  await removeWitness(at, path);
+  await moveWitness(at, path, target(number));
   disk.rename(path, target(number));
   await disk.syncDirectory(dirname(path));
 }
 
-/** Says where the file at `path` is damaged. */
+/** Says where the file at `path` is damaged or cut short. */
 export function damageOf(path: string, { damagedAt }: SharedLogs): string {
   return `${path} is damaged at byte ${damagedAt}`;
 }

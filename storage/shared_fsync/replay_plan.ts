@@ -3,12 +3,12 @@
 
 import type { Disk } from "../disk/disk.ts";
 import { readWhole } from "../disk/whole_file.ts";
-import { encodeDurableMark } from "../format/durable_mark.ts";
+import { decodeDurableMark, encodeDurableMark } from "../format/durable_mark.ts";
 import { decodeEpochs, type Epoch } from "../format/epochs.ts";
 import { getU64 } from "../format/integers.ts";
 import { RECORD_HEADER_BYTES, RecordCursor, RecordKind } from "../format/record.ts";
 import type { SegmentHeader } from "../format/segment_header.ts";
-import { decodeSharedFile, type SharedEntry } from "../format/shared_file.ts";
+import { decodeSharedFile, type SharedContents, type SharedEntry } from "../format/shared_file.ts";
 import { EPOCHS_FILE } from "../log/metadata/generations.ts";
 import { MARK_FILE } from "../log/metadata/mark_file.ts";
 import { DEFAULT_LOG_SETTINGS } from "../log/settings.ts";
@@ -17,6 +17,7 @@ import { FileWindow } from "../recovery/file_window.ts";
 import { planDirectory } from "../recovery/recover.ts";
 import { readSegmentHeader } from "../recovery/segment_scan.ts";
 import { CorruptionError } from "../storage_error.ts";
+import { witnessOf } from "./shared_files.ts";
 
 /** Bytes to write to an existing file. */
 export interface Patch {
@@ -28,23 +29,25 @@ export interface Patch {
 export type Patches = Map<string, readonly Patch[]>;
 
 /** A shared fsync file's entries that are not void. */
-export interface SharedLogs {
+export interface SharedLogs extends Omit<SharedContents, "entries"> {
   /** By the directory of their log. */
   readonly logs: ReadonlyMap<string, readonly SharedEntry[]>;
-  readonly damagedAt: number | null;
 }
 
 /** Reads the shared fsync file at `path`. @throws {StorageError} */
 export async function readSharedLogs(disk: Disk, root: string, path: string): Promise<SharedLogs> {
-  const bytes = await readWhole(disk, path) ?? new Uint8Array();
-  const { entries, damagedAt } = decodeSharedFile(bytes, path);
+  // The mark comes first, so that it is not ahead of a file that is in use.
+  const witness = await readWhole(disk, witnessOf(root, path));
+  const bytes = await readWhole(disk, path);
+  const mark = witness === null || bytes === null ? null : decodeDurableMark(witness);
+  const { entries, ...faults } = decodeSharedFile(bytes ?? new Uint8Array(), path, mark);
   const logs = new Map<string, SharedEntry[]>();
   for (const entry of entries) {
     const directory = `${root}/${entry.name}`;
     if (entry.bytes.length === 0) logs.delete(directory);
     else if (logs.get(directory)?.push(entry) === undefined) logs.set(directory, [entry]);
   }
-  return { logs, damagedAt };
+  return { logs, ...faults };
 }
 
 /** What completes the log in `directory`. @throws {StorageError} */

@@ -35,7 +35,10 @@ export function sharedFiles(disk: Disk, root: string): string[] {
   return (disk.list(directory) ?? []).map((name) => `${directory}/${name}`);
 }
 
-/** The empty file that exists while the file at `path` must, so that its loss is noticed. */
+/**
+ * The file that exists while the file at `path` must, and holds a mark of its fsynced length, so
+ * that the loss of the file or of its end is noticed.
+ */
 export function witnessOf(root: string, path: string): string {
   return `${guardDirectory(root)}/${basename(path)}`;
 }
@@ -47,10 +50,21 @@ export function missingFiles({ disk, root }: Root): string[] {
     .filter((path) => disk.fileSize(path) === null);
 }
 
-/** Durably removes the witness of the file at `path`, before that is removed or renamed. */
+/** Durably removes the witness of the file at `path`, before that is removed. */
 export async function removeWitness({ disk, root }: Root, path: string): Promise<void> {
   const witness = witnessOf(root, path);
   if (disk.fileSize(witness) !== null) disk.unlink(witness);
+  if (disk.list(dirname(witness)) !== null) await disk.syncDirectory(dirname(witness));
+}
+
+/** Durably renames the witness of the file at `path`, before that is renamed to `target`. */
+export async function moveWitness(
+  { disk, root }: Root,
+  path: string,
+  target: string,
+): Promise<void> {
+  const witness = witnessOf(root, path);
+  if (disk.fileSize(witness) !== null) disk.rename(witness, witnessOf(root, target));
   if (disk.list(dirname(witness)) !== null) await disk.syncDirectory(dirname(witness));
 }
 

@@ -7,9 +7,11 @@ import type { DiskFile } from "../disk/disk.ts";
 import type { RestingFiles } from "../disk/resting_files.ts";
 import { startSync, writeAll } from "../disk/write_all.ts";
 import { encodeSharedHeader, FrameWriter, SHARED_HEADER_BYTES } from "../format/shared_file.ts";
+import { MarkFile } from "../log/metadata/mark_file.ts";
 import type { StorageCounters } from "../log/storage_counters.ts";
 import type { WriteLoop } from "../log/write_loop.ts";
-import { guardDirectory, removeWitness, sharedDirectory, witnessOf } from "./shared_files.ts";
+import { StorageError } from "../storage_error.ts";
+import { guardDirectory, removeWitness, sharedDirectory } from "./shared_files.ts";
 
 /** A log that has more to make durable than this fsyncs its own segment. */
 export const MAX_SHARED_BYTES = 32 * 1024;
@@ -60,6 +62,8 @@ interface OpenFile {
   readonly file: DiskFile;
   readonly salt: number;
   bytes: number;
+  /** Records how much of the file is fsynced; `null` while the file is created or removed. */
+  witness: MarkFile | null;
   /** Whether a write or fsync has failed, so that nothing may follow it. */
   hasFailed: boolean;
 }
@@ -154,9 +158,15 @@ export class SharedFsync {
     this.#holdsRemoved ||= this.#copied.has(directory);
   }
 
-  /** Removes the file if it may hold copies of removed records. @throws {StorageError} */
-  async eraseRemoved(): Promise<void> {
-    if (this.#holdsRemoved && !this.#isClosed) await this.#change(() => this.#checkpoint());
+  /**
+   * Removes the file if it may hold copies of removed records, and otherwise fsyncs its witness.
+   * @throws {StorageError}
+   */
+  async maintain(): Promise<void> {
+    const witness = this.#open?.witness;
+    if (this.#isClosed) return;
+    if (this.#holdsRemoved) await this.#change(() => this.#checkpoint());
+    else if (witness?.isSynced === false) await this.#change(() => mayLag(witness.persist()));
   }
 
   /** Removes the file. Call it after closing the logs. @throws {StorageError} */
@@ -184,6 +194,11 @@ export class SharedFsync {
     const open = this.#open!;
     const frame = this.#frame.take(open.bytes, open.salt);
     const ended = (error: unknown): void => {
+      try {
+        if (error === null) open.witness?.advance({ segment: open.salt, syncedBytes: open.bytes });
+      } catch (thrown) {
+        error = thrown;
+      }
       if (error === null) this.#setup.counters.syncs++;
       else if (!open.hasFailed) {
         open.hasFailed = true;
@@ -238,6 +253,9 @@ export class SharedFsync {
     if (failures.length > 0) throw failures[0];
     const open = this.#open;
     if (open !== null) {
+      const { witness } = open;
+      open.witness = null;
+      await mayLag(witness?.close());
       await removeWitness(this.#setup, open.path);
       while (this.#isFlushing) await new Promise<void>((resolve) => this.#onIdle = resolve);
       disk.unlink(open.path);
@@ -261,13 +279,14 @@ export class SharedFsync {
     const path = `${directory}/${number}`;
     const file = disk.open(path, "create");
     const salt = nowMicros() % 2 ** 32 >>> 0;
-    this.#open = { path, file, salt, bytes: SHARED_HEADER_BYTES, hasFailed: false };
+    const bytes = SHARED_HEADER_BYTES;
+    const open: OpenFile = { path, file, salt, bytes, witness: null, hasFailed: false };
+    this.#open = open;
     writeAll(file, encodeSharedHeader(salt), SHARED_HEADER_BYTES, 0);
     await file.sync();
     await disk.syncDirectory(directory);
-    const witness = witnessOf(root, path);
-    if (disk.fileSize(witness) === null) disk.open(witness, "create").close();
-    await disk.syncDirectory(guardDirectory(root));
+    const mark = { segment: salt, syncedBytes: bytes };
+    open.witness = await MarkFile.open(disk, guardDirectory(root), mark, false, `${number}`);
     this.#freeBytes = fileBytes;
     this.#retryMicros = -Infinity;
   }
@@ -288,5 +307,14 @@ export class SharedFsync {
         throw error;
       }
     });
+  }
+}
+
+/** Ignores a disk error of the witness, whose mark then only lags. */
+async function mayLag(write: Promise<void> | undefined): Promise<void> {
+  try {
+    await write;
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
   }
 }

@@ -44,8 +44,9 @@ export class MarkFile {
     directory: string,
     mark: DurableMark,
     isThere = false,
+    name = MARK_FILE,
   ): Promise<MarkFile> {
-    const path = `${directory}/${MARK_FILE}`;
+    const path = `${directory}/${name}`;
     const file = disk.open(path, disk.fileSize(path) === null ? "create" : "write", true);
     const opened = new MarkFile(file, mark);
     if (isThere) return opened;
@@ -82,8 +83,15 @@ export class MarkFile {
 
   /** Writes and fsyncs the latest position up to which the log is known to be fsynced. */
   async persist(): Promise<void> {
-    this.#write(this.#latest);
+    const mark = this.#latest;
+    this.#write(mark);
     await this.#file.sync();
+    if (mark === this.#latest) this.#isSynced = true;
+  }
+
+  /** Whether the latest position is fsynced. */
+  get isSynced(): boolean {
+    return this.#isSynced;
   }
 
   /** Fsyncs the `durable.mark` file if it has changed, and closes it. */

@@ -248,7 +248,8 @@ Deno.test("shared fsync: a flipped bit and a power loss leave no log silently sh
   for (let at = 0; at < disk.fileSize(FILE)!; at++) {
     const { logs, warnings, mayVote } = await startOn(flipped(disk.afterCrash(LOST), at));
     if (at >= fsynced) {
-      assertEquals(logs[0], ["first", "second"], "a damaged last frame counts as torn");
+      assertEquals(logs[0], ["first", "second"], "beyond the mark, a damaged last frame is torn");
+      assertMatch(warnings.join(), /shared-fsync\/0 ends in an unfinished write/);
       continue;
     }
     assertMatch(warnings.join(), /shared-fsync\/0 is damaged at byte/);
@@ -256,6 +257,49 @@ Deno.test("shared fsync: a flipped bit and a power loss leave no log silently sh
     const whole = logs.filter((log) => log !== "corruption");
     assertEquals(whole, whole.map(() => ["first", "second", "third"]), `byte ${at}`);
     if (at < 32 || at === inRecord) assertEquals(whole.length, at === inRecord ? 2 : 3);
+  }
+});
+
+Deno.test("shared fsync: a damaged or missing end is no torn write below the mark", async () => {
+  const { disk, store, logs, appendToAll } = await sharing();
+  await logs[0]!.generations.accept(1, "leader");
+  const lastFrame = disk.fileSize(FILE)!;
+  await appendToAll("third");
+  await store.checkpoint();
+  const cut = (left: SimulatedDisk, at: number) => {
+    left.setBytes(FILE, left.bytes(FILE).slice(0, at));
+    return left;
+  };
+  assertEquals((await startOn(disk.afterCrash(LOST))).warnings, []);
+  for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+    for (const damage of at < lastFrame ? [cut] : [cut, flipped]) {
+      const { logs, warnings, mayVote } = await startOn(damage(disk.afterCrash(LOST), at));
+      assertMatch(warnings.join(), /shared-fsync\/0 is damaged at byte/, `byte ${at}`);
+      assert(!await mayVote(0));
+      if (at < lastFrame) continue;
+      const whole = logs.filter((log) => log !== "corruption").map((log) => log.slice(0, 2));
+      assertEquals(whole, whole.map(() => ["first", "second"]), `byte ${at}`);
+    }
+  }
+});
+
+Deno.test("shared fsync: an end that is cut off undoes no truncation", async () => {
+  for (const isFull of [false, true]) {
+    const { disk, store, logs: [log] } = await sharing();
+    const end = disk.fileSize(FILE)!;
+    await log!.truncate(1);
+    await log!.append(recordOf("other"));
+    await store.checkpoint();
+    const left = disk.afterCrash(LOST);
+    left.setBytes(FILE, left.bytes(FILE).slice(0, end));
+    if (isFull) {
+      left.capacityBytes = left.paths().reduce((sum, path) => sum + left.fileSize(path)!, 0);
+    }
+    const started = await startOn(left);
+    left.capacityBytes = Infinity;
+    await started.store.checkpoint();
+    assertEquals(await started.read(0), ["first", "other"]);
+    assertEquals(await started.read(1), ["first", "second"]);
   }
 });
 
