@@ -15,6 +15,7 @@ import {
 import type { VersionedCache } from "@felix/client/internal";
 import { connectTo } from "../support/dev_client.ts";
 import { poll, within } from "../support/poll.ts";
+import { stall } from "../support/virtual_clock.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const keyOf = (name: string) => `${name}\u001fmutex`;
@@ -120,11 +121,11 @@ Deno.test("locks", async (test) => {
 
   await test.step("a stall past the lease loses the lock before any timer runs", async () => {
     let isAborted = false;
-    const stall = (lock: LockContext) => {
-      for (const endMs = performance.now() + 450; performance.now() < endMs;);
+    const stalling = (lock: LockContext) => {
+      stall(450);
       isAborted = lock.signal.aborted;
     };
-    await assertRejects(() => a.withLock("stall", stall, { leaseMs: 500 }), LockLostError);
+    await assertRejects(() => a.withLock("stall", stalling, { leaseMs: 500 }), LockLostError);
     assert(isAborted);
   });
 

@@ -1,5 +1,5 @@
 // A development broker inside the test's own process, for runs without permissions: the production
-// start-up and shutdown path, on an in-memory network and disk, in real time. There is no TLS.
+// start-up and shutdown path, on an in-memory network and disk. There is no TLS.
 
 import { createLog } from "@felix/service";
 import type { ProbeRoutes, RequestActions } from "@felix/service";
@@ -25,28 +25,20 @@ const KEY_SET = {
   keys: [{ kty: "OKP", kid: KEY_ID, alg: "EdDSA", use: "sig", crv: "Ed25519", x }],
 };
 
-/** A timer that is this late shows that the thread was blocked. */
-const BLOCKED_MS = 500;
-
 /** A process on the in-memory network. */
 class Host implements MemoryHost {
   readonly address = "127.0.0.1";
   isDead = false;
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
-  /** All hosts share one thread, so the time for which it was blocked is not a peer's silence. */
-  #blockedMs = 0;
 
   nowMs(): number {
-    return performance.now() - this.#blockedMs;
+    return performance.now();
   }
 
   after(delayMs: number, task: () => void): void {
     if (this.isDead) return;
-    const dueMs = this.nowMs() + delayMs;
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
-      const lateMs = this.nowMs() - dueMs;
-      if (lateMs > BLOCKED_MS) this.#blockedMs += lateMs;
       task();
     }, delayMs);
     this.#timers.add(timer);

@@ -1,6 +1,7 @@
 // Development brokers for cross-package tests: a real process on free ports, with certificates,
 // keys and state in its own folder. Use it with `await using`, so that a failing test leaves
-// nothing. A run without permissions gets an in-process broker (memory_broker.ts).
+// nothing. A run without permissions gets an in-process broker (memory_broker.ts), and every test
+// of the file runs on a virtual clock.
 
 import type { Transport } from "@felix/transport";
 import { planChild } from "../../broker/dev/child.ts";
@@ -18,8 +19,19 @@ import type { MemoryBroker, MemoryMachine } from "./memory_broker.ts";
 import { IN_MEMORY } from "./permissions.ts";
 import { cleanEnvironment, ServerFailed, ServerProcess } from "./server_process.ts";
 import { type TemporaryFolder, temporaryFolder } from "./temporary_folder.ts";
+import { VirtualClock } from "./virtual_clock.ts";
 
 export { ServerFailed };
+
+const inMemory = IN_MEMORY ? await import("./memory_broker.ts") : null;
+if (IN_MEMORY) {
+  let clock: VirtualClock;
+  Deno.test.beforeEach(() => void (clock = new VirtualClock()));
+  Deno.test.afterEach(() => {
+    using ended = clock;
+    ended.assertNoTimers();
+  });
+}
 
 export interface DevBrokerOptions {
   /** Whether the built-in streams are durable; by default they are in memory. */
@@ -97,7 +109,7 @@ export class DevBroker implements AsyncDisposable {
   async #startInMemory(): Promise<void> {
     const { durable, catalog = {}, port = 5000, env, launcher } = this.#options;
     if (typeof catalog === "string" || launcher) throw new ServerFailed("this needs permissions");
-    const { MemoryBroker, MemoryMachine } = await import("./memory_broker.ts");
+    const { MemoryBroker, MemoryMachine } = inMemory!;
     const machine = this.#machine ??= new MemoryMachine();
     const broker = `127.0.0.1:${port}`;
     const own = { FELIX_QUIC_BIND: broker, FELIX_DURABLE_STORAGE_DIR: durable ? "/data" : "" };
