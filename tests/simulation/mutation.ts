@@ -42,7 +42,7 @@ async function isNoticed(
   seeds = SEEDS,
 ): Promise<boolean> {
   const selection = subject === "cluster"
-    ? ["--seeds", `${SCENARIO_SEEDS}`, "--scenario"]
+    ? ["--fail-fast", "--seeds", `${SCENARIO_SEEDS}`, "--scenario"]
     : ["--seeds", `${seeds}`, "--profile"];
   const args = profile === null
     ? ["test", "--no-check", "--allow-read", PLACES[subject].scenarios]

@@ -23,6 +23,7 @@ export async function main(args: string[]): Promise<number> {
       scenario: { type: "string" },
       jobs: { type: "string", default: `${navigator.hardwareConcurrency}` },
       mutants: { type: "boolean", default: false },
+      "fail-fast": { type: "boolean", default: false },
       twice: { type: "boolean", default: false },
       history: { type: "boolean", default: false },
     },
@@ -51,7 +52,8 @@ export async function main(args: string[]): Promise<number> {
   const profile = parseProfile(values.profile ?? "");
   const isTraced = values.seed !== undefined && values.seeds === undefined && !isTimed;
   if (values.scenario !== undefined) {
-    return await playScenarios(values.scenario, first, Number(values.seeds ?? 1), isTraced);
+    const count = Number(values.seeds ?? 1);
+    return await playScenarios(values.scenario, first, count, isTraced, values["fail-fast"]);
   }
   const output = values.history ? "history" : isTraced ? "logs" : "none";
   const flags = (["seconds", "faults", "profile"] as const)
@@ -93,7 +95,13 @@ export async function main(args: string[]): Promise<number> {
   return failed.length === 0 ? 0 : 1;
 }
 
-async function playScenarios(pattern: string, first: number, count: number, isTraced: boolean) {
+async function playScenarios(
+  pattern: string,
+  first: number,
+  count: number,
+  isTraced: boolean,
+  failsFast: boolean,
+) {
   const scenarios = await findScenarios(pattern);
   if (scenarios.length === 0) {
     console.error(`No scenario has "${pattern}" in its name`);
@@ -102,8 +110,9 @@ async function playScenarios(pattern: string, first: number, count: number, isTr
   using simulator = new Simulator();
   const output = isTraced ? "logs" : "none";
   let code = 0;
-  for (const scenario of scenarios) {
-    for (let seed = first; seed < first + count; seed++) {
+  for (let seed = first; seed < first + count; seed++) {
+    for (const scenario of scenarios) {
+      if (failsFast && code !== 0) return code;
       const { violations } = await simulator.run({ ...scenario, seed, output });
       if (violations.length > 0) code = 1;
       const verdict = violations.length > 0 ? "FAILED" : "passed";
