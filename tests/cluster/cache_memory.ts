@@ -10,7 +10,7 @@ import { sleep } from "../support/poll.ts";
 import { print } from "../support/print.ts";
 import { DevBroker } from "../support/servers.ts";
 import type { ClusterBroker } from "./replication/cluster_broker.ts";
-import { DEFAULT_TIMING } from "./replication/default_timing.ts";
+import { DEFAULT_TIMING } from "./replication/timing.ts";
 import { ReplicatedCluster } from "./replication/replicated_cluster.ts";
 
 const { values, positionals } = parseArgs({

@@ -2,7 +2,6 @@
 // workers: connected to one broker or worker, it reaches the shards that the others serve.
 
 import { assert, assertEquals } from "@std/assert";
-import { LONG_TIMEOUTS } from "../cluster/replication/default_timing.ts";
 import { CONTROL_GROUP, ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -28,10 +27,7 @@ Deno.test("the published Felix client can use shards on every worker of a broker
 });
 
 Deno.test("the published client reaches all shards through one forwarding broker", async () => {
-  await using cluster = await ReplicatedCluster.start({
-    hasOneEntry: true,
-    settings: LONG_TIMEOUTS,
-  });
+  await using cluster = await ReplicatedCluster.start({ hasOneEntry: true });
   const { tenant, namespace, addresses: [address], caFile: ca_file } = cluster.access;
   await cluster.createStream("wide", 3);
   const caches = `/v1/tenants/${tenant}/namespaces/${namespace}/caches`;

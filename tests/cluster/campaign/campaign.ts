@@ -45,6 +45,7 @@ export async function runCampaign(options: CampaignOptions): Promise<Campaign> {
     ids,
     canBeSlow,
     hasControlGroup,
+    hasShortTimeouts: true,
     settings,
   });
   await using workload = await Workload.start(cluster, recorder, seed);

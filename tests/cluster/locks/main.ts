@@ -14,7 +14,8 @@ import { ServerFailed } from "../../support/server_process.ts";
 import { CACHE } from "../campaign/ground.ts";
 import { NEMESES, Nemesis } from "../campaign/nemesis.ts";
 import { describeStrike } from "../campaign/report.ts";
-import { ReplicatedCluster, TIMING_OF_CLIENTS } from "../replication/replicated_cluster.ts";
+import { ReplicatedCluster } from "../replication/replicated_cluster.ts";
+import { TIMINGS } from "../replication/timing.ts";
 import { type Hold, LEASE_MS, type Variant, VARIANTS } from "./holder.ts";
 
 const HERE = import.meta.dirname!;
@@ -80,11 +81,11 @@ class Holders implements Disposable {
 
 /** Runs until each fault has struck the leader and holders have slept through another's hold. */
 async function record(seed: number, seconds: number): Promise<Holders> {
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ hasShortTimeouts: true });
   await cluster.createCache(CACHE, 3);
   const { caFile, ...access } = cluster.access;
   const token = await cluster.clientToken();
-  const options = { ...access, ...TIMING_OF_CLIENTS, token, serverName: "localhost" };
+  const options = { ...access, ...TIMINGS.short.clients, token, serverName: "localhost" };
   using holders = new Holders({ ...options, tls: { caFile } }, seed);
   await holders.served();
   const nemesis = new Nemesis(cluster, "process", new Random(seed), () => holders.served(), [

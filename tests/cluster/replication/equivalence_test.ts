@@ -8,17 +8,12 @@ import type { Publish } from "../../conformance/frames.ts";
 import { RawConnection } from "../../conformance/raw_client.ts";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const SHARDS = 3;
 const RECORD = { namespace: "ns", stream: "orders", requestId: 1 };
 const NAMES = { tenant_id: "t1", namespace: "ns", stream: "orders", request_id: 1 };
 const PUBLISH = { type: "publish", payload: "eA==", ack: "per_message" };
-const SETTINGS = {
-  ...LONG_TIMEOUTS,
-  brokers: { ...LONG_TIMEOUTS.brokers, FELIX_MAX_IDLE_TIMEOUT_MS: "30000" },
-};
 const NUMBERS = Array.from({ length: 300 }, (_, at) => `${at}`);
 
 /** The cluster, and the one broker in it through which a test client connects. */
@@ -149,7 +144,7 @@ async function restart({ cluster, broker }: Way): Promise<void> {
 }
 
 Deno.test("a cluster of one broker passes the same checks as a cluster of three", async (test) => {
-  await using cluster = await ReplicatedCluster.start({ ids: ["b0"], settings: SETTINGS });
+  await using cluster = await ReplicatedCluster.start({ ids: ["b0"] });
   await cluster.createStream("orders", SHARDS);
   const owner = await ownerIn(cluster);
   await behavesAlike(test, "alone", owner);
@@ -159,7 +154,7 @@ Deno.test("a cluster of one broker passes the same checks as a cluster of three"
 });
 
 Deno.test("a cluster of three brokers behaves like a single broker", async (test) => {
-  await using cluster = await ReplicatedCluster.start({ settings: SETTINGS });
+  await using cluster = await ReplicatedCluster.start();
   await cluster.ask("POST", "/v1/placement/pause");
   await cluster.createStream("orders", SHARDS);
   const other = (await cluster.followersOf("orders"))[0]!;

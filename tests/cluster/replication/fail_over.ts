@@ -6,7 +6,7 @@ import { connect } from "@felix/client";
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
-import { DEFAULT_TIMING } from "./default_timing.ts";
+import { DEFAULT_TIMING } from "./timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Makes calls one after another, and measures the longest gaps between successful ones. */

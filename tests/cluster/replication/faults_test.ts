@@ -4,7 +4,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { isLedByAnother, strikeAll } from "./strike.ts";
 import type { Fault } from "./strike.ts";
 
@@ -81,14 +80,14 @@ const UNNOTICED: Readonly<Record<string, Fault>> = {
 };
 
 Deno.test("a replicated stream survives a lost leader and broken links", async (context) => {
-  await strikeAll(context, FAULTS, { canBeSlow: true });
+  await strikeAll(context, FAULTS, { canBeSlow: true, hasShortTimeouts: true });
 });
 
 Deno.test("over QUIC, a stream survives a lost leader and lossy links", async (context) => {
   const settings = { brokers: { FELIX_INTERNAL_TRANSPORT: "quic" } };
-  await strikeAll(context, OVER_QUIC, { canBeSlow: true, settings });
+  await strikeAll(context, OVER_QUIC, { canBeSlow: true, hasShortTimeouts: true, settings });
 });
 
 Deno.test("a replicated stream stays available through restarts and moves", async (context) => {
-  await strikeAll(context, UNNOTICED, { settings: LONG_TIMEOUTS });
+  await strikeAll(context, UNNOTICED);
 });

@@ -7,7 +7,7 @@ import type { FelixClient } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
-import { DEFAULT_TIMING } from "./default_timing.ts";
+import { DEFAULT_TIMING } from "./timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const STREAMS = ["one", "two", "three"];

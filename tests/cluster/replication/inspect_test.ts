@@ -2,11 +2,10 @@
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 Deno.test("inspection shows the leader, followers and a lagging replica", async () => {
-  await using cluster = await ReplicatedCluster.start({ settings: LONG_TIMEOUTS });
+  await using cluster = await ReplicatedCluster.start();
   await cluster.createStream("ledger");
   await using client = await cluster.connect();
   await client.stream("ledger").publish("a");

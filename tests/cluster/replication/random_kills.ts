@@ -41,7 +41,7 @@ export interface KillReport {
 export async function killAtRandom(options: KillOptions): Promise<KillReport> {
   const { kills, seed, python, onKill } = options;
   const random = new Random(seed);
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ hasShortTimeouts: true });
   await cluster.createStream(STREAM, SHARDS);
   await using published = python === null ? null : new PublishedClient(python, cluster, STREAM);
   await using load = await Load.start(cluster, STREAM);

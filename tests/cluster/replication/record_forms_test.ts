@@ -5,7 +5,6 @@ import { assertEquals } from "@std/assert";
 import { H, K, seen } from "../../conformance/baseline_client.ts";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { connectNewest, takesHeaders } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
@@ -26,7 +25,7 @@ async function atLeader(cluster: ReplicatedCluster, stream: string) {
 }
 
 Deno.test("every kind of record survives a failover", async () => {
-  await using cluster = await ReplicatedCluster.start({ settings: LONG_TIMEOUTS });
+  await using cluster = await ReplicatedCluster.start();
   await done(felixIn(cluster.directory), "feature finalize publisher_principal --yes");
   await cluster.createStream("orders");
   for (const broker of cluster.brokers) await takesHeaders(cluster, broker);

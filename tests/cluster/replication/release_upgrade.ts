@@ -12,7 +12,7 @@ import { print } from "../../support/print.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import { CacheLoad } from "./cache_load.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
+import { LONG_TIMEOUTS } from "./timing.ts";
 import { JobLoad } from "./job_load.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";

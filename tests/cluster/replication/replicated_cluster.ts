@@ -1,75 +1,27 @@
-// A control plane and brokers, by default three, as separate processes. With the timing of
-// spec/cluster-tests.md §2.1, failures are detected within seconds. Use it with `await using`:
-// disposal kills every process by its id, even frozen ones. Brokers connect over TCP, as those of a
-// new cluster do.
+// A control plane and brokers, by default three, as separate processes, with the timing of
+// spec/cluster-tests.md §2.1. Use it with `await using`: disposal kills every process by its id,
+// even frozen ones. Brokers connect over TCP, as those of a new cluster do.
 
 import { connect } from "@felix/client";
 import type { ConnectOptions, FelixClient } from "@felix/client";
 import { provideBrokerCertificates, provideCertificates } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
-import { TEST_TRANSPORT } from "../../support/test_transport.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import type { TemporaryFolder } from "../../support/temporary_folder.ts";
 import { LocalControlPlane } from "../local_control_plane.ts";
 import { ClusterBroker } from "./cluster_broker.ts";
 import type { BrokerPlan } from "./cluster_broker.ts";
+import { type ClusterSettings, type Timing, TIMINGS } from "./timing.ts";
 
 const TENANT = "t1";
 const FRESH: ClusterOrigin = { namespace: "ns", ids: ["b0", "b1", "b2"] };
 /** Maximum follower lag, in records, at which the cluster still counts as fully replicated. */
 const FEW_RECORDS = 50;
 
-const TIMING_OF_CONTROL_PLANE = {
-  FELIX_NODE_HEARTBEAT_INTERVAL_MS: "400",
-  FELIX_NODE_EXPIRY_TIMEOUT_MS: "2000",
-  FELIX_NODE_REGRANT_MARGIN_MS: "500",
-  FELIX_NODE_EXPIRY_SWEEP_INTERVAL_MS: "200",
-  FELIX_SHARD_RECONCILE_INTERVAL_MS: "500",
-  FELIX_SHARD_MOVE_TIMEOUT_MS: "20000",
-  FELIX_SHARD_RESTORE_AFTER_MS: "3000",
-  FELIX_SHARD_RESTORE_STALL_MS: "4000",
-};
-
-const TIMING_OF_BROKERS = {
-  FELIX_CONTROLPLANE_SYNC_INTERVAL_MS: "500",
-  FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "1500",
-  FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "700",
-  FELIX_INTERNAL_RECONNECT_MAX_MS: "500",
-  FELIX_LEADER_SUSPECT_AFTER_MS: "1000",
-  FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "2500",
-  FELIX_MAX_IDLE_TIMEOUT_MS: "3000",
-  FELIX_KEEPALIVE_MS: "800",
-  FELIX_GROUP_VISIBILITY_TIMEOUT_MS: "1500",
-  FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "5000",
-  // Allow many attempts, so that redeliveries after broker failures never dead-letter a record.
-  FELIX_GROUP_MAX_ATTEMPTS: "1000",
-};
-
-/** Client options with which a dead broker is detected within seconds. */
-export const TIMING_OF_CLIENTS = {
-  transport: TEST_TRANSPORT,
-  idleTimeoutMs: 3000,
-  keepAliveMs: 800,
-  // Keep reconnecting until the call times out.
-  reconnect: { attempts: 1000, maxBackoffMs: 200 },
-};
-
-/** Production timeouts; restores the node expiry, which `LocalControlPlane` overrides. */
-const NO_TIMING = { controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000" }, brokers: {} };
-
 /** Three control planes and two brokers on default settings, for faults of the control plane. */
 export const CONTROL_GROUP = { ids: ["b0", "b1"], hasControlGroup: true, hasDefaults: true };
-
-/** Timing with which failures are noticed within seconds. */
-export const TEST_TIMING = { controlPlane: TIMING_OF_CONTROL_PLANE, brokers: TIMING_OF_BROKERS };
-
-/** Extra environment variables of a cluster. */
-export interface ClusterSettings {
-  readonly controlPlane?: Readonly<Record<string, string>>;
-  readonly brokers?: Readonly<Record<string, string>>;
-}
 
 export interface ClusterOrigin {
   /** Namespace of the test's streams. */
@@ -83,6 +35,8 @@ export interface ClusterOrigin {
   readonly hasControlGroup?: boolean;
   /** If set, servers and clients use default timeouts, and API calls retry during an election. */
   readonly hasDefaults?: boolean;
+  /** For faults that only a timeout detects, in tests that allow a needless failover. */
+  readonly hasShortTimeouts?: boolean;
   /** A checkout of the release to start with; restarted processes run this checkout. */
   readonly root?: string;
   /** Clients are given only the first broker's address, as if no other were reachable. */
@@ -130,7 +84,7 @@ export class ReplicatedCluster implements AsyncDisposable {
   readonly #plane: LocalControlPlane;
   readonly #caFile: string;
   readonly #namespace: string;
-  readonly #hasDefaults: boolean;
+  readonly #timing: Timing;
   /** All brokers, running or not. */
   readonly brokers: readonly ClusterBroker[];
 
@@ -138,14 +92,14 @@ export class ReplicatedCluster implements AsyncDisposable {
     resources: AsyncDisposableStack,
     plane: LocalControlPlane,
     caFile: string,
-    { namespace, hasDefaults = false }: ClusterOrigin,
+    origin: ClusterOrigin,
     brokers: readonly ClusterBroker[],
   ) {
-    this.#hasDefaults = hasDefaults;
+    this.#timing = timingOf(origin);
     this.#resources = resources;
     this.#plane = plane;
     this.#caFile = caFile;
-    this.#namespace = namespace;
+    this.#namespace = origin.namespace;
     this.brokers = brokers;
   }
 
@@ -153,7 +107,7 @@ export class ReplicatedCluster implements AsyncDisposable {
   static async start(origin: Partial<ClusterOrigin> = {}): Promise<ReplicatedCluster> {
     const options = { ...FRESH, ...origin };
     const { namespace, ids, stored, settings = {} } = options;
-    const timing = origin.hasDefaults ? NO_TIMING : TEST_TIMING;
+    const timing = timingOf(origin);
     const { canBeSlow = false, hasOneEntry = false, hasControlGroup = false } = origin;
     const beginGroup = hasControlGroup ? () => Promise.resolve() : undefined;
     await using resources = new AsyncDisposableStack();
@@ -208,7 +162,7 @@ export class ReplicatedCluster implements AsyncDisposable {
       token: () => this.#plane.clientToken(),
       serverName: "localhost",
       tls: { caFile },
-      ...this.#hasDefaults ? {} : TIMING_OF_CLIENTS,
+      ...this.#timing.clients,
       ...options,
     });
   }
@@ -381,7 +335,7 @@ export class ReplicatedCluster implements AsyncDisposable {
         if (answer !== null && answer.status < 500) return answer;
       }
     };
-    const { status, text } = this.#hasDefaults
+    const { status, text } = this.#timing === TIMINGS.production
       ? await poll(sendToEach, { what: `${method} ${path}` })
       : await send(await this.#plane.reachableApi());
     if (status >= 300) throw new ServerFailed(`${method} ${path}: ${status} ${text}`);
@@ -391,6 +345,10 @@ export class ReplicatedCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#resources.disposeAsync();
   }
+}
+
+function timingOf({ hasDefaults, hasShortTimeouts }: Partial<ClusterOrigin>): Timing {
+  return TIMINGS[hasDefaults ? "production" : hasShortTimeouts ? "short" : "generous"];
 }
 
 /** Allocates each broker's ports, directory and certificate. */

@@ -5,7 +5,7 @@
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
-import { DEFAULT_TIMING } from "./default_timing.ts";
+import { DEFAULT_TIMING } from "./timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Number of shards per stream. */

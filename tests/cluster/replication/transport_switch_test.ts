@@ -4,7 +4,6 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
@@ -20,7 +19,10 @@ const tcpConnections = (broker: ClusterBroker) =>
 
 Deno.test("brokers switch to TCP and back under load, and fail over while mixed", async () => {
   const brokers = { ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "quic" };
-  await using cluster = await ReplicatedCluster.start({ settings: { brokers } });
+  await using cluster = await ReplicatedCluster.start({
+    hasShortTimeouts: true,
+    settings: { brokers },
+  });
   await cluster.createStream(stream);
   await using load = await Load.start(cluster, stream);
   const usesTcp = new Set<ClusterBroker>();
@@ -59,10 +61,7 @@ Deno.test("brokers switch to TCP and back under load, and fail over while mixed"
 Deno.test("a cluster of TCP and QUIC brokers forwards over both transports", async () => {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
-    settings: {
-      ...LONG_TIMEOUTS,
-      brokers: { ...LONG_TIMEOUTS.brokers, ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" },
-    },
+    settings: { brokers: { ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" } },
   });
   const [entry, , last] = cluster.brokers as [ClusterBroker, ClusterBroker, ClusterBroker];
   await last.terminate();

@@ -8,7 +8,6 @@ import { expected, moveMembers, type StoredCluster, unpack } from "../../formats
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
 import { ServerFailed } from "../../support/server_process.ts";
-import { LONG_TIMEOUTS } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { connectNewest, takesHeaders } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
@@ -25,10 +24,7 @@ function startStored(): Promise<ReplicatedCluster> {
   return ReplicatedCluster.start({
     namespace: "made-up",
     ids: ["broker-1", "broker-2", "broker-3"],
-    settings: {
-      ...LONG_TIMEOUTS,
-      controlPlane: { ...LONG_TIMEOUTS.controlPlane, FELIX_SHARD_MOVES_MAX_CONCURRENT: "4" },
-    },
+    settings: { controlPlane: { FELIX_SHARD_MOVES_MAX_CONCURRENT: "4" } },
     stored: {
       async controlPlane(directory) {
         await Deno.mkdir(directory, { recursive: true });

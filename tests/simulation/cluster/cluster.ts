@@ -2,11 +2,8 @@
 
 import { connect, type ConnectOptions, type FelixClient } from "@felix/client";
 import { CACHE, LISTS, QUEUE } from "../../cluster/campaign/ground.ts";
-import type {
-  Assignment,
-  ClusterSettings,
-  Copies,
-} from "../../cluster/replication/replicated_cluster.ts";
+import type { Assignment, Copies } from "../../cluster/replication/replicated_cluster.ts";
+import type { ClusterSettings } from "../../cluster/replication/timing.ts";
 import { poll } from "../../support/poll.ts";
 import { retireWorkers, SimulatedBroker } from "./broker.ts";
 import { SimulatedControlPlane, TENANT } from "./control_plane.ts";

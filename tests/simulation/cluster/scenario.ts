@@ -1,7 +1,7 @@
 // Scripted runs of the simulated cluster. A test file in `scenarios/` exports them as `SCENARIOS`;
 // the simulation's worker imports that file again to run one by name.
 
-import type { ClusterSettings } from "../../cluster/replication/replicated_cluster.ts";
+import type { ClusterSettings } from "../../cluster/replication/timing.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import type { Profile } from "./profile.ts";
 

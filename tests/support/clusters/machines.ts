@@ -10,10 +10,10 @@ import { type TemporaryFolder, temporaryFolder } from "../temporary_folder.ts";
 import { installFelix, Shell, shellBlocks } from "./shell_page.ts";
 
 const DEADLINE_MS = 120_000;
-/** Short timeouts, so that a lost machine is detected and replaced quickly. */
+/** A lost machine is replaced quickly, but a busy one is not taken for lost. */
 const QUICK = {
   FELIX_NODE_HEARTBEAT_INTERVAL_MS: "500",
-  FELIX_NODE_EXPIRY_TIMEOUT_MS: "4000",
+  FELIX_NODE_EXPIRY_TIMEOUT_MS: "8000",
   FELIX_NODE_EXPIRY_SWEEP_INTERVAL_MS: "500",
   FELIX_SHARD_RECONCILE_INTERVAL_MS: "500",
   FELIX_SHARD_RESTORE_AFTER_MS: "1000",

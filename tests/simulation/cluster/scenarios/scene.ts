@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { Load } from "../../../cluster/replication/load.ts";
-import { TEST_TIMING } from "../../../cluster/replication/replicated_cluster.ts";
+import { TIMINGS } from "../../../cluster/replication/timing.ts";
 import { NEWEST_OFFER } from "../../../conformance/baseline_client.ts";
 import { RawStream } from "../../../conformance/raw_client.ts";
 import { poll } from "../../../support/poll.ts";
@@ -37,8 +37,8 @@ export function startLoad(cluster: SimulatedCluster, stream: string): Promise<Lo
  */
 export function underLoad(faults: Readonly<Record<string, Fault>>, setup: Setup = {}): Scenarios {
   const settings = {
-    controlPlane: { ...TEST_TIMING.controlPlane, ...setup.settings?.controlPlane },
-    brokers: { ...TEST_TIMING.brokers, ...setup.settings?.brokers },
+    controlPlane: { ...TIMINGS.short.controlPlane, ...setup.settings?.controlPlane },
+    brokers: { ...TIMINGS.short.brokers, ...setup.settings?.brokers },
   };
   const scenarioOf = (fault: Fault): Scenario => ({
     ...setup,
