@@ -1,6 +1,7 @@
 // `deno task test [--all | --slow] [--ignore=PATH,...] [PATH...] [--filter TEXT] [FLAG...]` runs
-// the quick tier, or with a path both tiers (`support/tiers.ts`). Other flags go to `deno test`. A
-// run that skips a tier reports that at the end.
+// the quick tier, or with a path both tiers (`support/tiers.ts`). `--clusters=only` and
+// `--clusters=none` select by whether a file starts clusters. Other flags go to `deno test`. A run
+// that skips a tier reports that at the end.
 
 import { dirname, join, relative, resolve } from "@std/path";
 import process from "node:process";
@@ -9,7 +10,14 @@ import config from "../deno.json" with { type: "json" };
 import { print } from "./support/print.ts";
 import { REPOSITORY_ROOT, repositoryFiles } from "./support/repository.ts";
 import { temporaryFolder } from "./support/temporary_folder.ts";
-import { CONFORMANCE, hasSlowName, runsOf, SLOW_FOLDERS, type TestRun } from "./support/tiers.ts";
+import {
+  CONFORMANCE,
+  hasSlowName,
+  runsOf,
+  SLOW_FOLDERS,
+  startsClusters,
+  type TestRun,
+} from "./support/tiers.ts";
 
 /** These files run one at a time in their own process: the quiche binding is not thread-safe. */
 const SERIAL = "transport/";
@@ -25,20 +33,23 @@ const fromRoot = (path: string) => relative(fileURLToPath(REPOSITORY_ROOT), reso
 const isUnder = (file: string, path: string) => path === "" || `${file}/`.startsWith(`${path}/`);
 
 const flags = Deno.args.filter(isFlag);
-const denoFlags = flags.filter((flag) => !/^--(?:all$|slow$|ignore=)/.test(flag));
+const denoFlags = flags.filter((flag) => !/^--(?:all$|slow$|ignore=|clusters=)/.test(flag));
 const paths = Deno.args.filter((arg, at) => !isFlag(arg, at)).map(fromRoot);
 const ignored = flags.filter((flag) => flag.startsWith(IGNORE))
   .flatMap((flag) => flag.slice(IGNORE.length).split(",")).map(fromRoot);
 
+const testFiles = (await repositoryFiles()).filter(({ path }) => /_test\.tsx?$/.test(path));
+const clusterFiles = new Set(testFiles.filter(startsClusters).map(({ path }) => path));
+
 /** The selected test files, in the order in which to start them. */
-async function selectedFiles(): Promise<string[]> {
-  const all = (await repositoryFiles()).map(({ path }) => path)
-    .filter((file) => /_test\.tsx?$/.test(file));
+function selectedFiles(): string[] {
+  const all = testFiles.map(({ path }) => path);
   const selected = (paths.length === 0 ? [""] : paths).flatMap((path) => {
     const files = all.filter((file) => isUnder(file, path));
     // Pass an unmatched path to Deno, which runs it or reports that it has no tests.
     return files.length > 0 ? files : [path];
-  }).filter((file) => !ignored.some((path) => isUnder(file, path)));
+  }).filter((file) => !ignored.some((path) => isUnder(file, path)))
+    .filter((file) => !flags.includes(`--clusters=${clusterFiles.has(file) ? "none" : "only"}`));
   const first = [...SLOW_FOLDERS, CONFORMANCE]
     .flatMap((folder) => selected.filter((file) => file.startsWith(folder)));
   return [...new Set([...first, ...selected])];
@@ -57,7 +68,7 @@ function joinByFolder(files: readonly string[], folder: string): string[] {
   });
 }
 
-/** Runs one tier, in up to three processes at once. Returns the names of those that failed. */
+/** Runs one tier, in up to four processes at once. Returns the names of those that failed. */
 async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise<string[]> {
   const having = (permissions: TestRun["permissions"]) =>
     files.filter((file) =>
@@ -77,7 +88,12 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
     {
       name: "with permissions",
       options: ["--parallel", ...PERMISSIONS],
-      files: having("all").filter((file) => !file.startsWith(SERIAL)),
+      files: having("all").filter((file) => !file.startsWith(SERIAL) && !clusterFiles.has(file)),
+    },
+    {
+      name: "of clusters",
+      options: PERMISSIONS,
+      files: having("all").filter((file) => clusterFiles.has(file)),
     },
     {
       name: `of ${SERIAL}`,
@@ -100,7 +116,7 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
   return parts.filter((_, at) => !outputs[at]!.success).map(({ name }) => `${tier} tests ${name}`);
 }
 
-const files = await selectedFiles();
+const files = selectedFiles();
 const isSlowOnly = flags.includes("--slow");
 const hasSlow = isSlowOnly || flags.includes("--all") || paths.length > 0;
 const failed = [

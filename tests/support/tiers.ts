@@ -1,4 +1,4 @@
-// Decides in which tier a test file runs, and with which permissions, from its path alone.
+// Decides in which tier a test file runs, and with which permissions, from its path.
 
 /** One way to run a test file. */
 export interface TestRun {
@@ -24,6 +24,13 @@ export const CONFORMANCE = "tests/conformance/";
 /** Whether a test file's name marks it as slow, whatever its folder. */
 export function hasSlowName(path: string): boolean {
   return path.endsWith("_slow_test.ts") || path.endsWith("_slow_io_test.ts");
+}
+
+/** Whether a test file starts clusters of real processes. Such files run one at a time. */
+export function startsClusters({ path, text }: { path: string; text: string }): boolean {
+  return path.startsWith("tests/cluster/") ||
+    /^import .*\/(?:clusters\/machines|dev_cluster|replicated_cluster)\.ts";$/m.test(text) &&
+      !path.startsWith("tests/simulation/");
 }
 
 /** The runs of a test file. `include` is `test.include` of `deno.json`. */

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { isForTests, repositoryFiles } from "./repository.ts";
-import { CONFORMANCE, runsOf } from "./tiers.ts";
+import { CONFORMANCE, runsOf, startsClusters } from "./tiers.ts";
 
 Deno.test("a test file's path sets its tier and permissions; conformance tests run in both", () => {
   const include = ["wire/", "tests/conformance/", "tests/simulation/storage/"];
@@ -23,6 +23,17 @@ Deno.test("a test file's path sets its tier and permissions; conformance tests r
     const actual = runsOf(path, include).map(({ tier, permissions }) => `${tier} ${permissions}`);
     assertEquals(actual, runs, path);
   }
+});
+
+Deno.test("a file starts clusters if it is in tests/cluster or imports such a fixture", () => {
+  const starts = (path: string, module: string) =>
+    startsClusters({ path, text: `import { A } from "${module}";\n` });
+  assertEquals([
+    starts("tests/cluster/a_test.ts", "./a.ts"),
+    starts("tests/http/a_test.ts", "../support/clusters/machines.ts"),
+    starts("tests/http/a_test.ts", "../support/servers.ts"),
+    starts("console/a_test.ts", "./machines.ts"),
+  ], [true, true, false, false]);
 });
 
 Deno.test("only the conformance suite skips tests for lack of permissions", async () => {
