@@ -1,6 +1,4 @@
-# Alert rules for Prometheus; docs/operations.md, "What alerts mean", lists them. `critical`:
-# something is not served, or is about to be lost. With several clusters in one Prometheus, give the
-# targets of each their own `cluster` or `namespace` label.
+# Alert rules for Prometheus. docs/operations.md, "What alerts mean", says how to label the targets.
 
 groups:
   - name: felix

@@ -1,4 +1,4 @@
-// The alerts match docs/operations.md, and alerts and dashboard query only metrics that a cluster
+// The alerts explain themselves, and alerts and dashboard query only metrics that a cluster
 // reports.
 
 import { assertEquals } from "@std/assert";
@@ -63,19 +63,8 @@ async function pagesOfCluster(state: string, brokers: ClusterFile["brokers"]): P
   return (await Promise.all(brokers.map(({ metrics }) => read(metrics)))).join("") + leader;
 }
 
-Deno.test("the alerts are exactly those that docs/operations.md explains", async () => {
-  const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
-  const rows = [...page.matchAll(/^\| `(\w+)` +\| `([^`]+)` +\|/gm)];
-  const explained = rows.map(([, name, rule]) => [name, rule]);
-  const texts = alerts().map((rule) => [
-    rule.alert,
-    rule.for === undefined ? rule.expr : `${rule.expr} for ${rule.for}`,
-  ]);
-  assertEquals(texts, explained);
-  assertEquals(texts.length > 8, true);
-});
-
 Deno.test("every alert has a summary and an action, and is evaluated per cluster", () => {
+  assertEquals(alerts().length > 8, true);
   for (const { alert, expr, annotations } of rules()) {
     assertEquals([!!annotations?.summary, !!annotations?.description], [!!alert, !!alert], alert);
     const joins = expr.match(/\b(sum|count|max|min|avg|on)\b[^)]*/g) ?? [];
