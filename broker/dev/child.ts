@@ -41,6 +41,8 @@ const MAX_NAMES_BYTES = 120 * 1024;
 const FIRST_NAMES = 100;
 const DEFAULT_CONFIG = "/usr/local/felix/config.yml";
 const PASSED_VARIABLES = ["RUST_LOG", "HOSTNAME", "HOME", "PATH", "TMPDIR", "TZ", "NO_COLOR"];
+/** On Windows a process cannot open a socket without this variable, whose case varies. */
+const SYSTEM_ROOT = /^SystemRoot$/i;
 
 /** Plans the broker process; `env` is the launcher's environment. */
 export function planChild(
@@ -52,7 +54,8 @@ export function planChild(
 ): ChildPlan {
   const own = ownSettings(options, state, env, alpnPort, admin);
   const passed = Object.entries(env).filter(([name]) =>
-    name.startsWith("FELIX_") || name.startsWith("DENO_") || PASSED_VARIABLES.includes(name)
+    name.startsWith("FELIX_") || name.startsWith("DENO_") || PASSED_VARIABLES.includes(name) ||
+    SYSTEM_ROOT.test(name)
   );
   const settings = { ...Object.fromEntries(passed), ...own };
   const config = configDirectories(settings);

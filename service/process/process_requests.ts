@@ -1,5 +1,5 @@
-// Stop and reload requests to a running server: signals and, if the launcher opted in, the end of
-// standard input.
+// Stop and reload requests to a running server: signals and, if the launcher opted in, standard
+// input. There a line names a signal, since Windows cannot send one, and the end means a stop.
 
 /** Handlers for stop and reload requests. */
 export interface RequestActions {
@@ -14,6 +14,11 @@ export interface RequestActions {
  * whole process group already received, as task runners do with Ctrl-C.
  */
 const SAME_REQUEST_MS = 1000;
+
+/** The signals that a launcher sends as a line of standard input. */
+export const REQUEST_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** A line of standard input that is longer than this names no signal. */
+const MAX_LINE = 16;
 
 /** Wraps `onRequest` to ignore quick repeats. `nowMs` returns monotonic milliseconds. */
 export function oncePerRequest(
@@ -54,12 +59,16 @@ export class ProcessRequests {
   /** Starts listening immediately. */
   constructor(stopWithStdin: boolean) {
     const stop = oncePerRequest((cause) => this.#stop(cause));
-    this.close = onSignals({
+    const handlers = {
       SIGINT: () => stop("SIGINT"),
       SIGTERM: () => stop("SIGTERM"),
       SIGHUP: () => this.#actions?.reload(),
-    });
-    if (stopWithStdin) void stdinEnded().then(() => stop("standard input ended"));
+    };
+    this.close = onSignals(handlers);
+    if (!stopWithStdin) return;
+    void readLines((line) => {
+      for (const signal of REQUEST_SIGNALS) if (line === signal) handlers[signal]();
+    }).then(() => stop("standard input ended"));
   }
 
   /** Aborted by the first stop request, to cancel pending waits. */
@@ -80,14 +89,14 @@ export class ProcessRequests {
   }
 }
 
-/** Resolves when standard input ends or breaks. */
-async function stdinEnded(): Promise<void> {
+/** Calls `onLine` for each line of standard input; resolves when that ends or breaks. */
+async function readLines(onLine: (line: string) => void): Promise<void> {
   const bytes = new Uint8Array(256);
-  try {
-    while (await Deno.stdin.read(bytes) !== null) {
-      // Input is discarded.
-    }
-  } catch {
-    // Treat a read error as the end of input.
+  for (let rest = "";;) {
+    const count = await Deno.stdin.read(bytes).catch(() => null);
+    if (count === null) return;
+    const lines = (rest + String.fromCharCode(...bytes.subarray(0, count))).split("\n");
+    rest = lines.pop()!.slice(0, MAX_LINE);
+    lines.forEach(onLine);
   }
 }

@@ -2,6 +2,7 @@
 // child outlives its launcher. Each stops when its standard input closes, even after a SIGKILL.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { REQUEST_SIGNALS } from "./process_requests.ts";
 
 const POLL_MS = 20;
 /** Exit code of a process that SIGTERM killed before it had installed its handlers. */
@@ -15,6 +16,8 @@ export class Child {
   /** Resolves when the process has exited. */
   readonly status: Promise<Deno.CommandStatus>;
   hasExited = false;
+  /** The last write to the child's standard input. */
+  #written: Promise<void> = Promise.resolve();
 
   /** Starts `deno` with `args`. */
   constructor(args: readonly string[], env: Variables, options: Deno.CommandOptions = {}) {
@@ -26,18 +29,30 @@ export class Child {
     }).spawn();
     this.status = this.process.status.then(async (status) => {
       this.hasExited = true;
+      await this.#written;
       await this.process.stdin.close().catch(() => {});
       return status;
     });
   }
 
-  /** Sends a signal, unless the process has exited. */
+  /** Sends a signal, unless the process has exited; a stop or reload as a line of input. */
   signal(signal: Deno.Signal): void {
+    if (REQUEST_SIGNALS.some((name) => name === signal)) {
+      this.#written = this.#written.then(() => this.#write(`${signal}\n`));
+      return;
+    }
     try {
       this.process.kill(signal);
     } catch {
       // The process has already exited.
     }
+  }
+
+  async #write(line: string): Promise<void> {
+    if (this.hasExited) return;
+    const writer = this.process.stdin.getWriter();
+    await writer.write(new TextEncoder().encode(line)).catch(() => {});
+    writer.releaseLock();
   }
 
   /** Waits for the JSON file that the server writes once it is ready; `null` if it exits first. */
