@@ -19,6 +19,20 @@ const OTHERS = {
   raft: "inspect and manage a Raft group",
 };
 
+/** Ends this command as SIGTERM does, once the npm launcher that started it has been killed. */
+function endWithLauncher(): void {
+  const variable = "NPM_FELIX_COMMAND";
+  if (Deno.permissions.querySync({ name: "env", variable }).state !== "granted") return;
+  if (!Deno.env.has(variable)) return;
+  const launcher = Deno.ppid;
+  const timer = setInterval(() => {
+    if (Deno.ppid === launcher) return;
+    clearInterval(timer);
+    Deno.kill(Deno.pid, "SIGTERM");
+  }, 500);
+  Deno.unrefTimer(timer);
+}
+
 async function run(args: readonly string[]): Promise<number> {
   const [name = ""] = args;
   if (name === "--version") {
@@ -40,6 +54,7 @@ async function run(args: readonly string[]): Promise<number> {
   );
 }
 
+endWithLauncher();
 try {
   Deno.exit(await run(Deno.args));
 } catch (error) {

@@ -58,7 +58,7 @@ function start(args: readonly string[]): ChildProcess {
   // npm sets INIT_CWD to the directory that a project script was run from; it does not apply here.
   delete env["INIT_CWD"];
   // Give a server a stdin pipe, and make it stop when the pipe closes. It then releases its ports
-  // even if this launcher is killed.
+  // even if this launcher is killed. Other commands may need stdin, so they watch their parent.
   const hasPipe = SERVERS.includes(name) && env["FELIX_STOP_WITH_STDIN"] === undefined;
   if (hasPipe) env["FELIX_STOP_WITH_STDIN"] = "true";
   const child = spawn(findDeno(), [

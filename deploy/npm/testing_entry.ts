@@ -21,7 +21,7 @@ export declare class TestJobError extends Error {
 export declare function testJob<Data>(data: Data, options?: TestJobOptions): TestJob<Data>;
 `;
 
-/** Writes `testing.js`, `.cjs` and `.d.ts` to `folder`, which holds the client in `lib/`. */
+/** Writes `testing.js`, `.cjs` and `.d.cts` to `folder`, which holds the client in `lib/`. */
 export async function writeTestingEntry(root: string, folder: string): Promise<void> {
   const script = join(folder, "testing.js");
   const flags = ["--quiet", "--source-map", "none", "--output", script];
@@ -31,7 +31,7 @@ export async function writeTestingEntry(root: string, folder: string): Promise<v
   await Deno.writeTextFile(join(folder, "testing.cjs"), asCommonJs(linked(text, "lib/cjs")));
   const types = (await Deno.readTextFile(join(root, "testing.ts"))).match(TYPES)!;
   const declarations = linked([...types, VALUES].join("\n"), "lib/cjs");
-  await Deno.writeTextFile(join(folder, "testing.d.ts"), declarations);
+  await Deno.writeTextFile(join(folder, "testing.d.cts"), declarations);
 }
 
 function linked(text: string, client: string): string {

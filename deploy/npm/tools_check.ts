@@ -58,6 +58,7 @@ async function tour() {
 `;
 }
 
+const TESTING_TYPE = `export type { TestBroker } from "@felix/felix/testing";\n`;
 const PRINT = "tour().then((text) => process.stdout.write(text));\n";
 
 /** Runs each tool as a test step. `projects` maps import names to installation folders. */
@@ -83,7 +84,8 @@ export async function checkTools(
 
   await context.step("tsc compiles the client with module: commonjs and node16", async () => {
     for (const project of all) {
-      await project.write("program.ts", importsOf(project.name, "import") + tour + PRINT);
+      const testing = project.name === "@felix/client" ? "" : TESTING_TYPE;
+      await project.write("program.ts", importsOf(project.name, "import") + testing + tour + PRINT);
     }
     const types = ["--types", "node", "--typeRoots", `${tools.path}/node_modules/@types`];
     // One compiler run for all projects, because most of its time goes to loading Node's types.

@@ -32,8 +32,12 @@ const WRAPPER = `require("node:child_process")
   .spawnSync(${JSON.stringify(Deno.execPath())}, process.argv.slice(2), { stdio: "inherit" });`;
 
 /** Writes the launcher into `folder`, with `server` as every program. */
-async function install(folder: { path: string }, server: string): Promise<void> {
-  const felix = ["run", "--no-config", "--allow-write=.", "--allow-env", "server.js"];
+async function install(
+  folder: { path: string },
+  server: string,
+  flags = ["--no-config", "--allow-write=.", "--allow-env"],
+): Promise<void> {
+  const felix = ["run", ...flags, "server.js"];
   const programs = { felix, server: felix };
   const files = {
     "programs.json": JSON.stringify({ deno: Deno.version.deno, programs }),
@@ -64,6 +68,26 @@ testWith("node", "a server stops when its launcher is killed", async () => {
   launcher.kill("SIGKILL");
   const { stdout } = await within(launcher.output(), "the server's end");
   assertEquals(new TextDecoder().decode(stdout), "stopped\n");
+});
+
+testWith("node", "a command ends when its launcher is killed", async () => {
+  await using folder = await temporaryFolder();
+  const [config, felix] = ["deno.json", "felix.ts"].map((name) => new URL(name, REPOSITORY_ROOT));
+  const program = `setTimeout(() => Deno.writeTextFileSync("started", ""), 1000);
+    await import("${felix}");`;
+  await install(folder, program, ["-A", `--config=${config!.pathname}`]);
+  // The command waits for its token from a pipe that nothing writes to.
+  await succeed("mkfifo", [`${folder.path}/token`]);
+  const flags = ["--tenant", "acme", "--controlplane", "https://127.0.0.1"];
+  const launcher = new Deno.Command("node", {
+    args: ["launcher.js", "token", "exchange", "token", ...flags],
+    cwd: folder.path,
+    stdin: "null",
+    stdout: "piped",
+  }).spawn();
+  await poll(() => Deno.stat(`${folder.path}/started`), { what: "the command's start" });
+  launcher.kill("SIGKILL");
+  await within(launcher.output(), "the command's end");
 });
 
 testWith("node", "a server gets one SIGTERM when the shell of npx ends", async () => {
