@@ -3,6 +3,7 @@
 // written to stderr before the logger exists. Needs `--unstable-net`.
 
 import {
+  bypassProxyFor,
   cleanText,
   ConfigError,
   createProcessLog,
@@ -51,6 +52,7 @@ async function main(args: readonly string[]): Promise<number> {
     }
     return config.mode === "check" ? EXIT.clean : print(printConfig(config, VERSION));
   }
+  bypassProxyFor(config.settings.controlplaneUrl?.split(","));
   seedRandomness();
   const log = createProcessLog("broker", config.settings);
   exitOnInternalErrors(globalThis, log, () => Deno.exit(EXIT.internal));

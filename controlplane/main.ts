@@ -3,6 +3,7 @@
 
 import { RaftError, readFlags } from "@felix/raft";
 import {
+  bypassProxyFor,
   ConfigError,
   EXIT,
   lineWriter,
@@ -25,6 +26,7 @@ const err = lineWriter(Deno.stderr);
 const read = (name: string) => Deno.env.get(name);
 
 async function main(args: readonly string[]): Promise<number> {
+  bypassProxyFor();
   try {
     const command = parseCommand(args, read("FELIX_RAFT_PEERS") !== undefined);
     switch (command.kind) {

@@ -25,11 +25,11 @@ VOLUME /var/lib/felix
 FROM felix AS controlplane
 ENV FELIX_RAFT_DATA_DIR=/var/lib/felix/metadata
 EXPOSE 8081 8443 8444
-HEALTHCHECK --interval=10s CMD ["deno", "eval", "Deno.exit((await fetch('http://127.0.0.1:8081/live')).ok ? 0 : 1)"]
+HEALTHCHECK --interval=10s CMD ["deno", "eval", "Deno.env.set('NO_PROXY', '127.0.0.1'); Deno.exit((await fetch('http://127.0.0.1:8081/live')).ok ? 0 : 1)"]
 CMD ["felix", "controlplane"]
 
 FROM felix AS broker
 ENV FELIX_DURABLE_STORAGE_DIR=/var/lib/felix/data
 EXPOSE 5000/udp 5000/tcp 5001/udp 5001/tcp 8080 9092
-HEALTHCHECK --interval=10s CMD ["deno", "eval", "Deno.exit((await fetch('http://127.0.0.1:8080/live')).ok ? 0 : 1)"]
+HEALTHCHECK --interval=10s CMD ["deno", "eval", "Deno.env.set('NO_PROXY', '127.0.0.1'); Deno.exit((await fetch('http://127.0.0.1:8080/live')).ok ? 0 : 1)"]
 CMD ["felix", "broker"]

@@ -24,6 +24,7 @@ x-server: &server
       - eval
       - |
           for (const port of [8080, 8081]) {
+            Deno.env.set("NO_PROXY", Deno.env.get("NODE_IP"));
             const response = await fetch("http://" + Deno.env.get("NODE_IP") + ":" + port + "/ready");
             if (!response.ok) Deno.exit(1);
           }

@@ -2,7 +2,14 @@
 // directory, runs the production entry point as a child with narrow permissions, prints how to
 // connect, forwards signals and exits with the child's code. The child never outlives the launcher.
 
-import { Child, ConfigError, lineWriter, onSignals, unknownVariables } from "@felix/service";
+import {
+  bypassProxyFor,
+  Child,
+  ConfigError,
+  lineWriter,
+  ProcessRequests,
+  unknownVariables,
+} from "@felix/service";
 import { join, resolve } from "@std/path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CatalogError } from "../catalog/catalog_file.ts";
@@ -57,6 +64,7 @@ async function printToken(options: TokenOptions): Promise<number> {
 }
 
 async function run(options: DevOptions): Promise<number> {
+  bypassProxyFor();
   const env = Deno.env.toObject();
   for (const { name, didYouMean } of unknownVariables(env)) {
     const hint = didYouMean.length === 0 ? "" : `; did you mean ${didYouMean.join(" or ")}?`;
@@ -116,14 +124,12 @@ async function runChild(
   consoleLink: string,
 ): Promise<number> {
   const child = new Child(plan.args, plan.env, { clearEnv: true });
-  const ignore = onSignals({
-    SIGINT: () => child.signal("SIGINT"),
-    SIGTERM: () => child.signal("SIGTERM"),
-    SIGHUP: () => void catalog.inTurn(() => refreshCatalog(catalog)),
+  const stopsWithStdin = /^(1|true|yes)$/i.test(Deno.env.get("FELIX_STOP_WITH_STDIN") ?? "");
+  const requests = new ProcessRequests(stopsWithStdin);
+  requests.handle({
+    stop: (cause) => child.signal(cause === "SIGINT" ? cause : "SIGTERM"),
+    reload: () => void catalog.inTurn(() => refreshCatalog(catalog)),
   });
-  if (/^(1|true|yes)$/i.test(Deno.env.get("FELIX_STOP_WITH_STDIN") ?? "")) {
-    Deno.stdin.readable.pipeTo(child.process.stdin).catch(() => {});
-  }
   const started = child.read<RunningBrokerInfo>(
     state.devFile,
     ({ pid }) => pid === child.process.pid,
@@ -140,7 +146,7 @@ async function runChild(
   if (running?.alpnBroker !== undefined) rememberAlpnPort(state.directory, running.alpnBroker);
   if (running !== null) stdout(greeting(running, state, consoleLink, felixCommand()));
   const { code } = await child.status;
-  ignore();
+  requests.close();
   if (running === null && code === 1) {
     const hint = "--port 0 and --metrics-port 0 take free ports";
     stderr(`dev: the broker did not start; see its log (${hint})\n`);

@@ -3,14 +3,20 @@
 // exits unexpectedly all are stopped; restarting is left to the service manager.
 
 import { BUILD_PERMISSIONS } from "@felix/console";
-import { EXIT, ProcessRequests, readFileOrNull, Supervisor } from "@felix/service";
+import { bypassProxyFor, EXIT, ProcessRequests, readFileOrNull, Supervisor } from "@felix/service";
 import { rmSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "@std/path";
 import { followCaFile } from "../process/cluster/ca_file.ts";
 import { programArguments } from "../process/program.ts";
 import { interruptibleSleep } from "../process/shutdown.ts";
-import { brokerVariables, FOUNDING_FILE, memberVariables, ownHost } from "./plan.ts";
+import {
+  brokerVariables,
+  controlPlanesOf,
+  FOUNDING_FILE,
+  memberVariables,
+  ownHost,
+} from "./plan.ts";
 import type { Machine } from "./plan.ts";
 import { whyRemoved } from "./removal.ts";
 import { askAsMachine, retireSurplus } from "./retirement.ts";
@@ -26,6 +32,7 @@ export async function supervise(
   env: Readonly<Record<string, string>>,
   print: (line: string) => void,
 ): Promise<number> {
+  bypassProxyFor(controlPlanesOf(machine.cluster));
   const requests = new ProcessRequests(/^(1|true|yes)$/i.test(env["FELIX_STOP_WITH_STDIN"] ?? ""));
   const supervisor = new Supervisor(true);
   const { stopping } = supervisor;

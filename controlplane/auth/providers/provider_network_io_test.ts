@@ -4,7 +4,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { IdentityProvider } from "../../../tests/support/clusters/identity_provider.ts";
 import { freePortRange } from "../../../tests/support/free_ports.ts";
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
-import { providerNetwork } from "./provider_network.ts";
+import { networkWith, providerNetwork } from "./provider_network.ts";
 
 Deno.test("a request uses the given address but the URL's host name", async () => {
   const unused = `http://localhost:${await freePortRange(1)}/`;
@@ -29,6 +29,22 @@ Deno.test("a request uses the given address but the URL's host name", async () =
   } finally {
     await server.shutdown();
   }
+});
+
+Deno.test("a request accepts a key set, and uses the proxy unless the host is exempt", async () => {
+  const serve = (name: string) =>
+    Deno.serve(
+      { hostname: "127.0.0.1", port: 0, onListen: () => {} },
+      ({ headers }) => Response.json([name, headers.get("accept")!.includes("jwk-set+json")]),
+    );
+  await using provider = serve("provider");
+  await using proxy = serve("proxy");
+  const url = new URL(`http://idp.invalid:${provider.addr.port}/keys`);
+  const get = async (NO_PROXY: string) => {
+    const network = networkWith({ HTTP_PROXY: `http://127.0.0.1:${proxy.addr.port}`, NO_PROXY });
+    return await (await network.fetch(url, ["127.0.0.1"], network.timeout(10_000))).json();
+  };
+  assertEquals([await get(""), await get("idp.invalid")], [["proxy", true], ["provider", true]]);
 });
 
 Deno.test("the error for an unreachable provider names the cause", async () => {

@@ -33,6 +33,7 @@
 {{- /* All processes, so that a rollout waits for the Raft member as well as for the replicas. */}}
 {{- $ready := printf `
   const ip = Deno.env.get("POD_IP");
+  Deno.env.set("NO_PROXY", ip);
   const host = ip.includes(":") ? "[" + ip + "]" : ip;
   for (const port of %s) {
     if (!(await fetch("http://" + host + ":" + port + "/ready")).ok) Deno.exit(1);

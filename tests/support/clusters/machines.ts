@@ -183,7 +183,10 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   const [init, server, create, publish] = first!.code.replace(/ +#.*/g, "").split("\n");
   await shell.type(`${init} --base-port ${await freeBasePort()}`);
   for (const id of [1, 2, 3]) await machines.install(id);
-  for (const id of [1, 2, 3]) machines.start(id, server!.replace("node-1", `node-${id}`));
+  // Nothing listens at this proxy, so the cluster works only if its servers ignore it.
+  const proxy = `http://127.0.0.1:${await freePortRange(1)}`;
+  const env = `env HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY=`;
+  for (const id of [1, 2, 3]) machines.start(id, `${env} ${server!.replace("-1", `-${id}`)}`);
   // Poll slowly: each attempt starts a process, which competes with the servers that are starting.
   const created = await poll(() => shell.type(create!), { everyMs: 500, deadlineMs: DEADLINE_MS });
   assertMatch(created, /consistency +quorum[^]*replication_factor +3/);
