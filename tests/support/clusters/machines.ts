@@ -10,10 +10,10 @@ import { type TemporaryFolder, temporaryFolder } from "../temporary_folder.ts";
 import { installFelix, Shell, shellBlocks } from "./shell_page.ts";
 
 const DEADLINE_MS = 120_000;
-/** Short timeouts, so that a lost machine is detected and replaced quickly. */
+/** A lost machine is replaced quickly, but a busy one is not taken for lost. */
 const QUICK = {
   FELIX_NODE_HEARTBEAT_INTERVAL_MS: "500",
-  FELIX_NODE_EXPIRY_TIMEOUT_MS: "4000",
+  FELIX_NODE_EXPIRY_TIMEOUT_MS: "8000",
   FELIX_NODE_EXPIRY_SWEEP_INTERVAL_MS: "500",
   FELIX_SHARD_RECONCILE_INTERVAL_MS: "500",
   FELIX_SHARD_RESTORE_AFTER_MS: "1000",
@@ -183,7 +183,10 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   const [init, server, create, publish] = first!.code.replace(/ +#.*/g, "").split("\n");
   await shell.type(`${init} --base-port ${await freeBasePort()}`);
   for (const id of [1, 2, 3]) await machines.install(id);
-  for (const id of [1, 2, 3]) machines.start(id, server!.replace("node-1", `node-${id}`));
+  // Nothing listens at this proxy, so the cluster works only if its servers ignore it.
+  const proxy = `http://127.0.0.1:${await freePortRange(1)}`;
+  const env = `env HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY=`;
+  for (const id of [1, 2, 3]) machines.start(id, `${env} ${server!.replace("-1", `-${id}`)}`);
   // Poll slowly: each attempt starts a process, which competes with the servers that are starting.
   const created = await poll(() => shell.type(create!), { everyMs: 500, deadlineMs: DEADLINE_MS });
   assertMatch(created, /consistency +quorum[^]*replication_factor +3/);
