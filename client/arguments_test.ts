@@ -4,8 +4,8 @@ import { assertEquals } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
 import { FelixError } from "./errors/felix_error.ts";
 import { connectTo } from "./testing/fixture.ts";
-import { ScriptedBroker } from "./testing/scripted_broker.ts";
-import { test } from "./testing/virtual_time.ts";
+import { ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 /** Text that was cut in the middle of an emoji. */
 const CUT = "Zoë 👩".slice(0, -1);

@@ -1,9 +1,9 @@
 // End-to-end smoke test: publish, subscribe, cache. Detailed tests are next to each module.
 
 import { assert, assertEquals } from "@std/assert";
-import { ScriptedBroker } from "./testing/scripted_broker.ts";
+import { ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
 import { connectTo } from "./testing/fixture.ts";
-import { test } from "./testing/virtual_time.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 test("a client publishes, subscribes and uses a cache", async () => {
   await using broker = await ScriptedBroker.start();

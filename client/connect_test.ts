@@ -7,8 +7,8 @@ import { AuthError, ConnectionError, InvalidArgumentError } from "./errors/class
 import type { ConnectOptions } from "./config/options.ts";
 import { refreshingToken } from "./token/refreshing_token.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { memoryTransport, ScriptedBroker } from "./testing/scripted_broker.ts";
-import { test } from "./testing/virtual_time.ts";
+import { memoryTransport, ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 /** An address whose port is closed. */
 async function deadAddress(): Promise<string> {

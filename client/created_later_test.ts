@@ -5,9 +5,9 @@ import { assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
 import { NotFoundError } from "./errors/classes.ts";
 import { connectTo } from "./testing/fixture.ts";
-import { MemoryBroker } from "./testing/memory_broker.ts";
-import { ScriptedBroker } from "./testing/scripted_broker.ts";
-import { test } from "./testing/virtual_time.ts";
+import { MemoryBroker } from "../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 const CALLS: Record<string, (client: FelixClient, name: string) => Promise<unknown>> = {
   publish: (client, name) => client.stream(name).publish("x"),

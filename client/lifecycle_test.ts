@@ -4,9 +4,9 @@
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { ScriptedBroker } from "./testing/scripted_broker.ts";
+import { ScriptedBroker } from "../tests/scripted/scripted_broker.ts";
 import { on, onPublish } from "./testing/scripts.ts";
-import { test } from "./testing/virtual_time.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 test("close refuses new calls and is idempotent [client.close_is_idempotent]", async () => {
   await using broker = await ScriptedBroker.start();

@@ -9,11 +9,15 @@ import { rateLimitStore } from "./adapters/express_rate_limit.ts";
 import { keyvStore } from "./adapters/keyv.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
 import { FelixError } from "./errors/felix_error.ts";
-import type { BrokerStream } from "./testing/broker_stream.ts";
+import type { BrokerStream } from "../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { DEFAULT_FEATURES, memoryTransport, ScriptedBroker } from "./testing/scripted_broker.ts";
+import {
+  DEFAULT_FEATURES,
+  memoryTransport,
+  ScriptedBroker,
+} from "../tests/scripted/scripted_broker.ts";
 import { on } from "./testing/scripts.ts";
-import { test } from "./testing/virtual_time.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 function accept(stream: BrokerStream, { request_id, jobs }: JobAddMessage): void {
   const receipts = jobs.map((_, at) => ({ offset: BigInt(at) }));

@@ -8,11 +8,15 @@ import type { FelixClient } from "./client_types.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
 import type { ConnectOptions } from "./config/options.ts";
 import { connectTo, until } from "./testing/fixture.ts";
-import { DEFAULT_FEATURES, memoryTransport, ScriptedBroker } from "./testing/scripted_broker.ts";
-import type { Script } from "./testing/scripted_broker.ts";
+import {
+  DEFAULT_FEATURES,
+  memoryTransport,
+  ScriptedBroker,
+} from "../tests/scripted/scripted_broker.ts";
+import type { Script } from "../tests/scripted/scripted_broker.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
 import type { CallOptions } from "./types.ts";
-import { test } from "./testing/virtual_time.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
 
 const MINUTES = 300_000;
 const DEADLINE_MS = 30_000;

@@ -9,7 +9,7 @@ import { LiveMirror } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock, MirrorSource } from "./cache_mirror.ts";
 import type { CacheChange } from "./mirror_state.ts";
 import type { FeedItem } from "./watch_types.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const text = new TextDecoder();
 

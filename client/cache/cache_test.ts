@@ -13,11 +13,11 @@ import {
   UnsupportedError,
 } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 type CacheMessage = Extract<Message, { type: "cache_get" | "cache_put" | "cache_delete" }>;
 

@@ -10,12 +10,12 @@ import {
   ProtocolError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
-import type { Script } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import type { Script } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 type CounterMessage = Extract<Message, { type: "counter_add" | "counter_get" }>;
 

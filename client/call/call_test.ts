@@ -2,7 +2,7 @@
 
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { ConnectionError, OutcomeUnknownError } from "../errors/classes.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 import { Call, type CallWork } from "./call.ts";
 
 const LOST = new ConnectionError("request", { message: "lost", operation: "test" });

@@ -5,12 +5,12 @@ import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/asse
 import type { FelixClient } from "../client_types.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import { ABORT_REASON, type Fault, FAULTS, underFault } from "../testing/faults.ts";
+import { ABORT_REASON, type Fault, FAULTS, underFault } from "../../tests/scripted/faults.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 import type { CallOptions } from "../types.ts";
 import type { Effect } from "./retry_policy.ts";
 

@@ -5,8 +5,8 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { NotLeaderError, UnsupportedError } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import {
   on,
   onPublish,
@@ -14,7 +14,7 @@ import {
   refusingSubscribes,
   reportingOwner,
 } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 

@@ -18,13 +18,13 @@ import {
   StaleClaimError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { brokerWith, connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import type { Claim } from "./claim_types.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const texts = (claims: readonly Claim[]): string[] => claims.map((claim) => claim.text());
 

@@ -4,12 +4,12 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
 import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const entry = (group: string): GroupListEntry => ({
   group,

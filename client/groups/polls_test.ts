@@ -2,11 +2,11 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
-import { test } from "../testing/virtual_time.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 test("polls of a shard with a backlog share a stream; long polls use their own", async () => {
   const streams = new Map<BrokerStream, bigint[]>();

@@ -2,9 +2,9 @@
 
 import { assertEquals } from "@std/assert";
 import { connectTo } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
-import { test } from "../testing/virtual_time.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 test("an unknown option warns once, and the call succeeds", async () => {
   const memory = new MemoryBroker();

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { brokerWith, connectTo } from "../testing/fixture.ts";
 import { encodeStep } from "./step_format.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 /** Cancels a parent of `count` children on two shards, and returns the requests that cancel. */
 async function cancelRequests(count: number, hasBulk: boolean): Promise<string[]> {

@@ -6,9 +6,9 @@ import { recordViews } from "@felix/wire";
 import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
-import { test } from "../testing/virtual_time.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 /** A broker that records how many records each frame had. */
 async function counting(memory = new MemoryBroker()) {

@@ -19,11 +19,15 @@ import {
   ProducerError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { DEFAULT_FEATURES, type Script, ScriptedBroker } from "../testing/scripted_broker.ts";
-import { test } from "../testing/virtual_time.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import {
+  DEFAULT_FEATURES,
+  type Script,
+  ScriptedBroker,
+} from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const FEATURES = (DEFAULT_FEATURES | FEATURE_IDEMPOTENT_PRODUCER) >>> 0;
 

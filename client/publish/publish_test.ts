@@ -11,12 +11,12 @@ import {
   TimeoutError,
 } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { type Advertised, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { type Advertised, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { onPublish, refusingPublishes } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 /** Starts a broker that holds every publish in `held` until the test answers it. */
 async function holding(options: Partial<Advertised> = {}) {

@@ -7,9 +7,9 @@ import { fromUtf8 } from "../internal/bytes.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { EventQueue } from "../subscribe/event_queue.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { open, scripted } from "../testing/turns.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 

@@ -8,12 +8,12 @@ import {
   FEATURE_STREAM_PUBLISH_WINDOW,
   FEATURE_TOPOLOGY,
 } from "@felix/wire";
-import type { BrokerStream } from "../testing/broker_stream.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on, onPublish, reportingOwner } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 

@@ -5,11 +5,11 @@ import { assertEquals, assertRejects } from "@std/assert";
 import * as wire from "@felix/wire";
 import * as errors from "../errors.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { MemoryBroker } from "../testing/memory_broker.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
-import type { Script } from "../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import type { Script } from "../../tests/scripted/scripted_broker.ts";
 import { refusingPublishes } from "../testing/scripts.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 

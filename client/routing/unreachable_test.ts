@@ -5,8 +5,8 @@ import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
 import { ConnectionError } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
-import { test } from "../testing/virtual_time.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 const ADVERTISED = "127.0.0.1:1";

@@ -3,10 +3,10 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { FelixError } from "../errors/felix_error.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import { read } from "../testing/turns.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 test("a subscription reads all shards, in order within each", async () => {
   await using broker = await ScriptedBroker.start({}, { memory: wide(3, 5) });

@@ -10,13 +10,13 @@ import {
   SubscriptionLostError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import type { EventSender } from "../testing/broker_stream.ts";
+import type { EventSender } from "../../tests/scripted/broker_stream.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "../testing/scripts.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 test("a clean end stops iteration [client.subscription_ends_cleanly]", async () => {
   const deleted: Turn = (events) => {

@@ -2,9 +2,9 @@
 
 import { assert } from "@std/assert";
 import { connectTo } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { accepting } from "../testing/shards.ts";
-import { sleep, test } from "../testing/virtual_time.ts";
+import { sleep, test } from "../../tests/scripted/virtual_time.ts";
 
 test("a subscription whose streams end without an event backs off", async () => {
   const script = accepting((events, _, subscription_id) =>

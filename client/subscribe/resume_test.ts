@@ -4,11 +4,11 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SubscriptionLaggedError } from "../errors/classes.ts";
 import { connectTo, until } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { refusingSubscribes } from "../testing/scripts.ts";
 import { open, read, scripted } from "../testing/turns.ts";
 import type { Turn } from "../testing/turns.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 test("a lost connection resumes at the next offset [reconnect.subscription]", async () => {
   await using broker = await scripted(

@@ -4,10 +4,10 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
 import { connectTo } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";
 import type { ShardedSubscription, ShardItem } from "./sharded_types.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 async function take(subscription: ShardedSubscription, count: number): Promise<ShardItem[]> {
   const items: ShardItem[] = [];

@@ -9,12 +9,12 @@ import {
   TimeoutError,
   UnsupportedError,
 } from "../errors/classes.ts";
-import type { EventSender } from "../testing/broker_stream.ts";
+import type { EventSender } from "../../tests/scripted/broker_stream.ts";
 import { brokerWith, connectTo, until } from "../testing/fixture.ts";
-import { ScriptedBroker } from "../testing/scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { on, refusingSubscribes } from "../testing/scripts.ts";
 import type { FelixEvent } from "./event.ts";
-import { test } from "../testing/virtual_time.ts";
+import { test } from "../../tests/scripted/virtual_time.ts";
 
 const encoder = new TextEncoder();
 

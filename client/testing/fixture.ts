@@ -5,8 +5,12 @@ import { assert } from "@std/assert";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
 import type { ConnectOptions } from "../config/options.ts";
-import { MemoryBroker } from "./memory_broker.ts";
-import { type Advertised, type Script, ScriptedBroker } from "./scripted_broker.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import {
+  type Advertised,
+  type Script,
+  ScriptedBroker,
+} from "../../tests/scripted/scripted_broker.ts";
 
 /** Starts a broker whose stream `orders` holds these texts. */
 export function brokerWith(

@@ -2,8 +2,8 @@
 // answer is served from memory.
 
 import type { ErrorCode, Message, PublishFrame, RetryClass } from "@felix/wire";
-import type { BrokerStream } from "./broker_stream.ts";
-import type { Script } from "./scripted_broker.ts";
+import type { BrokerStream } from "../../tests/scripted/broker_stream.ts";
+import type { Script } from "../../tests/scripted/scripted_broker.ts";
 
 /** Runs `answer` for the first `times` messages of these types; `seen` counts all of them. */
 export function on<Type extends Message["type"]>(

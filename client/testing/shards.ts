@@ -1,9 +1,9 @@
 // Helpers for tests of subscriptions to several shards.
 
 import type { SubscribeMessage } from "@felix/wire";
-import type { EventSender } from "./broker_stream.ts";
-import { MemoryBroker } from "./memory_broker.ts";
-import type { Script } from "./scripted_broker.ts";
+import type { EventSender } from "../../tests/scripted/broker_stream.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import type { Script } from "../../tests/scripted/scripted_broker.ts";
 import { on } from "./scripts.ts";
 
 /** Creates a stream `wide`, whose payloads are their shard and offset: `1/0`, `1/1`. */

@@ -3,7 +3,7 @@
 
 import { nativeTransport } from "@felix/transport";
 import { testCertificates } from "../../tests/support/certificates.ts";
-import { ScriptedBroker } from "./scripted_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 
 /** Starts a broker on a free UDP port. */
 export async function socketBroker(alpn: string[] = []): Promise<ScriptedBroker> {

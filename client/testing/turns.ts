@@ -6,9 +6,9 @@ import type { Message, SubscribeMessage } from "@felix/wire";
 import type { FelixClient } from "../client_types.ts";
 import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
-import type { BrokerStream, EventSender } from "./broker_stream.ts";
-import { MemoryBroker } from "./memory_broker.ts";
-import { ScriptedBroker } from "./scripted_broker.ts";
+import type { BrokerStream, EventSender } from "../../tests/scripted/broker_stream.ts";
+import { MemoryBroker } from "../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 
 /** The script for one `subscribe`. */
 export type Turn = (events: EventSender, stream: BrokerStream, message: SubscribeMessage) => void;

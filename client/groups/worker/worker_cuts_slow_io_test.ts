@@ -4,11 +4,11 @@
 
 import { assertEquals } from "@std/assert";
 import type { Message } from "@felix/wire";
-import type { BrokerStream } from "../../testing/broker_stream.ts";
+import type { BrokerStream } from "../../../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "../../testing/fixture.ts";
-import { MemoryBroker } from "../../testing/memory_broker.ts";
-import { ScriptedBroker } from "../../testing/scripted_broker.ts";
-import { networkTimeout, test } from "../../testing/virtual_time.ts";
+import { MemoryBroker } from "../../../tests/scripted/memory_broker.ts";
+import { ScriptedBroker } from "../../../tests/scripted/scripted_broker.ts";
+import { networkTimeout, test } from "../../../tests/scripted/virtual_time.ts";
 
 const CUTS = 500;
 const SHARDS = 2;

@@ -5,12 +5,12 @@ import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/asse
 import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } from "@felix/wire";
 import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
-import type { BrokerConnection } from "../../testing/broker_stream.ts";
+import type { BrokerConnection } from "../../../tests/scripted/broker_stream.ts";
 import { brokerWith, connectTo, until } from "../../testing/fixture.ts";
-import { MemoryBroker } from "../../testing/memory_broker.ts";
-import { type Advertised, ScriptedBroker } from "../../testing/scripted_broker.ts";
+import { MemoryBroker } from "../../../tests/scripted/memory_broker.ts";
+import { type Advertised, ScriptedBroker } from "../../../tests/scripted/scripted_broker.ts";
 import { on } from "../../testing/scripts.ts";
-import { sleep, test } from "../../testing/virtual_time.ts";
+import { sleep, test } from "../../../tests/scripted/virtual_time.ts";
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n}`);
 

@@ -1,5 +1,5 @@
 // A test broker that serves streams and caches from memory, on an in-memory network that runs on
-// virtual time. A test overrides behavior with a script. Not part of the package's API.
+// virtual time. A test overrides behavior with a script.
 
 import {
   decodeMessage,

@@ -3,11 +3,11 @@
 // memory, on a client of scripted brokers.
 
 import { assert, assertEquals } from "@std/assert";
-import { type Fault, FAULTS, underFault } from "../../client/testing/faults.ts";
-import { test } from "../../client/testing/virtual_time.ts";
-import { describe } from "../../gateway/problem.ts";
-import { bodyOf, queryOf } from "../../gateway/route.ts";
-import { ROUTES } from "../../gateway/routes/all.ts";
+import { type Fault, FAULTS, underFault } from "../tests/scripted/faults.ts";
+import { test } from "../tests/scripted/virtual_time.ts";
+import { describe } from "./problem.ts";
+import { bodyOf, queryOf } from "./route.ts";
+import { ROUTES } from "./routes/all.ts";
 
 const PARAMS = {
   ...{ stream: "orders", queue: "orders", cache: "sessions", key: "k", id: "j", name: "n" },

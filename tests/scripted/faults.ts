@@ -1,11 +1,12 @@
 // The faults that every request is tested against, and what each leaves in doubt. Two scripted
 // brokers apply the fault to every request except those that prepare the one under test.
 
+import type { FelixClient } from "@felix/client";
+import { connect } from "@felix/client/internal";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY, type Message } from "@felix/wire";
-import type { FelixClient } from "../client_types.ts";
 import type { BrokerStream } from "./broker_stream.ts";
-import { connectTo, until } from "./fixture.ts";
 import { type Script, ScriptedBroker } from "./scripted_broker.ts";
+import { sleep } from "./virtual_time.ts";
 
 /** Each fault, and whether a broker may have applied the request. */
 export const FAULTS = {
@@ -104,7 +105,12 @@ export async function underFault(
   const limit = fault === "above the broker's frame limit" && { maxFrameBytes: 1024 };
   await using entry = await ScriptedBroker.start(script, { ...FEATURES, ...limit });
   await using leader = await ScriptedBroker.start(script, FEATURES);
-  await using client = await connectTo(entry, {
+  await using client = await connect({
+    addresses: entry.address,
+    tenant: "t1",
+    token: "a-token",
+    transport: entry.socket.transport,
+    reconnect: { backoffMs: 5, maxBackoffMs: 40 },
     requestTimeoutMs: 3000,
     dialTimeoutMs: 100,
     hooks: { onRedirect: () => void hooked++ },
@@ -113,7 +119,7 @@ export async function underFault(
   isOn = true;
   if (fault === "lost before sending") {
     await entry.stop();
-    await until(() => client.connections().length === 0);
+    while (client.connections().length > 0) await sleep(1);
   }
   const options = fault === "aborted in flight" ? { signal: abort.signal } : {};
   const error = await run(options).then(() => undefined, (error) => error);
