@@ -95,6 +95,11 @@ export class VirtualClock implements Disposable {
     this.#nowMs += durationMs;
   }
 
+  /** Resolves when what is due now has run. */
+  settled(): Promise<void> {
+    return new Promise((resolve) => this.after(0, resolve));
+  }
+
   /** Fails if a timer is pending, as Deno's sanitizer does for real timers. */
   assertNoTimers(): void {
     const leaked = this.#timers.filter(({ hasRef }) => hasRef);
