@@ -5,9 +5,9 @@
 import type { FelixClient, NamespaceView, QueueHandle, QueueOptions } from "@felix/client";
 import { connect, Sharing } from "@felix/client/internal";
 import { clusterTransport } from "./cluster_transport.ts";
-import { identify } from "./credentials.ts";
+import { identify, type Identity } from "./credentials.ts";
 import type { Budget } from "./exchange.ts";
-import type { GatewayOptions } from "./options.ts";
+import type { CallerRules, GatewayOptions } from "./options.ts";
 import { Problem } from "./problem.ts";
 
 /**
@@ -38,6 +38,10 @@ export interface Caller extends Budget {
   readonly client: Promise<FelixClient>;
   /** The client, once it has connected. */
   connected: FelixClient | null;
+  /** The rules for the token that the client connected with. */
+  rules: CallerRules | null;
+  /** The rules for the current token, which for a credential may be a later one. */
+  currentRules(): Promise<CallerRules | null>;
   requests: number;
   usedMs: number;
   /** The client's namespace views, cached per combination of namespace, resource name and group. */
@@ -127,12 +131,27 @@ export class Callers {
       throw new Problem(429, "overloaded", "too many new callers from this address at once");
     }
     this.#connecting.set(address, connecting + 1);
-    const client = this.#connect(authorization, address).then((each) => caller.connected = each);
+    const identity = identify(authorization, this.#options);
+    const currentRules = async () => {
+      const { tenant, token } = await identity;
+      return await this.#options.rulesOf?.(tenant, await token.token()) ?? null;
+    };
+    const client = identity.then((who) => this.#connect(who, address)).then(async (each) => {
+      try {
+        caller.rules = await currentRules();
+      } catch (error) {
+        await each.close({ drainMs: 0 });
+        throw error;
+      }
+      return caller.connected = each;
+    });
     const maxBytes = Math.max(MAX_HELD_BYTES, this.#options.maxBodyBytes);
     const caller: Caller = {
       authorization,
       client,
       connected: null,
+      rules: null,
+      currentRules,
       requests: 0,
       heldBytes: 0,
       maxBytes,
@@ -148,9 +167,9 @@ export class Callers {
     return caller;
   }
 
-  async #connect(authorization: string, address: string): Promise<FelixClient> {
+  async #connect(identity: Identity, address: string): Promise<FelixClient> {
     return await connect({
-      ...await identify(authorization, this.#options),
+      ...identity,
       addresses: this.#options.address,
       transport: clusterTransport(this.#options, this.#sharing, address),
       pools: { topology: "shared", shared: { maxConnections: 1 } },

@@ -35,6 +35,11 @@ export class Exchange {
   readonly ended: Promise<void>;
   /** This exchange's index in the gateway's list of requests in progress. */
   index = 0;
+  /**
+   * Releases the request's place in the connection quotas. `send` calls it in the turn in which the
+   * response ends, so that the client's next request finds the place free.
+   */
+  releaseSeat: (() => void) | undefined;
   readonly #request: HttpRequest;
   readonly #response: ServerResponse;
   #budgets: readonly Budget[] = [];
@@ -115,7 +120,15 @@ export class Exchange {
   }
 
   /** Sends the response. `isLast`: the connection is then closed. */
-  async send({ status, headers, type, body }: Reply, isLast: boolean): Promise<void> {
+  async send(reply: Reply, isLast: boolean): Promise<void> {
+    try {
+      await this.#send(reply, isLast);
+    } finally {
+      this.releaseSeat?.();
+    }
+  }
+
+  async #send({ status, headers, type, body }: Reply, isLast: boolean): Promise<void> {
     const response = this.#response;
     const head = Object.assign(this.headers, headers);
     if (type !== undefined) head["content-type"] = type;

@@ -1,6 +1,7 @@
 // Takes a request through CORS, routing, authentication and validation to its handler, and turns
 // every error into an RFC 9457 problem response (spec/http.md).
 
+import { OverloadedError } from "@felix/client/errors";
 import { Hono } from "@hono/hono";
 import type { HttpConnection } from "@felix/transport";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -236,6 +237,12 @@ export class Gateway {
       await previous;
       if (!link.writable) throw invalid("the connection was closed after an earlier request");
     }
+    const seat = caller.rules?.takeConnection();
+    if (typeof seat === "string") {
+      const detail = { reason: "tenant_quota" };
+      throw new OverloadedError({ message: seat, operation: route.id, detail });
+    }
+    exchange.releaseSeat = seat;
     const coding = exchange.header("transfer-encoding")?.toLowerCase() ?? "chunked";
     if (exchange.header("content-encoding") !== undefined || coding !== "chunked") {
       throw new Problem(415, "unsupported", "the body must not be compressed");
@@ -251,7 +258,20 @@ export class Gateway {
     const client = caller.connected!;
     const body = bodyOf(route, bytes);
     const namesLogs = this.#options.namesLogs?.() ?? true;
-    return await route.handle({ client, felix, params, query, body, namesLogs, header, signal });
+    const hasJobTerms = this.#options.hasJobTerms?.() ?? true;
+    const { currentRules } = caller;
+    return await route.handle({
+      client,
+      felix,
+      params,
+      query,
+      body,
+      namesLogs,
+      hasJobTerms,
+      currentRules,
+      header,
+      signal,
+    });
   }
 
   #replyTo(error: unknown, exchange: Exchange, route: Route | undefined): Reply {

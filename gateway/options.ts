@@ -9,6 +9,18 @@ export interface GatewayCounters {
   readonly responses: Map<number, number>;
 }
 
+/** What the hosting broker decides about the requests of one token. */
+export interface CallerRules {
+  /** Why the token may not publish records with these keys to a stream; `null` if it may. */
+  publishRefusal(
+    namespace: string,
+    stream: string,
+    keys: readonly (string | undefined)[],
+  ): string | null;
+  /** Counts a connection against the quotas; returns its release, or why it is refused. */
+  takeConnection(): (() => void) | string;
+}
+
 /** Options of a `Gateway`. */
 export interface GatewayOptions {
   /** The broker's version, for the OpenAPI document. */
@@ -37,6 +49,10 @@ export interface GatewayOptions {
   readonly maxSubscriptions?: number;
   /** Whether every broker accepts event ids and ETags that name their log; default true. */
   namesLogs?(): boolean;
+  /** Whether every broker has the fleet feature `deno_job_terms`; default true. */
+  hasJobTerms?(): boolean;
+  /** The rules for a token; `null` if it is not accepted. Default: brokers check each request. */
+  rulesOf?(tenant: string, token: string): Promise<CallerRules | null>;
   readonly counters: GatewayCounters;
   /** Called with an error that is a bug of the gateway. */
   onFault(error: unknown): void;

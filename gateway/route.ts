@@ -3,6 +3,7 @@
 import type { FelixClient, NamespaceView } from "@felix/client";
 import { z } from "zod";
 import { parseBody } from "./content.ts";
+import type { CallerRules } from "./options.ts";
 import { invalid } from "./problem.ts";
 import type { Reply } from "./reply.ts";
 
@@ -21,6 +22,10 @@ export interface Call<Query = unknown, Body = unknown> {
   readonly body: Body;
   /** Whether event ids and ETags in the response may name their log (spec/http.md §5.2). */
   readonly namesLogs: boolean;
+  /** Whether every broker derives job ids from an `Idempotency-Key` as this one would. */
+  readonly hasJobTerms: boolean;
+  /** The hosting broker's rules for the caller's current token, if it has any. */
+  currentRules(): Promise<CallerRules | null>;
   /** A header by its lower-case name. */
   header(name: string): string | undefined;
   /** Returns a signal that aborts when the caller disconnects or the broker shuts down. */

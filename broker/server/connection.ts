@@ -130,12 +130,16 @@ export class ClientConnection {
 
   readonly #maker: SessionMaker;
 
-  /** `number` is a sequence number, higher than that of every earlier connection. */
+  /**
+   * `number` is a sequence number, higher than that of every earlier connection. `isLocal`: the
+   * client is this broker's HTTP API, which counts its callers' own connections instead.
+   */
   constructor(
     context: BrokerContext,
     connection: Connection,
     readonly number: number,
     maker: SessionMaker,
+    readonly isLocal = false,
   ) {
     const { settings } = context;
     this.#maker = maker;
@@ -223,7 +227,7 @@ export class ClientConnection {
   }
 
   #takeSeat(grants: Grants): Refusal | null {
-    const quota = this.#context.quotas?.of(grants);
+    const quota = this.isLocal ? null : this.#context.quotas?.of(grants);
     return quota && !this.#isGone ? (this.#seats ??= new ConnectionSeats()).take(quota) : null;
   }
 

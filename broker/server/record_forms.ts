@@ -22,6 +22,7 @@ export const RECORD_FORMS = [
   "publisher_principal",
   "deno_jobs",
   "deno_job_records",
+  "deno_job_terms",
   "deno_counter_expiry",
 ] as const;
 
@@ -52,6 +53,7 @@ export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal 
 export function featureRefusal(context: FormContext, form: RecordForm | undefined): Refusal | null {
   if (form === undefined) return null;
   if (!writes(context, form)) return notEnabled(context, form);
+  if (form === "deno_job_terms") return featureRefusal(context, "deno_job_records");
   if (form === "deno_job_records") return featureRefusal(context, "deno_jobs");
   return form === "deno_jobs" ? featureRefusal(context, "record_headers") : null;
 }

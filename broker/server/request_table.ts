@@ -1,7 +1,7 @@
 // The table of requests that a session answers in order: each one's owner, requirements and
 // handler. Publishes, subscriptions and topology queries are in `session_requests.ts`.
 
-import type { Message } from "@felix/wire";
+import type { JobContent, Message } from "@felix/wire";
 import { listKeys } from "./caches/cache_keys.ts";
 import * as claims from "./queues/claim_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
@@ -40,6 +40,17 @@ const PRODUCE = {
 const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
 const RUN_STEPS = { ...CONSUME, feature: "deno_job_records" } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
+const AWAIT = { waits: true, servesOwner: true } as const;
+const ADD = {
+  ...PRODUCE,
+  bytes: (request: { readonly jobs: readonly JobContent[] }) => jobs.bytesOf(request.jobs),
+  handle: jobs.add,
+} as const;
+const SCHEDULE = {
+  ...PRODUCE,
+  bytes: ({ job }: { readonly job: JobContent }) => jobs.bytesOf([job]),
+  handle: jobs.putSchedule,
+} as const;
 const SURVEY = { owner: "handler", inMemory: "always", bytes: LIST.bytes } as const;
 
 const REQUESTS: RequestTable = {
@@ -74,14 +85,15 @@ const REQUESTS: RequestTable = {
   group_delete: { ...MANAGE, createsNoGroup: true, handle: manageGroup },
   group_configure: { owner: "handler", feature: "deno_jobs", handle: configureGroup },
 
-  "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },
+  "deno.job_add": ADD,
+  "deno.job_add_strict": { ...ADD, feature: "deno_job_terms" },
   "deno.job_ack": { ...CONSUME, bytes: claims.ackBytes, handle: claims.ack },
-  "deno.job_cancel": { ...CHANGE_JOB, handle: jobs.cancel },
+  "deno.job_cancel": { ...CHANGE_JOB, servesOwner: true, handle: jobs.cancel },
   "deno.job_cancel_many": { ...CHANGE_JOB, bytes: LIST.bytes, handle: jobs.cancelMany },
   "deno.job_promote": { ...CHANGE_JOB, handle: jobs.promote },
-  "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
+  "deno.job_get": { ...LIST, bytes: jobs.getBytes, ...AWAIT, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },
-  "deno.job_wait": { ...INSPECT, bytes: waitBytes, waits: true, handle: waitForJobs },
+  "deno.job_wait": { ...INSPECT, bytes: waitBytes, ...AWAIT, handle: waitForJobs },
   "deno.job_save": { ...RUN_STEPS, bytes: steps.saveBytes, handle: steps.save },
   "deno.job_park": { ...RUN_STEPS, handle: steps.park },
   "deno.job_time_out": { ...RUN_STEPS, bytes: LIST.bytes, handle: steps.timeOut },
@@ -100,17 +112,9 @@ const REQUESTS: RequestTable = {
   "deno.queue_list": { ...SURVEY, handle: listQueues },
   "deno.kafka_groups": { ...SURVEY, handle: listKafkaGroups },
   "deno.kafka_ends": { ...SURVEY, handle: listKafkaEnds },
-  "deno.schedule_put": {
-    ...PRODUCE,
-    bytes: ({ job }) => jobs.bytesOf([job]),
-    handle: jobs.putSchedule,
-  },
-  "deno.schedule_set": {
-    ...PRODUCE,
-    feature: "deno_job_records",
-    bytes: ({ job }) => jobs.bytesOf([job]),
-    handle: jobs.putSchedule,
-  },
+  "deno.schedule_put": SCHEDULE,
+  "deno.schedule_set": { ...SCHEDULE, feature: "deno_job_records" },
+  "deno.schedule_set_strict": { ...SCHEDULE, feature: "deno_job_terms" },
   "deno.schedule_delete": { ...PRODUCE, handle: jobs.deleteSchedule },
   "deno.schedule_list": { ...LIST, handle: jobs.listSchedules },
 };

@@ -71,6 +71,8 @@ export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
     readonly ("group.read" | "group.consume" | "group.manage" | "stream.publish")[];
   /** The request never creates the group that it names, so the group quota does not apply. */
   readonly createsNoGroup?: true;
+  /** A caller with only `stream.publish` is served too, if it awaits every job that it names. */
+  readonly servesOwner?: true;
   /** The handler may long-poll, and confirms leadership itself afterwards. */
   readonly waits?: true;
 }

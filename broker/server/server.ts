@@ -35,6 +35,8 @@ import { Quotas } from "./quotas/quotas.ts";
 import { Scans } from "./streams/scans.ts";
 import { TurnQueue } from "./output/turn.ts";
 import { within } from "./within.ts";
+import { callerRules } from "./listeners/caller_rules.ts";
+import { writes } from "./record_forms.ts";
 import { HTTP_LOG_IDS } from "./log_identity.ts";
 
 /** Options of `startBroker`. */
@@ -263,12 +265,14 @@ class BrokerServer implements RunningBroker {
         if (this.#isClosed) server.close(CLOSE_SHUTDOWN, "broker shutting down");
         else {
           this.#localConnections++;
-          void this.#serve(server, this.#context).then(() => this.#localConnections--);
+          void this.#serve(server, this.#context, true).then(() => this.#localConnections--);
         }
         return client;
       },
       needsClientCertificate: clientCa !== null,
       namesLogs: () => this.#context.cluster?.features?.has(HTTP_LOG_IDS) ?? true,
+      hasJobTerms: () => writes(this.#context, "deno_job_terms"),
+      rulesOf: (tenant, token) => callerRules(this.#context, tenant, token),
       maxBodyBytes: settings.maxFrameBytes,
       maxConnectionsPerIp: settings.maxConnectionsPerIp,
       maxSubscriptions: settings.maxSubscriptionsPerConn,
@@ -363,7 +367,7 @@ class BrokerServer implements RunningBroker {
     if (connection !== null) await this.#serve(connection, context);
   }
 
-  async #serve(connection: Connection, context: BrokerContext): Promise<void> {
+  async #serve(connection: Connection, context: BrokerContext, isLocal = false): Promise<void> {
     const { metrics } = this.#options;
     const address = hostOf(connection.remoteAddress);
     if (!this.#enter(address)) {
@@ -372,7 +376,13 @@ class BrokerServer implements RunningBroker {
       return;
     }
     const { accepted } = metrics.connections;
-    const client = new ClientConnection(context, connection, accepted, sessionsIn(context));
+    const client = new ClientConnection(
+      context,
+      connection,
+      accepted,
+      sessionsIn(context),
+      isLocal,
+    );
     this.#connections.add(client);
     metrics.connections.accepted++;
     metrics.connections.open++;

@@ -118,6 +118,7 @@ export const JOB_FIELDS = {
   headers: true,
   name: true,
   attemptTimeoutMs: true,
+  expiresInMs: true,
   backoff: { baseMs: true, maxMs: true, ...{ type: true, delay: true } },
 } as const;
 const JOB = {
@@ -127,6 +128,7 @@ const JOB = {
   delayMs: true,
   at: true,
   replace: true,
+  idempotencyKey: true,
 } as const;
 export const ADD = { ...CALL, ...JOB } as const;
 export const REQUEST = { ...CALL, key: true, priority: true, headers: true, name: true } as const;

@@ -2,10 +2,11 @@
 // is rejected here first, because the jobs of several calls share one request.
 
 import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
-import { fromUtf8, requireText, toBytes } from "../internal/bytes.ts";
-import { InvalidArgumentError } from "../errors/classes.ts";
+import { fromUtf8, requireKey, requireText, toBytes } from "../internal/bytes.ts";
+import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { checkNumber } from "../groups/worker/worker_options.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { JobCodec, JobName, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
 
 const encoder = new TextEncoder();
@@ -138,14 +139,42 @@ export function validateStored(
   if (result.issues) return explain(result);
 }
 
+/** The key under which a request's options have its deadline, on the monotonic clock. */
+export const AWAITED_UNTIL: unique symbol = Symbol("awaited until");
+
+/** A job's options, with those that only this client sets. */
+export type ContentOptions = JobOptions<JobName> & { readonly [AWAITED_UNTIL]?: number };
+
+/** Whether a broker that would ignore one of the job's members must refuse the job instead. */
+export function isStrict(job: JobContent): boolean {
+  return !job.awaited && (job.expires_in_ms ?? job.nonce) !== undefined;
+}
+
+/** Rethrows the error of an add or a schedule, naming the options that an older broker lacks. */
+export function explainStrict(cause: unknown): never {
+  if (!(cause instanceof UnsupportedError) || !cause.feature?.endsWith("_strict")) throw cause;
+  const { operation, resource, broker, feature } = cause;
+  const message = "expiresInMs and idempotencyKey need brokers of 0.5.0 or later";
+  throw new UnsupportedError({ message, operation, resource, broker, feature, cause });
+}
+
+/** The 32-bit FNV-1a hash of a text's UTF-16 code units; never 0, which stands for no nonce. */
+function nonceOf(text: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return hash >>> 0 || 1;
+}
+
 /** Builds a job in its wire format. A delayed job without an id gets one from `newId`. */
 export function contentOf(
   payload: Uint8Array,
   block: Uint8Array | undefined,
-  { id, delayMs, at, dedupeMs, priority, attempts, replace }: JobOptions<JobName>,
+  options: ContentOptions,
   newId: () => string,
   operation: string,
 ): JobContent {
+  const { id, at, dedupeMs, priority, attempts, replace, expiresInMs, idempotencyKey } = options;
+  let { delayMs } = options;
   const job: { -readonly [Name in keyof JobContent]: JobContent[Name] } = { payload };
   if (block?.length) job.block = block;
   if (priority !== undefined) {
@@ -160,6 +189,20 @@ export function contentOf(
     job.delay_ms = milliseconds(delayMs, "delayMs", operation);
   }
   if (replace) job.replace = true;
+  if (idempotencyKey !== undefined) {
+    job.nonce = nonceOf(requireKey(idempotencyKey, "idempotencyKey", operation));
+  }
+  if (expiresInMs !== undefined) {
+    job.expires_in_ms = BigInt(whole(expiresInMs, "expiresInMs", 1, JOB_LIMITS.timeMs, operation));
+  }
+  const untilMs = options[AWAITED_UNTIL];
+  if (untilMs !== undefined) {
+    job.awaited = true;
+    // Computed for each attempt, so that the time spent on retries does not extend the job's life.
+    const get = (): bigint =>
+      BigInt(Math.ceil(Math.min(Math.max(0, untilMs - monotonicMs()), JOB_LIMITS.timeMs)));
+    Object.defineProperty(job, "expires_in_ms", { get, enumerable: true });
+  }
   if (id !== undefined) job.id = textOf(id, "id", operation)!;
   else if (replace || dedupeMs !== undefined) refuse("replace and dedupeMs need an id", operation);
   else if ((job.at_ms ?? job.delay_ms) !== undefined) [job.id, job.dedupe_ms] = [newId(), 0n];

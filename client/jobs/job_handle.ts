@@ -2,7 +2,7 @@
 // routed by key, so a lookup by id queries every shard. Once a handle has found its job, it keeps
 // referring to that job, even if the id is reused, and to a job that replaces it while delayed.
 
-import type { JobChangedMessage, JobGetMessage } from "@felix/wire";
+import type { JobChangedMessage, JobGetMessage, JobReceipt } from "@felix/wire";
 import {
   decodeRecordBlock,
   JOB_LIMITS,
@@ -41,9 +41,9 @@ const NO_RESULT = {
   unknown: "is unknown",
 } as const;
 
-/** The id of a job that was added without one: `SHARD@OFFSET`. */
-export function positionId(shard: number, offset: bigint): string {
-  return `${shard}@${offset}`;
+/** The id of a job that was added without one: `SHARD@OFFSET~ORIGIN`, or `SHARD@OFFSET`. */
+export function positionId(shard: number, offset: bigint, origin?: string): string {
+  return origin === undefined ? `${shard}@${offset}` : `${shard}@${offset}~${origin}`;
 }
 
 /** Converts a broker's entry for a job to the `JobInfo` that the application sees. */
@@ -58,7 +58,7 @@ export function infoOf<Data, Result>(
   const { name, parent } = metaOf(entry);
   const progress = decodeProgress(entry.progress);
   const ref = offset !== undefined
-    ? positionId(shard, offset)
+    ? positionId(shard, offset, entry.origin)
     : nonce === undefined
     ? id!
     : `${shard}@~${nonce.toString(16).padStart(8, "0")}~${id}`;
@@ -79,7 +79,7 @@ export function infoOf<Data, Result>(
     ...parent && {
       parent: {
         ...{ namespace: parent.namespace, queue: parent.queue, group: parent.group },
-        id: positionId(parent.shard, BigInt(parent.offset)),
+        id: positionId(parent.shard, BigInt(parent.offset), parent.origin),
       },
     },
     ..."progress" in progress && { progress: progress.progress },
@@ -137,17 +137,19 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
    */
   constructor(link: QueueLink, id: string | undefined, placed?: PlacedJob, followsId = false) {
     const parsed = placed === undefined ? POSITION_ID.exec(id!) ?? TIMER_REF.exec(id!) : null;
-    const [, shard, number, name] = parsed ?? [];
+    const [, shard, number, last] = parsed ?? [];
+    const [name, origin] = parsed && POSITION_ID.test(id!) ? [undefined, last] : [last];
     this.#link = link;
     this.#followsId = followsId;
     this.#mayBeReplaced = parsed === null;
     this.#shard = parsed === null ? placed?.shard : Number(shard);
-    this.id = name ?? id ?? positionId(this.#shard!, placed!.receipt.offset!);
+    this.id = name ?? id ??
+      positionId(this.#shard!, placed!.receipt.offset!, placed!.receipt.origin);
     this.duplicate = placed?.receipt.duplicate ?? false;
     this.#reference = parsed === null
       ? { id: this.id }
       : name === undefined
-      ? { offset: BigInt(number!) }
+      ? { offset: BigInt(number!), ...origin && { origin } }
       : { id: name, nonce: parseInt(number!, 16) };
     if (placed === undefined) return;
     const { receipt, receipt: { offset }, logId: log_id } = placed;
@@ -299,9 +301,9 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   }
 
   /** Pins this handle to the job that a broker returned, in case the id is reused later. */
-  #pin({ offset, nonce }: Pick<JobEntry, "offset" | "nonce">, evenIfDelayed: boolean): void {
+  #pin({ offset, nonce, origin }: JobReceipt, evenIfDelayed: boolean): void {
     if ("offset" in this.#reference) return;
-    if (offset !== undefined) this.#reference = { offset };
+    if (offset !== undefined) this.#reference = { offset, ...origin && { origin } };
     else if (nonce !== undefined && evenIfDelayed && nonce !== this.#reference.nonce) {
       this.#reference = { id: this.id, nonce };
     }

@@ -14,6 +14,8 @@ export interface ParentPlace {
   readonly group: string;
   readonly shard: number;
   readonly offset: number;
+  /** Names the stream that `offset` belongs to, if the broker reported that. */
+  readonly origin?: string | undefined;
 }
 
 export interface JobMeta {

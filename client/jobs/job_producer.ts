@@ -14,6 +14,7 @@ import {
 import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
+import { isStrict } from "./job_content.ts";
 import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
@@ -206,7 +207,8 @@ export class JobProducer {
           count(1);
           const jobs = batch.items.map(({ job }) => job);
           const body = { request_id, producer, sequence, jobs, shards, ...routing };
-          return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
+          const type = jobs.some(isStrict) ? "deno.job_add_strict" : "deno.job_add";
+          return { type, ...fields, ...group !== "" && { group }, ...body };
         },
       }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
       const added = answer as JobAddedMessage;
@@ -235,5 +237,6 @@ function isWanted({ call }: Queued): boolean {
  */
 function mayConcernOneCall(error: unknown): boolean {
   if (!(error instanceof FelixError) || error.detail?.reason === "queue_full") return false;
+  if (error.code === "unsupported" || error.detail?.reason === "deno_job_terms") return true;
   return error.code === "limit_exceeded" || error.code === "invalid_request";
 }

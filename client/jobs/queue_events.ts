@@ -50,10 +50,10 @@ async function* readAll(
       }
       const [shard, { events, next, gap }] = arrived.shift()!();
       if (gap) yield { type: "gap" };
-      for (const { state, id, offset, at_ms } of events) {
+      for (const { state, id, offset, origin, at_ms } of events) {
         if (stop.signal.aborted) return;
         const type = state as Exclude<QueueEvent["type"], "gap">;
-        yield { type, id: id ?? positionId(shard, offset!), at: new Date(Number(at_ms)) };
+        yield { type, id: id ?? positionId(shard, offset!, origin), at: new Date(Number(at_ms)) };
       }
       ask(shard, next);
     }

@@ -1,7 +1,7 @@
 // The application's handle to a job queue. Handles are cheap and hold no connection; a missing
 // stream is reported by the first call.
 
-import type { JobState as WireJobState, ScheduleEntry } from "@felix/wire";
+import type { ScheduleEntry } from "@felix/wire";
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
 import { NotFoundError } from "../errors/classes.ts";
@@ -15,6 +15,8 @@ import {
   contentOf,
   decoded,
   encode,
+  explainStrict,
+  isStrict,
   JSON_CODEC,
   milliseconds,
   refuse,
@@ -23,12 +25,13 @@ import {
   whole,
 } from "./job_content.ts";
 import { claimJobs, FelixJobClaim } from "./job_claims.ts";
-import { FelixJob, infoOf } from "./job_handle.ts";
+import { FelixJob } from "./job_handle.ts";
+import { listJobs } from "./job_list.ts";
 import { isTraced, startAddSpan } from "./job_spans.ts";
 import { work } from "./job_worker.ts";
 import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
-import { configure, limitsOf, settingsOf, tooOld } from "./queue_settings.ts";
+import { configure, limitsOf, settingsOf } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
 import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
 import type { ChildQueue } from "./steps/children.ts";
@@ -158,10 +161,7 @@ export class FelixQueue<Data, Result, Input = Data>
     if (!JOB_STATES.includes(state)) {
       refuse(`a state is one of ${JOB_STATES.join(", ")}`, "job.list");
     }
-    const shards = await this.#link.shards(options);
-    const lists = shards.map((shard) => this.#jobsOf(shard, state, options));
-    if (options.newestFirst) yield* mergeNewestFirst(lists);
-    else for (const list of lists) yield* list;
+    for await (const { job } of listJobs<Data, Result>(this.#link, state, options)) yield job;
   }
 
   async counts(options: CallOptions = {}): Promise<types.JobCounts> {
@@ -247,7 +247,8 @@ export class FelixQueue<Data, Result, Input = Data>
     const own =
       link.scope.route.shardOf(routingKey(textOf(key, "key", operation) ?? name, operation)!) ?? 0;
     const type = Object.keys(bounds).length > 0 ? "deno.schedule_set" : "deno.schedule_put";
-    await link.ask(own, type, { name, rule, job }, options);
+    const sent = isStrict(job) ? "deno.schedule_set_strict" : type;
+    await link.ask(own, sent, { name, rule, job }, options).catch(explainStrict);
     // An earlier version of the schedule with another key may be on another shard; delete it.
     const others = shards.filter((shard) => shard !== own);
     await Promise.all(others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options)));
@@ -287,8 +288,9 @@ export class FelixQueue<Data, Result, Input = Data>
     const [operation, link] = ["queue.runSchedule", this.#link];
     for await (const [shard, schedule] of this.#schedules(options)) {
       if (schedule.name !== name) continue;
-      const { payload, block, priority = 0, attempts = 0 } = schedule;
-      const job = { payload, priority, attempts, schedule: name, ...block && { block } };
+      const { payload, block, priority = 0, attempts = 0, expires_in_ms } = schedule;
+      const parts = { ...block && { block }, ...expires_in_ms && { expires_in_ms } };
+      const job = { payload, priority, attempts, schedule: name, ...parts };
       const [placed] = await link.jobs.add(link.scope, [{ job, to: shard }], operation, options);
       return new FelixJob(link, undefined, placed);
     }
@@ -338,32 +340,6 @@ export class FelixQueue<Data, Result, Input = Data>
     }
   }
 
-  async *#jobsOf(
-    shard: number,
-    state: types.JobState,
-    options: types.JobListOptions,
-  ): AsyncGenerator<types.JobInfo<Data, Result>> {
-    const order = options.newestFirst && { descending: true };
-    const { previewBytes: bytes } = options;
-    const wanted = {
-      ...state === "parked" ? { state: "retrying" as const, parked: true } : { state },
-      ...bytes !== undefined &&
-        { preview_bytes: whole(bytes, "previewBytes", 0, 2 ** 24, "job.list") },
-    };
-    for (let from: { after?: string } | null = {}; from !== null;) {
-      const body: { state: WireJobState } = { ...wanted, ...from, ...order };
-      const page = await this.#link.ask(shard, "deno.job_list", body, options);
-      const { jobs, next } = page;
-      if (order && !page.descending) throw tooOld("newestFirst", "job.list");
-      for (const job of jobs) {
-        // Filter parked jobs in the client: asked for them, an older broker lists all retrying
-        // jobs.
-        if (state !== "parked" || job.parked) yield infoOf(this.#link.codec, shard, job);
-      }
-      from = next === undefined ? null : { after: next };
-    }
-  }
-
   #add(operation: string, jobs: readonly NewJob<Input>[], options: CallOptions) {
     if (!isTraced(this.#link)) return this.#send(operation, jobs, options);
     const isSingle = operation !== "queue.addMany";
@@ -389,7 +365,7 @@ export class FelixQueue<Data, Result, Input = Data>
       const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
       if (checked instanceof Promise) await checked;
     }
-    const add = () => link.jobs.add(link.scope, routed, operation, options);
+    const add = () => link.jobs.add(link.scope, routed, operation, options).catch(explainStrict);
     const placed = await this.#recreating(add);
     return placed.map((place, at) => {
       const { id, replace } = routed[at]!.job;
@@ -429,26 +405,6 @@ export class FelixQueue<Data, Result, Input = Data>
 
 /** Copies only the members of `JobFields`: schedules and children cannot have an id or a delay. */
 function fieldsOf(fields: types.JobFields<types.JobName>): types.JobFields<types.JobName> {
-  const { key, priority, attempts, headers, name, attemptTimeoutMs, backoff } = fields;
-  return { key, priority, attempts, headers, name, attemptTimeoutMs, backoff };
-}
-
-/**
- * Merges lists that are each sorted newest first. A job whose record was removed has no `addedAt`.
- */
-async function* mergeNewestFirst<Job extends types.JobInfo>(
-  lists: readonly AsyncGenerator<Job>[],
-): AsyncGenerator<Job> {
-  const nextOf = async (list: AsyncGenerator<Job>): Promise<Job | undefined> =>
-    (await list.next()).value;
-  const timeOf = (job: Job | undefined): number =>
-    job === undefined ? -1 : Number(job.addedAt ?? job.dueAt ?? job.finishedAt ?? 0);
-  const heads: (Job | undefined)[] = await Promise.all(lists.map(nextOf));
-  for (;;) {
-    const at = heads.reduce((best, job, at) => timeOf(job) > timeOf(heads[best]) ? at : best, 0);
-    const newest = heads[at];
-    if (newest === undefined) return;
-    yield newest;
-    heads[at] = await nextOf(lists[at]!);
-  }
+  const { key, priority, attempts, headers, name, attemptTimeoutMs, expiresInMs, backoff } = fields;
+  return { key, priority, attempts, headers, name, attemptTimeoutMs, expiresInMs, backoff };
 }

@@ -28,6 +28,7 @@ const ANSWERS = {
   "deno.queue_describe": "deno.queue_info",
   "deno.schedule_put": "deno.job_changed",
   "deno.schedule_set": "deno.job_changed",
+  "deno.schedule_set_strict": "deno.job_changed",
   "deno.schedule_delete": "deno.job_changed",
   "deno.schedule_list": "deno.schedule_page",
 } as const;

@@ -107,6 +107,11 @@ export interface JobFields<Name extends JobName = string> {
   readonly name?: string | undefined;
   /** Fails an attempt whose handler runs longer; replaces the worker's `timeoutMs`. */
   readonly attemptTimeoutMs?: number | undefined;
+  /**
+   * The job is cancelled instead of started or retried once it has been due for this many
+   * milliseconds, unless it has stored a step. Needs brokers of 0.5.0.
+   */
+  readonly expiresInMs?: number | undefined;
   /** Replaces the back-off of the worker and the queue. */
   readonly backoff?: JobBackoff | undefined;
 }
@@ -236,6 +241,11 @@ export interface JobOptions<Name extends JobName = string> extends JobFields<Nam
    * that is still delayed.
    */
   readonly replace?: boolean | undefined;
+  /**
+   * With `replace`: names this add, so that repeating it within `dedupeMs` adds nothing. Needs
+   * brokers of 0.5.0.
+   */
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** An attempt that failed. */
@@ -290,7 +300,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly result?: Result;
   /** Why a completed job has no result although its handler returned one. */
   readonly resultError?: string;
-  /** Why a dead or retrying job failed. */
+  /** Why a dead or retrying job failed, or why the broker cancelled it. */
   readonly error?: string;
   /** The job's last five failed attempts, oldest first. */
   readonly errors?: readonly JobFailure[];
@@ -639,7 +649,8 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /**
    * Adds a job exactly once, retrying through failovers.
    * @throws {InvalidArgumentError} the data or an option is invalid; nothing was added
-   * @throws {OutcomeUnknownError} the job may have been added; retrying is safe if it has an `id`
+   * @throws {OutcomeUnknownError} the job may have been added; retrying is safe if it has an `id`,
+   * and with `replace` an `idempotencyKey`
    */
   add(data: Input, options?: JobOptions<JobName> & CallOptions): Promise<AddedJob<Data, Result>>;
   /** Validates all jobs, then adds them in order. If it fails later, some may have been added. */
@@ -649,7 +660,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   ): Promise<AddedJob<Data, Result>[]>;
   /**
    * Adds a job with one attempt, and resolves to its handler's result. If the call fails, the job
-   * is cancelled.
+   * is cancelled; it expires with the call's timeout in any case.
    * @throws {JobError} `dead`, with the handler's message, if the handler threw or its worker died
    * @throws {TimeoutError} no result arrived in time; the handler may have run
    */

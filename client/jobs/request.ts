@@ -1,9 +1,11 @@
 // `queue.request`: a job with one attempt, whose caller waits for the result (spec/jobs.md §7).
 // Rule: a request that fails for its caller is cancelled, so it neither runs later nor stays dead.
+// The job expires at the call's deadline, because the caller may be unable to cancel it.
 
 import { CallGuard } from "../call/call_guard.ts";
 import { OutcomeUnknownError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
+import { AWAITED_UNTIL } from "./job_content.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobName, JobOptions, RequestOptions } from "./queue_types.ts";
 
@@ -18,7 +20,15 @@ export async function request<Result>(
   const operation = "queue.request";
   const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
   const { key, priority, headers, name } = options;
-  const fields = { key, priority, headers, name, id: jobs.newId(), attempts: 1 };
+  const fields = {
+    key,
+    priority,
+    headers,
+    name,
+    id: jobs.newId(),
+    attempts: 1,
+    [AWAITED_UNTIL]: guard.deadlineMs,
+  };
   const { signal } = guard;
   let job: AddedJob<unknown, Result> | undefined;
   try {

@@ -28,6 +28,7 @@ const UNSUPPORTED_MS = 600_000;
 export type JobReference = { readonly id: string; readonly nonce?: number } | {
   readonly offset: bigint;
   readonly log_id?: string;
+  readonly origin?: string;
 };
 
 /** Sends the requests of one queue. */
@@ -87,8 +88,8 @@ export class ResultWaits {
       return this.#waitAlone(link, shard, job, signal);
     }
     const { route, group } = link.scope;
-    const logId = "offset" in job ? job.log_id : undefined;
-    const key = JSON.stringify([route.namespace, route.name, group, shard, logId]);
+    const log = "offset" in job ? [job.log_id, job.origin] : [undefined, undefined];
+    const key = JSON.stringify([route.namespace, route.name, group, shard, log]);
     const waits = this.#shards.get(key) ??
       { key, link, shard, unsent: [], partial: null, requests: 0 };
     this.#shards.set(key, waits);
@@ -135,7 +136,7 @@ export class ResultWaits {
     const ids = batch.flatMap(({ job }) => "offset" in job ? [] : [job.id]);
     const nonces = batch.flatMap(({ job }) => "offset" in job ? [] : [job.nonce ?? 0]);
     const [{ job: first }] = batch as [Waiter];
-    const log = "offset" in first && first.log_id !== undefined && { log_id: first.log_id };
+    const { offset: _, ...log } = "offset" in first ? first : { offset: 0n };
     const sent = batch.toSorted((one, other) => +("offset" in other.job) - +("offset" in one.job));
     waits.requests++;
     try {

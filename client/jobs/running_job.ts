@@ -54,7 +54,7 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
     const claim = job.claim as FelixClaim;
     const { recordKey, record: { job_id, schedule: name, tick_ms, block } } = claim;
     this.#meta = parseMeta(block && claim.header(META_HEADER));
-    this.id = job_id ?? positionId(claim.shard, claim.offset);
+    this.id = job_id ?? positionId(claim.shard, claim.offset, claim.record.origin);
     this.key = recordKey && fromUtf8(recordKey);
     this.name = this.#meta.name;
     this.attempts = claim.attempts;
@@ -71,7 +71,13 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
   }
 
   get ref(): string {
-    return positionId(this.#claim.shard, this.#claim.offset);
+    return positionId(this.#claim.shard, this.#claim.offset, this.#claim.record.origin);
+  }
+
+  /** `ref` and `id` without the stream's origin, so that keys made of them survive an upgrade. */
+  get bareNames(): [ref: string, id: string] {
+    const { shard, offset, record } = this.#claim;
+    return [positionId(shard, offset), record.job_id ?? positionId(shard, offset)];
   }
 
   /** The options that the job was added with. */
@@ -142,7 +148,7 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
         ({ jobs: [job] }) => job?.added_ms,
         (error) => (this.#addedMs = undefined, Promise.reject(error)),
       );
-      const parts = [tenant, route.namespace, route.name, group, this.ref, this.id, name];
+      const parts = [tenant, route.namespace, route.name, group, ...this.bareNames, name];
       const text = JSON.stringify([...parts, `${await this.#addedMs}`]);
       const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text));
       const bytes = Array.from(new Uint8Array(digest, 0, 16));

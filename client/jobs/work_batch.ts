@@ -9,6 +9,7 @@ import type { WorkerJob } from "../groups/worker/worker_job.ts";
 import { RunOutcome } from "../groups/worker/worker_verdict.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { refuse, whole } from "./job_content.ts";
+import type { FelixClaim } from "../groups/claim.ts";
 import { positionId } from "./job_handle.ts";
 import { NoResult } from "./job_outcomes.ts";
 import type { BatchHandler, BatchJob, BatchOptions, Job, WorkOptions } from "./queue_types.ts";
@@ -56,7 +57,8 @@ export function batching<Data, Result>(
     let callWhen: (allJoined: Promise<unknown>) => void;
     const outcomes = new Promise((resolve) => callWhen = resolve).then(() => callHandler());
     const runs = batch.map((each, at) => {
-      const ref = positionId(each.held.claim.shard, each.held.claim.offset);
+      const { shard, offset, record } = each.held.claim as FelixClaim;
+      const ref = positionId(shard, offset, record.origin);
       if (!starts[at] || isStopping || joins.has(ref)) return release(each);
       let arrive: () => void;
       arrivals.push(new Promise((resolve) => arrive = resolve));

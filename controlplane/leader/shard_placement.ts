@@ -45,6 +45,7 @@ const FROM_THE_START = [
   "group_journal",
   "deno_jobs",
   "deno_job_records",
+  "deno_job_terms",
   "deno_counter_expiry",
   "deno_http_log_ids",
   "deno_shared_fsync",

@@ -2,7 +2,9 @@
 
 import type { JobCodec, JobInfo, QueueHandle } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
-import { storedFieldsOf } from "@felix/client/internal";
+import { listJobs, type QueueLink, storedFieldsOf } from "@felix/client/internal";
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
 import { z } from "zod";
 import {
   BINARY_HEADERS,
@@ -15,6 +17,7 @@ import {
   headersIn,
   ONE_CONTENT,
   payloadOf,
+  textOf,
 } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
 import { json, JsonText, NO_CONTENT, stringify } from "../reply.ts";
@@ -22,8 +25,8 @@ import { type Call, FLAG, integer, query, type Route, route, WAIT_MS, WHOLE } fr
 
 const JOBS = "/v1/queues/{queue}/jobs";
 const MAX_JOBS = 1000;
-/** Limit on `skip`, because the jobs before a page are read too. */
-const MAX_SKIPPED = 100_000;
+/** The end of an id that was derived for a job of an array, and of the keys that resemble one. */
+const ARRAY_SUFFIX = /~\d+~*$/;
 const PAGE_BYTES = 1024 * 1024;
 const NAME = z.string().min(1).max(128);
 
@@ -67,6 +70,8 @@ export const JOB_FIELDS = {
   priority: WHOLE.max(7).optional(),
   attempts: z.int().min(1).max(0xffff).optional(),
   attemptTimeoutMs: z.int().min(1).optional(),
+  expiresInMs: z.int().min(1).optional()
+    .describe("Cancels the job instead of starting it, once it has been due for this long."),
   backoff: BACKOFF.optional(),
   headers: HEADERS.optional(),
 };
@@ -134,18 +139,22 @@ const add = route({
   summary: "Add a job, or an array of them",
   query: query(GROUP),
   body: z.union([NEW_JOB, z.array(NEW_JOB).min(1).max(MAX_JOBS)]),
-  headers: { "Idempotency-Key": "The job's `id`; in an array, job n has the id `KEY:n`, from 0." },
+  headers: {
+    "Idempotency-Key": "Makes the request safe to repeat. Jobs without an `id` get one from it.",
+  },
   responses: {
     200: ["Nothing was added, because the id is taken", z.union([ADDED, z.array(ADDED)])],
     201: ["Committed", z.union([ADDED, z.array(ADDED)])],
   },
   async handle(call) {
     const { body } = call;
-    // Strip quotes: the IETF draft specifies the header's value as a quoted string.
-    const key = call.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
+    const { hasJobTerms } = call;
+    const key = keyOf(call);
     const jobs = Array.isArray(body)
-      ? body.map((job, index) => newJobOf(job, key && `${key}:${index}`))
-      : [newJobOf(body, key)];
+      ? body.map((job, index) =>
+        newJobOf(job, key && `${key}${hasJobTerms ? "~" : ":"}${index}`, hasJobTerms)
+      )
+      : [newJobOf(body, hasJobTerms ? key?.replace(ARRAY_SUFFIX, "$&~") : key, hasJobTerms)];
     const queue = queueOf(call);
     const added = await queue.addMany(jobs as Parameters<typeof queue.addMany>[0]);
     const receipts = added.map(({ id, duplicate }) => ({ id, duplicate }));
@@ -154,13 +163,32 @@ const add = route({
   },
 });
 
+/** A request's `Idempotency-Key`, if it has one. */
+function keyOf({ header, hasJobTerms }: Call): string | undefined {
+  // Strip quotes: the IETF draft specifies the header's value as a quoted string.
+  const key = header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
+  // Headers are parsed as Latin-1, which is also what `fetch` sends.
+  return key && hasJobTerms ? textOf(Buffer.from(key, "latin1")) ?? key : key;
+}
+
 /**
  * Converts a job to the form that `addMany` takes. In the common case it is modified in place to
  * avoid a copy.
  */
-function newJobOf(job: z.infer<typeof NEW_JOB>, key: string | undefined): object {
-  if (key !== undefined && (job.id ??= key) !== key) {
-    throw invalid("give an id or an Idempotency-Key, not both");
+function newJobOf(
+  job: z.infer<typeof NEW_JOB>,
+  key: string | undefined,
+  hasJobTerms: boolean,
+): object {
+  if (key !== undefined) {
+    const isId = (job.id ??= key) === key;
+    if (!isId && !job.replace) throw invalid("give an id or an Idempotency-Key, not both");
+    // A key that is also the id is shared by the job's replacements, so their contents count too.
+    if (!isId) Object.assign(job, { idempotencyKey: key });
+    else if (job.replace && hasJobTerms) {
+      const hash = createHash("sha256").update(payloadOf(job)).update(`${job.at} ${job.delayMs}`);
+      Object.assign(job, { idempotencyKey: hash.digest("hex") });
+    }
   }
   if ((job.at ?? job.headersBase64) === undefined && job.data !== undefined) {
     return Object.assign(job, { data: payloadOf(job) });
@@ -238,7 +266,8 @@ const list = route({
     ...GROUP,
     state: STATE,
     newestFirst: FLAG.describe("Otherwise shard by shard, oldest first."),
-    skip: integer(WHOLE.max(MAX_SKIPPED).default(0)).describe("`next` of the previous page."),
+    cursor: z.string().optional().describe("`nextCursor` of the previous page."),
+    skip: integer(WHOLE.default(0)).describe("Jobs to leave out first. To page, use `cursor`."),
     limit: integer(z.int().min(1).max(MAX_JOBS).default(100)),
     encoding: ENCODING,
   }),
@@ -247,21 +276,31 @@ const list = route({
       "A page, without progress and logs; it ends once it has 1 MiB",
       z.object({
         jobs: z.array(JOB),
-        next: z.int().optional().describe("`skip` of the next page; absent on the last."),
+        nextCursor: z.string().optional().describe(
+          "`cursor` of the next page; absent on the last.",
+        ),
+        next: z.int().optional().describe("In place of `nextCursor`: `skip` of the next page."),
       }).meta({ title: "JobPage" }),
     ],
   },
   async handle(call) {
-    const { state, newestFirst, skip, limit, encoding } = call.query;
+    const { state, newestFirst, cursor, skip, limit, encoding } = call.query;
     const signal = call.signal();
     const jobs: JsonText[] = [];
-    let [seen, length] = [0, 0];
-    for await (const info of queueOf(call).jobs(state, newestFirst ? { newestFirst } : {})) {
+    let length = 0;
+    const link = await (queueOf(call) as unknown as { link(): Promise<QueueLink> }).link();
+    const options = newestFirst ? { newestFirst } : {};
+    for await (
+      const listed of listJobs<Uint8Array, Uint8Array>(link, state, options, {
+        cursor,
+        skip,
+        stop: signal,
+      })
+    ) {
       if (jobs.length === limit || length >= PAGE_BYTES || signal.aborted) {
-        return json(200, { jobs, next: skip + jobs.length });
+        return json(200, { jobs, nextCursor: listed.cursor(), next: skip + jobs.length });
       }
-      if (seen++ < skip) continue;
-      const text = stringify(jobOf(info, encoding));
+      const text = stringify(jobOf(listed.job, encoding));
       jobs.push(new JsonText(text));
       length += text.length;
     }

@@ -26,6 +26,7 @@ const MAX_RECORDS = 1000;
 const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 const PAGE_BYTES = 1024 * 1024;
 const LOG_ID = z.string().regex(/^[\d.]{1,64}$/).optional();
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 export const SHARD: z.ZodInt = WHOLE.max(0xffff);
 
@@ -73,7 +74,8 @@ const publish = route({
   body: z.union([NEW_RECORD, z.array(NEW_RECORD).min(1).max(MAX_RECORDS)]),
   withoutKey: "add a job instead, or set expectedOffset",
   responses: { 201: ["Committed", z.union([PUBLISHED, z.array(PUBLISHED)])] },
-  async handle({ felix, params, query: { shard, spread, expectedOffset, logId }, body }) {
+  async handle({ felix, params, query, body, currentRules }) {
+    const { shard, spread, expectedOffset, logId } = query;
     if (logId !== undefined && expectedOffset === undefined) {
       throw invalid("logId needs expectedOffset");
     }
@@ -92,6 +94,14 @@ const publish = route({
     const reply = (places: readonly object[]) =>
       json(201, Array.isArray(body) ? places : places[0]);
     if ((shard ?? expectedOffset) === undefined) {
+      // Authorize all records first, because each key's records are sent separately.
+      const rules = records.length > 1 ? await currentRules() : null;
+      const { namespace = "default" } = query as { namespace?: string };
+      const keys = records.map(({ subject, key }) =>
+        subject ?? (typeof key === "object" ? utf8.decode(key) : key)
+      );
+      const refusal = rules?.publishRefusal(namespace, params["stream"]!, keys);
+      if (refusal) throw new Problem(403, "forbidden", refusal);
       return await publishByKey(stream, records, spread, reply);
     }
     const condition = expectedOffset === undefined

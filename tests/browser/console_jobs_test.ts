@@ -69,7 +69,7 @@ async function jobPage({ tab, client }: Setting): Promise<void> {
   await tab.lists(numbered(9975, 25), children);
   await tab.sees("waiting", tab.row("#9999"));
   await tab.page.getByRole("link", { name: "#9999" }).click();
-  await tab.page.getByRole("link", { name: "0@0 in reports" }).click();
+  await tab.page.getByRole("link", { name: /^0@0~\w+ in reports$/ }).click();
   await tab.sees("Job a/b");
 
   await tab.go("queues");
@@ -125,7 +125,8 @@ async function timeline({ tab, client }: Setting): Promise<void> {
   await tab.audit();
 
   const fields = { Data: JSON.stringify(MARKUP) };
-  await tab.act("Send value", "felix job send checkout 0@0 approval", { fields });
+  const { ref } = (await queue.job("order").info())!;
+  await tab.act("Send value", `felix job send checkout '${ref}' approval`, { fields });
   await tab.sees("Stored the value approval");
   await tab.sees(/rest ends in/, waits);
   await tab.sees(/survey runs again in/, waits);

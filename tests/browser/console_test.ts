@@ -138,7 +138,8 @@ async function jobActions({ tab, client }: Setting): Promise<void> {
   });
   const queue = client.queue<string>("mail");
   const group = client.group("mail", "workers");
-  await queue.add("first", { id: "reused", dedupeMs: 0, attempts: 1 });
+  const first = await queue.add("first", { id: "reused", dedupeMs: 0, attempts: 1 });
+  const origin = (await first.info())!.ref!.split("~")[1];
   await tab.go("queues");
   await tab.lists(["events / workers", "mail / workers"]);
 
@@ -146,12 +147,12 @@ async function jobActions({ tab, client }: Setting): Promise<void> {
   await queue.job("reused").cancel();
   await queue.add("second", { id: "reused" });
   await tab.go("queues/mail/workers/cancelled");
-  await tab.lists(["reused (0@0)"]);
+  await tab.lists([`reused (0@0~${origin})`]);
 
   // A job's dialog closes when a newer job reuses that job's id.
   await tab.go("queues/mail/workers/waiting");
   await tab.click("Discard", tab.row("second"));
-  await tab.sees("felix job cancel mail 0@1");
+  await tab.sees(`felix job cancel mail '0@1~${origin}'`);
   await queue.job("reused").cancel();
   await queue.add("third", { id: "reused" });
   await tab.sees("third");
@@ -165,7 +166,7 @@ async function jobActions({ tab, client }: Setting): Promise<void> {
   await tab.go("queues/mail/workers/retrying");
   await tab.sees(MARKUP, tab.row("reused"));
   await tab.audit();
-  await tab.act("Run now", "felix job promote mail 0@2");
+  await tab.act("Run now", `felix job promote mail '0@2~${origin}'`);
   const later = await queue.add("fourth", { id: "later", delayMs: 3_600_000 });
   await tab.go("queues/mail/workers/delayed");
   await tab.lists(["later"]);

@@ -1,7 +1,7 @@
 // `queue.request` on a real broker (spec/jobs.md §7).
 
 import type { QueueHandle } from "@felix/client";
-import { InvalidArgumentError, JobError, TimeoutError } from "@felix/client/errors";
+import { AuthError, InvalidArgumentError, JobError, TimeoutError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
@@ -33,6 +33,70 @@ testsOnOneBroker("requests", { durable: true }, {
     await queue.counts();
     await assertRejects(() => queue.request(1, { timeoutMs: 1000 }), TimeoutError, "queue.request");
     await oneIsCancelled(queue);
+  }),
+
+  "the request of a caller that is gone expires": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    const [queue, caller] = [client.queue("events"), await connectTo(broker, { namespace })];
+    await queue.counts();
+    const failed = assertRejects(() => caller.queue("events").request(1, { timeoutMs: 1000 }));
+    const { id } = await poll(async () => (await Array.fromAsync(queue.jobs("waiting")))[0]);
+    await caller.close();
+    await failed;
+    await poll(async () => (await queue.job(id).info())?.state === "cancelled");
+    assertEquals(await queue.claim({ waitMs: 0 }), []);
+  },
+
+  "a caller that may only add awaits and cancels its own requests": async (broker, namespace) => {
+    const publisher = async (name: string) => {
+      const permissions = [`stream.publish:stream:${broker.tenant}/${namespace}/events`];
+      return await connectTo(broker, {
+        namespace,
+        token: await broker.mintToken(permissions, name),
+      });
+    };
+    await using client = await connectTo(broker, { namespace });
+    await using ada = await publisher("ada");
+    await using bob = await publisher("bob");
+    const [queue, own, abort] = [
+      client.queue("events"),
+      ada.queue("events"),
+      new AbortController(),
+    ];
+    const aborted = assertRejects(() => own.request(0, { signal: abort.signal }));
+    const { id } = await poll(async () => (await Array.fromAsync(queue.jobs("waiting")))[0]);
+    const plain = await own.add(1, { delayMs: 60_000, expiresInMs: 60_000 });
+    const inOtherGroup = ada.queue("events", { group: "audit" }).job(id);
+    for (const job of [bob.queue("events").job(id), inOtherGroup, plain, own.job("unknown")]) {
+      await assertRejects(() => job.result(), AuthError);
+      await assertRejects(() => job.cancel(), AuthError);
+    }
+    await queue.job(plain.id).cancel();
+    abort.abort();
+    await aborted;
+    await oneIsCancelled(queue);
+    await using _worker = queue.work(({ data }) => data, { concurrency: 8 });
+    const numbers = Array.from({ length: 50 }, (_, at) => at);
+    assertEquals(await Promise.all(numbers.map((number) => own.request(number))), numbers);
+  },
+
+  "any job can expire, and shows no header for it": onQueue(async (queue, client) => {
+    await queue.schedule("rare", { cron: "0 0 1 1 *" }, 0, { expiresInMs: 1 });
+    const late = [
+      await queue.add(1, { expiresInMs: 1 }),
+      await queue.add(2, { expiresInMs: 1, delayMs: 1 }),
+      await queue.runSchedule("rare"),
+    ];
+    await queue.add(3, { expiresInMs: 600_000, headers: { a: "b" } });
+    for (const job of late) {
+      await poll(async () => (await job.info())?.state === "cancelled");
+      await assertRejects(() => job.result(), JobError, "expired");
+    }
+    const claimed = await queue.claim({ max: 9 });
+    assertEquals(claimed.map(({ data, headers }) => [data, headers]), [[3, { a: "b" }]]);
+    const { records } = await client.stream("events").read();
+    assertEquals(records.flatMap(({ headers }) => headers.map(([name]) => name)), ["a"]);
+    await assertRejects(() => queue.add(1, { expiresInMs: 0 }), InvalidArgumentError);
   }),
 
   "an abort fires the running handler's signal": onQueue(async (queue) => {

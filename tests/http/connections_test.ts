@@ -216,6 +216,34 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
   });
 });
 
+Deno.test("a user's quota counts connections, and a batch is authorized whole", async () => {
+  await using broker = await startBroker({ env: { FELIX_PRINCIPAL_MAX_CONNECTIONS: "2" } });
+  const permissions = [
+    "stream.read:stream:t1/default/mail",
+    "stream.append:stream:t1/default/mail/own",
+  ];
+  const tokenOf = (ttlSeconds: number) => broker.mintToken(permissions, "ada", ttlSeconds);
+  for (const ttlSeconds of [1001, 2002, 3003]) {
+    const api = apiOf(broker, await tokenOf(ttlSeconds));
+    for (const other of [{ subject: "other" }, { keyBase64: btoa("other") }, {}]) {
+      const records = [{ text: "x", subject: "own" }, { text: "x", ...other }];
+      assertEquals(codeOf(await api("POST streams/mail/records", records)), "403 forbidden");
+    }
+    assertEquals((await api("GET streams/mail/records")).json.records, []);
+  }
+  const token = await tokenOf(4004);
+  const follow = () =>
+    fetch(`http://${broker.broker}/v1/streams/mail/events?access_token=${token}`);
+  const [first, second, third] = [await follow(), await follow(), await follow()];
+  assertEquals([first.status, second.status, third.status], [200, 200, 429]);
+  assertEquals((await third.json()).reason, "tenant_quota");
+  await first.body!.cancel();
+  const own = [{ text: "x", subject: "own" }, { text: "x", key: "own" }];
+  const publish = () => apiOf(broker, token)("POST streams/mail/records", own);
+  await poll(async () => (await publish()).status === 201);
+  await second.body!.cancel();
+});
+
 Deno.test("quotas and connection limits apply to HTTP callers", async () => {
   const env = { FELIX_MAX_CONNECTIONS_PER_IP: "4", FELIX_PRINCIPAL_PUBLISH_MSGS_PER_SEC: "1" };
   await using broker = await startBroker({ env });

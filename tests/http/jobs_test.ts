@@ -119,17 +119,46 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     await settle("mail", job, "complete");
   });
 
+  await test.step("no two idempotency keys give the same id, and they are UTF-8", async () => {
+    const add = async (key: string, body: object) =>
+      [(await api("POST queues/parts/jobs", body, { "idempotency-key": key })).json].flat()[0];
+    const job = { data: 1, delayMs: 600_000 };
+    const added = [await add("k", [job])];
+    for (const key of ["k", "k:0", "k~0", "k~0~", "\xc3\xa9"]) added.push(await add(key, job));
+    assertEquals(added.map(({ id }) => id), ["k~0", "k", "k:0", "k~0~", "k~0~~", "é"]);
+    assertEquals(await add("\xe9", job), { id: "é", duplicate: true });
+    for (const { id } of added) await api(`DELETE queues/parts/jobs/${encodeURIComponent(id)}`);
+  });
+
+  await test.step("a repeated replace adds nothing, and a new one adds a job", async () => {
+    for (const [id, keys] of [["own", ["a", "b"]], [undefined, ["same", "same"]]] as const) {
+      for (const [data, key] of keys.entries()) {
+        const body = { id, data, replace: true, delayMs: 1 };
+        const add = () => api("POST queues/mail/jobs", body, { "idempotency-key": key });
+        assertEquals((await add()).status, 201);
+        await settle("mail", (await claim("mail"))[0], "complete");
+        assertEquals((await add()).status, 200);
+      }
+    }
+  });
+
+  await test.step("a job that has expired is not claimed", async () => {
+    const { id } = (await api("POST queues/mail/jobs", { data: 1, expiresInMs: 1 })).json;
+    await poll(async () => await stateOf(id) === "cancelled");
+    assertEquals(await claim("mail", { waitMs: 0 }), []);
+  });
+
   await test.step("waiting jobs can be cancelled, and running jobs with force", async () => {
     const jobs = [{ data: 1, delayMs: 60_000 }, { data: 2 }];
     const added = await api("POST queues/mail/jobs", jobs, { "idempotency-key": '"c"' });
-    assertEquals(added.json.map(({ id }: { id: string }) => id), ["c:0", "c:1"]);
+    assertEquals(added.json.map(({ id }: { id: string }) => id), ["c~0", "c~1"]);
     await claim("mail");
     const cancel = async (path: string) => codeOf(await api(`DELETE queues/mail/jobs/${path}`));
     assertEquals(
-      [await cancel("c:0"), await cancel("c:1"), await cancel("c:1?force=true"), await cancel("x")],
+      [await cancel("c~0"), await cancel("c~1"), await cancel("c~1?force=true"), await cancel("x")],
       ["204", "409 not_cancellable", "204", "404 job_unknown"],
     );
-    assertEquals(await stateOf("c:1"), "cancelled");
+    assertEquals(await stateOf("c~1"), "cancelled");
     assertEquals(await claim("mail", { waitMs: 0 }), []);
   });
 

@@ -55,6 +55,51 @@ Deno.test("queues are managed over HTTP with the development token", async (test
     assertEquals((await claim("new")).length, 1);
   });
 
+  await test.step("a cursor misses no job, though earlier ones leave the list", async () => {
+    for (const [state, delayMs] of [["waiting", 0], ["delayed", 600_000]] as const) {
+      for (const newestFirst of [false, true]) {
+        const queue = `queues/${state}-${newestFirst}`;
+        await api(`PUT ${queue}`, { shards: 3 });
+        const added = idsOf(
+          (await api(`POST ${queue}/jobs`, Array(12).fill({ data: 1, delayMs }))).json,
+        );
+        const list = `GET ${queue}/jobs?state=${state}&newestFirst=${newestFirst}`;
+        const all = idsOf((await api(list)).json.jobs);
+        assertEquals(all.toSorted(), added.toSorted());
+        const late = (await api(`${list}&skip=5&limit=1`)).json;
+        const rest = (await api(`${list}&cursor=${late.nextCursor}`)).json;
+        assertEquals(idsOf([...late.jobs, ...rest.jobs]), all.slice(5));
+        const seen: string[] = [];
+        for (let from = ""; from !== "&cursor=undefined";) {
+          const { jobs, nextCursor } = (await api(`${list}&limit=5${from}`)).json;
+          seen.push(...idsOf(jobs));
+          await api(`DELETE ${queue}/jobs/${jobs[0].id}`);
+          from = `&cursor=${nextCursor}`;
+        }
+        assertEquals(seen, all);
+        assertEquals(await code(`${list}&cursor=1_2`), "400 invalid_argument");
+      }
+    }
+    assertEquals(await code("GET queues/mail/jobs?state=dead&skip=100100"), "200");
+  });
+
+  await test.step("a generated id is the same everywhere, and names its queue", async () => {
+    await api("PUT queues/named", {});
+    const { id } = (await api("POST queues/named/jobs", { data: 1 })).json;
+    const [, bare, origin] = /^(0@0)~(\w+)$/.exec(id)!;
+    assertEquals(idsOf(await claim("named")), [id]);
+    for (const name of [id, bare]) {
+      assertEquals((await api(`GET queues/named/jobs/${name}`)).json.id, name);
+    }
+    const stale = `queues/named/jobs/${bare}~${origin}0`;
+    for (
+      const line of [`GET ${stale}?waitMs=50`, `DELETE ${stale}?force=true`, `POST ${stale}/retry`]
+    ) {
+      assertEquals(await code(line), "404 job_unknown");
+    }
+    assertEquals(await code("POST queues/named/jobs", { id, data: 1 }), "400 invalid_argument");
+  });
+
   await test.step("dead jobs are listed in pages, and retried singly or all at once", async () => {
     await api("POST queues/mail/jobs", ["a", "b", "c"].map((id) => ({ id, data: id })));
     for (const { receipt } of await claim("mail", { max: 3 })) {

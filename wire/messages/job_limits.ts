@@ -31,8 +31,11 @@ export const JOB_LIMITS = {
   timeMs: 35_000_000_000_000,
 } as const;
 
-/** The id of a job that was added without one is its shard and offset, as in `0@17`. */
-export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})$/;
+/**
+ * The id of a job that was added without one is its shard, its offset and, if the broker reports
+ * one, its stream's origin, as in `0@17~k3`.
+ */
+export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})(?:~([0-9a-z]{1,11}))?$/;
 
 /** Name of the first header of a job's record, which the broker adds. */
 export const JOB_STAMP_HEADER = "felix.deno.job";
@@ -70,6 +73,8 @@ export function jobProblem(job: JobContent, maxBytes: number): string | null {
   if (priority > JOB_LIMITS.priority) return `priority must be 0 to ${JOB_LIMITS.priority}`;
   if (delay_ms !== undefined && at_ms !== undefined) return "give a delay or a time, not both";
   if (job.replace && due === undefined) return "replace needs a delay or a time";
+  if (job.nonce !== undefined && !job.replace) return "idempotencyKey needs replace";
+  if ((job.expires_in_ms ?? 0n) > JOB_LIMITS.timeMs) return "a time is too large";
   if (job.schedule !== undefined) {
     if ((id ?? due) !== undefined) return "a schedule's job cannot have an id or a due time";
     return nameProblem("a schedule's name", job.schedule);

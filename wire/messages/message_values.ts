@@ -107,6 +107,8 @@ export interface GroupRecord {
   readonly block?: Uint8Array;
   /** The id that the job was added with, if the poll had `tell_jobs`. */
   readonly job_id?: string;
+  /** Names the stream that the offset belongs to, if the poll had `tell_jobs`. */
+  readonly origin?: string;
   /** The schedule that added the job, if the poll had `tell_jobs`. */
   readonly schedule?: string;
   /** Unix time in milliseconds of the schedule tick that added the job. */

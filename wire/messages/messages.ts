@@ -102,6 +102,7 @@ import type {
   JobAckMessage,
   JobAddedMessage,
   JobAddMessage,
+  JobAddStrictMessage,
   JobCancelMessage,
   JobChangedMessage,
   JobGetMessage,
@@ -134,6 +135,7 @@ import type {
   QueueEventPageMessage,
   QueueEventsMessage,
   ScheduleSetMessage,
+  ScheduleSetStrictMessage,
 } from "./messages_job_steps.ts";
 import type { JobWaitedMessage, JobWaitMessage } from "./messages_job_wait.ts";
 import type {
@@ -252,6 +254,7 @@ export type Message =
   | CacheKeysMessage
   | CacheKeyPageMessage
   | JobAddMessage
+  | JobAddStrictMessage
   | JobAddedMessage
   | JobAckMessage
   | JobCancelMessage
@@ -274,6 +277,7 @@ export type Message =
   | QueueEventsMessage
   | QueueEventPageMessage
   | ScheduleSetMessage
+  | ScheduleSetStrictMessage
   | JobWaitedMessage
   | JobListMessage
   | JobPageMessage

@@ -49,6 +49,12 @@ export interface JobContent {
    * add an ordinary job.
    */
   readonly schedule?: string;
+  /** The job is cancelled instead of delivered once it has been due for this many milliseconds. */
+  readonly expires_in_ms?: bigint;
+  /** With `expires_in_ms`: the caller's principal may wait for this job and cancel it. */
+  readonly awaited?: boolean;
+  /** With `replace`: the job's nonce. If a recent job had it with this id, this is a duplicate. */
+  readonly nonce?: number;
 }
 
 /** The result of adding one job. */
@@ -57,6 +63,8 @@ export interface JobReceipt {
   readonly offset?: bigint;
   /** A job with this id already exists, and nothing was written. */
   readonly duplicate?: boolean;
+  /** With `offset`: names the stream that the offset belongs to. */
+  readonly origin?: string;
   /** For a job without an offset: distinguishes it from other jobs with the same id. */
   readonly nonce?: number;
 }
@@ -120,6 +128,10 @@ export interface JobEntry {
   readonly progress_version?: bigint;
   /** Whether `payload` or `result` was truncated to `preview_bytes`. */
   readonly truncated?: boolean;
+  /** With `offset`: names the stream that the offset belongs to. */
+  readonly origin?: string;
+  /** In a list with `cursors`: the `after` value that continues after this job. */
+  readonly next?: string;
 }
 
 /** When a schedule adds its job: exactly one of `cron` and `every_ms`. */
@@ -160,6 +172,8 @@ export interface ScheduleEntry {
   readonly attempts?: number;
   /** If the rule has a `count`: the number of jobs that the schedule has added so far. */
   readonly fired?: number;
+  /** The expiry of the jobs that the schedule adds, counted from each tick. */
+  readonly expires_in_ms?: bigint;
 }
 
 /** Settings of a group on one shard. In a request, absent = unchanged and 0 = the default. */
@@ -200,6 +214,27 @@ export interface GroupLimits {
 export interface JobAddMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_add";
+  /**
+   * Retention must not remove jobs that this consumer group has not finished. Ignored if the shard
+   * already protects a group in this way.
+   */
+  readonly group?: string;
+  /** Random id of the producer, which has at most one request in flight. */
+  readonly producer: string;
+  /** Increases with each new request of the producer; a retry repeats the same number. */
+  readonly sequence: number;
+  /** 1 to 1,024 jobs. */
+  readonly jobs: readonly JobContent[];
+  /** The shard count that the client routed by; the error is `stale_width` if it is wrong. */
+  readonly shards?: number;
+  /** With `shards`: the key-to-shard mapping that the client used; default `modulo`. */
+  readonly routing?: RoutingMapping;
+}
+
+/** Like `deno.job_add`, but refused by a broker that would ignore a member of a job. */
+export interface JobAddStrictMessage extends AboutShard, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_add_strict";
   /**
    * Retention must not remove jobs that this consumer group has not finished. Ignored if the shard
    * already protects a group in this way.
@@ -263,6 +298,8 @@ export interface JobCancelMessage extends AboutGroup, WithRequestId {
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
+  /** The `origin` that the job was reported with. A mismatch is `stale_claim`. */
+  readonly origin?: string;
   /** Also cancels a job that is running. */
   readonly force?: boolean;
 }
@@ -279,6 +316,8 @@ export interface JobPromoteMessage extends AboutGroup, WithRequestId {
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
+  /** The `origin` that the job was reported with. A mismatch is `stale_claim`. */
+  readonly origin?: string;
 }
 
 /** Cancels one batch of a queue's jobs that are not running; answered by `deno.queue_drained`. */
@@ -332,6 +371,8 @@ export interface JobGetMessage extends AboutGroup, WithRequestId {
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
+  /** The `origin` that the job was reported with. A mismatch is `stale_claim`. */
+  readonly origin?: string;
   /** Adds the job's steps to the response. */
   readonly with_steps?: boolean;
   /** With `wait_ms`: also ends the wait when the job's progress version differs from this one. */
@@ -352,6 +393,10 @@ export interface JobListMessage extends AboutGroup, WithRequestId {
   readonly parked?: boolean;
   /** Truncates each payload and result to this many bytes. */
   readonly preview_bytes?: number;
+  /** Asks for `next` on each job. */
+  readonly cursors?: boolean;
+  /** Asks to pass over up to this many jobs, if that needs no reading; see `skipped`. */
+  readonly skip?: number;
 }
 
 /** A page of jobs, ordered by offset or due time. */
@@ -364,6 +409,8 @@ export interface JobPageMessage extends WithRequestId {
   readonly next?: string;
   /** Confirms that the list is in descending order, as requested. */
   readonly descending?: boolean;
+  /** How many of the jobs that `skip` asked for were passed over; absent: none. */
+  readonly skipped?: number;
 }
 
 /** Changes the settings of a group; answered by `deno.queue_info`. */

@@ -13,6 +13,8 @@ export interface JobChange {
   readonly offset?: bigint;
   /** The id that the job was added with. */
   readonly id?: string;
+  /** With `offset`: names the stream that the offset belongs to. */
+  readonly origin?: string;
 }
 
 /** Stores steps or progress under a worker's claim; answered by `deno.job_saved`. */
@@ -65,6 +67,8 @@ export interface JobSendMessage extends AboutGroup, WithRequestId {
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
+  /** The `origin` that the job was reported with. A mismatch is `stale_claim`. */
+  readonly origin?: string;
   /** The value's name. */
   readonly name: string;
   /** The encoded value: 1 byte to 64 KiB. */
@@ -190,6 +194,23 @@ export interface QueueEventPageMessage extends WithRequestId {
 export interface ScheduleSetMessage extends AboutShard, WithRequestId {
   /** Message type. */
   readonly type: "deno.schedule_set";
+  /**
+   * Retention must not remove jobs that this consumer group has not finished. Ignored if the shard
+   * already protects a group in this way.
+   */
+  readonly group?: string;
+  /** Name of the schedule. */
+  readonly name: string;
+  /** When the schedule adds its job. */
+  readonly rule: ScheduleRule;
+  /** The job that each tick adds. */
+  readonly job: JobContent;
+}
+
+/** Like `deno.schedule_set`, but refused by a broker that would ignore a member of the job. */
+export interface ScheduleSetStrictMessage extends AboutShard, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.schedule_set_strict";
   /**
    * Retention must not remove jobs that this consumer group has not finished. Ignored if the shard
    * already protects a group in this way.

@@ -20,6 +20,8 @@ export interface JobWaitMessage extends AboutGroup, WithRequestId {
   readonly wait_ms: number;
   /** Id of the log that all of `offsets` were added to, as `deno.job_added` reported it. */
   readonly log_id?: string;
+  /** The `origin` that all of `offsets` were reported with. A mismatch is `stale_claim`. */
+  readonly origin?: string;
 }
 
 /** The jobs of a `deno.job_wait` that have ended, up to 1 MiB of results. */

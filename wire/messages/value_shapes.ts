@@ -89,6 +89,7 @@ export const GROUP_RECORD: JsonShape = object(
   optional("timestamp_micros", U64),
   optional("block", BYTES),
   optional("job_id", TEXT),
+  optional("origin", TEXT),
   optional("schedule", TEXT),
   optional("tick_ms", U64),
   optional("was_lost", BOOL),
@@ -198,6 +199,9 @@ export const JOB_CONTENT: JsonShape = object(
   optional("at_ms", U64),
   optional("replace", BOOL),
   optional("schedule", TEXT),
+  optional("expires_in_ms", U64),
+  optional("awaited", BOOL),
+  optional("nonce", U32),
 );
 export const JOB_ACK: JsonShape = object(
   required("offset", U64),
@@ -209,6 +213,7 @@ export const JOB_ACK: JsonShape = object(
 export const JOB_RECEIPT: JsonShape = object(
   optional("offset", U64),
   optional("duplicate", BOOL),
+  optional("origin", TEXT),
   optional("nonce", U32),
 );
 export const JOB_FAILURE: JsonShape = object(
@@ -239,6 +244,8 @@ export const JOB_ENTRY: JsonShape = object(
   optional("progress", BYTES),
   optional("progress_version", U64),
   optional("truncated", BOOL),
+  optional("origin", TEXT),
+  optional("next", TEXT),
 );
 export const SCHEDULE_RULE: JsonShape = object(
   optional("cron", TEXT),
@@ -259,6 +266,7 @@ export const SCHEDULE_ENTRY: JsonShape = object(
   optional("priority", U16),
   optional("attempts", U16),
   optional("fired", U32),
+  optional("expires_in_ms", U64),
 );
 export const GROUP_LIMITS: JsonShape = object(
   optional("paused", BOOL),
@@ -314,6 +322,7 @@ export const JOB_CHANGE: JsonShape = object(
   required("at_ms", U64),
   optional("offset", U64),
   optional("id", TEXT),
+  optional("origin", TEXT),
 );
 export const POLLED_GROUP: JsonShape = object(
   required("namespace", TEXT),

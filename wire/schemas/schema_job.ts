@@ -27,19 +27,21 @@ import {
 } from "../messages/value_shapes.ts";
 
 export const JOB_MESSAGES: readonly MessageSchema[] = [
-  message(
-    "deno.job_add",
-    required("tenant_id", TEXT),
-    required("namespace", TEXT),
-    required("stream", TEXT),
-    required("shard", U32),
-    required("request_id", U64),
-    optional("group", TEXT),
-    required("producer", TEXT),
-    required("sequence", U32),
-    required("jobs", list(JOB_CONTENT)),
-    optional("shards", U32),
-    optional("routing", ROUTING),
+  ...(["deno.job_add", "deno.job_add_strict"] as const).map((type) =>
+    message(
+      type,
+      required("tenant_id", TEXT),
+      required("namespace", TEXT),
+      required("stream", TEXT),
+      required("shard", U32),
+      required("request_id", U64),
+      optional("group", TEXT),
+      required("producer", TEXT),
+      required("sequence", U32),
+      required("jobs", list(JOB_CONTENT)),
+      optional("shards", U32),
+      optional("routing", ROUTING),
+    )
   ),
   message(
     "deno.job_added",
@@ -70,6 +72,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("offset", U64),
     optional("nonce", U32),
     optional("log_id", TEXT),
+    optional("origin", TEXT),
     optional("force", BOOL),
   ),
   message(
@@ -84,6 +87,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("offset", U64),
     optional("nonce", U32),
     optional("log_id", TEXT),
+    optional("origin", TEXT),
   ),
   message(
     "deno.queue_drain",
@@ -123,6 +127,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("wait_ms", U32),
     optional("nonce", U32),
     optional("log_id", TEXT),
+    optional("origin", TEXT),
     optional("with_steps", BOOL),
     optional("progress_version", U64),
   ),
@@ -139,6 +144,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("descending", BOOL),
     optional("parked", BOOL),
     optional("preview_bytes", U32),
+    optional("cursors", BOOL),
+    optional("skip", U32),
   ),
   message(
     "deno.job_page",
@@ -146,6 +153,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("jobs", list(JOB_ENTRY)),
     optional("next", TEXT),
     optional("descending", BOOL),
+    optional("skipped", U32),
   ),
   message(
     "deno.queue_configure",

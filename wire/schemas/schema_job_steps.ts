@@ -45,6 +45,7 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     optional("offset", U64),
     optional("nonce", U32),
     optional("log_id", TEXT),
+    optional("origin", TEXT),
     required("name", TEXT),
     required("value", BYTES),
   ),
@@ -98,12 +99,14 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     required("next", TEXT),
     optional("gap", BOOL),
   ),
-  message(
-    "deno.schedule_set",
-    ...SHARD,
-    optional("group", TEXT),
-    required("name", TEXT),
-    required("rule", SCHEDULE_RULE),
-    required("job", JOB_CONTENT),
+  ...(["deno.schedule_set", "deno.schedule_set_strict"] as const).map((type) =>
+    message(
+      type,
+      ...SHARD,
+      optional("group", TEXT),
+      required("name", TEXT),
+      required("rule", SCHEDULE_RULE),
+      required("job", JOB_CONTENT),
+    )
   ),
 ];

@@ -18,6 +18,7 @@ export const JOB_WAIT_MESSAGES: readonly MessageSchema[] = [
     optional("nonces", list(U32)),
     required("wait_ms", U32),
     optional("log_id", TEXT),
+    optional("origin", TEXT),
   ),
   message(
     "deno.job_waited",

@@ -24,6 +24,7 @@ import { offers } from "../negotiation.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
+import { originOf } from "./job_identity.ts";
 
 const MAX_CONSUMER_BYTES = 128;
 /** The group that a job add names unless the application chooses one. */
@@ -66,8 +67,9 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
   };
   const sendsSkipped = offers(client, FEATURE_GROUP_SKIPPED);
+  const origin = originOf(call);
   const messageOf = request.tell_jobs ? jobMessage : recordMessage;
-  const messages = records.map((record) => messageOf(record, sendsSkipped));
+  const messages = records.map((record) => messageOf(record, sendsSkipped, origin));
   const sendsOrigins = offers(client, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
   // Avoid object spreads here: they would cost as much as encoding the response.
   return {

@@ -2,7 +2,7 @@
 
 import { FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } from "@felix/wire";
 import type { GroupRecordsMessage } from "@felix/wire";
-import { isNamedIn, stampIn, StampKind, withoutStamp } from "../../core/mod.ts";
+import { clientBlockOf, isNamedIn, stampIn, StampKind } from "../../core/mod.ts";
 import type { GroupRecord, RecordOrigin } from "../../core/mod.ts";
 import { offers } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
@@ -38,9 +38,13 @@ export function recordMessage(record: GroupRecord, sendsSkipped: boolean): Group
 }
 
 /** Converts a claimed record to a `group_records` entry that includes its key, headers and id. */
-export function jobMessage(record: GroupRecord, sendsSkipped: boolean): GroupRecordMessage {
-  const message = recordMessage(record, sendsSkipped);
-  const block = withoutStamp(record.block);
+export function jobMessage(
+  record: GroupRecord,
+  sendsSkipped: boolean,
+  stream: { readonly origin?: string },
+): GroupRecordMessage {
+  const message = Object.assign(recordMessage(record, sendsSkipped), stream);
+  const block = clientBlockOf(record.block);
   if (block.length > 0) Object.assign(message, { block });
   if (record.wasLost) Object.assign(message, { was_lost: true });
   if (record.isLast) Object.assign(message, { is_last: true });

@@ -2,8 +2,15 @@
 // A client without permission learns nothing about a group, and a poll whose client has
 // disconnected claims no records.
 
-import { encodeMessage, GROUP_LIST, readGroupListRequest, WireError } from "@felix/wire";
+import {
+  encodeMessage,
+  GROUP_LIST,
+  JOB_LIMITS,
+  readGroupListRequest,
+  WireError,
+} from "@felix/wire";
 import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
+import type { JobAddMessage, JobAddStrictMessage } from "@felix/wire";
 import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import { deliveryOf, isGroupName } from "../../core/mod.ts";
@@ -22,6 +29,7 @@ import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { submitWrite } from "../streams/write_steps.ts";
+import { awaitsAll, hasOrigin } from "./job_identity.ts";
 import { listGroups } from "./list_groups.ts";
 
 /** A request to the groups or jobs of one shard. */
@@ -117,13 +125,10 @@ export class GroupRequests {
   serve(request: GroupRequest, row: Row): boolean {
     if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     const target = this.#targetOf(request);
-    for (const action of row.permissions) {
-      if (target[action]) continue;
-      const scope = objectPath(request.tenant_id, request.namespace, request.stream);
-      const object = action === "stream.publish"
-        ? `stream:${scope}`
-        : `group:${scope}/${request.group ?? "*"}`;
-      return this.#end(forbidden(this.#client, action, object));
+    const denial = this.#denial(request, row, target);
+    if (denial !== null) {
+      if (!row.servesOwner || !target["stream.publish"]) return this.#end(denial);
+      row = forOwner(row, denial);
     }
     const refuse: Refuse = (error) =>
       this.#refuse(request, repeatableRefusal(this.#context, operationOf(request), error));
@@ -131,7 +136,7 @@ export class GroupRequests {
     const shard = row.waits && this.#context.draining()
       ? REFUSAL.draining
       : ("code" in target.shard ? null : featureRefusal(this.#context, row.feature)) ??
-        this.#staleShardCount(request) ?? inSameLog(request, target.shard);
+        this.#staleShardCount(request) ?? inSameLog(this.#context, request, target.shard);
     const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
     const isPlainAck = request.type === "group_ack" &&
       (request.result ?? request.result_error) === undefined;
@@ -146,12 +151,24 @@ export class GroupRequests {
     return true;
   }
 
+  #denial(request: GroupRequest, row: Row, target: Target): Refusal | null {
+    for (const action of row.permissions) {
+      if (target[action]) continue;
+      const scope = objectPath(request.tenant_id, request.namespace, request.stream);
+      const object = action === "stream.publish"
+        ? `stream:${scope}`
+        : `group:${scope}/${request.group ?? "*"}`;
+      return forbidden(this.#client, action, object);
+    }
+    return null;
+  }
+
   /**
    * Refuses jobs that the client routed with an outdated shard count or routing, because they would
    * lose their key order and deduplication.
    */
   #staleShardCount(request: GroupRequest): Refusal | null {
-    if (request.type !== "deno.job_add" || request.shards === undefined) return null;
+    if (!isAdd(request) || request.shards === undefined) return null;
     const { tenant_id, namespace, stream, shards, routing = "modulo" } = request;
     const known = this.#context.catalog.streams.find(tenant_id, namespace, stream)?.definition;
     const isCurrent = known === undefined || (shards === known.shards && routing === known.routing);
@@ -274,7 +291,7 @@ export class GroupRequests {
 
   #refuse(request: GroupRequest, refusal: Refusal): void {
     if (request.type === "group_poll") this.#context.metrics.groups.polls.error++;
-    else if (request.type === "deno.job_add") this.#context.metrics.publish.result("error", 0);
+    else if (isAdd(request)) this.#context.metrics.publish.result("error", 0);
     this.#error(refusal);
   }
 
@@ -292,21 +309,42 @@ export class GroupRequests {
   }
 }
 
+function isAdd(request: Message): request is JobAddMessage | JobAddStrictMessage {
+  return request.type === "deno.job_add" || request.type === "deno.job_add_strict";
+}
+
+/** The row for a caller that lacks its permissions: `denial`, unless the jobs are its own. */
+function forOwner(row: Row, denial: Refusal): Row {
+  const handle: Row["handle"] = async (request, call) => {
+    const isTooMany = "ids" in request && "offsets" in request &&
+      request.ids.length + request.offsets.length > JOB_LIMITS.waitBatch;
+    return !isTooMany && await awaitsAll(request, call) ? await row.handle(request, call) : denial;
+  };
+  return { ...row, createsNoGroup: true, handle };
+}
+
 /**
  * Refuses an ack, nack or similar request if the record at its offset is no longer the one that was
  * claimed, as after a failover or a recreation of the stream.
  */
-function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
-  if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
+function inSameLog(
+  context: BrokerContext,
+  request: GroupRequest,
+  shard: StreamShard | Refusal,
+): StreamShard | Refusal {
+  if ("code" in shard) return shard;
+  const { log_id: id, origin } = request as { readonly log_id?: string; readonly origin?: string };
+  if (id === undefined && origin === undefined) return shard;
   const log = LogIdentity.of(shard);
-  const id = request.log_id;
   if (id === log.id) return shard;
   const offsets = "offsets" in request
     ? request.offsets
     : "acks" in request
     ? request.acks.map(({ offset }) => offset)
     : ["offset" in request ? request.offset : undefined];
-  if (offsets.every((offset) => offset === undefined || log.shares(id, offset))) return shard;
+  const isSame = (offset: bigint): boolean =>
+    id === undefined ? hasOrigin(context, shard, origin!, offset) : log.shares(id, offset);
+  if (offsets.every((offset) => offset === undefined || isSame(offset))) return shard;
   const message = "the claimed record was lost in a failover, or its stream was recreated";
   return { code: "stale_claim", retry: "fatal", message };
 }

@@ -12,7 +12,14 @@ import {
 } from "@felix/wire";
 import type * as wire from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
-import { GroupRefused, NEVER_MS, NO_BLOCK } from "../../core/mod.ts";
+import {
+  clientBlockOf,
+  GroupRefused,
+  NEVER_MS,
+  NO_BLOCK,
+  termsIn,
+  withTerms,
+} from "../../core/mod.ts";
 import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
@@ -20,7 +27,9 @@ import { forbidden, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite, countWrite } from "../streams/write_steps.ts";
+import { originOf, ownerOf } from "./job_identity.ts";
 
+const NO_OWNER = new Uint8Array(0);
 const DEFAULT_DEDUPE_MS = 300_000;
 const MAX_MARKERS = 8;
 
@@ -37,20 +46,24 @@ export function getBytes({ wait_ms, with_steps }: wire.JobGetMessage): number {
   return wait_ms === undefined || with_steps ? 1024 * 1024 : 0;
 }
 
-export async function add(request: wire.JobAddMessage, call: JournalCall): Reply {
+export async function add(
+  request: wire.JobAddMessage | wire.JobAddStrictMessage,
+  call: JournalCall,
+): Reply {
   const { producer, sequence, request_id, jobs: { length } } = request;
   check(length === 0 || length > JOB_LIMITS.batch ? `add 1 to ${JOB_LIMITS.batch} jobs` : null);
   check(nameProblem("a producer", producer));
-  const jobs = jobsOf(request.jobs, JOB_LIMITS.jobBytes, call);
+  const jobs = jobsOf(request, call);
   const { context, client, shard, groups, source } = call;
   const startedMs = context.nowMs();
   const refusal = shard.log!.isOverfull ? REFUSAL.overfull : chargeJobs(jobs, call);
   if (refusal !== null) return refusal;
   const added = await groups.jobs.add({ producer, sequence, jobs, source }, retainedGroup(request));
+  const origin = originOf(call);
   let records = 0;
   let payloadBytes = 0;
   const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
-    const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset) };
+    const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset), ...origin };
     if (isDuplicate) return { ...receipt, duplicate: true };
     records++;
     payloadBytes += jobs[at]!.payload.length;
@@ -106,7 +119,7 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
   const job = wait_ms === undefined
     ? await queries.get(group, reference)
     : await queries.wait(group, reference, wait_ms, stopWaiting, hasChanged);
-  const entry = job && entryOf(job);
+  const entry = job && entryOf(job, originOf(call));
   if (job?.offset !== undefined && (wait_ms === undefined || with_steps || seen !== undefined)) {
     const progress_version = versionOf(job.offset);
     const { steps: all, progress } = await steps.read(group.stepOwner, job.offset, with_steps);
@@ -116,12 +129,21 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
   return { type: "deno.job_page", request_id, jobs: entry === null ? [] : [entry] };
 }
 
-export async function list(request: wire.JobListMessage, { groups }: JournalCall): Reply {
+export async function list(request: wire.JobListMessage, call: JournalCall): Reply {
+  const [{ groups }, { cursors, skip }, origin] = [call, request, originOf(call)];
   const { group, parked, after, descending, preview_bytes = Infinity, request_id } = request;
   const state = parked && request.state === "retrying" ? "parked" : request.state;
-  const { items, next } = await groups.queries.list(groups.group(group), state, after, descending);
-  const jobs = items.map((job) => previewOf(entryOf(job), preview_bytes));
-  const page = { jobs, ...next !== null && { next } };
+  const { items, next, ...skipped } = await groups.queries.list(
+    groups.group(group),
+    state,
+    after,
+    descending,
+    skip,
+  );
+  const jobs = items.map(({ next, ...job }) =>
+    previewOf(entryOf(cursors && next ? { ...job, next } : job, origin), preview_bytes)
+  );
+  const page = { jobs, ...next !== null && { next }, ...skipped };
   return { type: "deno.job_page", request_id, ...page, ...descending && { descending } };
 }
 
@@ -175,9 +197,9 @@ export function describe(
   });
 }
 
-/** Answers `deno.schedule_put` and `deno.schedule_set`. */
+/** Answers `deno.schedule_put`, `deno.schedule_set` and `deno.schedule_set_strict`. */
 export async function putSchedule(
-  request: wire.SchedulePutMessage | wire.ScheduleSetMessage,
+  request: wire.SchedulePutMessage | wire.ScheduleSetMessage | wire.ScheduleSetStrictMessage,
   call: JournalCall,
 ): Reply {
   const { type, name, job, rule: { every_ms, start_ms, end_ms, ...rest } } = request;
@@ -188,7 +210,7 @@ export async function putSchedule(
   check(nameProblem("a schedule's name", name));
   check(cronProblem(rest.cron));
   check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
-  const [body] = jobsOf([job], JOB_LIMITS.scheduledBytes, call);
+  const [body] = jobsOf(request, call);
   const overQuota = chargeJobs([body!], call);
   if (overQuota !== null) return overQuota;
   const rule: TickRule = { ...rest, ...converted({ every_ms, start_ms, end_ms }, Number) };
@@ -212,7 +234,8 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
     request_id: request.request_id,
     schedules: items.map(([name, { rule, nextMs, body, fired }]) => {
       const { every_ms, start_ms, end_ms, ...rest } = rule;
-      const { payload, block, priority, attempts } = body;
+      const { payload, priority, attempts } = body;
+      const [block, terms] = [clientBlockOf(body.block), termsIn(body.block)];
       return {
         name,
         rule: { ...rest, ...converted({ every_ms, start_ms, end_ms }, BigInt) },
@@ -221,6 +244,7 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
         ...block.length > 0 && { block },
         ...priority > 0 && { priority },
         ...attempts > 0 && { attempts },
+        ...terms && { expires_in_ms: BigInt(terms.expiresMs) },
         ...rule.count !== undefined && { fired: fired?.count ?? 0 },
       };
     }),
@@ -245,8 +269,19 @@ function chargeJobs(
   return chargeWrite(context, client.grants, shard, jobs.length, bytes);
 }
 
-function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: JournalCall): NewJob[] {
-  const { context, client, shard } = call;
+/** The jobs of an add, or the job of a schedule. */
+function jobsOf(
+  request:
+    & { readonly group?: string }
+    & (Pick<wire.JobAddMessage, "jobs"> | Pick<wire.SchedulePutMessage, "job">),
+  { context, client, shard }: JournalCall,
+): NewJob[] {
+  const isFromTick = "job" in request;
+  const jobs = isFromTick ? [request.job] : request.jobs;
+  const maxBytes = isFromTick ? JOB_LIMITS.scheduledBytes : JOB_LIMITS.jobBytes;
+  // A request that must not have these members ignored is refused by its row instead.
+  const hasTerms = featureRefusal(context, "deno_job_terms") === null;
+  let awaiting: Uint8Array | undefined;
   const publisher = publisherOn(context, shard, client.principal);
   // Add 1 ms, because the clock rounds down and a delayed job must never run early.
   const nowMs = context.wallMs() + 1;
@@ -257,10 +292,16 @@ function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: Journa
     const dedupeMs = Number(job.dedupe_ms ?? DEFAULT_DEDUPE_MS);
     const atMs = job.at_ms === undefined ? null : Number(job.at_ms);
     const dueMs = job.delay_ms === undefined ? atMs : nowMs + Number(job.delay_ms);
-    const { schedule } = job;
+    const { schedule, expires_in_ms, awaited } = job;
+    const terms = hasTerms && expires_in_ms !== undefined && {
+      expiresMs: Number(expires_in_ms) + (isFromTick ? 0 : Math.ceil(Math.max(nowMs, dueMs ?? 0))),
+      isFromTick,
+      owner: awaited ? awaiting ??= ownerOf(client, request.group) : NO_OWNER,
+    };
     return {
       payload,
-      block,
+      block: terms ? withTerms(block, terms) : block,
+      nonce: hasTerms ? job.nonce : undefined,
       publisher,
       priority,
       attempts,
@@ -298,7 +339,7 @@ export function referenceOf(
   return offset === undefined ? { id: id!, request: nonce } : Number(offset);
 }
 
-function entryOf(job: JobView): wire.JobEntry {
+function entryOf(job: JobView, origin: { readonly origin?: string }): wire.JobEntry {
   const { offset, request, isSuperseded, errors, priority = 0, attempts = 0, ...timed } = job;
   const { dueMs, addedMs, startedMs, finishedMs, resultError, state, ...rest } = timed;
   return {
@@ -308,7 +349,7 @@ function entryOf(job: JobView): wire.JobEntry {
     ...state === "parked" ? { state: "retrying", parked: true } : { state },
     priority,
     attempts,
-    ...offset !== undefined && { offset: BigInt(offset) },
+    ...offset !== undefined && { offset: BigInt(offset), ...origin },
     ...request !== undefined && { nonce: request },
     ...isSuperseded && { superseded: true },
     ...dueMs !== undefined && { due_ms: BigInt(dueMs) },

@@ -5,6 +5,7 @@ import type * as wire from "@felix/wire";
 import { deliveryOf, GroupRefused, parseStepOwner } from "../../core/mod.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite } from "../streams/write_steps.ts";
+import { originOf } from "./job_identity.ts";
 import { check, referenceOf } from "./job_requests.ts";
 
 /** Bytes charged for a pending `deno.job_save` and its response. */
@@ -94,13 +95,14 @@ export async function events(request: wire.QueueEventsMessage, call: JournalCall
   const { groups, shard, stopWaiting } = call;
   const page = await groups.queries.changes(name, groups.group(name), after, wait_ms, stopWaiting);
   await shard.log!.confirm();
+  const origin = originOf(call);
   return {
     type: "deno.queue_event_page",
     request_id,
     events: page.changes.map(({ state, atMs, job, id }) => ({
       state,
       at_ms: BigInt(Math.floor(atMs)),
-      ...typeof job === "number" ? { offset: BigInt(job) } : { id: job },
+      ...typeof job === "number" ? { offset: BigInt(job), ...origin } : { id: job },
       ...id !== undefined && { id },
     })),
     next: page.next,

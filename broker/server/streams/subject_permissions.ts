@@ -65,7 +65,7 @@ export function deniedSubject(
 
 /** The refusal of `action` on a subject or filter, or on the whole stream if that is empty. */
 export function subjectForbidden(
-  client: ClientInfo,
+  client: Pick<ClientInfo, "readsCodes" | "readsHeaders">,
   action: string,
   { tenant, namespace, name }: NamedStream,
   subject: string,

@@ -30,6 +30,10 @@ export const JOB_FLAGS: FlagTable = {
   key: { takes: "KEY", summary: "jobs with one key share a shard and `--key-concurrency`" },
   priority: { takes: "N", summary: "0 (default) to 7; higher runs first" },
   attempts: { takes: "N", summary: "deliveries before a job becomes a dead letter" },
+  "expires-in-ms": {
+    takes: "MS",
+    summary: "cancel a job that has been due this long instead of starting it",
+  },
   raw: { summary: "accept data that is not JSON" },
   ...GROUP,
 };
@@ -58,10 +62,11 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
   return data;
 }
 
-/** Reads a job's name, key, priority and attempts from the flags. */
+/** Reads a job's name, key, priority, attempts and expiry from the flags. */
 export function jobFields({ flags }: Call): JobFields {
   const [priority, attempts] = [flags.count("priority"), flags.count("attempts")];
-  return { name: flags.text("job-name"), key: flags.text("key"), priority, attempts };
+  const expiresInMs = flags.count("expires-in-ms");
+  return { name: flags.text("job-name"), key: flags.text("key"), priority, attempts, expiresInMs };
 }
 
 /** The start of a payload, for a table. */

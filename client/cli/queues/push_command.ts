@@ -146,7 +146,8 @@ async function post(
   const { data: body, name } = job;
   // Derive the message id from the job's id, ref and body together: a job id can be reused, and so
   // can a ref once the queue is recreated.
-  const hash = createHash("sha256").update(JSON.stringify([queue, job.ref, job.id])).update(body);
+  const { bareNames } = job as RunningJob<Uint8Array>;
+  const hash = createHash("sha256").update(JSON.stringify([queue, ...bareNames])).update(body);
   const id = `msg_${hash.digest("hex").slice(0, 32)}`;
   const timestamp = `${Math.floor(Date.now() / 1000)}`;
   const response = await fetch(endpoint.url, {

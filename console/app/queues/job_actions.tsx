@@ -33,6 +33,7 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
         id: { label: "ID", isOptional: true, hint: "Nothing is added if it is taken." },
         key: { label: "Key", isOptional: true, hint: "Jobs with one key go to one shard." },
         delay: { label: "Delay in milliseconds", kind: "whole", isOptional: true },
+        expiry: { label: "Expiry in milliseconds", kind: "count", isOptional: true },
         priority: {
           label: "Priority",
           kind: "whole",
@@ -41,17 +42,19 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
         },
         attempts: { label: "Attempts", kind: "count", isOptional: true },
       }}
-      command={({ data, encoding, name, id, key, delay, priority, attempts }) =>
+      command={({ data, encoding, name, id, key, delay, expiry, priority, attempts }) =>
         queue.command(
           ...["job", "create", data] as const,
           ...encoding === "JSON" ? [] : ["--raw"],
           ...Object.entries({ "job-name": name, id, key, "delay-ms": delay, priority, attempts })
             .flatMap(([option, value]) => flag(option, value)),
+          ...flag("expires-in-ms", expiry),
         )}
-      run={async ({ data, encoding, name, id, key, delay, priority, attempts }) => {
+      run={async ({ data, encoding, name, id, key, delay, expiry, priority, attempts }) => {
         const job = await (await queue.handle()).add(bytesOf(data, encoding), {
           ...{ name: name || undefined, id: id || undefined, key: key || undefined },
           ...{ delayMs: number(delay), priority: number(priority), attempts: number(attempts) },
+          expiresInMs: number(expiry),
         });
         return job.duplicate ? `Nothing was added: the ID ${job.id} is taken` : `Added ${job.id}`;
       }}

@@ -82,6 +82,11 @@ const offsetFor = (method: "publish" | "commit"): Position => async (w) => {
   return () => log[method]("stale", { expectedOffset, logId });
 };
 
+function nullIfUnknown(error: Error): null {
+  if (!error.message.includes("job_unknown")) throw error;
+  return null;
+}
+
 const POSITIONS = {
   job: (_, added) => Promise.resolve(() => (added as AddedJob).info()),
   receiver: async (w) => {
@@ -90,6 +95,15 @@ const POSITIONS = {
       job.send("stale", 0).catch((error) =>
         error instanceof JobError ? null : Promise.reject(error)
       );
+  },
+  jobId: ({ user, name }, answer) => {
+    const [{ id }] = [(answer as Answer).json].flat();
+    return Promise.resolve(() => user.http(`GET queues/${name}/jobs/${id}`).catch(nullIfUnknown));
+  },
+  receiverId: async ({ user, name }) => {
+    const { ref } = (await (await user.felix()).queue(name).job(RECEIVERS[0]!).info())!;
+    const line = `POST queues/${name}/jobs/${ref}/values/stale`;
+    return () => user.http(line, { data: 0 }).catch(nullIfUnknown);
   },
   version: async (w) => {
     const entries = await cache(w);
@@ -113,8 +127,6 @@ const POSITIONS = {
       accepted((await kafka.ask("Fetch", { topics })).responses[0]!.partitions[0]!);
   },
 } satisfies Record<string, Position>;
-
-const BARE_JOB_ID = "the id `SHARD@OFFSET` has no log id (spec/jobs.md §1)";
 
 function native(
   request: string,
@@ -169,6 +181,9 @@ export const WRITE_PATHS: readonly WritePath[] = [
   native("deno.job_add", "job", async (w, value) => {
     return await (await queue(w)).add(value, w.subject ? { key: w.subject } : {});
   }, { position: POSITIONS.job }),
+  native("deno.job_add_strict", "job", async (w, value) => {
+    return await (await queue(w)).add(value, { key: w.subject, expiresInMs: HOURLY.everyMs });
+  }, { position: POSITIONS.job }),
   native("deno.job_send", "value", async (w, value) => {
     await (await queue(w)).job(receiverOf(value)).send(value.slice(0, 128), value);
   }, { position: POSITIONS.receiver }),
@@ -182,6 +197,9 @@ export const WRITE_PATHS: readonly WritePath[] = [
   }),
   native("deno.schedule_set", "schedule", async (w, value) => {
     await (await queue(w)).schedule(value, { ...HOURLY, count: 1 }, value);
+  }),
+  native("deno.schedule_set_strict", "schedule", async (w, value) => {
+    await (await queue(w)).schedule(value, HOURLY, value, { expiresInMs: HOURLY.everyMs });
   }),
   native("cache_put", "entry", async (w, value) => (await cache(w)).put(value, value)),
   native("cache_put_if", "entry", async (w, key) => (await cache(w)).putIf(key, key, "absent"), {
@@ -203,13 +221,13 @@ export const WRITE_PATHS: readonly WritePath[] = [
         (end) => user.http(`POST streams/${name}/records?expectedOffset=${end}`, { data, key }),
       ),
   }),
-  http("addJobs", "job", JOBS, (data, key) => ({ data, key }), { position: BARE_JOB_ID }),
+  http("addJobs", "job", JOBS, (data, key) => ({ data, key }), { position: POSITIONS.jobId }),
   http("addJobs", "job", JOBS, (data) => [{ data }, { data: 0, delayMs: HOURLY.everyMs }], {
     form: "array",
-    position: BARE_JOB_ID,
+    position: POSITIONS.jobId,
   }),
   http("sendValue", "value", `${JOBS}/${RECEIVERS[0]}/values/KEY`, (data) => ({ data }), {
-    position: BARE_JOB_ID,
+    position: POSITIONS.receiverId,
     write: ({ user, name }, data) => {
       const path = `jobs/${receiverOf(data)}/values/${data.slice(0, 128)}`;
       return user.http(`POST queues/${name}/${path}`, { data });

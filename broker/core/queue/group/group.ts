@@ -5,6 +5,7 @@
 import { TrimmedError } from "@felix/storage";
 import { EventKind } from "../journal/history_format.ts";
 import { attemptsIn } from "../journal/job_stamp.ts";
+import { expiryIn } from "../journal/job_terms.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
 import { GroupProgress, type ProgressHost, WORKER_LOST } from "./group_progress.ts";
@@ -23,7 +24,8 @@ import type {
 import type { Report, WorkerPoll } from "../shared/group_types.ts";
 import type { Position } from "../journal/journal_format.ts";
 import { KnownWorkers } from "./known_workers.ts";
-import { readClaims } from "../shared/read_claims.ts";
+import { type ClaimedRecord, readClaims } from "../shared/read_claims.ts";
+import { blockAt } from "../shared/record_pages.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { scanLanes } from "./scan_lanes.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
@@ -34,6 +36,11 @@ const MAX_RECORDS = 1000;
 export const RESERVE_MS = 250;
 /** Time after delivery within which a worker must report whether it started a prefetched job. */
 export const REPORTED_MS = 3 * RESERVE_MS;
+/** How long a cancel waits for a resumed job to park again, as it does if its wait is not over. */
+export const RESUMED_MS = 5000;
+/** How long a job that seems to have expired is held back while the wall clock is not trusted. */
+const UNTRUSTED_MS = 1000;
+const EXPIRED = new TextEncoder().encode("it was not started before it expired");
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
 /** One group on one shard; made by `ShardGroups`. */
@@ -56,7 +63,7 @@ export class Group {
   #lastToken: number;
   /** When a worker last got a job. */
   #deliveredMs = -Infinity;
-  /** Cancel requests that are waiting for a worker to give back a prefetched job, by offset. */
+  /** Cancel requests that are waiting for a worker to give back or park a job, by offset. */
   readonly #cancels = new Map<number, PromiseWithResolvers<void>>();
 
   constructor(name: string, on: GroupShard) {
@@ -155,7 +162,7 @@ export class Group {
    */
   cancel(offset: number, force = false): Promise<boolean> {
     return this.#operate(async () => {
-      await this.#untilReturned(offset);
+      await this.#untilReturned(offset, force);
       const jobs = this.refreshJobs();
       const was = jobs.stateOf(offset);
       if (was === "finished") return (await jobs.statusOf(offset)).state === "cancelled";
@@ -184,6 +191,23 @@ export class Group {
       if (idle.length > 0) await this.#on.journal.fsynced();
       return idle;
     });
+  }
+
+  /** Cancels a waiting or retrying job if it has expired. @throws {StorageError} */
+  async cancelIfExpired(offset: number): Promise<void> {
+    const { pages, environment } = this.#on;
+    if (!this.refreshJobs().isDrainable(offset)) return;
+    try {
+      const block = blockAt(await pages.at(offset), offset);
+      const state = this.#current();
+      if (!this.#hasExpired(state, offset, block) || environment.isClockTrusted?.() === false) {
+        return;
+      }
+      if (!this.refreshJobs().isDrainable(offset)) return;
+      await this.#operate(() => this.#cancel(state, offset, undefined, EXPIRED));
+    } catch (error) {
+      if (!(error instanceof TrimmedError)) throw error;
+    }
   }
 
   /** Like `cancelAll`, but only for the jobs that are `GroupJobs.isDrainable`. */
@@ -247,6 +271,7 @@ export class Group {
     if (released === "stale") {
       return state.commitWithLetter(offset).then(() => Promise.reject(stale(delivery)));
     }
+    this.#cancels.get(offset)?.resolve();
     const text = report.detail ?? report.reason;
     if (text && claim?.state !== "buried") {
       state.failed(offset, tracker.attemptsOf(offset), claim, text);
@@ -303,6 +328,9 @@ export class Group {
     // for a suspended job through its steps.
     const steps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, delivery.offset);
     if (isHeld && parking.wakes !== undefined && !steps) throw invalid("the job has no steps");
+    const cancel = isHeld ? this.#cancels.get(delivery.offset) : undefined;
+    cancel?.resolve();
+    if (cancel !== undefined) return await this.#cancel(state, delivery.offset);
     if (isHeld) state.tracker.park(delivery, parking, this.#on.environment.nowMs());
     // A client that resends this request takes a `stale` error to mean that the first one
     // succeeded. So commit before reporting that error.
@@ -515,6 +543,7 @@ export class Group {
 
   #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
     if (isOpen) state.tracker.finish(offset);
+    this.#cancels.get(offset)?.resolve();
     if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
     return this.#operate(async () => {
       await state.commit();
@@ -526,21 +555,26 @@ export class Group {
     state: GroupProgress,
     offset: number,
     attempts = state.tracker.attemptsOf(offset),
+    reason?: Uint8Array,
   ): Promise<void> {
-    state.record(EventKind.cancelled, offset, attempts);
+    state.record(EventKind.cancelled, offset, attempts, undefined, reason);
     return this.#finish(state, offset, true);
   }
 
   /**
    * If a worker has prefetched the job, waits until it starts the job or returns it by `refund`.
+   * If the job has resumed, waits for it to park again: it may only be checking on its wait.
    */
-  async #untilReturned(offset: number): Promise<void> {
-    const held = this.#current().tracker.held.get(offset);
-    if (held?.state !== "claimed" || held.phase !== "prefetched") return;
+  async #untilReturned(offset: number, force: boolean): Promise<void> {
+    const { tracker } = this.#current();
+    const held = tracker.held.get(offset);
+    const mayPark = !force && tracker.isResumed(offset);
+    if (held?.state !== "claimed" || (held.phase !== "prefetched" && !mayPark)) return;
     const { nowMs, after } = this.#on.environment;
+    const endMs = held.sinceMs + (mayPark ? RESUMED_MS : REPORTED_MS);
     const cancel = this.#cancels.get(offset) ?? Promise.withResolvers<void>();
     this.#cancels.set(offset, cancel);
-    const stop = after(Math.max(0, held.sinceMs + REPORTED_MS - nowMs()), cancel.resolve);
+    const stop = after(Math.max(0, endMs - nowMs()), cancel.resolve);
     await cancel.promise;
     stop();
     this.#cancels.delete(offset);
@@ -745,8 +779,9 @@ export class Group {
     if (claims.length === 0) return [];
     const { tracker } = state;
     const { pages, environment: { counters } } = this.#on;
-    const { records, empty, left } = await readClaims(pages, claims);
+    const { records: read, empty, left } = await readClaims(pages, claims);
     tracker.takeBack(left, "withdraw");
+    const records = read.filter((record) => !this.#withholds(state, record));
     for (const offset of empty) tracker.skip(offset);
     if (empty.length > 0) await state.commit();
     counters.claims += records.length;
@@ -759,6 +794,27 @@ export class Group {
       const isLast = attempts >= tracker.limitOf(offset);
       return { offset, attempts, payload, block, skippedBefore, wasLost: wasLost(held), isLast };
     });
+  }
+
+  /** Ends the claim on a job that has expired, and returns whether it had. */
+  #withholds(state: GroupProgress, { offset, attempts, block }: ClaimedRecord): boolean {
+    if (!this.#hasExpired(state, offset, block)) return false;
+    if (state.tracker.stateOf(offset) !== "claimed") return true;
+    const { isClockTrusted, nowMs } = this.#on.environment;
+    if (isClockTrusted?.() === false) {
+      state.tracker.park({ offset, attempts }, { delayMs: UNTRUSTED_MS }, nowMs());
+    } else {
+      // A failed write is retried, and reported, by the next poll.
+      this.#cancel(state, offset, attempts - 1, EXPIRED).catch(() => {});
+    }
+    return true;
+  }
+
+  /** A job that has stored a step does not expire, because its work would stay half done. */
+  #hasExpired(state: GroupProgress, offset: number, block: Uint8Array): boolean {
+    const expiresMs = expiryIn(block);
+    if (expiresMs === Infinity || this.#on.environment.wallMs() < expiresMs) return false;
+    return !state.hasSteps(offset);
   }
 
   /** Expires lapsed claims. A record whose last delivery has lapsed becomes a dead letter. */

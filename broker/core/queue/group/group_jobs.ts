@@ -70,7 +70,8 @@ export class GroupJobs {
       finishedMs,
       ...kind === EventKind.withoutResult
         ? { resultError: decoder.decode(data) }
-        : data.length > 0 && { result: data },
+        : data.length > 0 &&
+          (kind === EventKind.cancelled ? { reason: decoder.decode(data) } : { result: data }),
     };
   }
 

@@ -153,6 +153,12 @@ export class GroupProgress implements TrackerObserver {
     return this.#on.history.needsOutcome(this.owner, offset, isOpen, hasResult, this.#events);
   }
 
+  /** Whether the job has stored entries other than its progress. */
+  hasSteps(offset: number): boolean {
+    const slots = this.#on.journal.jobs.steps.sizesOf(this.stepOwner, offset)?.length ?? 0;
+    return slots > PROGRESS_SLOT + 1;
+  }
+
   /** The job's failed attempts that are not committed yet. */
   pendingFailuresOf(offset: number): JobEvent[] {
     return this.#events.filter((each) => each.offset === offset && each.kind === EventKind.failed);
@@ -481,8 +487,7 @@ export class GroupProgress implements TrackerObserver {
       }
       // The entry of a claimed or lost job does not tell whether it was parked, so assume that for
       // any job with steps.
-      const slots = this.#on.journal.jobs.steps.sizesOf(this.stepOwner, offset)?.length ?? 0;
-      if (slots > PROGRESS_SLOT + 1) this.tracker.restoreResumed(offset);
+      if (this.hasSteps(offset)) this.tracker.restoreResumed(offset);
     }
   }
 

@@ -30,6 +30,10 @@ export interface NewJob extends JobBody {
    * Requires `dueMs`.
    */
   readonly replace: boolean;
+  /**
+   * With `replace`: stands in for the request's hash, so that another request can repeat this job.
+   */
+  readonly nonce?: number | undefined;
   /** The schedule that this job is an extra run of. Such a job has no id. */
   readonly schedule?: string | undefined;
 }
@@ -92,6 +96,21 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     if (ledger.appender.failure !== null) throw ledger.appender.failure;
     const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
     const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
+    /** The jobs of this request that an earlier one has added with their nonce, by index. */
+    const earlier = new Map<number, AddedJob>();
+    for (let at = 0; at < jobs.length; at++) {
+      const { id, nonce, dedupeMs } = jobs[at]!;
+      if (nonce === undefined) continue;
+      const value = values?.get(keys[at]!);
+      const newest = value ? decodeTimer(value) : entries.get(keys[at]!) as IdEntry | undefined;
+      const found = newest?.request === nonce
+        ? newest
+        : await ledger.archive.find(id!, nonce, wallMs() - dedupeMs);
+      if (found === undefined) continue;
+      const isPlaced = "type" in found && found.type === "placed";
+      const place = isPlaced ? { offset: found.offset } : { offset: null, request: nonce };
+      earlier.set(at, { ...place, isDuplicate: true });
+    }
     const nowMs = wallMs();
     const addedMs = journal.stores("added_times") ? Math.floor(nowMs) : undefined;
     const appends: StampedJob[] = [];
@@ -118,6 +137,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
         if (present-- <= 0) append(StampKind.producer, producer, sequence, timeMs);
         return false;
       }
+      if (earlier.has(at)) return true;
       if (seen.has(key) && !(body.replace && timers.has(key))) return true;
       const [entry, value] = [entries.get(key), values?.get(key)];
       const owner = value === undefined ? entry : decodeTimer(value);
@@ -135,7 +155,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       }
       if (owner === undefined) newBytes += chargeOf();
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
-      else timers.set(key, { dueMs, request, dedupeMs, addedMs, body });
+      else timers.set(key, { dueMs, request: body.nonce ?? request, dedupeMs, addedMs, body });
       return false;
     });
 
@@ -166,9 +186,11 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     return duplicates.map((isDuplicate, at) => {
       if (isDuplicate) counters.duplicates++;
       if (keys[at] === producerKey) return { offset: offsets.pop()!, isDuplicate };
+      if (earlier.has(at)) return earlier.get(at)!;
       const entry = entries.get(keys[at]!);
       if (entry?.type === "placed") return { offset: entry.offset, isDuplicate };
-      return { offset: null, isDuplicate, request: requests.get(keys[at]!) ?? request };
+      const nonce = requests.get(keys[at]!) ?? timers.get(keys[at]!)?.request ?? request;
+      return { offset: null, isDuplicate, request: nonce };
     });
   });
 }

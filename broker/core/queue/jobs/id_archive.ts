@@ -63,10 +63,10 @@ export class IdArchive {
 
   /**
    * Finds the newest archived job with this id. If `request` is given, finds the job that the
-   * request with this hash added.
+   * request with this hash added. Ids archived before the Unix time `sinceMs` are ignored.
    * @throws {StorageError}
    */
-  async find(id: string, request?: number): Promise<ArchivedId | undefined> {
+  async find(id: string, request?: number, sinceMs = 0): Promise<ArchivedId | undefined> {
     const matches = (each: ArchivedId): boolean =>
       each.id === id && (request ?? each.request) === each.request;
     const pending = this.#pending.findLast(matches);
@@ -74,7 +74,7 @@ export class IdArchive {
     const hash = idHash(id);
     const likely: [number, IdBlock][] = [];
     for (const entry of this.#journal.jobs.idBlocks) {
-      if (mayHold(entry[1].filter, hash)) likely.push(entry);
+      if (entry[1].writtenMs >= sinceMs && mayHold(entry[1].filter, hash)) likely.push(entry);
     }
     for (const [number, block] of likely.sort(([one], [other]) => other - one)) {
       const found = (await this.#read(PREFIX.ids + number, block)).findLast(matches);

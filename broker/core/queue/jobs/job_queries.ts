@@ -14,7 +14,8 @@ import {
   type Schedule,
 } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
-import { stampIn, StampKind, withoutStamp } from "../journal/job_stamp.ts";
+import { stampIn, StampKind } from "../journal/job_stamp.ts";
+import { clientBlockOf, termsIn } from "../journal/job_terms.ts";
 import { compareTimers, type TimerSlot } from "../journal/timer_heap.ts";
 import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 
@@ -34,6 +35,8 @@ export interface JobView extends JobStatus {
   readonly priority?: number;
   /** Unix time at which the job was added. */
   readonly addedMs?: number | undefined;
+  /** In a list, the cursor that continues after this job; absent if no job can follow. */
+  readonly next?: string;
 }
 
 /**
@@ -56,6 +59,10 @@ export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 
 /** Maximum number of offsets examined for one page. */
 const MAX_EXAMINED = 1024;
+/** Maximum number of jobs that one request passes over. */
+const MAX_SKIPPED = 100_000;
+/** The states whose jobs cannot be told, or counted, without reading them. */
+const READ_STATES: readonly JobState[] = ["delayed", "completed", "cancelled", "expired"];
 const FINAL = ["dead", "finished"];
 
 /** Where a job was found: its offset, or for a job not in the stream, its state and identity. */
@@ -80,11 +87,22 @@ export class JobQueries {
     return (await this.#find(job))?.place ?? null;
   }
 
+  /** The `owner` in a job's terms; `undefined` if it has none. @throws {StorageError} */
+  async ownerOf(job: JobReference): Promise<Uint8Array | undefined> {
+    const [offset, { pages }] = [await this.locate(job), this.#on];
+    if (typeof offset !== "number" || !pages.has(offset)) return undefined;
+    return termsIn(blockAt(await pages.at(offset), offset))?.owner;
+  }
+
   /** Reads a job's status and payload; `null` if the job is unknown. @throws {StorageError} */
   async get(group: Group, job: JobReference): Promise<JobView | null> {
     for (;;) {
       const found = await this.#find(job);
-      if (found === null || !("id" in found)) return found && this.#inStream(group, found.place);
+      if (found === null) return null;
+      if (!("id" in found)) {
+        await group.cancelIfExpired(found.place);
+        return await this.#inStream(group, found.place);
+      }
       const { place: state, id, request } = found;
       if (state === "cancelled") return { state, id, request };
       // Read the delayed job if it still exists. If it fired or was cancelled during the lookup,
@@ -111,6 +129,7 @@ export class JobQueries {
       if (found === null) return null;
       if (!("id" in found)) {
         const offset = job = found.place;
+        if (!mayWait && waitMs > 0) await group.cancelIfExpired(offset);
         const jobs = group.refreshJobs();
         if (!mayWait || FINAL.includes(jobs.stateOf(offset)) || hasChanged?.(offset)) {
           return { ...await jobs.statusOf(offset), offset };
@@ -128,6 +147,7 @@ export class JobQueries {
 
   /**
    * Lists one page of the jobs in `state`. Delayed jobs are sorted by due time, others by offset.
+   * First passes over up to `skip` jobs, if they are known without a read.
    * @throws {GroupRefused | StorageError}
    */
   async list(
@@ -135,7 +155,8 @@ export class JobQueries {
     state: JobState,
     after: string | undefined,
     isDescending = false,
-  ): Promise<ListPage<JobView>> {
+    skip = 0,
+  ): Promise<ListPage<JobView> & { readonly skipped?: number }> {
     if (after !== undefined && !/^\d{1,15}(\.\d{1,15})?$/.test(after)) {
       throw invalid("`after` is not a valid cursor");
     }
@@ -144,18 +165,23 @@ export class JobQueries {
     if (state === "delayed") return await this.#listDelayed({ dueMs: from, version }, isDescending);
     const items: JobView[] = [];
     let bytes = 0;
-    const offsets = group.refreshJobs().candidates(state, from, isDescending).take(MAX_EXAMINED + 1)
-      .toArray();
+    const candidates = group.refreshJobs().candidates(state, from, isDescending);
+    const maxSkipped = READ_STATES.includes(state) ? 0 : Math.min(skip, MAX_SKIPPED);
+    let skipped = 0;
+    while (skipped < maxSkipped && !candidates.next().done) skipped++;
+    const offsets = candidates.take(MAX_EXAMINED + 1).toArray();
+    const passed = skipped > 0 && { skipped };
     for (const [index, offset] of offsets.entries()) {
       const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
-      if (isFull || index === MAX_EXAMINED) return { items, next: `${offset}` };
+      if (isFull || index === MAX_EXAMINED) return { items, next: `${offset}`, ...passed };
       const job = await this.#inStream(group, offset, state);
       if (job === null) continue;
-      items.push(job);
+      const next = offset + (isDescending ? -1 : 1);
+      items.push(next < 0 ? job : { ...job, next: `${next}` });
       for (const part of [job.payload, job.block, job.result]) bytes += part?.length ?? 0;
       for (const { text } of job.errors ?? []) bytes += text.length;
     }
-    return { items, next: null };
+    return { items, next: null, ...passed };
   }
 
   /** Returns a group's job state changes after the cursor `after`; see `JobChanges.read`. */
@@ -254,16 +280,20 @@ export class JobQueries {
     for (let bytes = 0; count < Math.min(found.length, PAGE.items) && bytes < PAGE.bytes;) {
       bytes += entries[count++]!.bytes;
     }
-    const last = count < found.length ? found[count - 1]! : null;
-    const items = await this.#delayed(entries.slice(0, count).map(({ key }) => key));
-    return { items, next: last && `${last.dueMs}.${last.version}` };
+    const jobs = await this.#delayed(entries.slice(0, count).map(({ key }) => key));
+    const items = jobs.map((job, at) => ({
+      ...job,
+      next: `${found[at]!.dueMs}.${found[at]!.version}`,
+    }));
+    return { items, next: count < found.length ? items.at(-1)!.next : null };
   }
 
   async #delayed(keys: readonly string[]): Promise<JobView[]> {
     const values = await this.#on.journal.cache.valuesOf(keys);
     return keys.map((key) => {
       const { dueMs, addedMs, request, body } = decodeTimer(values.get(key)!);
-      const [id, { payload, block, priority }] = [key.slice(PREFIX.id.length), body];
+      const [id, { payload, priority }] = [key.slice(PREFIX.id.length), body];
+      const block = clientBlockOf(body.block);
       return { state: "delayed", id, request, dueMs, addedMs, payload, block, priority };
     });
   }
@@ -282,7 +312,7 @@ export class JobQueries {
       const stamp = stampIn(block);
       const addedMs = stamp?.addedMs ??
         Math.floor((await pages.originOf(offset)).timestampMicros / 1000);
-      const view = { ...job, payload, block: withoutStamp(block), priority: stamp?.priority ?? 0 };
+      const view = { ...job, payload, block: clientBlockOf(block), priority: stamp?.priority ?? 0 };
       if (stamp?.kind !== StampKind.id) return { ...view, addedMs };
       const isSuperseded = await this.locate({ id: stamp.name }) !== offset;
       return { ...view, addedMs, id: stamp.name, isSuperseded };

@@ -21,7 +21,7 @@ export interface JobEvent {
   /** Unix time at which the job was delivered; 0 if it was not, or the time is unknown. */
   readonly startedMs: number;
   readonly endedMs: number;
-  /** The job's result, or its error message in UTF-8. */
+  /** The job's result; or in UTF-8 its error message, or why the broker cancelled it. */
   readonly data: Uint8Array;
 }
 

@@ -121,9 +121,14 @@ export function attemptsIn(block: Uint8Array): number {
 
 /** A record's key and headers as the client sent them, without the job metadata header. */
 export function withoutStamp(block: Uint8Array): Uint8Array {
-  const fields = fieldsOf(block);
-  if (fields === null) return block;
+  return withoutFirst(block, NAME);
+}
+
+/** A record's key and headers without the first header, if that has the length-prefixed `name`. */
+export function withoutFirst(block: Uint8Array, name: Uint8Array): Uint8Array {
   const at = countAt(block);
+  const fields = headerAt(block, at + 4, name);
+  if (fields === null) return block;
   const headers = new FieldReader(block, at).uint(4) - 1;
   if (at === 1 && headers === 0) return NO_BLOCK;
   const rest = fields.skip(fields.uint(4)).rest();
@@ -132,7 +137,7 @@ export function withoutStamp(block: Uint8Array): Uint8Array {
 }
 
 /** The byte position of the header count in a record's encoded key and headers. */
-function countAt(block: Uint8Array): number {
+export function countAt(block: Uint8Array): number {
   return block[0] === 1 ? 5 + new FieldReader(block, 1).uint(4) : 1;
 }
 
@@ -141,8 +146,19 @@ function countAt(block: Uint8Array): number {
  * its value. Returns `null` if there is no such header.
  */
 function fieldsOf(block: Uint8Array): FieldReader | null {
-  if (block.length < NAME.length + FIXED_BYTES) return null;
+  return headerAt(block, countAt(block) + 4, NAME);
+}
+
+/** The byte position of a record's first header that is not a stamp. */
+export function afterStamp(block: Uint8Array): number {
   const start = countAt(block) + 4;
-  for (let at = 0; at < NAME.length; at++) if (block[start + at] !== NAME[at]) return null;
-  return new FieldReader(block, start + NAME.length);
+  const fields = headerAt(block, start, NAME);
+  return fields === null ? start : start + NAME.length + 4 + fields.uint(4);
+}
+
+/** Like `fieldsOf`, for the header at `start` if it has the length-prefixed `name`. */
+export function headerAt(block: Uint8Array, start: number, name: Uint8Array): FieldReader | null {
+  if (block.length < start + name.length + 4) return null;
+  for (let at = 0; at < name.length; at++) if (block[start + at] !== name[at]) return null;
+  return new FieldReader(block, start + name.length);
 }

@@ -171,7 +171,10 @@ export const SCENARIOS: Scenarios = {
       await sleep(5000);
       await create(cluster, "stream", "mail");
       await client.queue("mail").addMany([{ data: "new" }, { data: "new" }]);
-      assertEquals((await client.queue("mail").job(old.id).info())?.data, "new");
+      const byId = client.queue("mail").job(old.id);
+      assertEquals([await byId.info(), await byId.cancel()], [null, false]);
+      // An id of an earlier release has no origin.
+      assertEquals((await client.queue("mail").job(old.id.split("~")[0]!).info())?.data, "new");
       assertEquals([await old.info(), await old.cancel()], [null, false]);
       assertEquals(await old.result().catch(({ code }) => code), "job_unknown");
     },

@@ -59,7 +59,7 @@ export class LimitedJobs {
     const [key, priority] = [random.pick(KEYS), random.pick([0, 0, 3])];
     const job = await this.#client.queue(LIMITED).add(PADDING, { ...CALL, key, priority })
       .catch(ignoreFailedCall);
-    if (job !== null) this.#added.push({ offset: Number(job.id.split("@")[1]), key });
+    if (job !== null) this.#added.push({ offset: parseInt(job.id.split("@")[1]!), key });
   }
 
   /** Claims some jobs, and acks, nacks or abandons each. */

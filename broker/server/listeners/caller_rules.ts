@@ -1,0 +1,39 @@
+// Applies the broker's own permission checks and quotas where only the HTTP API sees the whole: a
+// request of several batches, and a caller's connections (spec/http.md §5, §8).
+
+import type { CallerRules } from "@felix/gateway";
+import { AuthRefused } from "../../auth/grants.ts";
+import { coversKey } from "../caches/cache_permissions.ts";
+import type { BrokerContext } from "../context.ts";
+import { verifyUnrevoked } from "../revocation.ts";
+import { subjectForbidden, subjectPermissions } from "../streams/subject_permissions.ts";
+
+const GATEWAY = { readsCodes: true, readsHeaders: true };
+const UNCOUNTED = (): void => {};
+
+/** The rules for a token; `null` if it is refused, as its requests then are. */
+export async function callerRules(
+  context: BrokerContext,
+  tenant: string,
+  token: string,
+): Promise<CallerRules | null> {
+  const grants = await verifyUnrevoked(context, tenant, token).catch((error) => {
+    if (!(error instanceof AuthRefused)) throw error;
+  });
+  if (grants === undefined) return null;
+  return {
+    publishRefusal(namespace, name, keys) {
+      const stream = { tenant, namespace, name };
+      const subjects = subjectPermissions(context, grants, "stream.append", stream);
+      if (subjects === true) return null;
+      const denied = keys.findIndex((key) => !key || !coversKey(subjects, key));
+      if (denied < 0) return null;
+      return subjectForbidden(GATEWAY, "stream.append", stream, keys[denied] ?? "").message;
+    },
+    takeConnection() {
+      const quota = context.quotas?.of(grants);
+      if (!quota) return UNCOUNTED;
+      return quota.take("maxConnections")?.message ?? (() => quota.release("maxConnections"));
+    },
+  };
+}
