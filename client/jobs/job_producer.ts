@@ -10,6 +10,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { StreamRequest } from "../groups/group_stream.ts";
 import type { Groups } from "../groups/groups.ts";
+import { isStrict } from "./job_content.ts";
 import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
@@ -197,7 +198,8 @@ export class JobProducer {
         if (batch.items.length === 0) throw new ClosedError({ message: "cancelled", ...about });
         const jobs = batch.items.map(({ job }) => job);
         const body = { request_id, producer, sequence, jobs, shards, ...routing };
-        return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
+        const type = jobs.some(isStrict) ? "deno.job_add_strict" : "deno.job_add";
+        return { type, ...fields, ...group !== "" && { group }, ...body };
       },
     };
     const call = batch.request = settles.begin(request, {}, MAX_RETRY_MS);
@@ -225,5 +227,6 @@ function isWanted({ call }: Queued): boolean {
  */
 function mayConcernOneCall(error: unknown): boolean {
   if (!(error instanceof FelixError) || error.detail?.reason === "queue_full") return false;
+  if (error.code === "unsupported" || error.detail?.reason === "deno_job_terms") return true;
   return ["limit_exceeded", "invalid_request", "invalid_argument"].includes(error.code);
 }

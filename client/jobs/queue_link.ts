@@ -33,6 +33,7 @@ const ANSWERS = {
   "deno.queue_describe": ["deno.queue_info", "read"],
   "deno.schedule_put": ["deno.job_changed", "repeatable"],
   "deno.schedule_set": ["deno.job_changed", "repeatable"],
+  "deno.schedule_set_strict": ["deno.job_changed", "repeatable"],
   "deno.schedule_delete": ["deno.job_changed", "repeatable"],
   "deno.schedule_list": ["deno.schedule_page", "read"],
 } as const;
