@@ -2,8 +2,10 @@
 // Rule: a request that fails for its caller is cancelled, so it neither runs later nor stays dead.
 // The job expires at the call's deadline, because the caller may be unable to cancel it.
 
-import { CallGuard } from "../call/call_guard.ts";
-import { OutcomeUnknownError } from "../errors/classes.ts";
+import { unknownOutcome } from "../call/call.ts";
+import { CallGuard, guarded } from "../call/call_guard.ts";
+import { JobError, OutcomeUnknownError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { CallOptions } from "../types.ts";
 import { AWAITED_UNTIL } from "./job_content.ts";
 import type { QueueLink } from "./queue_link.ts";
@@ -36,14 +38,13 @@ export async function request<Result>(
     return await job.result({ signal });
   } catch (error) {
     const failure = signal.aborted ? signal.reason : error;
-    if (job !== undefined || error instanceof OutcomeUnknownError) {
-      // An add in doubt may still arrive. Repeating it waits for that, and finds the job by its id.
-      const cancel = async () => await (job ?? await add(fields, {})).cancel({ force: true });
-      const brief = new CallGuard(operation, {}, CANCEL_WAIT_MS);
-      await brief.wait(cancel()).catch(() => {});
-      brief.dispose();
-    }
-    throw failure;
+    if (job === undefined && !(error instanceof OutcomeUnknownError)) throw failure;
+    // An add in doubt may still arrive. Repeating it waits for that, and finds the job by its id.
+    const cancel = async () => await (job ?? await add(fields, {})).cancel({ force: true });
+    await guarded(operation, {}, CANCEL_WAIT_MS, (brief) => brief.wait(cancel())).catch(() => {});
+    // The handler may have run. A `JobError` says how it ended; an abort reason is the caller's.
+    const isKnown = failure instanceof JobError || !(failure instanceof FelixError);
+    throw isKnown ? failure : unknownOutcome(failure, { operation }, true);
   } finally {
     guard.dispose();
   }

@@ -31,7 +31,9 @@ testsOnOneBroker("requests", { durable: true }, {
 
   "without a worker, a request times out and is cancelled": onQueue(async (queue) => {
     await queue.counts();
-    await assertRejects(() => queue.request(1, { timeoutMs: 1000 }), TimeoutError, "queue.request");
+    const request = () => queue.request(1, { timeoutMs: 1000 });
+    const error = await assertRejects(request, TimeoutError, "queue.request");
+    assertEquals([error.outcomeUnknown, error.retryable], [true, false]);
     await oneIsCancelled(queue);
   }),
 

@@ -5,7 +5,7 @@
 import { lookup as lookUpName } from "node:dns";
 import { lookup } from "node:dns/promises";
 import { Agent as HttpAgent, request as requestHttp } from "node:http";
-import type { IncomingMessage } from "node:http";
+import type { AgentOptions, IncomingMessage } from "node:http";
 import { Agent as HttpsAgent, request as requestHttps } from "node:https";
 import { isIP } from "node:net";
 import type { LookupFunction } from "node:net";
@@ -54,7 +54,7 @@ function get(
     port: url.port || (url.protocol === "https:" ? 443 : 80),
     path: url.pathname + url.search,
     headers: { accept: ACCEPT, host: url.host },
-    agent: new Agent({ proxyEnv }),
+    agent: new Agent({ proxyEnv } as AgentOptions),
     signal,
     ...(addresses.length > 0 && { lookup: answering(hostOf(url), addresses) }),
   } as const;
