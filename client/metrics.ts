@@ -89,7 +89,7 @@ export class Counters {
   };
   readonly cache = { requests: 0, hits: 0, misses: 0, failed: 0, inflight: 0 };
   readonly groups = { polls: 0, claims: 0, acks: 0, nacks: 0, staleClaims: 0 };
-  readonly retries = new Map<string, number>();
+  readonly retries: Map<string, number> = new Map();
   redirects = 0;
   tokenRefreshes = 0;
 

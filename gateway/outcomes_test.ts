@@ -46,6 +46,13 @@ const WRITES: Record<string, Body> = {
 };
 /** Routes whose write goes to the control plane, not to a broker. */
 const OTHERS = ["createToken", "putStream", "putCache"];
+const REQUEST = {
+  namesLogs: true,
+  hasJobTerms: true,
+  currentRules: () => Promise.resolve(null),
+  header: () => undefined,
+  signal: () => new AbortController().signal,
+};
 
 async function check(id: string, fault: Fault): Promise<void> {
   const route = ROUTES.find((route) => route.id === id)!;
@@ -57,9 +64,8 @@ async function check(id: string, fault: Fault): Promise<void> {
   const query = queryOf(route, id === "listJobs" ? { state: ["waiting"] } : {});
   const { error } = await underFault(fault, (client) => {
     const felix = client.namespace("default");
-    const call = { client, felix, params: PARAMS, query, body, namesLogs: true };
-    const signal = () => new AbortController().signal;
-    return Promise.resolve(() => route.handle({ ...call, header: () => undefined, signal }));
+    const call = { client, felix, params: PARAMS, query, body, ...REQUEST };
+    return Promise.resolve(() => route.handle(call));
   }, { findsJob: id === "cancelJob" || id === "retryJob" });
   const problem = describe(error);
   assert(problem !== null, `${error}`);
