@@ -51,6 +51,9 @@ Deno.test("the checker allows a lost write only around a fault the settings do n
   };
   assertEquals(verdict({ consistency: "Leader" }, "crash", 4900), "");
   assertEquals(verdict({ fsync: "periodic" }, "blackout", 4900), "");
+  assertEquals(verdict({ fsync: "periodic", replicas: 1 }, "failing-disk", 4900), "");
+  assertMatch(verdict({ fsync: "periodic" }, "failing-disk", 4900), /^R1 /);
+  assertMatch(verdict({ replicas: 1 }, "failing-disk", 4900), /^R1 /);
   assertMatch(verdict({}, "blackout", 4900), /^R1 /);
   assertMatch(verdict({ fsync: "none" }, "crash", 4900), /^R1 /);
   assertMatch(verdict({ consistency: "Leader" }, "move", 4900), /^R1 /);

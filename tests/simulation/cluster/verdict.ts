@@ -22,8 +22,9 @@ const DURABLE_GROUP_RULES = ["Q4", "Q6", "Q7"];
 export function lossPeriods(profile: Profile, rounds: readonly Round[]): Period[] {
   const { consistency, replicas, fsync } = profile;
   return rounds.flatMap(({ faults, startMs, endMs }) => {
+    // A failed fsync drops unsynced data too, which matters only if no other replica has it.
     const losesUnsynced = (fsync === "periodic" || fsync === "none") &&
-      faults.some((name) => FAULTS[name].cutsPower);
+      faults.some((name) => FAULTS[name].cutsPower || name === "failing-disk" && replicas === 1);
     if (losesUnsynced && fsync === "none") return { startMs: 0, endMs };
     const isGraceful = faults.length === 1 && FAULTS[faults[0]!].isGraceful;
     const losesUnreplicated = consistency === "Leader" && replicas > 1 && !isGraceful;
