@@ -42,6 +42,7 @@ interface Polled {
   readonly logId?: string | undefined;
   readonly isLimited?: boolean | undefined;
   readonly token?: number | undefined;
+  readonly sentAtMs?: number;
 }
 
 /** Whether a retry was rejected with `code` because its earlier attempt had been applied. */
@@ -91,6 +92,11 @@ export class FelixClaim implements HeldClaim {
 
   get lapsesMs(): number {
     return this.#lapsesMs;
+  }
+
+  get expiresMs(): number {
+    const { expires_ms } = this.#record;
+    return expires_ms === undefined ? Infinity : this.#poll.sentAtMs! + Number(expires_ms);
   }
 
   get logId(): string | undefined {

@@ -60,6 +60,8 @@ export interface ClaimControl {
 export interface HeldClaim extends Claim {
   /** Expiry time, on the monotonic clock. */
   readonly lapsesMs: number;
+  /** The time, on the monotonic clock, from which the job must not be started. */
+  readonly expiresMs?: number;
   /**
    * Whether the group has concurrency or rate limits or priorities; a worker then does not
    * prefetch.

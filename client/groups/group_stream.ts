@@ -34,8 +34,11 @@ export interface StreamRequest {
   readonly feature: FeatureName;
   /** Type of the response. */
   readonly answer: GroupAnswer["type"];
-  /** Builds the request; `named` is true if the broker accepts fields that identify the claim. */
-  message(requestId: bigint, named: boolean): Message;
+  /**
+   * Builds the request. `named` is true if the broker accepts fields that identify the claim, and
+   * `brokerMs` is an upper bound on its clock; `Infinity` if that is unknown.
+   */
+  message(requestId: bigint, named: boolean, brokerMs: number): Message;
   /** Whether the broker stores the request in one write, so that a full disk leaves no part. */
   isOneWrite?(): boolean;
   /** Whether every error in doubt has the code `outcome_unknown`, instead of its cause's. */
@@ -84,6 +87,8 @@ class GroupCall implements PipelinedCall {
 
 /** A stream without requests for this long is closed. */
 const IDLE_MS = 60_000;
+/** A reading of the broker's clock is used for this long, so that drift does not matter. */
+const CLOCK_MS = 300_000;
 
 export class GroupStream implements ChannelUser {
   readonly #channel: Channel;
@@ -91,6 +96,8 @@ export class GroupStream implements ChannelUser {
   readonly #ended: () => void;
   readonly #link: Link;
   #usedMs = Infinity;
+  /** When the request was sent whose response last had the broker's clock, and that reading. */
+  #clock = { sentMs: -Infinity, brokerMs: 0 };
 
   /** Takes over an authenticated channel; `ended` is called once. */
   constructor(readonly core: ClientCore, link: Link, channel: Channel, ended: () => void) {
@@ -132,7 +139,9 @@ export class GroupStream implements ChannelUser {
       return call.answer;
     }
     const named = serves(with_, "groupClaimControl");
-    this.#channel.append(request.message(BigInt(call.requestId), named), call);
+    const ageMs = call.sentMs - this.#clock.sentMs;
+    const brokerMs = ageMs > CLOCK_MS ? Infinity : this.#clock.brokerMs + ageMs;
+    this.#channel.append(request.message(BigInt(call.requestId), named, brokerMs), call);
     write?.sent();
     this.#usedMs = call.sentMs;
     this.#pending.push(call);
@@ -187,6 +196,9 @@ export class GroupStream implements ChannelUser {
 
   #answer(message: GroupAnswer): void {
     const call = this.#pending.take(Number(message.request_id));
+    if (message.type === "deno.job_added" && message.clock_ms !== undefined) {
+      this.#clock = { sentMs: call.sentMs, brokerMs: Number(message.clock_ms) };
+    }
     if (call.request.answer === message.type) return call.resolve(message);
     const error = this.#pending.unexpected(message.type, call.operation);
     call.reject(error);

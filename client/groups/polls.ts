@@ -57,6 +57,8 @@ export interface PollRequest {
 
 export interface PollAnswer {
   readonly records: readonly GroupRecord[];
+  /** When the poll was sent, on the monotonic clock. */
+  readonly sentAtMs: number;
   /** The earliest time at which the records can have been claimed, on the monotonic clock. */
   readonly claimedAtMs: number;
   /** When the claims expire, on the monotonic clock, if the broker reported it. */
@@ -194,7 +196,7 @@ export class Polls {
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
     const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
     const claimedAtMs = Math.max(sentAtMs, leftAtMs);
-    return { records, lapsesMs, logId, isLimited, token, claimedAtMs };
+    return { records, lapsesMs, logId, isLimited, token, sentAtMs, claimedAtMs };
   }
 
   async #ask(

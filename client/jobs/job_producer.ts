@@ -192,12 +192,14 @@ export class JobProducer {
       isOneWrite: () =>
         batch.items.length === 1 ||
         batch.items.every(({ job }) => job.delay_ms === undefined && job.at_ms === undefined),
-      message: (request_id) => {
+      message: (request_id, _named, brokerMs) => {
         // A call that has ended with a refusal must not have its jobs added by a retry.
         if (call.inDoubt === 0) batch.items = batch.items.filter(isWanted);
         if (batch.items.length === 0) throw new ClosedError({ message: "cancelled", ...about });
         const jobs = batch.items.map(({ job }) => job);
-        const body = { request_id, producer, sequence, jobs, shards, ...routing };
+        const isTimed = brokerMs < Infinity && jobs.some((job) => "expires_in_ms" in job);
+        const sent = isTimed && { sent_ms: BigInt(Math.ceil(brokerMs)) };
+        const body = { request_id, producer, sequence, jobs, shards, ...routing, ...sent };
         const type = jobs.some(isStrict) ? "deno.job_add_strict" : "deno.job_add";
         return { type, ...fields, ...group !== "" && { group }, ...body };
       },

@@ -268,7 +268,8 @@ export class FelixQueue<Data, Result, Input = Data>
   async schedules(options: CallOptions = {}): Promise<types.ScheduleInfo<Data>[]> {
     const all: types.ScheduleInfo<Data>[] = [];
     const date = (ms: bigint): Date => new Date(Number(ms));
-    for await (const [, { name, rule, payload, next_ms, fired }] of this.#schedules(options)) {
+    for await (const [, schedule] of this.#schedules(options)) {
+      const { name, rule, payload, next_ms, fired, expires_in_ms } = schedule;
       const { time_zone, every_ms, start_ms, end_ms, skip_overlap, ...rest } = rule;
       all.push({
         name,
@@ -279,6 +280,7 @@ export class FelixQueue<Data, Result, Input = Data>
         ...end_ms !== undefined && { endAt: date(end_ms) },
         ...skip_overlap && { overlap: "skip" as const },
         ...fired !== undefined && { fired },
+        ...expires_in_ms !== undefined && { expiresInMs: Number(expires_in_ms) },
         ...decoded(this.#link.codec, "data", payload),
         nextAt: next_ms === undefined ? null : date(next_ms),
       });

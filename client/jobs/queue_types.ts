@@ -593,6 +593,8 @@ export interface ScheduleInfo<Data = unknown> extends ScheduleRule {
   readonly data?: Data;
   /** Number of jobs that the schedule has added; present if `count` is set. */
   readonly fired?: number;
+  /** How long after its tick a job of the schedule expires, if it does. */
+  readonly expiresInMs?: number;
   /** When the schedule fires next; `null` if it never fires again. */
   readonly nextAt: Date | null;
 }

@@ -5,7 +5,6 @@
 import { unknownOutcome } from "../call/call.ts";
 import { CallGuard, guarded } from "../call/call_guard.ts";
 import { JobError, OutcomeUnknownError } from "../errors/classes.ts";
-import { FelixError } from "../errors/felix_error.ts";
 import type { CallOptions } from "../types.ts";
 import { AWAITED_UNTIL } from "./job_content.ts";
 import type { QueueLink } from "./queue_link.ts";
@@ -42,9 +41,8 @@ export async function request<Result>(
     // An add in doubt may still arrive. Repeating it waits for that, and finds the job by its id.
     const cancel = async () => await (job ?? await add(fields, {})).cancel({ force: true });
     await guarded(operation, {}, CANCEL_WAIT_MS, (brief) => brief.wait(cancel())).catch(() => {});
-    // The handler may have run. A `JobError` says how it ended; an abort reason is the caller's.
-    const isKnown = failure instanceof JobError || !(failure instanceof FelixError);
-    throw isKnown ? failure : unknownOutcome(failure, { operation }, true);
+    // The handler may have run; only a `JobError` says how the job ended.
+    throw failure instanceof JobError ? failure : unknownOutcome(failure, { operation }, true);
   } finally {
     guard.dispose();
   }

@@ -44,6 +44,7 @@ export function batching<Data, Result>(
   let timer: ReturnType<typeof setTimeout> | undefined;
 
   const mayStart = async (held: WorkerJob, nowMs: number): Promise<boolean> => {
+    if (held.hasExpired(nowMs)) return false;
     held.start(nowMs);
     const isConfirmed = !held.isFenced || nowMs - held.receivedMs < CONFIRM_AFTER_MS ||
       await held.extend(nowMs, options.heartbeat ?? true) === "extended";

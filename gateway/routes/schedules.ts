@@ -28,6 +28,7 @@ const SCHEDULE = z.object({
   ...RULE,
   ...CONTENT,
   fired: z.int().optional().describe("Jobs added so far, if `count` is set."),
+  expiresInMs: z.int().optional().describe("How long after its tick a job expires."),
   nextAt: TIME.describe("Absent if it never fires again."),
 }).meta({ title: "Schedule" });
 

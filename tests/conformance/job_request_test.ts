@@ -1,11 +1,19 @@
 // `queue.request` on a real broker (spec/jobs.md §7).
 
 import type { QueueHandle } from "@felix/client";
-import { AuthError, InvalidArgumentError, JobError, TimeoutError } from "@felix/client/errors";
+import {
+  AuthError,
+  InvalidArgumentError,
+  JobError,
+  OutcomeUnknownError,
+  TimeoutError,
+} from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
-import { poll, within } from "../support/poll.ts";
+import { poll, sleep, within } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+import { stall } from "../support/virtual_clock.ts";
 
 /** Waits until the queue holds one cancelled job and nothing else. */
 async function oneIsCancelled(queue: QueueHandle): Promise<void> {
@@ -89,6 +97,8 @@ testsOnOneBroker("requests", { durable: true }, {
       await queue.add(2, { expiresInMs: 1, delayMs: 1 }),
       await queue.runSchedule("rare"),
     ];
+    late.push(await queue.add(4, { expiresInMs: 600_000, at: new Date(Date.now() - 600_001) }));
+    assertEquals((await queue.schedules())[0]!.expiresInMs, 1);
     await queue.add(3, { expiresInMs: 600_000, headers: { a: "b" } });
     for (const job of late) {
       await poll(async () => (await job.info())?.state === "cancelled");
@@ -101,6 +111,48 @@ testsOnOneBroker("requests", { durable: true }, {
     await assertRejects(() => queue.add(1, { expiresInMs: 0 }), InvalidArgumentError);
   }),
 
+  "a job does not start if it expires while a worker holds it": onQueue(async (queue) => {
+    const ran: unknown[] = [];
+    const run = async ({ data }: { readonly data: unknown }) => {
+      ran.push(data);
+      if (data === "slow") await sleep(1500);
+    };
+    const workers = [
+      () => queue.work(run, { prefetch: 5, concurrency: 1 }),
+      () => queue.workBatch((jobs) => Promise.all(jobs.map(run)), { lingerMs: 1500 }),
+    ];
+    for (const start of workers) {
+      const [slow, held] = [await queue.add("slow"), await queue.add(0, { expiresInMs: 1000 })];
+      await using _worker = start();
+      await assertRejects(() => held.result(), JobError, "expired");
+      await slow.result();
+    }
+    assertEquals(ran, ["slow", "slow"]);
+  }),
+
+  "an expired job frees its id, and a retried dead job does not expire": onQueue(async (queue) => {
+    const expired = await queue.add(1, { id: "a", expiresInMs: 1 });
+    await poll(async () => (await expired.info())?.state === "cancelled");
+    const job = await queue.add(2, { id: "a", attempts: 1, expiresInMs: 2000 });
+    assertEquals(job.duplicate, false);
+    let runs = 0;
+    await using _worker = queue.work(() => runs++ > 0 || Promise.reject(new Error("once")));
+    await assertRejects(() => job.result(), JobError, "once");
+    await sleep(2000);
+    await job.retry();
+    assertEquals(await job.result(), true);
+  }),
+
+  "the time that an add spends on its way counts towards its expiry": onQueue(async (queue) => {
+    await queue.add("reads the broker's clock");
+    // The add is encoded, and then nothing runs, as if the broker did not read its socket.
+    const adding = queue.add("late", { expiresInMs: 100 });
+    for (let turn = 0; turn < 100; turn++) await null;
+    stall(3000);
+    await adding;
+    assertEquals((await queue.claim({ max: 2 })).length, 1);
+  }),
+
   "an abort fires the running handler's signal": onQueue(async (queue) => {
     const [caller, stopped] = [new AbortController(), Promise.withResolvers<void>()];
     await using _worker = queue.work(({ signal }) => {
@@ -108,7 +160,8 @@ testsOnOneBroker("requests", { durable: true }, {
       caller.abort(new RangeError("gone"));
       return stopped.promise;
     }, { visibilityMs: 1000 });
-    await assertRejects(() => queue.request(1, { signal: caller.signal }), RangeError, "gone");
+    const request = () => queue.request(1, { signal: caller.signal });
+    assertEquals((await assertRejects(request, OutcomeUnknownError)).cause, caller.signal.reason);
     await within(stopped.promise, "the handler's signal");
     await oneIsCancelled(queue);
   }),
@@ -137,4 +190,23 @@ testsOnOneBroker("requests", { durable: true }, {
       await oneIsCancelled(queue);
     },
   ),
+});
+
+Deno.test("a replaced job's key is recognized, in one batch and after a crash", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const replace = async (...values: number[]) => {
+    await using client = await connectTo(broker);
+    const queue = client.queue("events");
+    const options = { id: "a", replace: true, delayMs: 600_000 };
+    const added = await queue.addMany(
+      values.map((data) => ({ data, ...options, idempotencyKey: `${data}` })),
+    );
+    return [added.map(({ duplicate }) => duplicate), (await queue.job("a").info())?.data];
+  };
+  await replace(1);
+  assertEquals(await replace(2, 3), [[false, false], 3]);
+  await broker.kill();
+  await broker.restart();
+  assertEquals(await replace(1), [[true], 3]);
+  assertEquals(await replace(2, 3), [[true, true], 3]);
 });

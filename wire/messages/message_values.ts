@@ -120,6 +120,8 @@ export interface GroupRecord {
   readonly was_lost?: boolean;
   /** Whether this is the job's last attempt, if the poll had `tell_jobs`. */
   readonly is_last?: boolean;
+  /** Milliseconds from the poll's arrival until the job expires, if the poll had `tell_jobs`. */
+  readonly expires_ms?: bigint;
 }
 
 /** The brokers that a shard is assigned to. */

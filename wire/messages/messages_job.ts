@@ -231,6 +231,8 @@ export interface JobAddMessage extends AboutShard, WithRequestId {
   readonly shards?: number;
   /** With `shards`: the key-to-shard mapping that the client used; default `modulo`. */
   readonly routing?: RoutingMapping;
+  /** The latest time, by the broker's `clock_ms`, at which the request can have been sent. */
+  readonly sent_ms?: bigint;
 }
 
 /** Like `deno.job_add`, but refused by a broker that would ignore a member of a job. */
@@ -252,6 +254,8 @@ export interface JobAddStrictMessage extends AboutShard, WithRequestId {
   readonly shards?: number;
   /** With `shards`: the key-to-shard mapping that the client used; default `modulo`. */
   readonly routing?: RoutingMapping;
+  /** The latest time, by the broker's `clock_ms`, at which the request can have been sent. */
+  readonly sent_ms?: bigint;
 }
 
 /** Confirms that the added jobs are committed. */
@@ -262,6 +266,8 @@ export interface JobAddedMessage extends WithRequestId {
   readonly jobs: readonly JobReceipt[];
   /** Opaque id of the log that the offsets belong to, if the request had `shards`. */
   readonly log_id?: string;
+  /** The broker's monotonic clock when it began the request, if that had `shards`. */
+  readonly clock_ms?: bigint;
 }
 
 /** One ack in a `deno.job_ack`, with the fields of a `group_ack`. */

@@ -94,6 +94,7 @@ export const GROUP_RECORD: JsonShape = object(
   optional("tick_ms", U64),
   optional("was_lost", BOOL),
   optional("is_last", BOOL),
+  optional("expires_ms", U64),
 );
 export const ACK_DURABILITY: JsonShape = object(
   required("ack_at", word("enqueue", "write")),

@@ -41,6 +41,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
       required("jobs", list(JOB_CONTENT)),
       optional("shards", U32),
       optional("routing", ROUTING),
+      optional("sent_ms", U64),
     )
   ),
   message(
@@ -48,6 +49,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("jobs", list(JOB_RECEIPT)),
     optional("log_id", TEXT),
+    optional("clock_ms", U64),
   ),
   message(
     "deno.job_ack",

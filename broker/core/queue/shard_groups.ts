@@ -67,9 +67,10 @@ export class ShardGroups {
   /** The offset and append time of each queue's oldest waiting job. Paused queues are left out. */
   #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
 
-  private constructor(parts: Omit<GroupShard, "steps">) {
+  private constructor(parts: Omit<GroupShard, "steps" | "expired">) {
     const ended = (owner: string, offset: number): void => this.jobs.steps.ended(owner, offset);
-    const on = this.#on = { ...parts, steps: { ended } };
+    const expired = (offset: number, block: Uint8Array) => this.actions.expired(offset, block);
+    const on = this.#on = { ...parts, steps: { ended }, expired };
     this.jobs = new ShardJobs(on, async () => {
       await this.#expireDead();
       await this.#findOldest();

@@ -37,17 +37,25 @@ export function recordMessage(record: GroupRecord, sendsSkipped: boolean): Group
   };
 }
 
-/** Converts a claimed record to a `group_records` entry that includes its key, headers and id. */
+/**
+ * Converts a claimed record to a `group_records` entry that includes its key, headers and id.
+ * `polledMs` is the Unix time at which the poll arrived.
+ */
 export function jobMessage(
   record: GroupRecord,
   sendsSkipped: boolean,
   stream: { readonly origin?: string },
+  polledMs: number,
 ): GroupRecordMessage {
   const message = Object.assign(recordMessage(record, sendsSkipped), stream);
   const block = clientBlockOf(record.block);
   if (block.length > 0) Object.assign(message, { block });
   if (record.wasLost) Object.assign(message, { was_lost: true });
   if (record.isLast) Object.assign(message, { is_last: true });
+  if (record.expiresMs < Infinity) {
+    const leftMs = Math.max(0, Math.ceil(record.expiresMs - polledMs));
+    Object.assign(message, { expires_ms: BigInt(leftMs) });
+  }
   if (!isNamedIn(record.block)) return message;
   const { kind, name, schedule = name, timeMs } = stampIn(record.block)!;
   const origin = kind === StampKind.id ? { job_id: name } : { schedule, tick_ms: BigInt(timeMs) };

@@ -71,7 +71,8 @@ export async function add(
     return receipt;
   });
   countWrite(context, client.tenant, records, payloadBytes, startedMs);
-  const log = request.shards !== undefined && { log_id: LogIdentity.of(shard).id };
+  const log = request.shards !== undefined &&
+    { log_id: LogIdentity.of(shard).id, clock_ms: BigInt(Math.ceil(startedMs)) };
   return { type: "deno.job_added", request_id, jobs: receipts, ...log };
 }
 
@@ -273,7 +274,7 @@ function chargeJobs(
 /** The jobs of an add, or the job of a schedule. */
 function jobsOf(
   request:
-    & { readonly group?: string }
+    & Pick<wire.JobAddMessage, "group" | "sent_ms">
     & (Pick<wire.JobAddMessage, "jobs"> | Pick<wire.SchedulePutMessage, "job">),
   { context, client, shard }: JournalCall,
 ): NewJob[] {
@@ -286,6 +287,8 @@ function jobsOf(
   const publisher = publisherOn(context, shard, client.principal);
   // Add 1 ms, because the clock rounds down and a delayed job must never run early.
   const nowMs = context.wallMs() + 1;
+  // A request that waited in a buffer, as during a stall, has used up that much of its jobs' time.
+  const transitMs = Math.max(0, context.nowMs() - Number(request.sent_ms ?? Infinity));
   return jobs.map((job) => {
     const { payload, block = NO_BLOCK, priority = 0, attempts = 0, id = null, replace = false } =
       job;
@@ -295,7 +298,7 @@ function jobsOf(
     const dueMs = job.delay_ms === undefined ? atMs : nowMs + Number(job.delay_ms);
     const { schedule, expires_in_ms, awaited } = job;
     const terms = hasTerms && expires_in_ms !== undefined && {
-      expiresMs: Number(expires_in_ms) + (isFromTick ? 0 : Math.ceil(Math.max(nowMs, dueMs ?? 0))),
+      expiresMs: Number(expires_in_ms) + (isFromTick ? 0 : Math.ceil(dueMs ?? nowMs - transitMs)),
       isFromTick,
       owner: awaited ? awaiting ??= ownerOf(client, request.group) : NO_OWNER,
     };

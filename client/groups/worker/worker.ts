@@ -149,10 +149,11 @@ export class ClaimWorker implements GroupWorker {
 
   /**
    * Whether a prefetched record has waited too long for a handler and must be released. With an
-   * explicit `prefetch`, records may wait for any length of time.
+   * explicit `prefetch`, records may wait until they expire.
    */
   #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
-    return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > WORKER_RESERVE_MS;
+    return job.hasExpired(nowMs) ||
+      job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > WORKER_RESERVE_MS;
   }
 
   /** Starts handlers for waiting records and sends polls, as far as the worker has capacity. */

@@ -93,6 +93,11 @@ export class WorkerJob {
     return this.claim.token !== undefined;
   }
 
+  /** Whether the job has expired; the broker cancels it once it is released. */
+  hasExpired(nowMs: number): boolean {
+    return nowMs >= (this.claim.expiresMs ?? Infinity);
+  }
+
   /** Whether the claim expires too soon for the handler to be worth starting. */
   isStale(nowMs: number): boolean {
     return this.claim.lapsesMs - nowMs < this.#lifeMs * WORTH_BEGINNING;

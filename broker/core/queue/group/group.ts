@@ -205,6 +205,7 @@ export class Group {
       }
       if (!this.refreshJobs().isDrainable(offset)) return;
       await this.#operate(() => this.#cancel(state, offset, undefined, EXPIRED));
+      await this.#on.expired(offset, block);
     } catch (error) {
       if (!(error instanceof TrimmedError)) throw error;
     }
@@ -792,7 +793,17 @@ export class Group {
       const skippedBefore = tracker.skippedBefore(offset);
       const held = tracker.held.get(offset);
       const isLast = attempts >= tracker.limitOf(offset);
-      return { offset, attempts, payload, block, skippedBefore, wasLost: wasLost(held), isLast };
+      const expiresMs = this.#expiryOf(state, offset, block);
+      return {
+        offset,
+        attempts,
+        payload,
+        block,
+        skippedBefore,
+        wasLost: wasLost(held),
+        isLast,
+        expiresMs,
+      };
     });
   }
 
@@ -805,16 +816,25 @@ export class Group {
       state.tracker.park({ offset, attempts }, { delayMs: UNTRUSTED_MS }, nowMs());
     } else {
       // A failed write is retried, and reported, by the next poll.
-      this.#cancel(state, offset, attempts - 1, EXPIRED).catch(() => {});
+      this.#cancel(state, offset, attempts - 1, EXPIRED)
+        .then(() => this.#on.expired(offset, block), () => {});
     }
     return true;
   }
 
-  /** A job that has stored a step does not expire, because its work would stay half done. */
   #hasExpired(state: GroupProgress, offset: number, block: Uint8Array): boolean {
+    const expiresMs = this.#expiryOf(state, offset, block);
+    return expiresMs < Infinity && this.#on.environment.wallMs() >= expiresMs;
+  }
+
+  /**
+   * A job that has stored a step does not expire, because its work would stay half done. Neither
+   * does a dead one that an operator has retried.
+   */
+  #expiryOf(state: GroupProgress, offset: number, block: Uint8Array): number {
     const expiresMs = expiryIn(block);
-    if (expiresMs === Infinity || this.#on.environment.wallMs() < expiresMs) return false;
-    return !state.hasSteps(offset);
+    const isExempt = expiresMs < Infinity && (state.hasSteps(offset) || this.#letters.has(offset));
+    return isExempt ? Infinity : expiresMs;
   }
 
   /** Expires lapsed claims. A record whose last delivery has lapsed becomes a dead letter. */

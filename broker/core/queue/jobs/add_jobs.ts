@@ -150,9 +150,9 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       }
       seen.add(key);
       if (isRepeated) return false;
-      if (value !== undefined) {
-        replaced.push({ type: "cancelled", id, offset: 0, request: (owner as Timer).request });
-      }
+      const own = timers.get(key);
+      if (own !== undefined && own.request !== request) replaced.push(cancelled(id, own));
+      else if (value !== undefined) replaced.push(cancelled(id, owner as Timer));
       if (owner === undefined) newBytes += chargeOf();
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
       else timers.set(key, { dueMs, request: body.nonce ?? request, dedupeMs, addedMs, body });
@@ -168,6 +168,11 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
     const archiving = timers.size > 0 ? ledger.archiveIds(timers.keys()) : null;
     if (archiving !== null) await archiving;
+    if (replaced.length > 0 && jobs.some(({ nonce }) => nonce !== undefined)) {
+      // Only the archive recognizes a repeat of a replaced job, so it must be committed first.
+      for (const id of replaced.splice(0)) ledger.archive.add(id);
+      await ledger.archive.flush(wallMs());
+    }
     const writes: Promise<void>[] = [];
     timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
     if (appends.length > 0) writes.push(ledger.appender.append(appends, add.source));
@@ -193,6 +198,10 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       return { offset: null, isDuplicate, request: nonce };
     });
   });
+}
+
+function cancelled(id: string, { request }: Timer): ArchivedId {
+  return { type: "cancelled", id, offset: 0, request };
 }
 
 /** The hash that identifies a request in the entries of its job ids. */

@@ -68,6 +68,12 @@ export class JobActions {
     });
   }
 
+  /** Frees the id of an expired job. If that fails, the id stays taken like a completed job's. */
+  async expired(offset: number, block: Uint8Array): Promise<void> {
+    if (kindIn(block) !== StampKind.id) return;
+    await this.#jobs.releaseIds(new Map([[stampIn(block)!.name, offset]])).catch(() => {});
+  }
+
   /** Deletes a dead letter and frees its job's id. @throws {GroupRefused} */
   async discard(group: Group, offset: number): Promise<void> {
     const ids = await this.#idsOf([offset]);

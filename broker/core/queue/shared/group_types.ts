@@ -71,6 +71,8 @@ export interface GroupRecord extends ClaimedRecord {
   readonly wasLost: boolean;
   /** Whether the job has no attempt after this one. */
   readonly isLast: boolean;
+  /** The Unix time from which the job must not be started; `Infinity` if there is none. */
+  readonly expiresMs: number;
 }
 
 /** A group's position and counts. */
@@ -145,6 +147,8 @@ export interface GroupShard {
   readonly changes: JobChanges;
   /** Notified of each job that is completed or cancelled, whose steps can then be deleted. */
   readonly steps: { ended(owner: string, offset: number): void };
+  /** Frees the id of a job that was cancelled for its expiry. Never rejects. */
+  expired(offset: number, block: Uint8Array): Promise<void>;
   /** Resolves once a majority holds the stream's whole log, fsynced here. @throws {StorageError} */
   secureStream(): Promise<unknown>;
 }
