@@ -11,6 +11,7 @@ import {
 import { assertEquals, assertRejects } from "@std/assert";
 import { connectTo, onQueue } from "../support/dev_client.ts";
 import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
+import { IN_MEMORY } from "../support/permissions.ts";
 import { poll, sleep, within } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { stall } from "../support/virtual_clock.ts";
@@ -143,16 +144,6 @@ testsOnOneBroker("requests", { durable: true }, {
     assertEquals(await job.result(), true);
   }),
 
-  "the time that an add spends on its way counts towards its expiry": onQueue(async (queue) => {
-    await queue.add("reads the broker's clock");
-    // The add is encoded, and then nothing runs, as if the broker did not read its socket.
-    const adding = queue.add("late", { expiresInMs: 100 });
-    for (let turn = 0; turn < 100; turn++) await null;
-    stall(3000);
-    await adding;
-    assertEquals((await queue.claim({ max: 2 })).length, 1);
-  }),
-
   "an abort fires the running handler's signal": onQueue(async (queue) => {
     const [caller, stopped] = [new AbortController(), Promise.withResolvers<void>()];
     await using _worker = queue.work(({ signal }) => {
@@ -209,4 +200,20 @@ Deno.test("a replaced job's key is recognized, in one batch and after a crash", 
   await broker.restart();
   assertEquals(await replace(1), [[true], 3]);
   assertEquals(await replace(2, 3), [[true, true], 3]);
+});
+
+Deno.test({
+  name: "the time that an add spends on its way counts towards its expiry",
+  // Only the virtual clock can stall between the sending of a request and its arrival.
+  ignore: !IN_MEMORY,
+  async fn() {
+    await using broker = await DevBroker.start({ durable: true });
+    await using client = await connectTo(broker);
+    const queue = client.queue("events");
+    await queue.add("reads the broker's clock");
+    await queue.add("in time", { expiresInMs: 2000 });
+    setTimeout(() => stall(1000));
+    await queue.add("late", { expiresInMs: 500 });
+    assertEquals((await queue.claim({ max: 3 })).at(-1)?.data, "in time");
+  },
 });
