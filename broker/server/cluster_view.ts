@@ -70,8 +70,6 @@ export interface ClusterView {
    * the Kafka groups.
    */
   offsetIncarnationOf?(stream: Omit<NamedShard, "kind" | "shard">): number;
-  /** Whether the stream was restored from a backup. */
-  isRestored?(stream: Omit<NamedShard, "kind" | "shard">): boolean;
   /** The node ids of a shard's replicas, leader first; empty if it is not assigned. */
   replicaNodesOf?(shard: NamedShard): readonly string[];
   /** A shard's replicas; `null`, or an absent method, means that it is not replicated. */

@@ -42,7 +42,6 @@ export interface ControlPlaneStream extends KafkaSettings {
   };
   readonly cleanup_policy?: "compact";
   readonly original_incarnation?: number;
-  readonly restored_from?: string;
 }
 
 /** The fields that a broker uses of a cache in the control plane's catalog. */
@@ -287,11 +286,6 @@ export class ClusterMap implements ClusterView {
   offsetIncarnationOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): number {
     const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
     return listed?.original_incarnation ?? listed?.incarnation ?? 0;
-  }
-
-  isRestored({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): boolean {
-    const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
-    return listed?.restored_from !== undefined;
   }
 
   replicaNodesOf(shard: NamedShard): string[] {

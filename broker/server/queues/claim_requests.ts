@@ -67,10 +67,11 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
   };
   const sendsSkipped = offers(client, FEATURE_GROUP_SKIPPED);
-  const origin = originOf(call);
   const messageOf = request.tell_jobs ? jobMessage : recordMessage;
   const polledMs = context.wallMs() - waitedMs;
-  const messages = records.map((record) => messageOf(record, sendsSkipped, origin, polledMs));
+  const messages = records.map((record) =>
+    messageOf(record, sendsSkipped, originOf(call, record.offset), polledMs)
+  );
   const sendsOrigins = offers(client, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
   // Avoid object spreads here: they would cost as much as encoding the response.
   return {

@@ -29,8 +29,14 @@ import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { submitWrite } from "../streams/write_steps.ts";
-import { awaitsAll, hasOrigin } from "./job_identity.ts";
+import { awaitsAll, hasOrigin, nameNewJobs } from "./job_identity.ts";
 import { listGroups } from "./list_groups.ts";
+
+const STALE: Refusal = {
+  code: "stale_claim",
+  retry: "fatal",
+  message: "the claimed record was lost in a failover, or its stream was recreated",
+};
 
 /** A request to the groups or jobs of one shard. */
 export type GroupRequest =
@@ -136,7 +142,7 @@ export class GroupRequests {
     const shard = row.waits && this.#context.draining()
       ? REFUSAL.draining
       : ("code" in target.shard ? null : featureRefusal(this.#context, row.feature)) ??
-        this.#staleShardCount(request) ?? inSameLog(this.#context, request, target.shard);
+        this.#staleShardCount(request) ?? inSameLog(request, target.shard);
     const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
     const isPlainAck = request.type === "group_ack" &&
       (request.result ?? request.result_error) === undefined;
@@ -274,7 +280,9 @@ export class GroupRequests {
   }
 
   #handle(request: GroupRequest, row: Row, call: JournalCall): Reply {
+    if (hasForeignOrigin(request, call)) return Promise.resolve(STALE);
     try {
+      nameNewJobs(call);
       const quota = this.#context.quotas?.of(this.#client.grants);
       if (quota && request.group !== undefined && !row.createsNoGroup) {
         const refusal = quota.useGroup(call.shard, call.groups, request.group);
@@ -327,26 +335,24 @@ function forOwner(row: Row, denial: Refusal): Row {
  * Refuses an ack, nack or similar request if the record at its offset is no longer the one that was
  * claimed, as after a failover or a recreation of the stream.
  */
-function inSameLog(
-  context: BrokerContext,
-  request: GroupRequest,
-  shard: StreamShard | Refusal,
-): StreamShard | Refusal {
-  if ("code" in shard) return shard;
-  const { log_id: id, origin } = request as { readonly log_id?: string; readonly origin?: string };
-  if (id === undefined && origin === undefined) return shard;
+function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
+  if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
   const log = LogIdentity.of(shard);
-  if (id === log.id) return shard;
-  const offsets = "offsets" in request
-    ? request.offsets
-    : "acks" in request
-    ? request.acks.map(({ offset }) => offset)
-    : ["offset" in request ? request.offset : undefined];
-  const isSame = (offset: bigint): boolean =>
-    id === undefined ? hasOrigin(context, shard, origin!, offset) : log.shares(id, offset);
-  if (offsets.every((offset) => offset === undefined || isSame(offset))) return shard;
-  const message = "the claimed record was lost in a failover, or its stream was recreated";
-  return { code: "stale_claim", retry: "fatal", message };
+  const id = request.log_id;
+  return id === log.id || offsetsOf(request).every((at) => log.shares(id, at)) ? shard : STALE;
+}
+
+/** Whether a request names jobs by the id of another stream's job. */
+function hasForeignOrigin(request: GroupRequest, call: JournalCall): boolean {
+  const { log_id, origin } = request as { readonly log_id?: string; readonly origin?: string };
+  if (origin === undefined || log_id !== undefined) return false;
+  return !offsetsOf(request).every((offset) => hasOrigin(call, origin, offset));
+}
+
+function offsetsOf(request: GroupRequest): readonly bigint[] {
+  if ("offsets" in request) return request.offsets;
+  if ("acks" in request) return request.acks.map(({ offset }) => offset);
+  return "offset" in request && request.offset !== undefined ? [request.offset] : [];
 }
 
 /** A request's name in errors. */

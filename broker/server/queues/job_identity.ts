@@ -1,39 +1,35 @@
 // Ties a job to the stream that it was added to, and to the caller that awaits it (spec/jobs.md §1,
-// §6). Rule: neither changes with a failover, a restart or a new token.
+// §6). Rule: neither changes with a failover, an upgrade, a restore or a new token.
 
 import type { Message } from "@felix/wire";
 import { createHash } from "node:crypto";
 import type { JobReference, StreamShard } from "../../core/mod.ts";
-import type { BrokerContext } from "../context.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import { writes } from "../record_forms.ts";
 import type { JournalCall } from "../request_types.ts";
 
 const OWNER_BYTES = 16;
+const NO_ORIGIN = {};
 
-/** The `origin` to report with a shard's offsets, unless its stream has no identity. */
-export function originOf(
-  { context, shard }: Pick<JournalCall, "context" | "shard">,
-): { readonly origin?: string } {
-  const origin = writes(context, "deno_job_terms") ? nameOf(shard) : "0";
-  return origin === "0" ? {} : { origin };
+/** Makes the ids of a shard's new jobs name its stream, unless that has no identity. */
+export function nameNewJobs({ context, shard, groups }: JournalCall): void {
+  const { ledger } = groups.jobs;
+  if (ledger.origin !== undefined || !writes(context, "deno_job_terms")) return;
+  if (nameOf(shard) !== "0") ledger.origin = nameOf(shard);
+}
+
+/** The `origin` to report with an offset. */
+export function originOf({ groups }: JournalCall, offset: number): { readonly origin?: string } {
+  const origin = groups.jobs.ledger.originAt(offset);
+  return origin === undefined ? NO_ORIGIN : { origin };
 }
 
 /**
- * Whether an offset that was reported with `origin` may name a job of this shard. A restored stream
- * has a new origin, and does not know the one under which its jobs were added.
+ * Whether an offset that was reported with `origin` names a job of this shard. The stream's own
+ * origin always does, since a broker of 0.4.0 drops the stored ones.
  */
-export function hasOrigin(
-  { cluster }: BrokerContext,
-  shard: StreamShard,
-  origin: string,
-  offset: bigint,
-): boolean {
-  if (origin === nameOf(shard)) return true;
-  // On a standalone broker, only a restore begins a generation.
-  if (cluster === null) return offset < (shard.log?.generations.latest?.start ?? 0);
-  const { tenant, namespace, stream: name } = shard.stream.definition;
-  return cluster.isRestored?.({ tenant, namespace, name }) ?? false;
+export function hasOrigin(call: JournalCall, origin: string, offset: bigint): boolean {
+  return origin === originOf(call, Number(offset)).origin || origin === nameOf(call.shard);
 }
 
 function nameOf({ stream: { definition } }: StreamShard): string {

@@ -60,11 +60,12 @@ export async function add(
   const refusal = shard.log!.isOverfull ? REFUSAL.overfull : chargeJobs(jobs, call);
   if (refusal !== null) return refusal;
   const added = await groups.jobs.add({ producer, sequence, jobs, source }, retainedGroup(request));
-  const origin = originOf(call);
   let records = 0;
   let payloadBytes = 0;
   const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
-    const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset), ...origin };
+    const receipt = offset === null
+      ? { nonce: request! }
+      : { offset: BigInt(offset), ...originOf(call, offset) };
     if (isDuplicate) return { ...receipt, duplicate: true };
     records++;
     payloadBytes += jobs[at]!.payload.length;
@@ -121,7 +122,7 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
   const job = wait_ms === undefined
     ? await queries.get(group, reference)
     : await queries.wait(group, reference, wait_ms, stopWaiting, hasChanged);
-  const entry = job && entryOf(job, originOf(call));
+  const entry = job && entryOf(job, call);
   if (job?.offset !== undefined && (wait_ms === undefined || with_steps || seen !== undefined)) {
     const progress_version = versionOf(job.offset);
     const { steps: all, progress } = await steps.read(group.stepOwner, job.offset, with_steps);
@@ -132,7 +133,7 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
 }
 
 export async function list(request: wire.JobListMessage, call: JournalCall): Reply {
-  const [{ groups }, { cursors, skip }, origin] = [call, request, originOf(call)];
+  const [{ groups }, { cursors, skip }] = [call, request];
   const { group, parked, after, descending, preview_bytes = Infinity, request_id } = request;
   const state = parked && request.state === "retrying" ? "parked" : request.state;
   const { items, next, ...skipped } = await groups.queries.list(
@@ -143,7 +144,7 @@ export async function list(request: wire.JobListMessage, call: JournalCall): Rep
     skip,
   );
   const jobs = items.map(({ next, ...job }) =>
-    previewOf(entryOf(cursors && next ? { ...job, next } : job, origin), preview_bytes)
+    previewOf(entryOf(cursors && next ? { ...job, next } : job, call), preview_bytes)
   );
   const page = { jobs, ...next !== null && { next }, ...skipped };
   return { type: "deno.job_page", request_id, ...page, ...descending && { descending } };
@@ -343,7 +344,7 @@ export function referenceOf(
   return offset === undefined ? { id: id!, request: nonce } : Number(offset);
 }
 
-function entryOf(job: JobView, origin: { readonly origin?: string }): wire.JobEntry {
+function entryOf(job: JobView, call: JournalCall): wire.JobEntry {
   const { offset, request, isSuperseded, errors, priority = 0, attempts = 0, ...timed } = job;
   const { dueMs, addedMs, startedMs, finishedMs, resultError, state, ...rest } = timed;
   return {
@@ -353,7 +354,7 @@ function entryOf(job: JobView, origin: { readonly origin?: string }): wire.JobEn
     ...state === "parked" ? { state: "retrying", parked: true } : { state },
     priority,
     attempts,
-    ...offset !== undefined && { offset: BigInt(offset), ...origin },
+    ...offset !== undefined && { offset: BigInt(offset), ...originOf(call, offset) },
     ...request !== undefined && { nonce: request },
     ...isSuperseded && { superseded: true },
     ...dueMs !== undefined && { due_ms: BigInt(dueMs) },

@@ -6,7 +6,7 @@ import { type NewJob, termsIn } from "../../core/mod.ts";
 import { featureRefusal } from "../record_forms.ts";
 import { rowOf } from "../request_table.ts";
 import type { JournalCall } from "../request_types.ts";
-import { originOf } from "./job_identity.ts";
+import { nameNewJobs } from "./job_identity.ts";
 import { putSchedule } from "./job_requests.ts";
 
 const EARLIER = ["record_headers", "deno_jobs", "deno_job_records"];
@@ -16,15 +16,17 @@ Deno.test("terms and origins wait for their fleet feature", async () => {
   for (const isEnabled of [false, true]) {
     const features = new Set(isEnabled ? [...EARLIER, "deno_job_terms"] : EARLIER);
     const stored: NewJob[] = [];
+    const store = (_: string, __: object, job: NewJob) => stored.push(job);
     const call = {
-      context: { settings: {}, cluster: { features }, wallMs: () => 0, quotas: null },
+      context: { settings: {}, cluster: { features }, wallMs: () => 0, nowMs: () => 0 },
       client: { grants: {} },
       shard: { stream: { definition: { incarnation: 36 } } },
-      groups: { jobs: { putSchedule: (_: string, __: object, job: NewJob) => stored.push(job) } },
+      groups: { jobs: { putSchedule: store, ledger: {} } },
     } as unknown as JournalCall;
     await putSchedule({ name: "s", rule: { every_ms: 100n }, job: JOB } as never, call);
     assertEquals(termsIn(stored[0]!.block) !== null, isEnabled);
-    assertEquals(originOf(call), isEnabled ? { origin: "10" } : {});
+    nameNewJobs(call);
+    assertEquals(call.groups.jobs.ledger.origin, isEnabled ? "10" : undefined);
     for (const type of ["deno.job_add_strict", "deno.schedule_set_strict"]) {
       const refusal = featureRefusal(call.context, rowOf({ type } as Message)!.feature);
       assertEquals(refusal?.reason, isEnabled ? undefined : "deno_job_terms");

@@ -95,14 +95,13 @@ export async function events(request: wire.QueueEventsMessage, call: JournalCall
   const { groups, shard, stopWaiting } = call;
   const page = await groups.queries.changes(name, groups.group(name), after, wait_ms, stopWaiting);
   await shard.log!.confirm();
-  const origin = originOf(call);
   return {
     type: "deno.queue_event_page",
     request_id,
     events: page.changes.map(({ state, atMs, job, id }) => ({
       state,
       at_ms: BigInt(Math.floor(atMs)),
-      ...typeof job === "number" ? { offset: BigInt(job), ...origin } : { id: job },
+      ...typeof job === "number" ? { offset: BigInt(job), ...originOf(call, job) } : { id: job },
       ...id !== undefined && { id },
     })),
     next: page.next,

@@ -46,6 +46,8 @@ export function chargeOf(entry?: Entry): number {
 
 /** Tracks the delayed jobs, job ids, producers and schedules of one shard. */
 export class JobLedger {
+  /** The origin that the ids of new jobs should have; `undefined` until that is known. */
+  origin: string | undefined;
   readonly locks: KeyLocks = new KeyLocks();
   readonly appender: JobAppender;
   readonly archive: IdArchive;
@@ -210,6 +212,16 @@ export class JobLedger {
     await this.writeCheckpoint();
   }
 
+  /** Whether the checkpoint has yet to give new jobs their `origin`. */
+  get lacksOrigin(): boolean {
+    return this.origin !== undefined && this.origin !== this.originAt(Infinity);
+  }
+
+  /** The origin in the id of the job at `offset`; `undefined` if its id has none. */
+  originAt(offset: number): string | undefined {
+    return this.#stored.checkpoint?.origins?.findLast(([from]) => from <= offset)?.[1];
+  }
+
   /** Journals the checkpoint record, if it has changed. @throws {StorageError} */
   writeCheckpoint(): Promise<void> {
     return this.locks.run([CHECKPOINT_KEY], async () => {
@@ -219,6 +231,9 @@ export class JobLedger {
       const { journal, shard: { tail } } = this.#on;
       const floor = Math.min(applied, journal.oldestRetained);
       const retentionMs = retentionMsOf(this.#stored.settings.values());
+      const origins = this.lacksOrigin
+        ? [...before?.origins?.filter(([from]) => from < tail) ?? [], [tail, this.origin!] as const]
+        : before?.origins;
       const checkpoint: Checkpoint = {
         applied,
         floor,
@@ -226,6 +241,7 @@ export class JobLedger {
         priorities,
         ...journal.stores("history") && { recorded: Math.min(this.#stored.recordedFrom, tail) },
         ...retentionMs !== Infinity && { retention_ms: retentionMs },
+        ...origins && { origins },
       };
       if (JSON.stringify(checkpoint) === JSON.stringify(before)) return;
       await this.#on.journal.write(CHECKPOINT_KEY, encodeJson(checkpoint));

@@ -114,7 +114,7 @@ export class ShardJobs {
    */
   async enable(group: string | null = null): Promise<void> {
     const { journal } = this.#on;
-    if (!this.isEnabled) {
+    if (!this.isEnabled || this.ledger.lacksOrigin) {
       await journal.enableJobs();
       await this.ledger.writeCheckpoint();
       // Make the checkpoint durable first: without one, recovery would not replay job records.
@@ -146,7 +146,7 @@ export class ShardJobs {
       const isDelayed = request.jobs.some(({ dueMs }) => dueMs !== null);
       return isDelayed ? added.finally(() => this.#clock.wake()) : added;
     };
-    const isReady = this.isEnabled && !this.lacksKeep;
+    const isReady = this.isEnabled && !this.lacksKeep && !this.ledger.lacksOrigin;
     return this.#bounded(bytes, isReady ? add : () => this.enable(group).then(add));
   }
 

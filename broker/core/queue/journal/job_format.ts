@@ -152,6 +152,11 @@ export interface Checkpoint {
    * journal version 4.
    */
   readonly retention_ms?: number;
+  /**
+   * The origins in job ids, each with the offset from which it applies, in ascending order. A
+   * restored stream adds its own. Needs the fleet feature `deno_job_terms`.
+   */
+  readonly origins?: readonly (readonly [from: number, origin: string])[];
 }
 
 /** A finished job's outcome in journal version 3: its result, or that it was cancelled. */
