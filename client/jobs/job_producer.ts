@@ -10,7 +10,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { StreamRequest } from "../groups/group_stream.ts";
 import type { Groups } from "../groups/groups.ts";
-import { isStrict } from "./job_content.ts";
+import { explainStrict, isStrict } from "./job_content.ts";
 import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
@@ -197,7 +197,7 @@ export class JobProducer {
         if (call.inDoubt === 0) batch.items = batch.items.filter(isWanted);
         if (batch.items.length === 0) throw new ClosedError({ message: "cancelled", ...about });
         const jobs = batch.items.map(({ job }) => job);
-        const isTimed = brokerMs < Infinity && jobs.some((job) => "expires_in_ms" in job);
+        const isTimed = brokerMs < Infinity && jobs.some((job) => job.expires_in_ms !== undefined);
         const sent = isTimed && { sent_ms: BigInt(Math.ceil(brokerMs)) };
         const body = { request_id, producer, sequence, jobs, shards, ...routing, ...sent };
         const type = jobs.some(isStrict) ? "deno.job_add_strict" : "deno.job_add";
@@ -213,7 +213,7 @@ export class JobProducer {
       throw unknownOutcome(new ProtocolError({ message, ...about }), about, false);
     } catch (cause) {
       if (cause instanceof FelixError && cause.code === "stale_width") scope.route.reset();
-      throw cause;
+      explainStrict(cause);
     }
   }
 }

@@ -372,7 +372,7 @@ export class FelixQueue<Data, Result, Input = Data>
       const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
       if (checked !== undefined) await checked;
     }
-    const add = () => link.jobs.add(link.scope, routed, operation, options).catch(explainStrict);
+    const add = () => link.jobs.add(link.scope, routed, operation, options);
     const placed = await this.#recreating(add);
     return placed.map((place, at) => {
       const { id, replace } = routed[at]!.job;
