@@ -101,7 +101,7 @@ export function releaseRequest(scope: GroupScope, delivery: Delivery): SettleReq
   const nack = nackRequest(scope, delivery, 0);
   return {
     ...nack,
-    message: (id, named) => ({ ...nack.message(id, named) as GroupNackMessage, unstarted: true }),
+    message: (...given) => ({ ...nack.message(...given) as GroupNackMessage, unstarted: true }),
   };
 }
 
