@@ -35,17 +35,18 @@ export class Child {
     });
   }
 
-  /** Sends a signal, unless the process has exited; a stop or reload as a line of input. */
+  /**
+   * Sends a signal, unless the process has exited. Windows would kill the process or refuse, so
+   * there a stop or reload is sent as a line of input.
+   */
   signal(signal: Deno.Signal): void {
-    if (REQUEST_SIGNALS.some((name) => name === signal)) {
-      this.#written = this.#written.then(() => this.#write(`${signal}\n`));
-      return;
-    }
+    const isRequest = REQUEST_SIGNALS.some((name) => name === signal);
     try {
-      this.process.kill(signal);
+      if (!isRequest || Deno.build.os !== "windows") return this.process.kill(signal);
     } catch {
-      // The process has already exited.
+      // The process has already exited, or this system lacks the signal.
     }
+    if (isRequest) this.#written = this.#written.then(() => this.#write(`${signal}\n`));
   }
 
   async #write(line: string): Promise<void> {

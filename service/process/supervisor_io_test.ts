@@ -5,8 +5,6 @@ import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { Child } from "./supervisor.ts";
 
 const SERVER = `import { ProcessRequests } from "${import.meta.resolve("./process_requests.ts")}";
-// As on Windows, no signal can be handled.
-Deno.addSignalListener = () => {};
 new ProcessRequests(true).handle({
   reload: () => console.log("reload"),
   stop: (cause) => (console.log(cause), Deno.exit(0)),
@@ -17,6 +15,9 @@ Deno.test("a child gets reload and stop requests in order, also while it starts"
   await Deno.writeTextFile(`${folder.path}/server.js`, SERVER);
   const args = ["run", "--no-config", `${folder.path}/server.js`];
   const child = new Child(args, {}, { stdout: "piped" });
+  child.process.kill = () => {
+    throw new TypeError("Invalid signal");
+  };
   for (const signal of ["SIGHUP", "SIGHUP", "SIGTERM"] as const) child.signal(signal);
   assertEquals(await new Response(child.process.stdout).text(), "reload\nreload\nSIGTERM\n");
   assertEquals((await child.status).code, 0);
