@@ -50,7 +50,7 @@ testsOnOneBroker("requests", { durable: true }, {
     await using client = await connectTo(broker, { namespace });
     const [queue, caller] = [client.queue("events"), await connectTo(broker, { namespace })];
     await queue.counts();
-    const failed = assertRejects(() => caller.queue("events").request(1, { timeoutMs: 1000 }));
+    const failed = assertRejects(() => caller.queue("events").request(1, { timeoutMs: 8000 }));
     const { id } = await poll(async () => (await Array.fromAsync(queue.jobs("waiting")))[0]);
     await caller.close();
     await failed;
@@ -134,12 +134,12 @@ testsOnOneBroker("requests", { durable: true }, {
   "an expired job frees its id, and a retried dead job does not expire": onQueue(async (queue) => {
     const expired = await queue.add(1, { id: "a", expiresInMs: 1 });
     await poll(async () => (await expired.info())?.state === "cancelled");
-    const job = await queue.add(2, { id: "a", attempts: 1, expiresInMs: 2000 });
+    const job = await queue.add(2, { id: "a", attempts: 1, expiresInMs: 8000 });
     assertEquals(job.duplicate, false);
     let runs = 0;
     await using _worker = queue.work(() => runs++ > 0 || Promise.reject(new Error("once")));
     await assertRejects(() => job.result(), JobError, "once");
-    await sleep(2000);
+    await sleep(8000);
     await job.retry();
     assertEquals(await job.result(), true);
   }),
