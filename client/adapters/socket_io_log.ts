@@ -170,7 +170,7 @@ export class MessageLog {
     this.#writing = undefined;
   }
 
-  /** Replaces the producer, which would resend a batch above the broker's limit forever. */
+  /** Replaces the producer, which would resend a batch above an older broker's limit forever. */
   async #renew(): Promise<IdempotentProducer> {
     return await guarded(
       OPERATION,

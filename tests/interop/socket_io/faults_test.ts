@@ -163,7 +163,7 @@ testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
     io.emit("large", new Uint8Array(3 * 2 ** 20));
     io.emit("after");
     await browser.receives("after");
-    assertEquals([namesOf(browser), codes()], [["after"], ["outcome_unknown"]]);
+    assertEquals([namesOf(browser), codes()], [["after"], ["limit_exceeded"]]);
   }),
 
   "a stall fills a bounded buffer, which is then delivered": scene(async (scene) => {
