@@ -114,8 +114,9 @@ export class ServedShards {
     const committer = asCommitter(given);
     let shard = this.#find(key);
     if (shard === undefined) return;
-    if (shard.served && shard.log?.isOn(log)) shard.log.setCommitter(committer);
-    else {
+    if (shard.served && shard.log?.isOn(log) && !shard.log.hasDroppedAppends) {
+      shard.log.setCommitter(committer);
+    } else {
       void this.leave({ kind: "stream", ...key });
       shard = this.streams.take(shard, log, committer);
     }

@@ -64,6 +64,11 @@ export interface ShardLogOwner {
 export class ShardLog {
   /** While the shard is moving, how long a publish may wait; otherwise `null`. */
   moveHoldMs: number | null = null;
+  /**
+   * Whether appends were given up that the log may still hold. If they commit later, readers of
+   * this object would skip them, so the shard must be opened again.
+   */
+  hasDroppedAppends = false;
   readonly #log: SegmentLog;
   #committer: Committer | QuorumCommitter;
   readonly #owner: ShardLogOwner;
@@ -384,6 +389,7 @@ export class ShardLog {
     }
     // Appends that were committed before the failure still become visible to readers, in order.
     while (unsure.length > 0 && unsure[0]!.committed) this.#appends.push(unsure.shift()!);
+    this.hasDroppedAppends ||= unsure.length > 0;
     for (const append of unsure) {
       // Clear the outcome callback first, so that this append's timeout cannot call it a second
       // time.
