@@ -14,7 +14,6 @@ Deno.test("readers get a record that commits after the leadership that wrote it"
   const served = new ServedShards({ streams, groups: null } as ServedShardsOptions);
   const ended: Committer = {
     durable: 0,
-    commit: () => Promise.reject(new CommitUnknownError("leadership_lost")),
     whenCommitted: (_, done) => done(new CommitUnknownError("leadership_lost")),
   };
   for (const [text, committer] of [["a", log], ["b", ended], ["c", log]] as const) {
