@@ -14,11 +14,12 @@
 
 import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
-import type { StepContext, StepOptions } from "@felix/client";
+import type { ChildOptions, StepContext, StepOptions, WorkOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
-import { JobError, TimeoutError } from "@felix/client/errors";
-import { AsyncLocalStorage } from "node:async_hooks";
-import { Buffer } from "node:buffer";
+import { InvalidArgumentError } from "@felix/client/errors";
+import { decodeSteps, encode, encodeStep, JobRunner, JSON_CODEC } from "@felix/client/internal";
+import { RunningJob, StoredErrors, WorkerJob } from "@felix/client/internal";
+import type { HandlerRun, QueueLink } from "@felix/client/internal";
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -27,7 +28,7 @@ import { tmpdir } from "node:os";
 // Use `node:path`, because Node loads this file without an import map.
 import { join } from "node:path";
 import process from "node:process";
-import { clearTimeout, setImmediate, setTimeout } from "node:timers";
+import { clearInterval, setInterval, setTimeout } from "node:timers";
 import { fileURLToPath } from "node:url";
 
 /** Options of {@link startFelix}. */
@@ -151,13 +152,25 @@ export interface TestCall {
   readonly value?: unknown;
 }
 
-/** A job that runs a handler to its end in one call, and records what it does. */
+/** A job that records its calls. A handler that is called with it runs once, without replay. */
 export interface TestJob<Data> extends HandlerJob<Data> {
   /** The calls so far, in order. */
   readonly calls: readonly TestCall[];
 }
 
-/** A {@link TestJob} has ended its handler, which called `retryAfter` or made an invalid call. */
+/** A {@link TestJob} that can also run a handler as a worker does. */
+export interface RunnableJob<Data> extends TestJob<Data> {
+  /**
+   * Runs `handler` from the top after every wait and failed attempt, with the options of `work`.
+   * Resolves to the job's result, or rejects with the error that makes the job dead.
+   */
+  run<Result>(
+    handler: (job: HandlerJob<Data>) => Result | Promise<Result>,
+    options?: WorkOptions<Data>,
+  ): Promise<Result>;
+}
+
+/** A {@link TestJob} has ended its handler, which cannot continue or made an invalid call. */
 export class TestJobError extends Error {
   /** Name of the class. */
   override readonly name = "TestJobError";
@@ -167,146 +180,295 @@ export class TestJobError extends Error {
   }
 }
 
-/** Ends a test job's waits without delay, but in their order, and only while no step is running. */
-class TestClock {
-  readonly #inStep = new AsyncLocalStorage<{ inner: number }>();
-  readonly #steps = new Set<{ inner: number }>();
-  readonly #waits: { readonly atMs: number; readonly end: () => void }[] = [];
-  #nowMs = 0;
-  #isTicking = false;
+/** The default attempts of a job on a broker. */
+const ATTEMPTS = 5;
+/** After this many runs, a handler is taken to call `retryAfter` without end. */
+const MAX_RUNS = 5000;
 
-  async run<Value>(work: () => Value | Promise<Value>): Promise<Value> {
-    const step = { inner: 0 };
-    this.#steps.add(step);
-    try {
-      return await this.#inside(() => this.#inStep.run(step, work));
-    } finally {
-      this.#steps.delete(step);
-    }
+/** The members that a store reads of the step engine's requests. */
+interface StoreRequest {
+  readonly type: string;
+  readonly steps?: Uint8Array[];
+  readonly progress?: Uint8Array;
+  readonly load_bytes?: number;
+  readonly renews?: boolean;
+  readonly name?: string;
+  readonly delay_ms?: bigint;
+  readonly wakes?: number;
+  readonly ids?: string[];
+}
+
+function own<Value>(all: Readonly<Record<string, Value>> | undefined, name: string) {
+  return all !== undefined && Object.hasOwn(all, name) ? all[name] : undefined;
+}
+
+/** Answers the step engine's requests for one job, as a broker would (spec/jobs.md §8). */
+class MemoryStore {
+  readonly link: QueueLink;
+  attempts: number;
+  readonly #options: TestJobOptions;
+  readonly #steps: Uint8Array[] = [];
+  #progress: Uint8Array | undefined;
+  /** When each `waitFor` without an outcome began. */
+  readonly #waits = new Map<string, number>();
+  readonly #children = new Map<string, object>();
+  /** Whether a child has ended or a value is ready since the job last waited. */
+  #isWoken = false;
+  #offsetMs = Date.now() - performance.now();
+
+  constructor(options: TestJobOptions) {
+    this.#options = options;
+    this.attempts = options.attempts ?? 1;
+    this.link = this.#linkTo();
   }
 
-  async wait(delayMs: number): Promise<void> {
-    if (!Number.isFinite(delayMs)) {
-      throw new TestJobError("invalid_argument", `a delay is milliseconds, not ${delayMs}`);
-    }
-    const atMs = this.#nowMs + Math.max(0, delayMs);
-    await this.#inside(() => new Promise<void>((end) => this.#waits.push({ atMs, end })));
+  get nowMs(): number {
+    return Math.floor(performance.now() + this.#offsetMs);
   }
 
-  /** Runs a call, during which the step that has made it counts as waiting. */
-  async #inside<Value>(call: () => Value | Promise<Value>): Promise<Value> {
-    const outer = this.#inStep.getStore() ?? { inner: 0 };
-    outer.inner++;
-    this.#tick();
-    try {
-      return await call();
-    } finally {
-      outer.inner--;
-      this.#tick();
-    }
+  /** Moves the clock past a wait, unless a wake-up ends that wait first. */
+  skip(delayMs: number, wakes = 0): void {
+    if (wakes === 0 || !this.#isWoken) this.#offsetMs += Math.max(0, delayMs);
+    this.#isWoken = false;
   }
 
-  #tick(): void {
-    if (this.#isTicking) return;
-    this.#isTicking = true;
-    setImmediate(() => {
-      this.#isTicking = false;
-      if ([...this.#steps].some(({ inner }) => inner === 0)) return;
-      const first = this.#waits.sort((one, other) => one.atMs - other.atMs).shift();
-      this.#nowMs = first?.atMs ?? this.#nowMs;
-      first?.end();
-    });
+  /** Claims the job for one run. */
+  claim(payload: Uint8Array, isLast: boolean): WorkerJob {
+    const claim = {
+      ...{ shard: 0, offset: 0n, attempts: this.attempts, token: 1n, lapsesMs: Infinity, payload },
+      ...{ record: { is_last: isLast }, release: () => Promise.resolve() },
+    };
+    const held = new WorkerJob(claim as never, 0);
+    held.start(0);
+    return held;
+  }
+
+  /** The queue of the children of the call `name`. Each runs when it is added. */
+  childQueue(name: string) {
+    const { codec } = this.link;
+    const handler = own(this.#options.children, name);
+    const add = async (_: unknown, jobs: { job: { id: string; payload: Uint8Array } }[]) => {
+      await Promise.all(jobs.map(async ({ job: { id, payload } }) => {
+        const ended = { finished_ms: BigInt(this.nowMs) };
+        try {
+          const value = await handler?.(codec.decode(payload) as never, +id.split(".").at(-1)!);
+          const result = value === undefined ? undefined : encode(codec, value, "testJob");
+          this.#children.set(id, { ...ended, state: "completed", result });
+        } catch (error) {
+          const errors = [{ text: (error as Error)?.stack }];
+          this.#children.set(id, { ...ended, state: "dead", reason: `${error}`, errors });
+        }
+      }));
+      this.#isWoken = true;
+      return jobs.map(() => ({ receipt: { duplicate: false } }));
+    };
+    const jobOf = (item: unknown) => ({ job: { payload: encode(codec, item, "job.children") } });
+    return {
+      link: () => Promise.resolve(this.#linkTo(add)),
+      childJobs: (items: readonly unknown[]) => Promise.resolve(items.map(jobOf)),
+    };
+  }
+
+  /** A link with the members that the step engine uses. */
+  #linkTo(add?: unknown): QueueLink {
+    const route = { namespace: "default", name: "test", resource: "test" };
+    const hooks = { log() {}, warn() {}, optionNames: { check() {} } };
+    const core = { hooks, settings: { tracing: false }, random: () => 0.5 };
+    const settle = ({ message }: { message(id: bigint): StoreRequest }) =>
+      Promise.resolve(this.#answer(message(0n)));
+    const checkOpen = () => {
+      throw new TestJobError("invalid_argument", "a test job has no broker");
+    };
+    const context = { core, routes: { route: () => route } };
+    const jobs = {
+      ...{ add, groups: { settles: { settle }, context, checkOpen } },
+      ...{ currentShardCount: () => 1, results: { wait() {} } },
+    };
+    const ask = (_: number, type: string, body: object) =>
+      Promise.resolve(this.#answer({ type, ...body }));
+    const codec = this.#options.codec ?? JSON_CODEC;
+    return { jobs, core, ask, codec, scope: { route, group: "workers" }, group: {} } as never;
+  }
+
+  #answer({ type, steps = [], progress, ids = [], ...request }: StoreRequest): object {
+    if (type === "deno.job_wait") {
+      const jobs = ids.map((id) => this.#children.get(id));
+      return { ended: [...ids.keys()], jobs, unknown: [] };
+    }
+    if (type === "deno.job_park") this.skip(Number(request.delay_ms), request.wakes);
+    if (type === "deno.job_time_out") this.#receive(request.name!, true);
+    if (type !== "deno.job_save") return { jobs: [], settings: {} };
+    const isLoad = request.load_bytes !== undefined;
+    if (isLoad) [...this.#waits.keys()].forEach((name) => this.#receive(name, false));
+    for (const { kind, name, at } of decodeSteps(steps)) {
+      if (kind !== "wait") continue;
+      this.#waits.set(name, at);
+      this.#isWoken ||= own(this.#options.values, name) !== undefined;
+    }
+    this.#steps.push(...steps);
+    this.#progress = progress ?? this.#progress;
+    if (request.renews) this.attempts = 1;
+    const loaded = isLoad && { steps: [...this.#steps], progress: this.#progress };
+    return { now_ms: BigInt(this.nowMs), renewed: request.renews, ...loaded };
+  }
+
+  /** Ends the wait `name` with its value, or if it has none and `isOver`, with its timeout. */
+  #receive(name: string, isOver: boolean): void {
+    const [value, at] = [own(this.#options.values, name), this.#waits.get(name)];
+    if (at === undefined || (value === undefined && !isOver)) return;
+    const outcome = value === undefined
+      ? { timedOut: true }
+      : { data: encode(this.link.codec, value, "testJob") };
+    this.#steps.push(encodeStep({ kind: "received", name, at, ...outcome }));
+    this.#waits.delete(name);
   }
 }
 
-/** Runs a step's function once, within its timeout. */
-function limited(run: (context: StepContext) => unknown, context: StepContext, timeoutMs?: number) {
-  if (timeoutMs === undefined) return run(context);
-  const abort = new AbortController();
-  let timer: ReturnType<typeof setTimeout>;
-  return new Promise((resolve, reject) => {
-    timer = setTimeout(() => {
-      const message = `the step timed out after ${timeoutMs} ms`;
-      const error = new TimeoutError(timeoutMs, { message, operation: "job.step" });
-      reject(error);
-      abort.abort(error);
-    }, Math.min(timeoutMs, 2 ** 31 - 1));
-    context.signal.addEventListener("abort", () => abort.abort(context.signal.reason));
-    Promise.resolve(run({ ...context, signal: abort.signal })).then(resolve, reject);
-  }).finally(() => clearTimeout(timer));
+/** Keeps the process alive until `promise` settles, which the engine's own timers do not. */
+function keptAlive<Value>(promise: Promise<Value>): Promise<Value> {
+  const timer = setInterval(() => {}, START_MS);
+  return promise.finally(() => clearInterval(timer));
+}
+
+/** Makes one call of a handler on the engine's job. */
+type Caller = <Value>(
+  call: TestCall,
+  make: (job: HandlerJob) => Promise<Value>,
+  hasTimeout?: boolean,
+) => Promise<Value>;
+
+/** The job that a handler sees: the members and stand-ins of `options`, and calls via `call`. */
+function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, call: Caller) {
+  const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule } = options;
+  const { signal = new AbortController().signal } = options;
+  const job: HandlerJob<Data> = {
+    ...{ id, ref: id, data, key, name, attempts, isLastAttempt, schedule, signal },
+    header: (name) => own(options.headers, name),
+    step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
+      const make = (job: HandlerJob) => job.step(name, own(options.steps, name) ?? run, limits!);
+      return call({ kind: "step", name }, make, limits?.timeoutMs !== undefined);
+    },
+    sleep: (name, value) => call({ kind: "sleep", name, value }, (job) => job.sleep(name, value)),
+    waitFor: (name, limits) =>
+      call({ kind: "waitFor", name, value: limits?.timeoutMs }, (job) => job.waitFor(name, limits)),
+    children: (name, _queue, items, fields) =>
+      call(
+        { kind: "children", name, value: items },
+        (job) =>
+          job.children(name, store.childQueue(name) as never, items, fields as ChildOptions<never>),
+      ),
+    retryAfter: (value, how) =>
+      call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),
+    idempotencyKey: (name) =>
+      Promise.resolve(createHash("sha256").update(`${id} ${name}`).digest("hex").slice(0, 32)),
+    progress: (value) => call({ kind: "progress", value }, (job) => job.progress(value)),
+    log: (value) => call({ kind: "log", value }, (job) => job.log(value)),
+  };
+  return job;
+}
+
+/** Interrupts `held` when `signal` fires. Returns a function that stops listening. */
+function follow(held: WorkerJob, signal: AbortSignal | undefined): () => void {
+  const abort = (): void => (void held.signal, held.abort(signal!.reason));
+  if (signal?.aborted) abort();
+  signal?.addEventListener("abort", abort);
+  return () => signal?.removeEventListener("abort", abort);
 }
 
 /**
- * Makes a job for a unit test of a handler. Steps run at once, and a step's own attempts have no
- * delay. Waits take no time, but end in their order and lose a race against a step.
+ * Makes calls in one run that is never parked, since there is no handler to run again. Once the
+ * engine has ended that run, every call rejects with the reason.
  */
-export function testJob<Data>(data: Data, options: TestJobOptions = {}): TestJob<Data> {
-  const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule, codec } = options;
-  const { signal = new AbortController().signal } = options;
-  const calls: TestCall[] = [];
-  const names = new Set<string>();
-  const clock = new TestClock();
-  const own = <Value>(all: Readonly<Record<string, Value>> | undefined, name: string) =>
-    all !== undefined && Object.hasOwn(all, name) ? all[name] : undefined;
-  const stored = (value: unknown): never => {
-    if (value === undefined) return value as never;
-    if (codec === undefined) return JSON.parse(JSON.stringify(value) ?? "null") as never;
-    const bytes = codec.encode(value);
-    return codec.decode(Buffer.from(bytes as string)) as never;
+function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[]): Caller {
+  let isSkipping = false;
+  const skipWait = (run: HandlerRun, untilMs: number, wakes: number): void => {
+    if (isSkipping) return;
+    isSkipping = true;
+    store.skip(untilMs - store.nowMs, wakes);
+    run.store.reload().finally(() => isSkipping = false)
+      .then(() => run.order.check(), (error) => run.interrupt(error));
   };
-  const record = async (call: TestCall): Promise<void> => {
-    if (call.name !== undefined && names.size === names.add(call.name).size) {
-      throw new TestJobError("invalid_argument", `the step name "${call.name}" is used twice`);
+  const errors = new StoredErrors([], () => {});
+  const memory = { link: store.link, errors, maxAttempts: 1, lingersMs: new Map(), skipWait };
+  const held = store.claim(new Uint8Array(0), false);
+  follow(held, options.signal);
+  const job = new RunningJob(memory, held);
+  const ended = job.run(() => new Promise(() => {}), undefined, undefined);
+  const reason = ended.then((ending) => {
+    if (ending.kind === "failed") return ending.error;
+    const { value } = calls.findLast(({ kind }) => kind === "retryAfter") ?? {};
+    return new TestJobError("retry_after", `the job would run again after ${value} ms`);
+  });
+  return async (call, make, hasTimeout) => {
+    calls.push(call);
+    try {
+      const made = Promise.race([make(job), reason.then((error) => Promise.reject(error))]);
+      return await (hasTimeout ? keptAlive(made) : made);
+    } catch (error) {
+      const isMisuse = error instanceof InvalidArgumentError && error.operation?.startsWith("job.");
+      throw isMisuse ? new TestJobError("invalid_argument", error.message) : error;
     }
-    await calls.push(call);
   };
+}
+
+/** Runs `handler` on a worker's engine until the job is completed or dead. */
+async function runToEnd<Data>(
+  { data, calls }: { data: Data; calls: TestCall[] },
+  options: TestJobOptions,
+  handler: (job: HandlerJob<Data>) => unknown,
+  work: WorkOptions<Data>,
+): Promise<unknown> {
+  const store = new MemoryStore(options);
+  const { link, link: { codec } } = store;
+  const recorded = new Set<string>();
+  let failure: unknown;
+  const runner = new JobRunner<Data>(link, undefined, (real) => {
+    const counts = new Map<string, number>();
+    const job = jobWith(real.data, options, store, (call, make) => {
+      // A replay makes the same calls again, which are recorded only once.
+      const key = `${call.kind} ${call.name ?? JSON.stringify(call.value)}`;
+      const nth = `${counts.set(key, (counts.get(key) ?? 0) + 1).get(key)} ${key}`;
+      if (recorded.size < recorded.add(nth).size) calls.push(call);
+      return make(real);
+    });
+    const live = (name: keyof HandlerJob) => [name, { get: () => real[name] }];
+    const members = (["attempts", "isLastAttempt", "signal"] as const).map(live);
+    return handler(Object.defineProperties(job, Object.fromEntries(members)));
+  }, { ...work, onError: (error, job) => (failure = error, work.onError?.(error, job)) });
+  const payload = encode(codec, data, "testJob");
+  const maxAttempts = work.retry?.maxAttempts ?? ATTEMPTS;
+  const isLast = () => options.isLastAttempt === true || store.attempts >= maxAttempts;
+  for (let runs = 0; runs < MAX_RUNS; runs++) {
+    options.signal?.throwIfAborted();
+    const held = store.claim(payload, isLast());
+    const stopFollowing = follow(held, options.signal);
+    const { settlement } = await runner.run(held.claim as never, held).finally(stopFollowing) ?? {};
+    held.end();
+    if (settlement === undefined || settlement.kind === "ack") {
+      const { result, resultError } = settlement?.outcome ?? {};
+      if (resultError === undefined) return result && codec.decode(result);
+      throw new TestJobError("invalid_argument", `the result is unusable: ${resultError}`);
+    }
+    if (settlement.kind === "park") await settlement.send(held.claim);
+    else if (settlement.kind !== "nack" || isLast()) throw failure;
+    else {
+      store.skip(settlement.delayMs);
+      store.attempts++;
+    }
+  }
+  throw new TestJobError("retry_after", `the job has not ended after ${MAX_RUNS} runs`);
+}
+
+/**
+ * Makes a job for a unit test of a handler, on a worker's step engine and a store in memory. Waits
+ * take no time once no step is running, and end in their order.
+ */
+export function testJob<Data>(data: Data, options: TestJobOptions = {}): RunnableJob<Data> {
+  const [store, calls] = [new MemoryStore(options), [] as TestCall[]];
   return {
-    ...{ id, ref: id, data, key, name, attempts, isLastAttempt, schedule, signal, calls },
-    header: (name) => own(options.headers, name),
-    async step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
-      await record({ kind: "step", name });
-      const call = (own(options.steps, name) ?? run) as (context?: StepContext) => unknown;
-      for (let attempt = 1;; attempt++) {
-        const before = new Set(names);
-        try {
-          const once = () => limits ? limited(call, { attempt, signal }, limits.timeoutMs) : call();
-          return stored(await clock.run(once));
-        } catch (error) {
-          // The function may run again, and with it the calls that it makes.
-          for (const each of names) if (!before.has(each)) names.delete(each);
-          if (attempt < (limits?.attempts ?? 1) && !(error instanceof TestJobError)) continue;
-          names.delete(name);
-          throw error;
-        }
-      }
-    },
-    sleep: (name, value) => record({ kind: "sleep", name, value }).then(() => clock.wait(value)),
-    async waitFor(name, { timeoutMs }) {
-      await record({ kind: "waitFor", name, value: timeoutMs });
-      const value = own(options.values, name);
-      await clock.wait(value === undefined ? timeoutMs : Math.min(0, timeoutMs));
-      return stored(value);
-    },
-    async children(name, _queue, items) {
-      await record({ kind: "children", name, value: items });
-      const handler = own(options.children, name);
-      const child = async (item: unknown, at: number) => {
-        try {
-          return stored(await handler?.(item as never, at));
-        } catch (cause) {
-          const message = `child ${at} of "${name}" failed: ${cause}`;
-          throw new JobError("dead", { message, operation: "job.children", cause });
-        }
-      };
-      return await clock.run(() => Promise.all(items.map(child)));
-    },
-    async retryAfter(value) {
-      await record({ kind: "retryAfter", value });
-      throw new TestJobError("retry_after", `the job would run again after ${value} ms`);
-    },
-    idempotencyKey: (name) =>
-      Promise.resolve(createHash("sha256").update(`${id} ${name}`).digest("hex").slice(0, 32)),
-    progress: (value) => record({ kind: "progress", value }),
-    log: (value) => record({ kind: "log", value }),
+    ...jobWith(data, options, store, singleRun(options, store, calls)),
+    calls,
+    run: (handler, work = {}) =>
+      keptAlive(runToEnd({ data, calls }, options, handler, work)) as Promise<never>,
   };
 }

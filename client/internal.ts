@@ -11,5 +11,6 @@ export type { Census, ChildState, ParentJob } from "./jobs/child_census.ts";
 export { listJobs } from "./jobs/job_list.ts";
 export type { QueueLink } from "./jobs/queue_link.ts";
 export { limitsOf } from "./jobs/queue_settings.ts";
+export * from "./jobs/steps/engine.ts";
 export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";
 export { blocksOf } from "./publish/record_blocks.ts";

@@ -140,6 +140,7 @@ export const STEP = {
   attempts: true,
   backoff: { baseMs: true, maxMs: true },
   timeoutMs: true,
+  retryIf: true,
 } as const;
 export const WAIT_FOR = { timeoutMs: true } as const;
 export const RETRY_AFTER = { wholeKey: true } as const;

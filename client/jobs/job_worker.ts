@@ -11,6 +11,7 @@ import { resolveWorker } from "../groups/worker/worker_options.ts";
 import type { GroupWorker, Verdict } from "../groups/worker/worker_types.ts";
 import { isVerdict, type ResolvedRetry, RunOutcome } from "../groups/worker/worker_verdict.ts";
 import { type Settled, type Settlement, settlementOf } from "../groups/worker/worker_verdict.ts";
+import * as known from "../internal/known_options.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { ParentWakes } from "./child_requests.ts";
 import { checkedData, refuse, whole } from "./job_content.ts";
@@ -19,6 +20,7 @@ import type { QueueLink } from "./queue_link.ts";
 import type { HandlerJob, JobBackoff, JobSchema, WorkOptions } from "./queue_types.ts";
 import { RunningJob } from "./running_job.ts";
 import type { WorkerMemory } from "./steps/handler_run.ts";
+import { checkStepOptions } from "./steps/run_step.ts";
 import { StoredErrors } from "./steps/stored_value.ts";
 
 const OPERATION = "queue.work";
@@ -38,7 +40,7 @@ export function work<Data>(
   gate?: WorkerGate,
 ): GroupWorker {
   if (typeof handler !== "function") refuse("the handler must be a function", OPERATION);
-  const { timeoutMs, errors = [], onError: _, ...rest } = options;
+  const { timeoutMs, errors = [], steps: _steps, onError: _, ...rest } = options;
   if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, OPERATION);
   const areClasses = Array.isArray(errors) && errors.every((each) => typeof each === "function");
   refuse(areClasses ? null : "errors must be an array of error classes", OPERATION);
@@ -46,7 +48,8 @@ export function work<Data>(
   return link.group.startWorker(OPERATION, runner.run, rest, true, gate);
 }
 
-class JobRunner<Data> {
+/** Runs the jobs of one worker, and decides how each is settled. */
+export class JobRunner<Data> {
   readonly #link: QueueLink;
   readonly #schema: JobSchema<Data> | undefined;
   readonly #handler: (job: HandlerJob<Data>) => unknown;
@@ -74,7 +77,12 @@ class JobRunner<Data> {
       const message = "a step's error has a class that the worker's `errors` do not list";
       link.core.hooks.log("info", message, { queue: link.group.stream, class: name });
     });
-    this.#memory = { link, errors, maxAttempts: this.#retry.maxAttempts, lingersMs: new Map() };
+    const { steps = {} } = options;
+    refuse(steps && typeof steps === "object" ? null : "steps must be an object", OPERATION);
+    link.core.hooks.optionNames.check(OPERATION, { steps }, { steps: known.STEP });
+    checkStepOptions(steps, OPERATION);
+    const { maxAttempts } = this.#retry;
+    this.#memory = { link, errors, steps, maxAttempts, lingersMs: new Map() };
   }
 
   /** Runs one job. Resolves to `undefined` for a plain ack, which most jobs end with. */
@@ -129,7 +137,9 @@ class JobRunner<Data> {
   async #fail(job: RunningJob<Data>, claim: Claim, error: unknown, isFinal: boolean) {
     const { group, core } = this.#link;
     const { id, attempts } = job;
-    const failure = describeError(error);
+    const why = job.explain(error);
+    const toString = () => `${describeError(error).reason.slice(0, 256)} (${why})`;
+    const failure = describeError(why === undefined ? error : { toString, cause: error });
     core.hooks.log("warn", "job failed", {
       queue: group.stream,
       id,

@@ -431,6 +431,8 @@ export interface StepOptions {
   readonly backoff?: JobBackoff;
   /** A run of the function that takes longer fails with a `TimeoutError`, and its signal fires. */
   readonly timeoutMs?: number;
+  /** Whether an error is worth the step's remaining `attempts`; by default, every error is. */
+  readonly retryIf?: (error: unknown) => boolean;
 }
 
 /** The argument of the function of a step with options. */
@@ -502,6 +504,8 @@ export interface BatchOptions<Data = unknown> extends WorkOptions<Data> {
 export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "onError"> {
   /** Fails an attempt whose handler runs longer, and fires `job.signal`; default: no limit. */
   readonly timeoutMs?: number;
+  /** Defaults for the options of every step, such as `{ attempts: 5 }`. */
+  readonly steps?: StepOptions;
   /**
    * Error classes that the handler tests with `instanceof`. A later run gets a copy of a step's
    * caught error, which has its class if that is listed here.

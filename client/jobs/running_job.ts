@@ -235,6 +235,11 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
     return this.#calls?.isFinal(error) ?? false;
   }
 
+  /** Why `error` gets no further attempt, if no option says so. */
+  explain(error: unknown): string | undefined {
+    return this.#calls?.failures.explain(error);
+  }
+
   /** Stores what a retry of the job, which now dies of `error`, must run again. Never rejects. */
   async recordDeath(error: unknown): Promise<void> {
     await this.#calls?.recordDeath(error);

@@ -59,6 +59,8 @@ export interface StepEntry {
   readonly serial?: number;
   /** The number of the failed attempt, if the step has its own attempts. */
   readonly attempt?: number;
+  /** For a call after a failure: the step whose function made it; empty if the handler did. */
+  readonly in?: string;
   /** A step's error as text. */
   readonly reason?: string;
   /** Whether a wait has `received` its timeout rather than a value. */

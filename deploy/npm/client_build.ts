@@ -18,6 +18,9 @@ const CERTIFICATES = "@felix/transport/certificates";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
+/** What `@felix/felix/testing` imports besides the public entry points. */
+export const ENGINE = "client/jobs/steps/engine";
+
 /** Doc comments are stripped from the scripts, because the declaration files already have them. */
 const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
 const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
@@ -89,10 +92,11 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   const entries = Object.entries<string>(exports)
     .filter(([name]) => name !== "./internal")
     .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
-  await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
+  const required = entries.filter(([name]) => name !== CLI).map(([, path]) => path);
+  await writeCommonJs(folder, [...required, ENGINE]);
   const paths = entries.map(([, path]) => path);
   const substitutes = Object.values(browser).map((script) => join(script.replace(/\.js$/, "")));
-  await keepReached(folder, files, [...paths, ...substitutes], ".js");
+  await keepReached(folder, files, [...paths, ...substitutes, ENGINE], ".js");
   const declarations = await keepReached(folder, files, paths, ".d.ts");
   await rewrite(
     folder,

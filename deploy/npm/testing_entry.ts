@@ -2,10 +2,12 @@
 // that it runs, and imports the client of the same package.
 
 import { join } from "@std/path";
+import { ENGINE } from "./client_build.ts";
 import { run } from "./run.ts";
 
 /** Matches type imports and interfaces, which are valid declarations unchanged. */
-const TYPES = /^import (?:type .*|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
+const TYPES =
+  /^import (?:type .*client";|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
 /** Hand-written declarations: `deno transpile --declaration` fails on imports of `node:*`. */
 const VALUES = `/** The broker did not start; the message has its log. */
 export declare class TestBrokerError extends Error {
@@ -13,12 +15,12 @@ export declare class TestBrokerError extends Error {
 }
 /** Starts a broker and connects to it. It also stops when this process ends. */
 export declare function startFelix(options?: TestBrokerOptions): Promise<TestBroker>;
-/** A test job has ended its handler, which called retryAfter or made an invalid call. */
+/** A test job has ended its handler, which cannot continue or made an invalid call. */
 export declare class TestJobError extends Error {
   readonly code: "retry_after" | "invalid_argument";
 }
 /** Makes a job for a unit test of a handler. Steps run at once, and waits take no time. */
-export declare function testJob<Data>(data: Data, options?: TestJobOptions): TestJob<Data>;
+export declare function testJob<Data>(data: Data, options?: TestJobOptions): RunnableJob<Data>;
 `;
 
 /** Writes `testing.js`, `.cjs` and `.d.cts` to `folder`, which holds the client in `lib/`. */
@@ -36,6 +38,7 @@ export async function writeTestingEntry(root: string, folder: string): Promise<v
 
 function linked(text: string, client: string): string {
   return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`)
+    .replaceAll('"@felix/client/internal"', `"./${client}/${ENGINE}.js"`)
     .replace('"@felix/client/errors"', `"./${client}/client/errors.js"`);
 }
 

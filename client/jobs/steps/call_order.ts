@@ -30,11 +30,18 @@ type State =
   | { readonly is: "due"; readonly rank: number; resume(): void }
   /** Its outcome is the entry at position `rank`. It may settle once it has `resume`. */
   | { readonly is: "finished"; readonly rank: number; resume?(): void }
+  /** It starts only once no other call has an outcome to replay. */
+  | { readonly is: "held"; resume(): void }
   /** It never settles in this run. */
-  | { readonly is: "halted" };
+  | { readonly is: "halted" }
+  | { readonly is: "settled" };
 
 /** A step, sleep or other call of a handler. */
 export interface Call {
+  /** Empty for a request that stores no entry. */
+  readonly name: string;
+  /** Whether it is a step or adds children, rather than only waits. */
+  readonly hasEffect: boolean;
   /** The step whose function made the call. */
   readonly outer: Call | undefined;
   state: State;
@@ -52,7 +59,7 @@ export class CallOrder {
   /** Whether the handler may still be responding to the last call that settled. */
   #isInTurn = false;
   #isHandlerOver = false;
-  /** Requests without an entry that the handler made in the last turn. They settle first. */
+  /** The requests of `aside` from the last turn, such as `job.log`. They settle before calls. */
   #asides: { pending: number; readonly resumes: (() => void)[] } | undefined;
   #firstWaitMs: number | undefined;
   #timer: { readonly atMs: number; cancel(): void } | undefined;
@@ -76,8 +83,13 @@ export class CallOrder {
     return this.#calls.size > 0;
   }
 
-  open(outer: Call | undefined): Call {
-    const call: Call = { outer, state: { is: "loading" }, inner: 0 };
+  /** Whether the turn in which the last call settled is still running. */
+  get isInTurn(): boolean {
+    return this.#isInTurn;
+  }
+
+  open(outer: Call | undefined, name = "", hasEffect = false): Call {
+    const call: Call = { name, hasEffect, outer, state: { is: "loading" }, inner: 0 };
     // A step's function starts outside of any turn, so its first call begins one.
     if (outer !== undefined && outer.inner++ === 0 && !this.#isInTurn) this.#beginTurn();
     this.#calls.add(call);
@@ -87,7 +99,7 @@ export class CallOrder {
   /** Removes a call that settles now. */
   close(call: Call): void {
     if (this.#calls.delete(call) && call.outer !== undefined) call.outer.inner--;
-    this.#advance();
+    this.#move(call, { is: "settled" });
   }
 
   set(call: Call, is: "running" | "checking" | "halted"): void {
@@ -100,6 +112,11 @@ export class CallOrder {
     const pauseMs = Math.max(FIRST_CHECK_MS, (nowMs - (this.#firstWaitMs ??= nowMs)) / 4);
     const checkMs = Math.min(wait.untilMs, wait.wakes === undefined ? Infinity : nowMs + pauseMs);
     return new Promise((resume) => this.#move(call, { is: "waiting", wait, checkMs, resume }));
+  }
+
+  /** Resolves once the handler has received all stored outcomes that it has asked for. */
+  afterReplay(call: Call): Promise<void> {
+    return new Promise((resume) => this.#move(call, { is: "held", resume }));
   }
 
   /** Resolves, in a turn of its own, once no other wait can have ended before `endedMs`. */
@@ -121,15 +138,15 @@ export class CallOrder {
   }
 
   /**
-   * Settles like `request`, before any call does. So a handler may await a request that takes
-   * longer in one run than in another. In the function of `step`, that matters only beside calls.
+   * Awaits a request that stores no entry, and lets no call settle meanwhile, so that the request's
+   * duration cannot change their order. Inside `step`, it does so only if that step has made calls.
    */
   async aside<Value>(request: Promise<Value>, step?: Call): Promise<Value> {
     if (step !== undefined) {
       await Promise.resolve();
       if (step.inner === 0) return await request;
     }
-    // A request from a timer or after other I/O is in no order, and must not hold up the calls.
+    // A request from a timer or after other I/O has no place in the order, so it delays no call.
     if (!this.#isInTurn) return await request;
     const asides = this.#asides ??= { pending: 0, resumes: [] };
     asides.pending++;
@@ -181,7 +198,7 @@ export class CallOrder {
       for (const resume of this.#asides.resumes) resume();
       return void (this.#asides = undefined);
     }
-    const first: { due?: Call; finished?: Call } = {};
+    const first: { due?: Call; finished?: Call; held?: Call } = {};
     const waits: Wait[] = [];
     const ending: Call[] = [];
     const busy = new Set<Call>();
@@ -202,12 +219,14 @@ export class CallOrder {
         const other = first[state.is]?.state as Ranked | undefined;
         if (other === undefined || state.rank < other.rank) first[state.is] = call;
       }
+      if (state.is === "held") first.held ??= call;
       isChecking ||= state.is === "checking";
     }
     const ended = ending.findLast((call) => !busy.has(call));
     if (ended !== undefined) return this.#dropInner(ended);
     const isReady = first.finished !== undefined && "resume" in first.finished.state;
-    const next = isReady ? first.finished : isChecking ? undefined : first.due;
+    const held = first.finished === undefined ? first.held : undefined;
+    const next = isReady ? first.finished : isChecking ? undefined : first.due ?? held;
     if (next !== undefined) {
       const { resume } = next.state as Ranked;
       next.state = { is: "running" };
@@ -236,12 +255,12 @@ export class CallOrder {
     this.#timer?.cancel();
     this.#timer = atMs === Infinity
       ? undefined
-      : { atMs, cancel: backgroundTimeout(() => this.#check(), Math.max(0, atMs - this.#nowMs())) };
+      : { atMs, cancel: backgroundTimeout(() => this.check(), Math.max(0, atMs - this.#nowMs())) };
   }
 
   /** Checks all waits at once, so that those that have ended settle in the order of their ends. */
-  #check(): void {
-    this.#timer = undefined;
+  check(): void {
+    this.#checkAt(Infinity);
     for (const call of this.#calls) {
       const { state } = call;
       if (state.is !== "waiting" || this.#isDropped(call)) continue;

@@ -4,6 +4,7 @@
 // runs. A run ends only once its running steps have.
 
 import { nameProblem } from "@felix/wire";
+import { InvalidArgumentError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { HeldClaim } from "../../groups/claim_types.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
@@ -12,10 +13,11 @@ import type { Span } from "../../runtime/tracing.ts";
 import { ALL_WAKES, holdChildren, linkTo } from "../child_requests.ts";
 import { refuse } from "../job_content.ts";
 import type { QueueLink } from "../queue_link.ts";
+import type { StepOptions } from "../queue_types.ts";
 import { type Call, CallOrder, type Wait } from "./call_order.ts";
 import { openChildren, retryChildren } from "./children.ts";
 import { JobReports } from "./job_reports.ts";
-import { type Failure, StepFailures } from "./step_failures.ts";
+import { type Failure, StepFailures, strayed } from "./step_failures.ts";
 import { StepStore } from "./step_store.ts";
 import type { StoredErrors } from "./stored_value.ts";
 import { hasLapsed } from "../../errors/broker_failure.ts";
@@ -25,7 +27,12 @@ const OPERATION = "job.step";
 const MAX_LINGER_MS = 60_000;
 const MAX_LINGERS = 1000;
 /** Errors with these reasons would recur in another attempt, or make it repeat a side effect. */
-const FINAL_REASONS: readonly unknown[] = ["step_limit", "step_result", "step_error"];
+const FINAL_REASONS: readonly unknown[] = [
+  "step_limit",
+  "step_result",
+  "step_error",
+  "step_not_awaited",
+];
 
 /** How a run of a handler has ended. `send` parks the job under a claim. */
 export type Ending =
@@ -40,11 +47,15 @@ export type Settled<Value> = { readonly value: Value } | { error: unknown; failu
 export interface WorkerMemory {
   readonly link: QueueLink;
   readonly errors: StoredErrors;
+  /** The defaults of every step's options. */
+  readonly steps?: StepOptions | undefined;
+  /** If set, a run that only waits is not parked: this function must make its waits end. */
+  readonly skipWait?: (run: HandlerRun, untilMs: number, wakes: number) => void;
   /** The worker's own limit of attempts, or `Infinity`. */
   readonly maxAttempts: number;
   /**
-   * How long to wait before parking, by the name of the call that a handler has made or settled
-   * last. It is set where a handler has turned out to be still at work.
+   * How long to delay parking, by the name of a handler's latest call. A name is added when a
+   * handler continues after its job was parked, because it awaited I/O outside of a step.
    */
   readonly lingersMs: Map<string, number>;
 }
@@ -76,6 +87,8 @@ export class HandlerRun {
   readonly failuresMet = new Map<string, number>();
   readonly #onEnded: (ending: Ending) => void;
   readonly #names = new Set<string>();
+  /** The steps and `children` calls made since a call last settled that have not started. */
+  readonly #unstarted = new Set<Call>();
   readonly #spans = new Set<Span>();
   /** How many calls have returned to the handler itself. */
   #returned = 0;
@@ -87,7 +100,7 @@ export class HandlerRun {
   #isConcluded = false;
   /** Since when, on the monotonic clock, the run has only waited. */
   #idleMs: number | undefined;
-  /** Whether the job was parked for its waits, although the handler may still be at work. */
+  /** Whether the job was parked while its handler may be awaiting I/O outside of a step. */
   #mayBeAtWork = false;
 
   /** `onEnded` is called once the run has ended and everything is stored. */
@@ -132,9 +145,10 @@ export class HandlerRun {
     refuse(this.#names.has(name) ? `the step name "${name}" is used twice` : null, OPERATION);
     this.#names.add(name);
     for (let each = scope; each !== undefined; each = each.outer) each.names.push(name);
-    failures.called(name, kind === "step" || kind === "planned");
     [this.#idleMs, this.#lastName] = [undefined, name];
-    const call = order.open(scope?.call);
+    const call = order.open(scope?.call, name, kind === "step" || kind === "planned");
+    failures.called(call);
+    if (call.hasEffect) this.#unstarted.add(call);
     let settled: Settled<Value>;
     try {
       await store.load();
@@ -143,12 +157,20 @@ export class HandlerRun {
       const other = ["step", "sleep", "wait", "planned"] as const;
       const isOther = other.some((each) => each !== kind && store.first(name, each));
       refuse(isOther ? `"${name}" was another kind of step before` : null, OPERATION);
+      if (this.#mayStray(call)) {
+        // Another branch of the handler may still make the stored calls that are missing so far.
+        await order.afterReplay(call);
+        const failure = failures.misleading(call.outer);
+        if (failure !== undefined) throw strayed(failure);
+      }
+      if (kind === "planned") this.#unstarted.delete(call);
       settled = await run(call, () => this.#mayStart(scope));
       if (store.interruption !== undefined) throw store.interruption;
     } catch (error) {
       return this.halt(call, store.interruption ?? error);
     }
     order.close(call);
+    this.#unstarted.clear();
     [this.#idleMs, this.#lastName] = [undefined, name];
     failures.settled("value" in settled ? undefined : settled.failure);
     if ("value" in settled) {
@@ -185,6 +207,7 @@ export class HandlerRun {
     const scope: Scope = { run: this, call, outer: this.#scope, names: [], state: "running" };
     let outcome: { value: unknown } | { error: unknown };
     this.#hasRunStep = true;
+    this.#unstarted.delete(call);
     if (span !== undefined) this.#spans.add(span);
     try {
       const traced = span === undefined ? run : () => span.run(run);
@@ -196,8 +219,9 @@ export class HandlerRun {
     }
     if (this.#isConcluded) return this.#refuse();
     scope.state = "threw";
-    if ("error" in outcome) this.#forget(() => this.failures.forgetWith(outcome.error, call));
+    const misuse = "error" in outcome ? this.#threw(outcome.error, call) : this.#checkReturn(call);
     if (call.inner > 0) await this.order.endStep(call);
+    if (misuse !== undefined) throw misuse;
     if ("value" in outcome) scope.state = "returned";
     // The function may run again in this run, and must then find its calls as a new run would.
     for (const name of "error" in outcome ? scope.names : []) {
@@ -227,7 +251,7 @@ export class HandlerRun {
     const untilMs = monotonicMs() + delayMs;
     const send = (claim: HeldClaim) =>
       store.park(claim, store.nowMs + untilMs - monotonicMs(), { whole_key: wholeKey });
-    this.#forget(() => this.failures.forgetForRetry(!this.#hasRunStep));
+    this.#forget(() => this.failures.forgetForRetry(order.isInTurn, !this.#hasRunStep));
     const call = order.open(scope?.call);
     this.end({ kind: "parked", send });
     // Check that the broker can park the job, so that an older one fails the attempt.
@@ -241,15 +265,10 @@ export class HandlerRun {
   end(ending: Ending): void {
     if (this.#ending !== undefined) return void this.#refuse();
     this.#ending = ending;
-    if (ending.kind === "failed") {
-      const unrecognized = this.failures.unrecognized(
-        ending.error,
-        this.#names,
-        this.job.claim.wasLost,
-      );
-      if (unrecognized !== undefined) this.#ending = { kind: "failed", error: unrecognized };
-      else this.#forget(() => this.failures.forgetWith(ending.error));
-    }
+    const error = ending.kind === "failed"
+      ? this.#threw(ending.error)
+      : ending.kind === "returned" && this.#checkReturn();
+    if (error) this.#ending = { kind: "failed", error };
     this.order.endHandler();
   }
 
@@ -260,7 +279,7 @@ export class HandlerRun {
     void this.#conclude();
   }
 
-  /** Fires a parked job's signal through `abort`. What the handler does then is not work. */
+  /** Calls `abort`, which fires a parked job's signal. Calls from its listeners wake no job. */
   whileAborting(abort: () => void): void {
     const mayBeAtWork = this.#mayBeAtWork;
     this.#mayBeAtWork = false;
@@ -276,8 +295,9 @@ export class HandlerRun {
   /** Stores what a retry of the job, which now dies of `error`, must run again. Never rejects. */
   async recordDeath(error: unknown): Promise<void> {
     const { store } = this;
-    const names = this.failures.namesToRetry(error);
-    // One entry is enough for all children that have no standing failure.
+    // After `step_error`, a retry must replay the failure: the job has already acted on it.
+    const names = reasonOf(error) === "step_error" ? [] : this.failures.namesToRetry(error);
+    // Any `uncaught` entry makes a retry rerun the dead children of calls that have not failed.
     if (names.length === 0) names.push(...this.#retriableChildren([]).slice(0, 1).map(([n]) => n));
     await Promise.allSettled(names.map((name) => store.save({ kind: "uncaught", name })));
   }
@@ -292,7 +312,40 @@ export class HandlerRun {
     return scope === undefined ? this.#ending === undefined : scope.state === "running";
   }
 
-  /** Leaves a call unsettled that comes too late. */
+  /** Whether `call` is new, and may be on a branch that a rebuilt error has led to. */
+  #mayStray({ name, outer }: Call): boolean {
+    return this.store.entriesOf(name).every(({ kind }) => kind === "received") &&
+      this.failures.misleading(outer) !== undefined;
+  }
+
+  /** The error, if any, with which the return of the handler or of `step` fails the job. */
+  #checkReturn(step?: Call): FelixError | undefined {
+    if (this.store.interruption !== undefined) return undefined;
+    const failure = this.failures.misleading(step);
+    if (failure !== undefined) return strayed(failure);
+    for (const { name, outer } of this.#unstarted) {
+      if (outer !== step || this.store.first(name, "step")) continue;
+      const who = step === undefined ? "the handler" : `the step "${step.name}"`;
+      const message = `${who} returned before "${name}" had started: await every step`;
+      const detail = { reason: "step_not_awaited" };
+      return new InvalidArgumentError({ message, operation: OPERATION, detail });
+    }
+  }
+
+  /**
+   * Decides which calls run again after the handler or `step` has thrown `error`. Returns the error
+   * to fail the job with instead, if any.
+   */
+  #threw(error: unknown, step?: Call): FelixError | undefined {
+    if (reasonOf(error) === "step_error") return undefined;
+    const failure = this.failures.unrecognized(error, !step && this.job.claim.wasLost);
+    if (failure !== undefined && (!step || failure === this.failures.misleading(step))) {
+      return strayed(failure);
+    }
+    this.#forget(() => this.failures.forgetWith(error, this.order.isInTurn, step));
+  }
+
+  /** Leaves a call unsettled that is made after its run or step has ended. */
   #refuse(): Promise<never> {
     const { interruption } = this.store;
     if (this.#mayBeAtWork) this.#resumeParked();
@@ -313,7 +366,7 @@ export class HandlerRun {
     this.order.endHandler();
   }
 
-  /** Stores a failure that the handler has outlived, while it waits for its other calls. */
+  /** Stores a failure that the handler has caught, while its other calls are still unsettled. */
   #storeFailure(): void {
     if (this.#ending !== undefined || this.store.interruption !== undefined) return;
     // The next call that stores something reports an error.
@@ -333,11 +386,12 @@ export class HandlerRun {
     if (this.#ending === undefined && this.#isHandingOver) this.#ending = this.#parking(0, 0);
     if (this.#ending === undefined) {
       if (waits.length === 0) return Infinity;
+      const untilMs = Math.min(...waits.map(({ untilMs }) => untilMs));
+      const wakes = Math.min(...waits.map(({ wakes }) => wakes ?? ALL_WAKES));
+      if (this.worker.skipWait) return (this.worker.skipWait(this, untilMs, wakes), Infinity);
       const lingerMs = this.job.isStopping ? 0 : this.worker.lingersMs.get(this.#lastName) ?? 0;
       const leftMs = (this.#idleMs ??= monotonicMs()) + lingerMs - monotonicMs();
       if (leftMs > 0) return this.store.nowMs + Math.ceil(leftMs);
-      const untilMs = Math.min(...waits.map(({ untilMs }) => untilMs));
-      const wakes = Math.min(...waits.map(({ wakes }) => wakes ?? ALL_WAKES));
       this.#ending = this.#parking(untilMs, wakes);
       this.#mayBeAtWork = true;
     }
@@ -429,7 +483,11 @@ export class HandlerRun {
 }
 
 function hasFinalReason(error: unknown): boolean {
-  return error instanceof FelixError && FINAL_REASONS.includes(error.detail?.reason);
+  return FINAL_REASONS.includes(reasonOf(error));
+}
+
+function reasonOf(error: unknown): unknown {
+  return error instanceof FelixError ? error.detail?.reason : undefined;
 }
 
 /** A new promise each time: a shared one would keep every handler that awaits it in memory. */

@@ -19,6 +19,7 @@ import type { Entry } from "./step_store.ts";
 const OPERATION = "job.step";
 const MAX_ATTEMPTS = 100;
 const MAX_REASON_LENGTH = 256;
+const NO_OPTIONS: StepOptions = {};
 
 /** A step's arguments, and how to get its job's signal. */
 export interface Step {
@@ -37,7 +38,8 @@ interface Outcome {
 export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value> {
   const { name } = step;
   const { store, order, failures, failuresMet, worker: { link, errors } } = run;
-  check(run, step);
+  refuse(typeof step.run === "function" ? null : "a step needs a function", OPERATION);
+  const options = withDefaults(run, step.options);
   return await run.call<Value>(name, "step", async (call, mayStart) => {
     for (let before: Entry | undefined;;) {
       const met = failuresMet.get(name) ?? 0;
@@ -46,7 +48,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         while (store.nowMs < before.until!) await order.wait(call, { untilMs: before.until! });
       }
       const { entry, thrown }: Outcome = stored === undefined
-        ? await attempt(run, call, step, (before?.attempt ?? 0) + 1, mayStart)
+        ? await attempt(run, call, step, options, (before?.attempt ?? 0) + 1, mayStart)
         : { entry: stored };
       if (entry.kind === "step") {
         await order.finish(call, entry.position, stored === undefined && store.commit());
@@ -73,17 +75,25 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
   });
 }
 
-/** @throws {InvalidArgumentError} */
-function check({ worker: { link } }: HandlerRun, { run, options }: Step): void {
-  refuse(typeof run === "function" ? null : "a step needs a function", OPERATION);
-  if (options === undefined) return;
-  link.core.hooks.optionNames.check(OPERATION, options, known.STEP);
-  const { attempts, backoff, timeoutMs } = options;
-  if (attempts !== undefined) whole(attempts, "attempts", 1, MAX_ATTEMPTS, OPERATION);
-  if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, OPERATION);
-  if (backoff === undefined) return;
-  checkBackoff(backoff, OPERATION);
-  refuse(attempts === undefined ? "a step's backoff needs its attempts" : null, OPERATION);
+/** A step's own options over those of its worker. @throws {InvalidArgumentError} */
+function withDefaults({ worker: { link, steps = NO_OPTIONS } }: HandlerRun, own?: StepOptions) {
+  if (own === undefined) return steps;
+  link.core.hooks.optionNames.check(OPERATION, own, known.STEP);
+  const given = Object.entries(own).filter(([, value]) => value !== undefined);
+  return checkStepOptions({ ...steps, ...Object.fromEntries(given) }, OPERATION);
+}
+
+/** Returns `options` if they are valid. @throws {InvalidArgumentError} */
+export function checkStepOptions(options: StepOptions, operation: string): StepOptions {
+  const { attempts, backoff, timeoutMs, retryIf } = options;
+  if (attempts !== undefined) whole(attempts, "attempts", 1, MAX_ATTEMPTS, operation);
+  if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, operation);
+  if (backoff !== undefined) checkBackoff(backoff, operation);
+  const isFunction = retryIf === undefined || typeof retryIf === "function";
+  refuse(isFunction ? null : "retryIf must be a function", operation);
+  const idle = attempts === undefined && (backoff ? "backoff" : retryIf && "retryIf");
+  refuse(idle ? `a step's ${idle} needs its attempts` : null, operation);
+  return options;
 }
 
 /** Runs the step's function once, and notes its outcome. */
@@ -91,11 +101,12 @@ async function attempt(
   run: HandlerRun,
   call: Call,
   step: Step,
+  options: StepOptions,
   number: number,
   mayStart: () => boolean,
 ): Promise<Outcome> {
   const { store, worker: { link, errors } } = run;
-  const { name, options: { attempts, backoff = DEFAULT_BACKOFF } = {} } = step;
+  const [{ name }, { attempts, backoff = DEFAULT_BACKOFF, timeoutMs }] = [step, options];
   run.order.set(call, "running");
   store.reserve(name, "step");
   await store.commit();
@@ -103,14 +114,15 @@ async function attempt(
   if (!mayStart()) return run.halt(call);
   if (run.job.isStopping && call.outer === undefined) return run.handOver(call);
   const since = store.nowMs;
-  const outcome = await runFunction(run, call, step, number);
+  const outcome = await runFunction(run, call, step, number, timeoutMs);
   if ("value" in outcome) {
     const data = encodeResult(link.codec, name, outcome.value);
     return { entry: store.note({ kind: "step", name, since, data }) };
   }
   // The function that made the call has ended and will not see the error, so the step runs again.
   if (attempts === undefined && !mayStart()) return run.halt(call, store.interruption);
-  const isRepeated = number < (attempts ?? 0) && !run.isFinal(outcome.error);
+  const isRepeated = number < (attempts ?? 0) && !run.isFinal(outcome.error) &&
+    await mayRetry(run, options, outcome.error);
   const entry = store.note({
     ...{ kind: "failed", name, since, data: errors.encode(outcome.error) },
     reason: describeError(outcome.error).reason.slice(0, MAX_REASON_LENGTH),
@@ -120,12 +132,28 @@ async function attempt(
   return { entry, thrown: outcome };
 }
 
-async function runFunction(run: HandlerRun, call: Call, step: Step, attempt: number) {
+/** Asks `retryIf`. If that throws, the step is retried, as a job is if `onError` throws. */
+async function mayRetry({ worker }: HandlerRun, { retryIf }: StepOptions, error: unknown) {
+  try {
+    return retryIf === undefined || await retryIf(error);
+  } catch (cause) {
+    worker.link.core.hooks.log("warn", "a step's retryIf has thrown", { reason: String(cause) });
+    return true;
+  }
+}
+
+async function runFunction(
+  run: HandlerRun,
+  call: Call,
+  step: Step,
+  attempt: number,
+  timeoutMs: number | undefined,
+) {
   const { name, options, job } = step;
   const span = isTraced(run.worker.link) ? startStepSpan(name, attempt) : undefined;
   // Pass no argument without options: the function may have an optional parameter of its own.
-  if (options === undefined) return await run.runFunction(call, step.run as () => unknown, span);
-  const { timeoutMs } = options;
+  const start = options === undefined ? step.run as () => unknown : () => step.run(context);
+  if ((options ?? timeoutMs) === undefined) return await run.runFunction(call, start, span);
   const timeout = new AbortController();
   let signal: AbortSignal | undefined;
   const context = {
@@ -143,7 +171,7 @@ async function runFunction(run: HandlerRun, call: Call, step: Step, attempt: num
         reject(error);
         timeout.abort(error);
       }, timeoutMs);
-      Promise.resolve(step.run(context)).then(resolve, reject);
+      Promise.resolve(start()).then(resolve, reject);
     }).finally(() => stopTimer?.());
   return await run.runFunction(call, limited, span);
 }

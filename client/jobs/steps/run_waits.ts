@@ -117,9 +117,8 @@ export async function runChildren<Input, Result>(
  * @throws {InvalidArgumentError}
  */
 export function delayOf(delayMs: number, operation: string, name = "the delay"): number {
-  const bounded = Number.isFinite(delayMs)
-    ? Math.min(Math.max(delayMs, 0), JOB_LIMITS.timeMs)
-    : NaN;
+  refuse(Number.isFinite(delayMs) ? null : `${name} is milliseconds, not ${delayMs}`, operation);
+  const bounded = Math.min(Math.max(delayMs, 0), JOB_LIMITS.timeMs);
   return Number(milliseconds(bounded, name, operation));
 }
 

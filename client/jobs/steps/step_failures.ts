@@ -1,6 +1,6 @@
-// The failures that one run's calls have thrown (spec/jobs.md §8). Rule: a failure that the handler
-// has gone past stands, and every later run gets it again. Any other is forgotten when the run
-// fails, so that the next attempt runs its step again.
+// Decides which failures of a run's calls are final, and which calls run again (spec/jobs.md §8).
+// Rule: the failure of a child, or of a step with attempts, is final. Any other is final if the
+// handler waited for a later step or children, which may have compensated for it.
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { type Call, isInside } from "./call_order.ts";
@@ -14,18 +14,18 @@ export interface Failure {
   readonly call: Call;
   readonly entry: Entry;
   readonly error: unknown;
-  /** `exact` or `partial` if an earlier run stored it: how well its error could be rebuilt. */
+  /** Set if the error was rebuilt from its entry: `partial` if it may differ from the original. */
   readonly replayed?: "exact" | "partial";
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
-  /** Whether the handler made a call before anything else had settled. */
-  isAnswered?: boolean;
-  /** Whether it was answered, and another step or children have been called since. */
-  isCompensated?: boolean;
+  /** The call that the handler made on receiving the error, and all calls after it. */
+  readonly later: Call[];
 }
 
 export class StepFailures {
   readonly #store: StepStore;
+  /** The names of the calls that this run has made. */
+  readonly #called = new Set<string>();
   readonly #all = new Set<Failure>();
   #calls = 0;
   /** The failure that the handler got last, unless another call has settled since. */
@@ -35,18 +35,20 @@ export class StepFailures {
     this.#store = store;
   }
 
-  add(failure: Failure): Failure {
+  add(fields: Omit<Failure, "later">): Failure {
+    const failure = { ...fields, later: [] };
     this.#all.add(failure);
     return failure;
   }
 
-  /** Notes that the handler has made a call; `hasEffect` unless it only waits. */
-  called(name: string, hasEffect: boolean): void {
+  /** Notes that the handler has made a call. */
+  called(call: Call): void {
     this.#calls++;
-    if (this.#latest !== undefined) this.#latest.isAnswered = true;
-    if (!hasEffect) return;
+    this.#called.add(call.name);
+    if (this.#all.size > 0) this.#store.callers.set(call.name, call.outer?.name ?? "");
     for (const failure of this.#all) {
-      if (failure.isAnswered && failure.entry.name !== name) failure.isCompensated = true;
+      if (failure.call.outer !== call.outer) continue;
+      if (failure === this.#latest || failure.later.length > 0) failure.later.push(call);
     }
   }
 
@@ -55,59 +57,69 @@ export class StepFailures {
     if ((this.#latest = failure) !== undefined) failure!.callsBefore = this.#calls;
   }
 
-  /** Whether `error` is a failure that no further attempt of the job may undo. */
+  /** Whether `error` is, or was caused by, a final failure. */
   isFinal(error: unknown): boolean {
-    return this.#causing(error).some(isSpent);
+    return this.#causing(error).some(isFinal);
+  }
+
+  /** Why `error` is final although its step has no attempts; `undefined` for any other error. */
+  explain(error: unknown): string | undefined {
+    const failure = this.#causing(error).find((each) => !isExhausted(each) && waitedFor(each));
+    return failure && `"${failure.entry.name}" is not retried, because the handler then waited ` +
+        `for "${waitedFor(failure)!.name}": give it \`attempts\`, or the worker ` +
+        "`steps: { attempts }`";
   }
 
   /**
-   * The error that ends a run whose handler rethrew a failure that it had gone past before, because
-   * it did not recognize the rebuilt error. To run the step again might repeat a side effect. That
-   * it went past shows in a later entry whose name is not among the `called`, or is assumed if its
-   * worker `wasLost`.
+   * A failure whose rebuilt error may have misled the handler, or the function of `outer`: an
+   * earlier run made a call after it that this run has not made.
    */
-  unrecognized(
-    error: unknown,
-    called: ReadonlySet<string>,
-    wasLost = false,
-  ): InvalidArgumentError | undefined {
-    const store = this.#store;
-    const wentPast = ({ entry }: Failure): boolean =>
-      wasLost ||
-      [...store.names].some((name) =>
-        !called.has(name) && store.entriesOf(name).some(({ position }) => position > entry.position)
-      );
-    const failure = this.#causing(error).find((each) =>
-      each.replayed === "partial" && !this.#isPassed(each) && !isSpent(each) && wentPast(each)
-    );
-    if (failure === undefined) return undefined;
-    const message = `the handler caught the error of the step "${failure.entry.name}" in an ` +
-      "earlier run, but not its stored copy: list its class in the worker's `errors`, or test " +
-      "only a short member such as `code`; then retry the job";
-    const detail = { reason: "step_error" };
-    return new InvalidArgumentError({ message, operation: "job.step", detail, cause: error });
+  misleading(outer: Call | undefined): Failure | undefined {
+    const partial = [...this.#all].filter(({ replayed, callsBefore, call }) =>
+      replayed === "partial" && callsBefore !== undefined && call.outer === outer
+    ).sort((one, other) => one.entry.position - other.entry.position);
+    const missed = partial[0] && this.#missedAfter(partial[0].entry)
+      .find((each) => each.in === (outer?.name ?? "") && !this.#followsRetried(each));
+    return missed && partial.findLast(({ entry }) => entry.position < missed.position);
   }
 
-  /** Forgets the failures that end with `error`: all, or those inside the step `scope`. */
-  forgetWith(error: unknown, scope?: Call): void {
+  /**
+   * A failure whose rebuilt error the handler has rethrown as `error`, although an earlier run
+   * caught it and continued. That is assumed if the earlier run's worker `wasLost`.
+   */
+  unrecognized(error: unknown, wasLost = false): Failure | undefined {
+    return this.#causing(error).find((each) =>
+      each.replayed === "partial" && (each === this.misleading(each.call.outer) ||
+        !this.#isPassed(each) && !isFinal(each) &&
+          (wasLost || this.#missedAfter(each.entry).length > 0))
+    );
+  }
+
+  /**
+   * Makes calls run again after the handler, or the function of `scope`, has thrown `error`. If it
+   * threw in the turn of the latest failure (`isAtOnce`), no call after that failure has started.
+   */
+  forgetWith(error: unknown, isAtOnce: boolean, scope?: Call): void {
     const causing = this.#causing(error);
     for (const failure of this.#all) {
       if (scope !== undefined && !isInside(failure.call, scope)) continue;
-      const isCause = causing.includes(failure) && !isSpent(failure);
-      if (isCause || this.#isOpen(failure)) this.#forget(failure);
+      const isCause = causing.includes(failure) && !isFinal(failure);
+      if (isCause || this.#isOpen(failure, isAtOnce)) this.#store.forget(failure.entry);
+      if (isCause) this.#all.delete(failure);
     }
   }
 
   /**
-   * Forgets the failures that a `retryAfter` may respond to. If the run has only replayed, those
-   * include all that the handler did not answer at once: else it would ask again without end.
+   * Makes the calls run again whose failures a `retryAfter` may respond to. If the run has only
+   * replayed, those include all that led to no call; otherwise every run would end the same way.
    */
-  forgetForRetry(hasOnlyReplayed: boolean): void {
-    const latest = this.#latest?.isAnswered ? undefined : this.#latest;
+  forgetForRetry(isAtOnce: boolean, hasOnlyReplayed: boolean): void {
+    const latest = this.#latest?.later.length ? undefined : this.#latest;
     for (const failure of this.#all) {
-      const isOpen = this.#isOpen(failure);
-      const isStuck = hasOnlyReplayed && latest === undefined && !failure.isAnswered;
-      if (failure === latest || isOpen || isStuck) this.#forget(failure);
+      const isStuck = hasOnlyReplayed && latest === undefined && failure.later.length === 0;
+      if (failure === latest || isStuck || this.#isOpen(failure, isAtOnce)) {
+        this.#store.forget(failure.entry);
+      }
     }
   }
 
@@ -115,22 +127,35 @@ export class StepFailures {
   namesToRetry(error: unknown): string[] {
     const causing = this.#causing(error);
     return [...this.#all]
-      .filter((each) => isSpent(each) && (causing.includes(each) || !this.#isPassed(each)))
+      .filter((each) => isFinal(each) && (causing.includes(each) || !this.#isPassed(each)))
       .map(({ entry }) => entry.name);
   }
 
-  #forget(failure: Failure): void {
-    this.#store.forget(failure.entry);
-  }
-
-  /** Whether a failure is this run's, has led to no call, and is not a step's last attempt. */
-  #isOpen(failure: Failure): boolean {
+  /** Whether a failure is new in this run, of a call without attempts, and has started no call. */
+  #isOpen(failure: Failure, isAtOnce: boolean): boolean {
     // A child's failure that is forgotten is only read again, so it gives no further attempt.
-    return !failure.replayed && !this.#isPassed(failure) && failure.entry.attempt === undefined;
+    if (failure.replayed || failure.entry.attempt !== undefined) return false;
+    return !this.#isPassed(failure) || (isAtOnce && failure === this.#latest);
   }
 
+  /** Whether the handler has made any call since it got the error. */
   #isPassed({ callsBefore = Infinity }: Failure): boolean {
     return this.#calls > callsBefore;
+  }
+
+  /** The entries after `entry` of calls that this run has not made. */
+  #missedAfter({ position }: Entry): Entry[] {
+    return [...this.#store.names].filter((name) => !this.#called.has(name))
+      .flatMap((name) => this.#store.entriesOf(name).filter((each) => each.position > position));
+  }
+
+  /** Whether an entry was stored while a failure stood that has been cleared since. */
+  #followsRetried({ position }: Entry): boolean {
+    return [...this.#store.names].some((name) => {
+      const entries = this.#store.entriesOf(name);
+      return entries.some((each) => each.kind === "failed" && each.position <= position) &&
+        entries.some((each) => each.kind === "retried" && each.position >= position);
+    });
   }
 
   /** The failures whose error is `thrown`, or one of its causes. */
@@ -144,15 +169,32 @@ export class StepFailures {
   }
 }
 
+/** The error that ends a job whose handler took another branch on the copy of a step's error. */
+export function strayed({ entry, error: cause }: Failure): InvalidArgumentError {
+  const message = `the handler treats the stored copy of the error of "${entry.name}" unlike the ` +
+    "original: list its class in the worker's `errors` and give it a `name`, or test only a " +
+    "short member such as `code`; then retry the job";
+  const detail = { reason: "step_error" };
+  return new InvalidArgumentError({ message, operation: "job.step", detail, cause });
+}
+
 function causesOf(error: Error): unknown[] {
   const errors = "errors" in error && Array.isArray(error.errors) ? error.errors : [];
   return error.cause === undefined ? errors : [error.cause, ...errors];
 }
 
-/**
- * Whether a failure is that of a child, the last of a step with its own attempts, or one that the
- * handler may have compensated for.
- */
-function isSpent({ entry: { failure, attempt }, isCompensated = false }: Failure): boolean {
-  return isCompensated || (failure ?? attempt) !== undefined;
+function isFinal(failure: Failure): boolean {
+  return isExhausted(failure) || waitedFor(failure) !== undefined;
+}
+
+/** Whether a failure is that of a child, or the last of a step with attempts. */
+function isExhausted({ entry }: Failure): boolean {
+  return (entry.failure ?? entry.attempt) !== undefined;
+}
+
+/** The first other step or `children` call that the handler waited for after a failure. */
+function waitedFor({ later, entry }: Failure): Call | undefined {
+  return later.find(({ name, hasEffect, state }) =>
+    hasEffect && state.is === "settled" && name !== entry.name
+  );
 }

@@ -67,6 +67,8 @@ export class StepStore {
   loadedAdvances = 0;
   /** Returns the data of an `input` entry, which is stored before the job's first advance. */
   input: (() => Uint8Array | undefined) | undefined;
+  /** By the name of a call, the `in` of its entries. */
+  readonly callers = new Map<string, string>();
   readonly #link: QueueLink;
   readonly #job: WorkerJob;
   readonly #mayRenew: boolean;
@@ -193,7 +195,8 @@ export class StepStore {
     if (data) this.note({ kind: "input", name: "", data });
     const isRepeatable = kind === "failed" || kind === "uncaught" || kind === "retried";
     const serial = isRepeatable && { serial: this.#identities.size };
-    const stored = { ...fields, at: this.nowMs, run: this.#loaded!.atMs, ...serial };
+    const caller = this.callers.has(name) && { in: this.callers.get(name)! };
+    const stored = { ...fields, at: this.nowMs, run: this.#loaded!.atMs, ...serial, ...caller };
     const isKnown = ["step", "sleep", "planned"].includes(kind) || this.first(name, "planned");
     const bytes = encodeStep(stored, !isKnown);
     if (this.#used.bytes + bytes.length > JOB_LIMITS.stepBytes) throw tooLarge();

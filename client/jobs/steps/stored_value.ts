@@ -1,5 +1,5 @@
-// Stores what no codec is meant for: the error of a step, and the output of a schema. Any value may
-// be passed, so nothing here throws; what cannot be stored is left out, and reported.
+// Encodes two values that bypass a queue's codec: a step's error and a schema's output.
+// Encoding never throws. What cannot be stored is left out, and the copy is marked as partial.
 
 import * as classes from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -10,16 +10,36 @@ import { isDate, isError, isPlain } from "../../internal/realm.ts";
 /** Limits for one error: levels of causes and of members, and characters of one member as JSON. */
 const ERROR = { causes: 3, members: 32, depth: 2, length: 1000, messageLength: 4096 };
 const TAG = "felix:type";
+const BUILT_IN = "";
+/** Minifiers make names this short, and give them to other classes in the next build. */
+const MINIFIED = /^.{0,3}$/;
+/** Matches `name = "X"` in a class's source, and a compiler's `define(this, "name", "X")`. */
+const LABEL = /(?:(?:this\.|[{};\s])name\s*=|\(this,\s*["'`]name["'`],)\s*["'`]([^"'`]+)/;
 const encoder = new TextEncoder();
 
 interface StoredError {
   /** The names of the error's class and its superclasses; absent if another value was thrown. */
   readonly classes?: string[];
+  /** For each of `classes`, what identifies it after minification; absent before 0.5.0. */
+  readonly marks?: ClassMark[];
   readonly members: Record<string, unknown>;
   readonly cause?: StoredError;
   /** Those of an `AggregateError`. */
   readonly errors?: StoredError[];
   readonly isPartial?: true;
+}
+
+/** What identifies an error class, besides its own name, which a minifier changes. */
+interface ClassMark {
+  /** The text that the class assigns to `name`. */
+  readonly label?: string | undefined;
+  /** Its place in the worker's `errors`, as `INDEX/LENGTH`; or `BUILT_IN`. */
+  readonly place?: string | undefined;
+}
+
+interface KnownClass extends ClassMark {
+  readonly name: string;
+  readonly prototype: object;
 }
 
 /** Copies plain data to JSON, with tags for dates and big integers. */
@@ -61,15 +81,18 @@ export function decodeValue(bytes: Uint8Array): unknown {
 
 /** Stores errors, and rebuilds them with the classes that one worker knows. */
 export class StoredErrors {
-  readonly #prototypes = new Map<string, object>();
+  readonly #known = new Map<object, KnownClass>();
   readonly #onUnlisted: (name: string) => void;
 
   /** `onUnlisted` is called once for each stored class that another process could not rebuild. */
   constructor(listed: readonly ErrorClass[], onUnlisted: (name: string) => void) {
     const builtIn = [Error, AggregateError, DOMException, RangeError, ReferenceError, SyntaxError];
-    const own = [FelixError, ...Object.values(classes)];
-    for (const { name, prototype } of [...builtIn, TypeError, URIError, ...own, ...listed]) {
-      this.#prototypes.set(name, prototype);
+    const named = [...builtIn, TypeError, URIError].map((each) => [each.name, each] as const);
+    for (const [name, { prototype }] of [...named, ...Object.entries({ FelixError, ...classes })]) {
+      this.#known.set(prototype, { name, prototype, place: BUILT_IN });
+    }
+    for (const [at, { prototype }] of listed.entries()) {
+      if (!this.#known.has(prototype)) this.#learn(prototype, `${at}/${listed.length}`);
     }
     this.#onUnlisted = onUnlisted;
   }
@@ -86,15 +109,19 @@ export class StoredErrors {
   decode(bytes: Uint8Array): { error: unknown; isExact: boolean } {
     let isExact = true;
     const rebuild = (
-      { classes: names, members, cause, errors, isPartial }: StoredError,
+      { classes: names, marks, members, cause, errors, isPartial }: StoredError,
     ): unknown => {
-      isExact &&= !isPartial && (names === undefined || this.#prototypes.has(names[0]!));
+      isExact &&= !isPartial;
       if (names === undefined) return members["value"];
       const { name, message, stack, ...rest } = members as Record<string, string>;
-      const known = names.find((each) => this.#prototypes.has(each)) ?? "Error";
-      const error = known === "DOMException"
+      const found = names.map((each, at) =>
+        this.#find(each, marks?.[at], at === 0 ? name : undefined)
+      );
+      isExact &&= found[0]?.isCertain ?? false;
+      const prototype = found.find(Boolean)?.prototype ?? Error.prototype;
+      const error = prototype === DOMException.prototype
         ? new DOMException(message, name)
-        : Object.setPrototypeOf(new Error(message), this.#prototypes.get(known)!);
+        : Object.setPrototypeOf(new Error(message), prototype);
       const hidden = {
         name,
         stack,
@@ -137,7 +164,8 @@ export class StoredErrors {
       ...all.slice(0, ERROR.members).map(([key, value]) => [key, member(value)]),
       ["message", member(message, ERROR.messageLength)],
     ]);
-    const classes = this.#classesOf(thrown);
+    const known = [...prototypesOf(thrown), Error.prototype].map((each) => this.#classOf(each));
+    const classes = known.map(({ name }) => name);
     const isAggregate = classes.includes("AggregateError");
     const errors: unknown[] = isAggregate ? (thrown as AggregateError).errors : [];
     const kept = errors.slice(0, causes === ERROR.causes ? ERROR.members : 0);
@@ -145,6 +173,7 @@ export class StoredErrors {
       (cause !== undefined && causes === 0);
     return {
       classes,
+      marks: known.map(({ label, place }) => ({ label, place })),
       members: { ...members, stack: stack?.slice(0, ERROR.length) },
       ...cause !== undefined && causes > 0 && { cause: this.#describe(cause, causes - 1) },
       ...isAggregate &&
@@ -153,17 +182,50 @@ export class StoredErrors {
     };
   }
 
-  #classesOf(error: Error): string[] {
-    const names: string[] = [];
-    for (const each of prototypesOf(error)) {
-      const { name } = each.constructor;
-      names.push(name);
-      if (!this.#prototypes.has(name)) {
-        this.#prototypes.set(name, each);
-        this.#onUnlisted(name);
-      }
-    }
-    return [...names, "Error"];
+  #classOf(prototype: object): KnownClass {
+    const known = this.#known.get(prototype);
+    if (known !== undefined) return known;
+    // Another realm has its own copies of the runtime's classes.
+    const { name } = prototype.constructor;
+    const twin = name in globalThis &&
+      [...this.#known.values()].find((each) => each.place === BUILT_IN && each.name === name);
+    if (twin) return twin;
+    // A class that is declared inside a handler is a new one in every run; keep only the latest.
+    const learned = this.#learn(prototype);
+    const before = [...this.#known.values()].find((each) =>
+      each !== learned && each.place === undefined && each.name === name &&
+      each.label === learned.label
+    );
+    if (before === undefined) this.#onUnlisted(learned.label ?? name);
+    else this.#known.delete(before.prototype);
+    return learned;
+  }
+
+  #learn(prototype: object, place?: string): KnownClass {
+    const { constructor } = prototype;
+    const own = Object.getOwnPropertyDescriptor(prototype, "name");
+    const label = typeof own?.value === "string"
+      ? own.value
+      : LABEL.exec(Function.prototype.toString.call(constructor))?.[1];
+    const known = { name: constructor.name, prototype, label, place };
+    this.#known.set(prototype, known);
+    return known;
+  }
+
+  /** The class of a stored name and mark. It is certain if no other has that label or name. */
+  #find(name: string, mark: ClassMark | undefined, errorName: string | undefined) {
+    const isMinified = MINIFIED.test(name);
+    const { label, place }: ClassMark = mark ?? { label: isMinified ? errorName : undefined };
+    const all = [...this.#known.values()].filter((each) =>
+      mark === undefined || (each.place === BUILT_IN) === (place === BUILT_IN)
+    );
+    const labelled = all.filter((each) => label !== undefined && each.label === label);
+    const named = (labelled.length > 0 ? labelled : all).filter((each) => each.name === name);
+    const sure = isMinified || named.length === 0 ? labelled : named;
+    const guesses = sure.length > 0 || !isMinified ? sure : all.filter((each) => !each.label);
+    const found = guesses.find((each) => place !== undefined && each.place === place) ??
+      guesses.findLast((each) => each.name === name) ?? sure[0];
+    return found && { prototype: found.prototype, isCertain: sure.length === 1 };
   }
 }
 

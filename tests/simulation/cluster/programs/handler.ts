@@ -1,6 +1,6 @@
 // Runs a generated program as a job's handler, and records every run of a step's function.
 
-import type { HandlerJob, QueueHandle } from "@felix/client";
+import type { HandlerJob, QueueHandle, WorkOptions } from "@felix/client";
 import { JobError } from "@felix/client/errors";
 import { sleep } from "../../../support/poll.ts";
 import type { Period } from "../scheduler.ts";
@@ -34,8 +34,40 @@ export interface Trace {
   readonly problems: string[];
 }
 
-/** The error of a step's function. Handlers recognize it by its class, also in a replay. */
-export class StepFailure extends Error {}
+/**
+ * The error classes of steps, which handlers also recognize in a replay, and the worker's options.
+ * Consecutive releases swap the classes' names and order, as a minifier and an edit may.
+ */
+export function releaseOf(number: number, hasDefaults: boolean) {
+  class Outage extends Error {
+    override name = "Outage";
+  }
+  class Refusal extends Error {
+    override name = "Refusal";
+  }
+  const errors = number % 2 === 0 ? [Outage, Refusal] : [Refusal, Outage];
+  errors.forEach((each, at) => Object.defineProperty(each, "name", { value: "te"[at] }));
+  const retries = {
+    backoff: { baseMs: 300 },
+    retryIf: (error: unknown) => error instanceof Outage,
+  };
+  const options: WorkOptions = { errors, ...hasDefaults && { steps: { attempts: 3, ...retries } } };
+  return { Outage, Refusal, hasDefaults, options, retries: hasDefaults ? {} : retries };
+}
+
+/** Runs at most `slots` functions at a time, as the usual libraries do. */
+function limiter(slots: number) {
+  const turns: (() => void)[] = [];
+  return async (run: () => Promise<unknown>): Promise<unknown> => {
+    if (--slots < 0) await new Promise<void>((resume) => turns.push(resume));
+    try {
+      return await run();
+    } finally {
+      slots++;
+      turns.shift()?.();
+    }
+  };
+}
 
 export function runProgram(
   root: Program,
@@ -43,9 +75,16 @@ export function runProgram(
   children: QueueHandle<Child, string>,
   { effects, runs, problems }: Trace,
   { faults, mayStart }: Pick<Run, "faults"> & { mayStart(): boolean },
+  { Outage, Refusal, hasDefaults, retries }: ReturnType<typeof releaseOf>,
 ): Promise<unknown> {
   runs.push({ faults, startMs: performance.now(), seenMs: performance.now() + 5000 });
-  const step = async (name: string, failures = 0, durationMs = 0, attempts?: number) => {
+  const step = async (
+    name: string,
+    failures = 0,
+    durationMs = 0,
+    attempts = 0,
+    Thrown = Outage,
+  ) => {
     const effect = async (): Promise<number> => {
       const startMs = performance.now();
       if (!mayStart()) problems.push(`a stopping worker started ${name}`);
@@ -55,19 +94,19 @@ export function runProgram(
       const fails = runs.length < failures;
       const count = runs.push({ fails, faults, startMs, seenMs: Infinity });
       if (durationMs > 0) await sleep(durationMs);
-      if (fails) throw new StepFailure(name);
+      if (fails) throw new Thrown(name);
       return count - 1;
     };
-    const at = attempts === undefined
+    const at = attempts === 0
       ? await job.step(name, effect)
-      : await job.step(name, effect, { attempts, backoff: { baseMs: 300 } });
+      : await job.step(name, effect, { attempts, ...retries });
     const runs = effects.get(name)!;
     const other = runs.findIndex(({ seenMs }, index) => index !== at && seenMs < Infinity);
     if (other >= 0) problems.push(`${name} returned the results of its runs ${other} and ${at}`);
     runs[at]!.seenMs = Math.min(runs[at]!.seenMs, performance.now());
     return name;
   };
-  const caught = (error: unknown, expected: new (...all: never[]) => Error = StepFailure) => {
+  const caught = (error: unknown, expected: new (...all: never[]) => Error = Outage) => {
     if (!(error instanceof expected)) problems.push(`the handler caught ${error}`);
     return "failed";
   };
@@ -79,8 +118,10 @@ export function runProgram(
       case "step":
         return step(path, program.failures, program.durationMs);
       case "attempts": {
-        const outcome = step(path, program.failures, 0, program.attempts);
-        return decide(path, await outcome.then(() => "ok", caught));
+        const Thrown = program.isRefused ? Refusal : Outage;
+        const outcome = step(path, program.failures, 0, program.attempts, Thrown);
+        const failed = (error: unknown) => error instanceof Refusal ? "refused" : caught(error);
+        return decide(path, await outcome.then(() => "ok", failed));
       }
       case "again":
         for (let tries = 0;; tries++) {
@@ -108,6 +149,16 @@ export function runProgram(
       }
       case "all":
         return Promise.all(parts.map((part) => run(...part)));
+      case "limited": {
+        const limit = limiter(program.slots);
+        return Promise.all(parts.map((part) => limit(() => run(...part))));
+      }
+      case "finally":
+        try {
+          return await run(...parts[0]!);
+        } finally {
+          await decide(path, "finally");
+        }
       case "race": {
         const racers = parts.map(async (part, at) => [at, await run(...part)] as const);
         const [winner, value] = await Promise.race(racers);
@@ -120,6 +171,7 @@ export function runProgram(
           return await run(...parts[0]!);
         } catch (error) {
           caught(error);
+          if (hasDefaults) problems.push(`${path} caught ${error} before its last attempt`);
           if (program.isSlow) await job.log(`caught ${path}`);
           if (program.recovery === "rethrow") throw error;
           if (program.recovery === "retryAfter") await job.retryAfter(200);

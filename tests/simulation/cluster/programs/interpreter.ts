@@ -39,11 +39,13 @@ export function differences(root: Program, { effects, sends, result }: Observed)
       case "attempts": {
         const isOk = succeeded(path);
         const runs = effects.get(path) ?? [];
-        if (runs.filter((each) => !wasInterrupted(each)).length > program.attempts) {
+        const attempts = program.isRefused ? 1 : program.attempts;
+        if (runs.filter((each) => !wasInterrupted(each)).length > attempts) {
           problems.push(`${path} ran ${runs.length} times`);
         }
         if (isOk) return decided(path, "ok") ?? UNFINISHED;
-        return runs.length >= program.attempts && decided(path, "failed") || UNFINISHED;
+        const decision = program.isRefused ? "refused" : "failed";
+        return runs.length >= attempts && decided(path, decision) || UNFINISHED;
       }
       case "again":
         return succeeded(path) && decided(path, "ok") || UNFINISHED;
@@ -67,6 +69,12 @@ export function differences(root: Program, { effects, sends, result }: Observed)
         }
         return values;
       }
+      case "finally": {
+        const value = run(...parts[0]!);
+        const hasEnded = value !== UNFINISHED || hasFailure(path);
+        return hasEnded && decided(path, "finally") ? value : UNFINISHED;
+      }
+      case "limited":
       case "all": {
         const values = parts.map((part) => run(...part));
         return isOpen(values) ? UNFINISHED : values;

@@ -9,8 +9,8 @@ export type Recovery = "fallback" | "rethrow" | "retryAfter";
 /** A part of a handler. A step's function throws the first `failures` times that it runs. */
 export type Program =
   | { kind: "step"; failures: number; durationMs: number }
-  /** A step with its own attempts, whose final failure is caught. */
-  | { kind: "attempts"; failures: number; attempts: number }
+  /** A step with its own attempts, whose final failure is caught. `retryIf` rejects a refusal. */
+  | { kind: "attempts"; failures: number; attempts: number; isRefused: boolean }
   /** A loop that calls one step until it succeeds, with a sleep in between if `pauseMs` is set. */
   | { kind: "again"; failures: number; pauseMs: number | null }
   | { kind: "sleep"; delayMs: number }
@@ -19,6 +19,10 @@ export type Program =
   | { kind: "wait"; timeoutMs: number; sendAfterMs: number }
   | { kind: "report" }
   | { kind: "sequence" | "all" | "race"; parts: Program[] }
+  /** Like `all`, through a limiter that runs `slots` parts at a time. */
+  | { kind: "limited"; slots: number; parts: Program[] }
+  /** `body`, and then a step in `finally`. */
+  | { kind: "finally"; body: Program }
   | { kind: "loop"; times: number; body: Program }
   /** A step whose function runs `body`. */
   | { kind: "nested"; body: Program }
@@ -36,7 +40,7 @@ const STEP = node("step", { failures, durationMs });
 const LEAF = fc.oneof(
   { weight: 6, arbitrary: STEP },
   { weight: 3, arbitrary: node("sleep", { delayMs }) },
-  node("attempts", { failures, attempts: fc.constantFrom(1, 2, 3) }),
+  node("attempts", { failures, attempts: fc.constantFrom(1, 2, 3), isRefused: fc.boolean() }),
   node("again", { failures, pauseMs: fc.option(delayMs, { freq: 2 }) }),
   node("children", { count: fc.nat(2), durationMs, fails: fc.boolean() }),
   node("wait", { timeoutMs: delayMs, sendAfterMs: delayMs }),
@@ -54,6 +58,8 @@ function programOf(depth: number): fc.Arbitrary<Program> {
     { weight: 2, arbitrary: node("all", { parts }) },
     { weight: 2, arbitrary: node("race", { parts }) },
     { weight: 3, arbitrary: node("try", { body, recovery, isSlow: fc.boolean() }) },
+    { weight: 2, arbitrary: node("limited", { slots: fc.constantFrom(1, 2), parts }) },
+    node("try", { body: node("finally", { body }), recovery: fc.constant("fallback") }),
     node("loop", { times: fc.constant(2), body }),
     node("nested", { body }),
   );
@@ -61,8 +67,21 @@ function programOf(depth: number): fc.Arbitrary<Program> {
 
 /** Generates `count` programs. Each is a sequence, so that its earlier parts are replayed. */
 export function generatePrograms(seed: number, count: number): Program[] {
-  const parts = fc.array(programOf(2), { minLength: 2, maxLength: 3 });
+  const body = programOf(2);
+  // No `retryAfter` surrounds this `finally`: it would get the final failure in every run.
+  const part = fc.oneof({ weight: 6, arbitrary: body }, node("finally", { body }));
+  const parts = fc.array(part, { minLength: 2, maxLength: 3 });
   return fc.sample(node("sequence", { parts }), { seed, numRuns: count, unbiased: true });
+}
+
+/** Whether the worker of program number `index` gives all steps attempts. */
+export function hasDefaults(index: number): boolean {
+  return index % 3 === 0;
+}
+
+/** Whether a step without attempts may fail before a `finally` step, which makes the job dead. */
+export function mayDie(program: Program, index: number): boolean {
+  return !hasDefaults(index) && partsOf(program, "p").some(([{ kind }]) => kind === "finally");
 }
 
 /** The direct parts of a program at `path`, each with its own path, which names its calls. */

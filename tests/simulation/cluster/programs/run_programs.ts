@@ -1,16 +1,19 @@
 // Runs generated programs on real workers and brokers, which are stopped, killed and stalled at
-// random, and compares each job with the interpreter.
+// random, and in `testJob`. Compares each job with the interpreter.
 
 import type { FelixClient, GroupWorker } from "@felix/client";
+import { testJob } from "../../../../testing.ts";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { create, nextLeader } from "../scenarios/scene.ts";
 import { type Period, SimulatedProcess } from "../scheduler.ts";
-import { type Child, runProgram, StepFailure, type Trace } from "./handler.ts";
+import { type Child, releaseOf, runProgram, type Trace } from "./handler.ts";
 import { differences, wasInterrupted } from "./interpreter.ts";
-import { generatePrograms, type Program, walk } from "./program.ts";
+import { generatePrograms, hasDefaults, mayDie, type Program, walk } from "./program.ts";
 
-const [PARENTS, CHILDREN] = ["programs", "parts"];
+/** The worker of `RETRIED` has the option `steps`. */
+const [PARENTS, RETRIED, CHILDREN] = ["programs", "retried", "parts"];
+const QUEUES = [PARENTS, RETRIED, CHILDREN];
 const CLAIM_MS = 6000;
 /** Longer than any step without inner ones, and shorter than many handlers. */
 const DRAIN_MS = 1800;
@@ -30,24 +33,23 @@ interface Host {
   readonly faults: Period[];
   /** When it gave up waiting for its handlers. */
   readonly drains: Period[];
-  worker?: GroupWorker;
+  workers?: GroupWorker[];
   isStopping?: true;
 }
 
 /** Runs `count` programs; resolves to the differences of the smallest one that has any. */
 export async function runPrograms(cluster: SimulatedCluster, count: number): Promise<string[]> {
   const { scheduler, scheduler: { random } } = cluster;
-  for (const stream of [PARENTS, CHILDREN]) await create(cluster, "stream", stream);
+  for (const stream of QUEUES) await create(cluster, "stream", stream);
   const programs = generatePrograms(random.below(2 ** 30), count);
   const traces = programs.map((): Trace => ({ effects: new Map(), runs: [], problems: [] }));
   await using client = await cluster.connect();
   // Crashes must not use up a job's attempts.
-  for (const name of [PARENTS, CHILDREN]) await client.queue(name).configure({ attempts: 100 });
-  client.queue<Child, string>(CHILDREN).work(async ({ data }) => {
-    await sleep(data.durationMs);
-    if (data.fails) throw new Error("the child fails");
-    return data.name;
-  }, { concurrency: 50, onError: () => "deadLetter" });
+  for (const name of QUEUES) await client.queue(name).configure({ attempts: 100 });
+  client.queue<Child, string>(CHILDREN).work(({ data }) => runChild(data), {
+    concurrency: 50,
+    onError: () => "deadLetter",
+  });
 
   // Without a leader, a claim may expire and a drain may end before a step is stored.
   const outages: Period[] = [];
@@ -56,16 +58,26 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
     const [name, address] = [`worker${++spawned}`, `198.51.100.${spawned}`];
     const process = new SimulatedProcess(scheduler, name, address);
     const host: Host = { process, faults: [], drains: [] };
+    const releases = [releaseOf(spawned, false), releaseOf(spawned, true)];
     host.process.after(0, async () => {
       const own = await poll(() => cluster.connect(), { everyMs: 1000, deadlineMs: Infinity });
       const children = own.queue<Child, string>(CHILDREN);
-      host.worker = own.queue<number>(PARENTS).work((job) => {
-        const program = programs[job.data]!;
-        const mayOutlastDrain = walk(program).some(([{ kind }]) => kind === "nested");
-        const faults = () => [...host.faults, ...outages, ...mayOutlastDrain ? host.drains : []];
-        const mayStart = () => mayOutlastDrain || !host.isStopping;
-        return runProgram(program, job, children, traces[job.data]!, { faults, mayStart });
-      }, { ...WORKER, errors: [StepFailure] });
+      host.workers = releases.map((release) =>
+        own.queue<number>(release.hasDefaults ? RETRIED : PARENTS).work((job) => {
+          const program = programs[job.data]!;
+          const mayOutlastDrain = walk(program).some(([{ kind }]) => kind === "nested");
+          const faults = () => [...host.faults, ...outages, ...mayOutlastDrain ? host.drains : []];
+          const mayStart = () => mayOutlastDrain || !host.isStopping;
+          return runProgram(
+            program,
+            job,
+            children,
+            traces[job.data]!,
+            { faults, mayStart },
+            release,
+          );
+        }, { ...WORKER, ...release.options })
+      );
     });
     return host;
   };
@@ -74,7 +86,7 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   const disturb = async (at: number): Promise<void> => {
     while (await sleep(random.between(500, 5000)), performance.now() < endMs) {
       const host = hosts[at]!;
-      const { process, faults, drains, worker } = host;
+      const { process, faults, drains, workers } = host;
       const fault = random.pick(["stop", "stop", "crash", "stall"] as const);
       scheduler.trace(process.name, fault);
       const [startMs, stallMs] = [performance.now(), random.pick([1000, 1.5 * CLAIM_MS])];
@@ -85,11 +97,11 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
         await sleep(stallMs).then(() => process.resume());
         continue;
       }
-      if (fault === "crash" || worker === undefined) process.kill();
+      if (fault === "crash" || workers === undefined) process.kill();
       else {
         process.after(0, () => {
           host.isStopping = true;
-          void worker.stop().then(() => process.kill());
+          void Promise.all(workers.map((worker) => worker.stop())).then(() => process.kill());
         });
       }
       hosts[at] = spawn();
@@ -108,7 +120,8 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   const [found] = await Promise.all([
     Promise.all(programs.map(async (program, at) => {
       await sleep(at / count * FAULTY_MS);
-      return await check(client, program, at, traces[at]!);
+      const lines = await check(client, program, at, traces[at]!);
+      return lines.length > 0 ? lines : await checkTestJob(program, at);
     })),
     ...hosts.keys().map(disturb),
     random.chance(0.5) && failOver(),
@@ -120,16 +133,51 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   return [`${failed.length} of ${count} programs differ; the smallest:`, ...failed[0]!];
 }
 
+async function runChild({ name, durationMs, fails }: Child): Promise<string> {
+  await sleep(durationMs);
+  if (fails) throw new Error("the child fails");
+  return name;
+}
+
+/** Runs one program in `testJob`, and returns it and its differences if it has any. */
+async function checkTestJob(program: Program, index: number): Promise<string[]> {
+  const trace: Trace = { effects: new Map(), runs: [], problems: [] };
+  const sends = new Map<string, string>();
+  const values: Record<string, string> = {};
+  for (const [part, path] of walk(program)) {
+    if (part.kind !== "wait") continue;
+    if (part.sendAfterMs <= part.timeoutMs) values[path] = "sent";
+    sends.set(path, path in values ? "stored" : "late");
+  }
+  const children = Object.fromEntries(walk(program).map(([, path]) => [path, runChild]));
+  const release = releaseOf(0, hasDefaults(index));
+  const calm = { faults: () => [], mayStart: () => true };
+  const result = await testJob(index, { values, children }).run(
+    (job) => runProgram(program, job, {} as never, trace, calm, release),
+    { ...release.options, retry: { maxAttempts: 100 } },
+  ).catch((error) =>
+    // The interpreter has no result for a program that has not finished.
+    error instanceof release.Outage && mayDie(program, index) ? undefined : `${error}`
+  );
+  const problems = [...trace.problems, ...differences(program, { ...trace, sends, result })];
+  return problems.length === 0 ? [] : [JSON.stringify(program), "in testJob", ...problems];
+}
+
 /** Adds one job, sends its values, and returns the program and its differences if it has any. */
 async function check(client: FelixClient, program: Program, index: number, trace: Trace) {
-  const job = await client.queue(PARENTS).add(index, CALL);
+  const job = await client.queue(hasDefaults(index) ? RETRIED : PARENTS).add(index, CALL);
   const sends = new Map<string, string>();
   const sending = walk(program).map(async ([part, path]) => {
     if (part.kind !== "wait") return;
     await sleep(part.sendAfterMs);
     sends.set(path, await job.send(path, "sent", CALL));
   });
-  const result = await job.result(CALL).catch(String);
+  let result = await job.result(CALL).catch(String);
+  for (let deaths = 0; deaths < 50 && mayDie(program, index); deaths++) {
+    if (!/waited for "p\.\d=finally"/.test(`${result}`)) break;
+    await job.retry(CALL);
+    result = await job.result(CALL).catch(String);
+  }
   await Promise.all(sending);
   const problems = [...trace.problems, ...differences(program, { ...trace, sends, result })];
   const { logs = [], steps } = (await job.info({ ...CALL, steps: true }))!;

@@ -1,0 +1,10 @@
+// What `testJob` needs to run a handler on a store in memory. The npm build keeps this file as an
+// entry point that its manifest does not list.
+
+export { WorkerJob } from "../../groups/worker/worker_job.ts";
+export { encode, JSON_CODEC } from "../job_content.ts";
+export { JobRunner } from "../job_worker.ts";
+export { RunningJob } from "../running_job.ts";
+export { decodeSteps, encodeStep } from "../step_format.ts";
+export type { HandlerRun } from "./handler_run.ts";
+export { StoredErrors } from "./stored_value.ts";
