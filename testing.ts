@@ -15,6 +15,7 @@
 import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
 import type { ChildOptions, StepContext, StepOptions, WorkOptions } from "@felix/client";
+import type { WorkflowJob } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { InvalidArgumentError } from "@felix/client/errors";
 import { decodeSteps, encode, encodeStep, JobRunner, JSON_CODEC } from "@felix/client/internal";
@@ -159,13 +160,13 @@ export interface TestJob<Data> extends HandlerJob<Data> {
 }
 
 /** A {@link TestJob} that can also run a handler as a worker does. */
-export interface RunnableJob<Data> extends TestJob<Data> {
+export interface RunnableJob<Data> extends WorkflowJob<Data>, Pick<TestJob<Data>, "calls"> {
   /**
-   * Runs `handler` from the top after every wait and failed attempt, with the options of `work`.
-   * Resolves to the job's result, or rejects with the error that makes the job dead.
+   * Runs `handler` from the top after every wait, restart and failed attempt, with the options of
+   * `work`. Resolves to the job's result, or rejects with the error that makes the job dead.
    */
   run<Result>(
-    handler: (job: HandlerJob<Data>) => Result | Promise<Result>,
+    handler: (job: WorkflowJob<Data>) => Result | Promise<Result>,
     options?: WorkOptions<Data>,
   ): Promise<Result>;
 }
@@ -196,6 +197,7 @@ interface StoreRequest {
   readonly delay_ms?: bigint;
   readonly wakes?: number;
   readonly ids?: string[];
+  readonly data?: Uint8Array;
 }
 
 function own<Value>(all: Readonly<Record<string, Value>> | undefined, name: string) {
@@ -206,6 +208,8 @@ function own<Value>(all: Readonly<Record<string, Value>> | undefined, name: stri
 class MemoryStore {
   readonly link: QueueLink;
   attempts: number;
+  /** The data of each restart so far. */
+  readonly restarts: Uint8Array[] = [];
   readonly #options: TestJobOptions;
   readonly #steps: Uint8Array[] = [];
   #progress: Uint8Array | undefined;
@@ -296,6 +300,12 @@ class MemoryStore {
       return { ended: [...ids.keys()], jobs, unknown: [] };
     }
     if (type === "deno.job_park") this.skip(Number(request.delay_ms), request.wakes);
+    if (type === "deno.job_restart") {
+      this.restarts.push(request.data!);
+      [this.#steps.length, this.#progress, this.attempts] = [0, undefined, 1];
+      this.#waits.clear();
+      this.skip(Number(request.delay_ms));
+    }
     if (type === "deno.job_time_out") this.#receive(request.name!, true);
     if (type !== "deno.job_save") return { jobs: [], settings: {} };
     const isLoad = request.load_bytes !== undefined;
@@ -308,7 +318,8 @@ class MemoryStore {
     this.#steps.push(...steps);
     this.#progress = progress ?? this.#progress;
     if (request.renews) this.attempts = 1;
-    const loaded = isLoad && { steps: [...this.#steps], progress: this.#progress };
+    const loaded = isLoad &&
+      { steps: [...this.#steps], progress: this.#progress, may_restart: true };
     return { now_ms: BigInt(this.nowMs), renewed: request.renews, ...loaded };
   }
 
@@ -330,10 +341,10 @@ function keptAlive<Value>(promise: Promise<Value>): Promise<Value> {
   return promise.finally(() => clearInterval(timer));
 }
 
-/** Makes one call of a handler on the engine's job. */
+/** Makes one call of a handler on the engine's job, and records `call`. A restart is `null`. */
 type Caller = <Value>(
-  call: TestCall,
-  make: (job: HandlerJob) => Promise<Value>,
+  call: TestCall | null,
+  make: (job: WorkflowJob) => Promise<Value>,
   hasTimeout?: boolean,
 ) => Promise<Value>;
 
@@ -341,7 +352,8 @@ type Caller = <Value>(
 function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, call: Caller) {
   const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule } = options;
   const { signal = new AbortController().signal } = options;
-  const job: HandlerJob<Data> = {
+  const round = store.restarts.length > 0 ? ` ${store.restarts.length}` : "";
+  const job: WorkflowJob<Data> = {
     ...{ id, ref: id, data, key, name, attempts, isLastAttempt, schedule, signal },
     header: (name) => own(options.headers, name),
     step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
@@ -349,7 +361,8 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
       return call({ kind: "step", name }, make, limits?.timeoutMs !== undefined);
     },
     sleep: (name, value) => call({ kind: "sleep", name, value }, (job) => job.sleep(name, value)),
-    waitFor: (name, limits) =>
+    restart: (data, how) => call(null, (job) => job.restart(data, how)),
+    waitFor: (name: string, limits: { readonly timeoutMs?: number | undefined } = {}) =>
       call({ kind: "waitFor", name, value: limits?.timeoutMs }, (job) => job.waitFor(name, limits)),
     children: (name, _queue, items, fields) =>
       call(
@@ -360,7 +373,9 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
     retryAfter: (value, how) =>
       call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),
     idempotencyKey: (name) =>
-      Promise.resolve(createHash("sha256").update(`${id} ${name}`).digest("hex").slice(0, 32)),
+      Promise.resolve(
+        createHash("sha256").update(`${id} ${name}${round}`).digest("hex").slice(0, 32),
+      ),
     progress: (value) => call({ kind: "progress", value }, (job) => job.progress(value)),
     log: (value) => call({ kind: "log", value }, (job) => job.log(value)),
   };
@@ -396,11 +411,14 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
   const ended = job.run(() => new Promise(() => {}), undefined, undefined);
   const reason = ended.then((ending) => {
     if (ending.kind === "failed") return ending.error;
+    if (ending.kind === "parked" && ending.restarts) {
+      return new TestJobError("retry_after", "the job would restart: use `run` to follow it");
+    }
     const { value } = calls.findLast(({ kind }) => kind === "retryAfter") ?? {};
     return new TestJobError("retry_after", `the job would run again after ${value} ms`);
   });
   return async (call, make, hasTimeout) => {
-    calls.push(call);
+    if (call !== null) calls.push(call);
     try {
       const made = Promise.race([make(job), reason.then((error) => Promise.reject(error))]);
       return await (hasTimeout ? keptAlive(made) : made);
@@ -415,7 +433,7 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
 async function runToEnd<Data>(
   { data, calls }: { data: Data; calls: TestCall[] },
   options: TestJobOptions,
-  handler: (job: HandlerJob<Data>) => unknown,
+  handler: (job: WorkflowJob<Data>) => unknown,
   work: WorkOptions<Data>,
 ): Promise<unknown> {
   const store = new MemoryStore(options);
@@ -425,8 +443,11 @@ async function runToEnd<Data>(
   const runner = new JobRunner<Data>(link, undefined, (real) => {
     const counts = new Map<string, number>();
     const job = jobWith(real.data, options, store, (call, make) => {
+      if (call === null) return make(real);
       // A replay makes the same calls again, which are recorded only once.
-      const key = `${call.kind} ${call.name ?? JSON.stringify(call.value)}`;
+      const key = `${store.restarts.length} ${call.kind} ${
+        call.name ?? JSON.stringify(call.value)
+      }`;
       const nth = `${counts.set(key, (counts.get(key) ?? 0) + 1).get(key)} ${key}`;
       if (recorded.size < recorded.add(nth).size) calls.push(call);
       return make(real);
@@ -440,7 +461,7 @@ async function runToEnd<Data>(
   const isLast = () => options.isLastAttempt === true || store.attempts >= maxAttempts;
   for (let runs = 0; runs < MAX_RUNS; runs++) {
     options.signal?.throwIfAborted();
-    const held = store.claim(payload, isLast());
+    const held = store.claim(store.restarts.at(-1) ?? payload, isLast());
     const stopFollowing = follow(held, options.signal);
     const { settlement } = await runner.run(held.claim as never, held).finally(stopFollowing) ?? {};
     held.end();

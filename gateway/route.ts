@@ -73,9 +73,15 @@ export const FLAG: z.ZodType<boolean> = z.preprocess(
   z.boolean().default(false),
 );
 
-/** Schema of subject filters, the only query parameter that may be repeated. */
+/** Schema of subject filters, a query parameter that may be repeated. */
 export const SUBJECTS: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string()).optional()
   .describe("Only records whose key matches one of these filters, such as `orders.*.paid`.");
+
+/** Schema of the names of a job's calls, a query parameter that may be repeated. */
+export const CALL_NAMES: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(
+  z.string().min(1).max(128),
+)
+  .optional().describe("Steps, other calls and values that the job forgets first.");
 
 /** Returns `definition` unchanged; exists so that TypeScript infers its query and body types. */
 export function route<Query, Body>(definition: Route<Query, Body>): Route {
@@ -98,7 +104,8 @@ export function integer<Schema extends z.ZodType>(schema: Schema) {
 export function queryOf({ query }: Route, lists: Readonly<Record<string, string[]>>): object {
   const given: Record<string, unknown> = {};
   for (const name in lists) {
-    const isList = (query as unknown as z.ZodObject).shape[name] === SUBJECTS;
+    const schema = (query as unknown as z.ZodObject).shape[name];
+    const isList = schema === SUBJECTS || schema === CALL_NAMES;
     if (!isList && lists[name]!.length > 1) throw invalid(`query.${name}: given more than once`);
     given[name] = isList ? lists[name] : lists[name]![0];
   }

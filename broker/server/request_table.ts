@@ -40,6 +40,7 @@ const PRODUCE = {
 const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
 const RUN_STEPS = { ...CONSUME, feature: "deno_job_records" } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
+const REPLACE_STEPS = { feature: "deno_job_terms", bytes: LIST.bytes } as const;
 const AWAIT = { waits: true, servesOwner: true } as const;
 const ADD = {
   ...PRODUCE,
@@ -96,6 +97,8 @@ const REQUESTS: RequestTable = {
   "deno.job_wait": { ...INSPECT, bytes: waitBytes, ...AWAIT, handle: waitForJobs },
   "deno.job_save": { ...RUN_STEPS, bytes: steps.saveBytes, handle: steps.save },
   "deno.job_park": { ...RUN_STEPS, handle: steps.park },
+  "deno.job_restart": { ...CONSUME, ...REPLACE_STEPS, handle: steps.restart },
+  "deno.job_rerun": { ...MANAGE, ...REPLACE_STEPS, handle: steps.rerun },
   "deno.job_time_out": { ...RUN_STEPS, bytes: LIST.bytes, handle: steps.timeOut },
   "deno.job_send": {
     ...PRODUCE,

@@ -5,8 +5,8 @@
 import { decodeRecordBlock, JOB_STAMP_HEADER } from "@felix/wire";
 import type { RecordBlock } from "@felix/wire";
 
-/** Follows the stamp of a job that expires. */
-const JOB_TERMS_HEADER = "felix.deno.terms";
+/** The headers that a broker may put after a job's stamp, in their order. */
+const JOB_HEADERS = ["felix.deno.terms", "felix.deno.values"];
 const KAFKA_STAMP_HEADER = "felix.kafka";
 /**
  * Size of the broker's header (stamp) on a Kafka record: flags, then the timestamp. A bitmap of
@@ -27,7 +27,8 @@ export function storedBlock(bytes: Uint8Array | undefined): StoredBlock {
   const block = decodeRecordBlock(bytes);
   const [first] = block.headers;
   if (first?.name !== JOB_STAMP_HEADER && first?.name !== KAFKA_STAMP_HEADER) return block;
-  const hidden = block.headers[1]?.name === JOB_TERMS_HEADER ? 2 : 1;
+  let hidden = 1;
+  for (const name of JOB_HEADERS) if (block.headers[hidden]?.name === name) hidden++;
   const visible = { ...block, headers: block.headers.slice(hidden) };
   const { name, value } = first;
   if (name === JOB_STAMP_HEADER || value.length < KAFKA_STAMP_BYTES) return visible;

@@ -6,6 +6,7 @@ import { AuthError, NotFoundError, UnsupportedError } from "../errors/classes.ts
 import type { RecordReference } from "../groups/claim_types.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { askShard } from "../routing/ask_shard.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 import { JSON_CODEC } from "./job_content.ts";
 import type { ParentPlace } from "./job_meta.ts";
@@ -20,6 +21,8 @@ const IN_FLIGHT = 16;
  * retry of the request that added them.
  */
 const RELEASED_MS = 300_000;
+/** How long a child's worker caches the state of a parent. */
+const PARENT_MS = 2000;
 
 /** Select the step entries that `cancelChildrenIn` reads, in a request that cancels many jobs. */
 export const CHILD_MARKERS: readonly string[] = ['"children":{', '"kind":"released"'];
@@ -206,6 +209,59 @@ export class ParentWakes {
       }
       if (this.#parents.get(key) === batch) this.#parents.delete(key);
     });
+  }
+}
+
+/**
+ * Cancels children whose parent was removed without a client, as by retention. No broker can do
+ * that, so their worker asks before it runs one.
+ */
+export class Orphans {
+  readonly #link: QueueLink;
+  /** The states of the parents that were asked for since `#askedMs`. */
+  readonly #states = new Map<string, Promise<string | undefined>>();
+  #askedMs = 0;
+
+  constructor(link: QueueLink) {
+    this.#link = link;
+  }
+
+  /** Cancels the child with its own children if `parent` is gone. Resolves to whether it did. */
+  async cancel(parent: ParentPlace, { shard, offset }: RecordReference): Promise<boolean> {
+    const [link, state] = [this.#link, await this.#stateOf(parent)];
+    if (state !== "cancelled" && state !== "expired") return false;
+    try {
+      // A parent that has returned releases its children, and they may outlive it.
+      const [child] = (await link.ask(shard, "deno.job_get", { offset }, {})).jobs;
+      if (state === "expired" && (child?.held_ms ?? 0) <= RELEASED_MS) return false;
+      const { found, steps } = await link.ask(
+        shard,
+        "deno.job_cancel",
+        { offset, force: true },
+        {},
+      );
+      // Grandchildren that this fails to cancel find out in the same way.
+      await cancelChildrenIn(link.jobs, link.scope.route, steps, {}).catch(() => {});
+      return found;
+    } catch (error) {
+      link.core.hooks.warn(`a child of a removed job was not cancelled: ${error}`);
+      return false;
+    }
+  }
+
+  #stateOf(parent: ParentPlace): Promise<string | undefined> {
+    if (monotonicMs() - this.#askedMs > PARENT_MS) {
+      this.#states.clear();
+      this.#askedMs = monotonicMs();
+    }
+    const [key, { shard, offset, origin }] = [JSON.stringify(parent), parent];
+    if (!this.#states.has(key)) {
+      const body = { offset: BigInt(offset), ...origin && { origin }, wait_ms: 0 };
+      const asked = linkTo(this.#link.jobs, parent)
+        .ask(shard, "deno.job_get", body, { timeoutMs: PARENT_MS / 4 });
+      this.#states.set(key, asked.then(({ jobs }) => jobs[0]?.state, () => undefined));
+    }
+    return this.#states.get(key)!;
   }
 }
 

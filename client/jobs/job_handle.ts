@@ -19,13 +19,14 @@ import type { CallOptions } from "../types.ts";
 import { decoded, encode, refuse } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";
 import { operationOf, pauseAfter, type QueueLink } from "./queue_link.ts";
+import { tooOld } from "./queue_settings.ts";
 import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
 import { ChildCensus, type ParentJob } from "./child_census.ts";
-import { cancelChildrenIn, linkTo } from "./child_requests.ts";
+import { cancelChildrenIn, cancelOrphans, linkTo } from "./child_requests.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { decodeProgress, decodeSteps, logLinesOf } from "./step_format.ts";
-import { callsOf } from "./steps/step_info.ts";
+import { callsOf, endOf } from "./steps/step_info.ts";
 import { withStoredFields } from "./stored_fields.ts";
 
 /** `follow` sees progress and a job's end at once, and other state changes within this time. */
@@ -86,7 +87,7 @@ export function infoOf<Data, Result>(
     ...key && { key: fromUtf8(key) },
     priority,
     attempts,
-    ...time("dueAt", entry.due_ms),
+    ...time("dueAt", endOf(entry.due_ms)),
     ...time("addedAt", entry.added_ms),
     ...time("startedAt", entry.started_ms),
     ...time("finishedAt", entry.finished_ms),
@@ -228,10 +229,24 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     return (await this.#change("deno.job_promote", {}, options))?.found ?? false;
   }
 
-  async retry(options: CallOptions = {}): Promise<boolean> {
-    const entry = await this.#get({ wait_ms: 0 }, options);
+  async retry(
+    options: CallOptions & { readonly rerun?: readonly string[] } = {},
+  ): Promise<boolean> {
+    const [operation, link, { rerun: names = [], ...call }] = ["job.retry", this.#link, options];
+    link.core.hooks.optionNames.check(operation, options, known.RETRY_JOB);
+    refuse(Array.isArray(names) ? null : "rerun must be an array of names", operation);
+    for (const name of names) refuse(nameProblem("a name in rerun", name), operation);
+    const entry = await this.#get({ wait_ms: 0 }, call);
     if (entry?.state !== "dead") return false;
-    await this.#link.group.redrive({ shard: this.#shard!, offset: entry.offset! }, options);
+    const [shard, offset] = [this.#shard!, entry.offset!];
+    if (names.length === 0) {
+      return await link.group.redrive({ shard, offset }, call).then(() => true);
+    }
+    const { steps = [] } = await link.ask(shard, "deno.job_rerun", { offset, names }, call)
+      .catch((error) => {
+        throw error.code === "unsupported" ? tooOld("rerun", operation, "0.5.0") : error;
+      });
+    await afterWrite(operation, cancelOrphans(link.jobs, link.scope.route, [steps], call));
     return true;
   }
 
@@ -255,7 +270,9 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
       if (answer?.outcome === "delayed") isDelayed = true;
       else if (answer && answer.outcome !== "unknown") return answer.outcome;
     }
-    const why = isDelayed ? "is still delayed: let its handler sleep instead" : NO_RESULT.unknown;
+    const why = isDelayed
+      ? "is still delayed, and takes values only on brokers of 0.5.0"
+      : NO_RESULT.unknown;
     const detail = isDelayed ? { reason: "delayed" } : undefined;
     throw new JobError("unknown", { message: `job ${this.id} ${why}`, operation, detail });
   }

@@ -13,11 +13,11 @@ import { isVerdict, type ResolvedRetry, RunOutcome } from "../groups/worker/work
 import { type Settled, type Settlement, settlementOf } from "../groups/worker/worker_verdict.ts";
 import * as known from "../internal/known_options.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import { ParentWakes } from "./child_requests.ts";
+import { Orphans, ParentWakes } from "./child_requests.ts";
 import { checkedData, refuse, whole } from "./job_content.ts";
 import { backoffDelay, backoffOfQueue, handlerResultOf, wakeParent } from "./job_outcomes.ts";
 import type { QueueLink } from "./queue_link.ts";
-import type { HandlerJob, JobBackoff, JobSchema, WorkOptions } from "./queue_types.ts";
+import type { JobBackoff, JobSchema, WorkflowJob, WorkOptions } from "./queue_types.ts";
 import { RunningJob } from "./running_job.ts";
 import type { WorkerMemory } from "./steps/handler_run.ts";
 import { checkStepOptions } from "./steps/run_step.ts";
@@ -35,7 +35,7 @@ type Options<Data> = WorkOptions<Data> & { readonly [FALLBACK_BACKOFF]?: JobBack
 export function work<Data>(
   link: QueueLink,
   schema: JobSchema<Data> | undefined,
-  handler: (job: HandlerJob<Data>) => unknown,
+  handler: (job: WorkflowJob<Data>) => unknown,
   options: WorkOptions<Data>,
   gate?: WorkerGate,
 ): GroupWorker {
@@ -52,11 +52,12 @@ export function work<Data>(
 export class JobRunner<Data> {
   readonly #link: QueueLink;
   readonly #schema: JobSchema<Data> | undefined;
-  readonly #handler: (job: HandlerJob<Data>) => unknown;
+  readonly #handler: (job: WorkflowJob<Data>) => unknown;
   readonly #options: Options<Data>;
   readonly #retry: ResolvedRetry;
   readonly #memory: WorkerMemory;
   readonly #wakes: ParentWakes;
+  readonly #orphans: Orphans;
   /** The abort reason of parked jobs; shared, because creating a stack trace is expensive. */
   readonly #parked = new ClosedError({ message: "the job will run again", operation: OPERATION });
   #queueBackoff = { askedMs: -Infinity, value: Promise.resolve<JobBackoff | undefined>(undefined) };
@@ -64,7 +65,7 @@ export class JobRunner<Data> {
   constructor(
     link: QueueLink,
     schema: JobSchema<Data> | undefined,
-    handler: (job: HandlerJob<Data>) => unknown,
+    handler: (job: WorkflowJob<Data>) => unknown,
     options: WorkOptions<Data>,
   ) {
     this.#link = link;
@@ -72,6 +73,7 @@ export class JobRunner<Data> {
     this.#handler = handler;
     this.#options = options;
     this.#retry = resolveWorker({ ...options.retry && { retry: options.retry } }).retry;
+    this.#orphans = new Orphans(link);
     this.#wakes = new ParentWakes(link.jobs);
     const errors = new StoredErrors(options.errors ?? [], (name) => {
       const message = "a step's error has a class that the worker's `errors` do not list";
@@ -88,7 +90,8 @@ export class JobRunner<Data> {
   /** Runs one job. Resolves to `undefined` for a plain ack, which most jobs end with. */
   readonly run = async (claim: Claim, held: WorkerJob): Promise<RunOutcome | undefined> => {
     const job = new RunningJob<Data>(this.#memory, held);
-    const { timeoutMs = this.#options.timeoutMs } = job.meta;
+    const { timeoutMs = this.#options.timeoutMs, parent } = job.meta;
+    if (parent !== undefined && await this.#orphans.cancel(parent, claim)) return undefined;
     const content = this.#schema === undefined
       ? this.#decode(claim)
       : await this.#check(job, claim, this.#schema);
@@ -99,7 +102,7 @@ export class JobRunner<Data> {
     if (ending.kind === "failed") {
       return await this.#fail(job, claim, ending.error, job.isFinal(ending.error));
     }
-    if (ending.value === undefined && job.meta.parent === undefined) return undefined;
+    if (ending.value === undefined && parent === undefined) return undefined;
     return this.#outcome(job, claim, this.#complete(job, ending.value), false);
   };
 

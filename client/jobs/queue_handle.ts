@@ -102,7 +102,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   work(
-    handler: (job: types.HandlerJob<Data>) => Result | Promise<Result>,
+    handler: (job: types.WorkflowJob<Data>) => Result | Promise<Result>,
     options: types.WorkOptions<Data> = {},
   ): GroupWorker {
     return work(this.#link, this.#schema, handler, options);

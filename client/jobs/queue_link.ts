@@ -23,6 +23,7 @@ const ANSWERS = {
   "deno.job_promote": ["deno.job_changed", "repeatable"],
   "deno.queue_drain": ["deno.queue_drained", "repeatable"],
   "deno.job_hold": ["deno.job_changed", "repeatable"],
+  "deno.job_rerun": ["deno.job_changed", "repeatable"],
   "deno.job_save": ["deno.job_saved", "repeatable"],
   "deno.job_send": ["deno.job_sent", "repeatable"],
   "deno.job_wake": ["deno.job_changed", "repeatable"],

@@ -14,8 +14,8 @@ import { allWrites } from "../call/call.ts";
 const OPERATION = "queue.configure";
 
 /** The error for an option that an older broker ignored. */
-export function tooOld(option: string, operation: string): UnsupportedError {
-  const message = `${option} needs brokers of 0.3.0 or later`;
+export function tooOld(option: string, operation: string, release = "0.3.0"): UnsupportedError {
+  const message = `${option} needs brokers of ${release} or later`;
   return new UnsupportedError({ message, operation, feature: option });
 }
 

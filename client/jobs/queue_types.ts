@@ -191,7 +191,7 @@ export type JobCall =
   | StoredCall & { readonly kind: "failed"; readonly retryAt?: Date }
   | StoredCall & {
     readonly kind: "wait";
-    /** When the wait times out; absent if the handler has not asked for the value yet. */
+    /** When the wait times out; absent if never, or if the handler has not asked yet. */
     readonly until?: Date;
     /** When the value arrived or the timeout was stored; absent while the job waits. */
     readonly endedAt?: Date;
@@ -304,7 +304,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly error?: string;
   /** The job's last five failed attempts, oldest first. */
   readonly errors?: readonly JobFailure[];
-  /** When the job was added; absent once retention has removed its data. */
+  /** When the job was added or last restarted; absent once retention has removed its data. */
   readonly addedAt?: Date;
   /** When the job's latest attempt was handed to a worker. */
   readonly startedAt?: Date;
@@ -342,12 +342,15 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   cancel(options?: CallOptions & { readonly force?: boolean }): Promise<boolean>;
   /** Makes a delayed or retrying job due now; resolves to `false` if it was in another state. */
   promote(options?: CallOptions): Promise<boolean>;
-  /** Retries a dead job with its attempts reset; resolves to whether the job was dead. */
-  retry(options?: CallOptions): Promise<boolean>;
+  /**
+   * Retries a dead job with its attempts reset; resolves to whether the job was dead. The job
+   * forgets the calls and values named in `rerun`, which needs brokers of 0.5.0.
+   */
+  retry(options?: CallOptions & { readonly rerun?: readonly string[] }): Promise<boolean>;
   /**
    * Sets the value that the job's `waitFor(name)` returns, now or later. The first value stands: a
    * further one is a `duplicate`. It is `late` if the wait has timed out or the job has finished.
-   * @throws {JobError} the job is unknown, or still delayed
+   * @throws {JobError} the job is unknown
    */
   send(
     name: string,
@@ -471,6 +474,22 @@ export interface HandlerJob<Data = unknown> extends Job<Data> {
    * same in every run of this job, and differs for any other `name`, job or queue.
    */
   idempotencyKey(name: string): Promise<string>;
+}
+
+/** A `HandlerJob` that can restart, and wait without a timeout. */
+export interface WorkflowJob<Data = unknown> extends HandlerJob<Data> {
+  /** Parks the job until `send` sets the value `name`; returns `undefined` after `timeoutMs`. */
+  waitFor<Value = unknown>(
+    name: string,
+    options: { readonly timeoutMs?: number | undefined },
+  ): Promise<Value | undefined>;
+  /** Parks the job until `send` sets the value `name`, however long that takes. */
+  waitFor<Value = unknown>(name: string): Promise<Value>;
+  /**
+   * Ends the handler, and starts the job afresh with `data` (at most 1 MiB) under the same id. Only
+   * values that no `waitFor` has returned stay. Await it: it never resolves. Needs brokers of 0.5.0.
+   */
+  restart(data: Data, options?: { readonly delayMs?: number }): Promise<never>;
 }
 
 /** A subclass of `Error`. */
@@ -675,7 +694,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
    * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
    */
   work(
-    handler: (job: HandlerJob<Data>) => Result | Promise<Result>,
+    handler: (job: WorkflowJob<Data>) => Result | Promise<Result>,
     options?: WorkOptions<Data>,
   ): GroupWorker;
   /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */

@@ -1,6 +1,7 @@
 // A job as its handler sees it, for one run (spec/jobs.md §7). Most handlers make no call and never
 // read their signal, so both are set up on demand.
 
+import { JOB_LIMITS } from "@felix/wire";
 import { JobError, TimeoutError, UnsupportedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { FelixClaim } from "../groups/claim.ts";
@@ -10,6 +11,7 @@ import { fromUtf8, requireText } from "../internal/bytes.ts";
 import * as known from "../internal/known_options.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
+import { encode, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { isTraced, startRunSpan } from "./job_spans.ts";
@@ -20,6 +22,7 @@ import type { ChildQueue } from "./steps/children.ts";
 import { type Ending, HandlerRun, type WorkerMemory } from "./steps/handler_run.ts";
 import { runStep } from "./steps/run_step.ts";
 import { delayOf, runChildren, runSleep, runWaitFor } from "./steps/run_waits.ts";
+import { isBrokerFull } from "./steps/step_store.ts";
 import { decodeValue, encodeValue } from "./steps/stored_value.ts";
 
 const OPERATION = "queue.work";
@@ -29,7 +32,7 @@ const WATCH_AFTER_MS = 250;
 const MAX_INPUT_BYTES = 65_536;
 
 /** One run of a job's handler. */
-export class RunningJob<Data> implements types.HandlerJob<Data> {
+export class RunningJob<Data> implements types.WorkflowJob<Data> {
   readonly id: string;
   data!: Data;
   readonly key: string | undefined;
@@ -116,10 +119,20 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
 
   async waitFor<Value>(
     name: string,
-    options: { readonly timeoutMs: number },
-  ): Promise<Value | undefined> {
+    options?: { readonly timeoutMs?: number | undefined },
+  ): Promise<Value> {
+    refuse(typeof (options ?? {}) === "object" ? null : "pass { timeoutMs }", "job.waitFor");
     this.#link.core.hooks.optionNames.check("job.waitFor", options ?? {}, known.WAIT_FOR);
-    return await runWaitFor(this.#useCalls(), name, options?.timeoutMs);
+    return await runWaitFor(this.#useCalls(), name, options?.timeoutMs) as Value;
+  }
+
+  async restart(data: Data, options: { readonly delayMs?: number } = {}): Promise<never> {
+    const operation = "job.restart";
+    this.#link.core.hooks.optionNames.check(operation, options, known.RESTART);
+    const bytes = encode(this.#link.codec, data, operation);
+    const isValid = data !== undefined && bytes.length <= JOB_LIMITS.restartBytes;
+    refuse(isValid ? null : "the data must be defined, and at most 1 MiB", operation);
+    return await this.#useCalls().restart(bytes, delayOf(options.delayMs ?? 0, operation));
   }
 
   children<Input, Result>(
@@ -181,6 +194,8 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
     } catch (error) {
       const { brokerCode } = error as FelixError;
       if (error instanceof UnsupportedError || brokerCode === "feature_not_enabled") return;
+      // Only a job without steps is refused for lack of memory.
+      if (isBrokerFull(error)) return;
       throw error;
     }
     if (store.advances === 0) return undefined;
@@ -195,13 +210,19 @@ export class RunningJob<Data> implements types.HandlerJob<Data> {
       const link = this.#link;
       const span = isTraced(link) ? startRunSpan(link, this, this.#claim.shard) : undefined;
       let timedOut: TimeoutError | undefined;
-      const stopTimer = timeoutMs === undefined ? undefined : startTimeout(() => {
+      let excusedMs = 0;
+      const onTimeout = (): void => {
+        // Time spent waiting for the broker is not the handler's.
+        const moreMs = (this.#calls?.store.stalledMs ?? 0) - excusedMs;
+        excusedMs += moreMs;
+        if (moreMs > 0) return void (stopTimer = startTimeout(onTimeout, moreMs));
         const message = `the job timed out after ${timeoutMs} ms`;
         const error = timedOut = new TimeoutError(timeoutMs, { message, operation: OPERATION });
         if (this.#calls === undefined) this.#onEnded!({ kind: "failed", error });
         else this.#calls.interrupt(error);
         this.#finish(error);
-      }, timeoutMs);
+      };
+      let stopTimer = timeoutMs === undefined ? undefined : startTimeout(onTimeout, timeoutMs);
       this.#onEnded = (ending) => {
         stopTimer?.();
         if (this.#end === undefined) this.#finish(ending.kind === "parked" ? parked : timedOut);

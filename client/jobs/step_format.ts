@@ -45,7 +45,9 @@ export interface StepEntry {
     | "released"
     | "failed"
     | "uncaught"
-    | "retried";
+    | "retried"
+    | "restarted"
+    | "forgotten";
   readonly name: string;
   /** When the entry was stored, in Unix milliseconds by the broker's clock. */
   readonly at: number;

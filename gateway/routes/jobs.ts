@@ -21,7 +21,8 @@ import {
 } from "../content.ts";
 import { invalid, Problem } from "../problem.ts";
 import { json, JsonText, NO_CONTENT, stringify } from "../reply.ts";
-import { type Call, FLAG, integer, query, type Route, route, WAIT_MS, WHOLE } from "../route.ts";
+import { type Call, CALL_NAMES, FLAG, integer, query, type Route, route } from "../route.ts";
+import { WAIT_MS, WHOLE } from "../route.ts";
 
 const JOBS = "/v1/queues/{queue}/jobs";
 const MAX_JOBS = 1000;
@@ -313,11 +314,11 @@ const retry = route({
   method: "POST",
   path: `${JOBS}/{id}/retry`,
   summary: "Retry a dead job, with its attempts reset",
-  query: query(GROUP),
+  query: query({ ...GROUP, rerun: CALL_NAMES }),
   responses: { 204: ["It is waiting again", null] },
   async handle(call) {
     const job = queueOf(call).job(call.params["id"]!);
-    if (await job.retry()) return NO_CONTENT;
+    if (await job.retry({ rerun: call.query.rerun ?? [] })) return NO_CONTENT;
     const { state } = await job.info() ?? unknownJob(job.id);
     throw new Problem(409, "not_dead", `the job is ${state}, and only a dead job can be retried`);
   },

@@ -199,7 +199,7 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals(await send("asks", "bytes", { base64: btoa("7") }), "201 stored");
     assertEquals(await job.result({ timeoutMs: 10_000 }), [{ ok: true }, null, 7]);
     assertEquals(await send("asks", "other", { data: 1 }), "200 late");
-    assertEquals(await send("later", "text", { data: 1 }), "409 job_delayed");
+    assertEquals(await send("later", "text", { data: 1 }), "201 stored");
     assertEquals(await send("missing", "text", { data: 1 }), "404 job_unknown");
   });
 

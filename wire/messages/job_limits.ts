@@ -18,6 +18,8 @@ export const JOB_LIMITS = {
   /** Like `jobBytes`, for a schedule's job, which the broker holds in memory. */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
+  /** Maximum size of the data with which a job restarts. */
+  restartBytes: 1024 * 1024,
   /** Maximum number of steps of one job, which its worker enforces. */
   steps: 1000,
   /** Maximum number of entries that a broker stores for those steps; `stepBytes` is their size. */

@@ -125,6 +125,8 @@ import type {
   JobCancelManyMessage,
   JobHoldMessage,
   JobParkMessage,
+  JobRerunMessage,
+  JobRestartMessage,
   JobSavedMessage,
   JobSaveMessage,
   JobsCancelledMessage,
@@ -272,6 +274,8 @@ export type Message =
   | JobTimeOutMessage
   | JobSentMessage
   | JobHoldMessage
+  | JobRestartMessage
+  | JobRerunMessage
   | JobCancelManyMessage
   | JobsCancelledMessage
   | QueueEventsMessage

@@ -109,6 +109,8 @@ export interface JobEntry {
   readonly nonce?: number;
   /** Whether `id` has since been reused by a newer job. */
   readonly superseded?: boolean;
+  /** For a child, from `deno.job_get` without a wait: for how much longer its id is taken. */
+  readonly held_ms?: bigint;
   /** Unix time at which the job was added. */
   readonly added_ms?: bigint;
   /** Unix time of the job's latest delivery. */

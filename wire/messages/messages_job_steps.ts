@@ -53,6 +53,28 @@ export interface JobSavedMessage extends WithRequestId {
   readonly epoch?: bigint;
   /** Whether `renews` has left the job a further attempt. */
   readonly renewed?: boolean;
+  /** With `steps`: whether the broker serves `deno.job_restart`. */
+  readonly may_restart?: boolean;
+}
+
+/** Ends a claim, and starts its job afresh with other data; answered by `cache_ok`. */
+export interface JobRestartMessage extends Omit<JobParkMessage, "type" | "wakes" | "whole_key"> {
+  /** Message type. */
+  readonly type: "deno.job_restart";
+  /** The job's new payload. */
+  readonly data: Uint8Array;
+  /** The waits that have not returned to the handler. Their values stay. */
+  readonly awaited: readonly string[];
+}
+
+/** Removes calls and values from a dead job, and retries it; answered by `deno.job_changed`. */
+export interface JobRerunMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_rerun";
+  /** Offset of the job's record. */
+  readonly offset: bigint;
+  /** The names of the calls and values. */
+  readonly names: readonly string[];
 }
 
 /** Sets a job's named value once, and wakes the job; answered by `deno.job_sent`. */
@@ -97,7 +119,7 @@ export interface JobSentMessage extends WithRequestId {
   readonly type: "deno.job_sent";
   /**
    * `duplicate`: the name has a value already. `late`: its wait has timed out, or the job has
-   * finished. `delayed` and `unknown`: the job is not in this shard's stream.
+   * finished. `delayed`: the broker cannot store values for delayed jobs.
    */
   readonly outcome: "stored" | "duplicate" | "late" | "delayed" | "unknown";
 }

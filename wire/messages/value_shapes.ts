@@ -237,6 +237,7 @@ export const JOB_ENTRY: JsonShape = object(
   optional("reason", TEXT),
   optional("nonce", U32),
   optional("superseded", BOOL),
+  optional("held_ms", U64),
   optional("added_ms", U64),
   optional("started_ms", U64),
   optional("finished_ms", U64),

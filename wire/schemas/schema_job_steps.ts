@@ -37,7 +37,16 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     optional("progress", BYTES),
     optional("epoch", U64),
     optional("renewed", BOOL),
+    optional("may_restart", BOOL),
   ),
+  message(
+    "deno.job_restart",
+    ...CLAIM,
+    required("delay_ms", U64),
+    required("data", BYTES),
+    required("awaited", list(TEXT)),
+  ),
+  message("deno.job_rerun", ...GROUP, required("offset", U64), required("names", list(TEXT))),
   message(
     "deno.job_send",
     ...GROUP,

@@ -70,7 +70,8 @@ export class ShardGroups {
   private constructor(parts: Omit<GroupShard, "steps" | "expired">) {
     const ended = (owner: string, offset: number): void => this.jobs.steps.ended(owner, offset);
     const expired = (offset: number, block: Uint8Array) => this.actions.expired(offset, block);
-    const on = this.#on = { ...parts, steps: { ended }, expired };
+    const restartOf = (owner: string, offset: number) => this.jobs.steps.restartOf(owner, offset);
+    const on = this.#on = { ...parts, steps: { ended, restartOf }, expired };
     this.jobs = new ShardJobs(on, async () => {
       await this.#expireDead();
       await this.#findOldest();

@@ -128,6 +128,8 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
     const { steps: all, progress } = await steps.read(group.stepOwner, job.offset, with_steps);
     Object.assign(entry!, with_steps && { steps: all }, progress && { progress, progress_version });
   }
+  const heldMs = job === null ? undefined : queries.heldMs(job);
+  if (heldMs !== undefined) Object.assign(entry!, { held_ms: BigInt(heldMs) });
   await call.shard.log!.confirm();
   return { type: "deno.job_page", request_id, jobs: entry === null ? [] : [entry] };
 }

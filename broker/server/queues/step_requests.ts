@@ -3,6 +3,7 @@
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import type * as wire from "@felix/wire";
 import { deliveryOf, GroupRefused, parseStepOwner } from "../../core/mod.ts";
+import { writes } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite } from "../streams/write_steps.ts";
 import { originOf } from "./job_identity.ts";
@@ -36,6 +37,7 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
     ...stored && { steps: stored.steps, epoch: BigInt(parseStepOwner(owner).epoch) },
     ...stored?.progress && { progress: stored.progress },
     ...renewed && { renewed },
+    ...stored && writes(context, "deno_job_terms") && { may_restart: true },
   };
 }
 
@@ -45,16 +47,48 @@ export async function send(request: wire.JobSendMessage, call: JournalCall): Rep
   const isValid = value.length > 0 && value.length <= JOB_LIMITS.resultBytes;
   check(nameProblem("a value's name", name));
   check(isValid ? null : `a value has 1 to ${JOB_LIMITS.resultBytes} bytes`);
-  const place = await groups.queries.locate(referenceOf(request));
-  if (typeof place !== "number") {
-    const outcome = place === "cancelled" ? "late" : place ?? "unknown";
-    return { type: "deno.job_sent", request_id, outcome };
+  const job = referenceOf(request);
+  for (let isCharged = false;; isCharged = true) {
+    const place = await groups.queries.locate(job);
+    const isEarly = place === "delayed" && typeof job !== "number" &&
+      writes(context, "deno_job_terms");
+    if (typeof place !== "number" && !isEarly) {
+      const outcome = place === "cancelled" ? "late" : place ?? "unknown";
+      return { type: "deno.job_sent", request_id, outcome };
+    }
+    const overQuota = !isCharged &&
+      chargeWrite(context, client.grants, call.shard, 1, value.length);
+    if (overQuota) return overQuota;
+    if (!jobs.isEnabled) await jobs.enable();
+    const outcome = isEarly
+      ? await jobs.sendEarly(request.group, job, name, value)
+      : await jobs.sendValue(groups.group(request.group), place as number, name, value);
+    // Without an outcome, the job has ceased to be delayed since the lookup.
+    if (outcome !== null) return { type: "deno.job_sent", request_id, outcome };
   }
-  const overQuota = chargeWrite(context, client.grants, call.shard, 1, value.length);
+}
+
+export async function restart(request: wire.JobRestartMessage, call: JournalCall): Reply {
+  const { context, client, groups, groups: { jobs } } = call;
+  const { data, awaited, request_id } = request;
+  const { restartBytes, steps, timeMs } = JOB_LIMITS;
+  check(data.length > restartBytes ? `a job restarts with at most ${restartBytes} bytes` : null);
+  check(awaited.length > steps ? `a job has at most ${steps} waits` : null);
+  const overQuota = chargeWrite(context, client.grants, call.shard, 1, data.length);
   if (overQuota !== null) return overQuota;
   if (!jobs.isEnabled) await jobs.enable();
-  const outcome = await jobs.sendValue(groups.group(request.group), place, name, value);
-  return { type: "deno.job_sent", request_id, outcome };
+  const restart = { data, awaited, delayMs: Math.min(Number(request.delay_ms), timeMs) };
+  await jobs.steps.restart(groups.group(request.group), deliveryOf(request), restart);
+  return { type: "cache_ok", request_id };
+}
+
+export async function rerun(request: wire.JobRerunMessage, { groups }: JournalCall): Reply {
+  const { group, offset, names, request_id } = request;
+  const isValid = names.length > 0 && names.length <= JOB_LIMITS.stepEntries;
+  check(isValid ? null : `name 1 to ${JOB_LIMITS.stepEntries} calls`);
+  for (const name of names) check(nameProblem("a call's name", name));
+  const steps = await groups.jobs.steps.rerun(groups.group(group), Number(offset), names);
+  return { type: "deno.job_changed", request_id, found: steps !== null, ...steps && { steps } };
 }
 
 export async function timeOut(request: wire.JobTimeOutMessage, { groups }: JournalCall): Reply {

@@ -8,6 +8,7 @@ import { FelixError } from "../../errors/felix_error.ts";
 import { JOB_STATES } from "../../jobs/queue_handle.ts";
 import type { JobCall, JobFields, JobInfo, JobState } from "../../jobs/queue_types.ts";
 import type { QueueHandle, StepFailure } from "../../jobs/queue_types.ts";
+import type { CallOptions } from "../../types.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { type FlagTable, usageError } from "../flags.ts";
@@ -132,7 +133,9 @@ function outcomeOf(call: JobCall): string {
     case "sleep":
       return `until ${call.until.toISOString()}`;
     case "wait":
-      if (call.endedAt === undefined) return `no value; times out at ${call.until?.toISOString()}`;
+      if (call.endedAt === undefined) {
+        return call.until ? `no value; times out at ${call.until.toISOString()}` : "no value";
+      }
       return call.timedOut ? "timed out" : preview(call.value as Uint8Array | undefined);
     case "children": {
       const { count, namespace, queue, group, idPrefix, done } = call;
@@ -256,7 +259,10 @@ async function change(
   await using client = await call.connect();
   for (const id of call.args.slice(1)) {
     const job = queueOf(client, call).job(id);
-    if (!await (call.flags.has("force") ? job.cancel({ force: true }) : job[verb]())) {
+    const options = verb === "retry"
+      ? { rerun: call.flags.all("rerun") }
+      : { ...call.flags.has("force") && { force: true } };
+    if (!await job[verb](options as CallOptions)) {
       const info = await job.info();
       if (info === null) throw unknownJob(call, id);
       const hint = verb === "cancel" && info.state === "active" ? " without --force" : "";
@@ -270,6 +276,7 @@ async function change(
 async function retry(call: Call): Promise<void> {
   if (call.flags.has("all") === call.args.length > 1) usageError("name jobs, or give --all");
   if (!call.flags.has("all")) return await change(call, "retry", "retried");
+  if (call.flags.has("rerun")) usageError("--rerun needs named jobs, not --all");
   await using client = await call.connect();
   const retried = await queueOf(client, call).retryDead();
   call.printLine({ retried }, `retried ${retried}`);
@@ -343,7 +350,11 @@ export const JOB_COMMANDS: readonly Command[] = [
     name: "job retry",
     takes: "QUEUE [ID...]",
     summary: "give dead jobs all their attempts again",
-    flags: { all: { summary: "every dead job" }, ...GROUP },
+    flags: {
+      all: { summary: "every dead job" },
+      rerun: { takes: "NAME", summary: "forget this step, call or value first; may be repeated" },
+      ...GROUP,
+    },
     examples: ["job retry events welcome-ada", "job retry events --all"],
     run: retry,
   },

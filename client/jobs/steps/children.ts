@@ -104,7 +104,7 @@ export async function checkChildren(
   const held = store.entriesOf(name).findLast(({ kind }) => kind === "planned" || kind === "held")!;
   let outcomes = await store.retrying(() => readOutcomes(call, set));
   const missing = [...outcomes.failed].filter(([, job]) => !job || job.state === "expired");
-  // Within the hold nothing expires, so their queue is from another moment than the parent's.
+  // Reserved children cannot expire, so missing ones were lost in a restore or with their queue.
   const isHeld = store.nowMs - held.at < HOLD.forMs && !store.first(name, "released");
   if (missing.length > 0 && isHeld) {
     const indexes = missing.map(([index]) => index).sort((one, other) => one - other);
@@ -171,7 +171,7 @@ export async function addChildren(
   if (planned === undefined) await store.save({ kind: "planned", name, children: set });
   return await cancellingIfLost(call, set, async () => {
     const areNew = await send(call, set, jobs, [...jobs.keys()]);
-    // After a restore, they may have been released by a run of which the parent has no entries.
+    // Reserve existing children again: the parent may have released them before it was restored.
     if (!areNew) await store.retrying(() => holdChildren(link, set, HOLD.forMs));
     await store.save({ kind: "added", name });
     return areNew && planned === undefined;
@@ -242,15 +242,19 @@ async function plan(call: ChildrenCall, jobs: readonly RoutedJob[]): Promise<Chi
 }
 
 /**
- * A nonce that a restored parent arrives at again. The time of adding tells apart the jobs at one
- * offset of a recreated queue, and the epoch the runs before and after a seek.
+ * The shared part of the children's ids. It is deterministic, so a restored parent finds the same
+ * children. It changes if the parent restarts, its queue is recreated, or its group seeks.
  */
 async function nonceOf({ name, parent, store }: ChildrenCall, owner: string, digest: string) {
   const { shard, offset } = parent.job.claim;
   const addedMs = store.epoch === undefined ? undefined : (await entryOf(parent))?.added_ms;
   if (addedMs === undefined) return randomName();
   const place = [owner, parent.link.scope.group, store.epoch, shard, offset];
-  return digestOf([...place, name, digest]) + addedMs.toString(36);
+  // Each rerun of the call leaves an entry, and gets new children.
+  const reruns = store.entriesOf(name).filter(({ kind }) => kind === "forgotten").map(({ at }) =>
+    at
+  );
+  return digestOf([...place, name, digest, ...reruns]) + addedMs.toString(36);
 }
 
 function placeOf({ scope: { route, group } }: QueueLink) {

@@ -13,12 +13,13 @@ import type { Span } from "../../runtime/tracing.ts";
 import { ALL_WAKES, holdChildren, linkTo } from "../child_requests.ts";
 import { refuse } from "../job_content.ts";
 import type { QueueLink } from "../queue_link.ts";
+import { tooOld } from "../queue_settings.ts";
 import type { StepOptions } from "../queue_types.ts";
 import { type Call, CallOrder, type Wait } from "./call_order.ts";
 import { openChildren, retryChildren } from "./children.ts";
 import { JobReports } from "./job_reports.ts";
 import { type Failure, StepFailures, strayed } from "./step_failures.ts";
-import { StepStore } from "./step_store.ts";
+import { FULL_PAUSE_MS, isBrokerFull, StepStore } from "./step_store.ts";
 import type { StoredErrors } from "./stored_value.ts";
 import { hasLapsed } from "../../errors/broker_failure.ts";
 
@@ -38,7 +39,7 @@ const FINAL_REASONS: readonly unknown[] = [
 export type Ending =
   | { readonly kind: "returned"; readonly value: unknown }
   | { readonly kind: "failed"; readonly error: unknown }
-  | { readonly kind: "parked"; send(claim: HeldClaim): Promise<unknown> };
+  | { readonly kind: "parked"; readonly restarts?: true; send(claim: HeldClaim): Promise<unknown> };
 
 /** How a call settles. */
 export type Settled<Value> = { readonly value: Value } | { error: unknown; failure?: Failure };
@@ -256,9 +257,26 @@ export class HandlerRun {
     this.end({ kind: "parked", send });
     // Check that the broker can park the job, so that an older one fails the attempt.
     return store.load().then(() => this.halt(call), (error) => {
-      this.#ending = { kind: "failed", error };
+      if (!isBrokerFull(error)) this.#ending = { kind: "failed", error };
       return this.halt(call);
     });
+  }
+
+  /** Ends the run; once its running steps have ended, the job starts afresh with `data`. */
+  restart(data: Uint8Array, delayMs: number): Promise<never> {
+    const [scope, { store, order }] = [this.#scope, this];
+    refuse(scope === undefined ? null : "a step cannot restart its job", "job.restart");
+    if (!this.#mayStart(scope)) return this.#refuse();
+    const awaited = [...store.awaited];
+    const send = (claim: HeldClaim) => store.restart(claim, data, delayMs, awaited);
+    const call = order.open(undefined);
+    this.end({ kind: "parked", restarts: true, send });
+    return store.load().then(() => {
+      if (!store.mayRestart) throw tooOld("restart", "job.restart", "0.5.0");
+    }).catch((error) => {
+      if (this.#ending?.kind !== "parked") return;
+      this.#ending = isBrokerFull(error) ? this.#awaitingSpace() : { kind: "failed", error };
+    }).then(() => this.halt(call));
   }
 
   /** Ends the handler, so that it starts nothing more. Only the first ending counts. */
@@ -267,7 +285,7 @@ export class HandlerRun {
     this.#ending = ending;
     const error = ending.kind === "failed"
       ? this.#threw(ending.error)
-      : ending.kind === "returned" && this.#checkReturn();
+      : isComplete(ending) && this.#checkReturn();
     if (error) this.#ending = { kind: "failed", error };
     this.order.endHandler();
   }
@@ -359,6 +377,7 @@ export class HandlerRun {
 
   #fail(error: unknown): void {
     if (error === this.store.overtaken) this.#ending = this.#parking(0, 0);
+    else if (isBrokerFull(error)) this.#ending ??= this.#awaitingSpace();
     else if (this.#ending === undefined) this.end({ kind: "failed", error });
     else if (this.#ending.kind !== "returned" && hasFinalReason(error)) {
       this.#ending = { kind: "failed", error };
@@ -408,6 +427,14 @@ export class HandlerRun {
     return { kind: "parked", send };
   }
 
+  /** Frees the worker for the jobs that can make space, without using an attempt. */
+  #awaitingSpace(): Ending {
+    const { store } = this;
+    const send = (claim: HeldClaim) =>
+      store.park(claim, store.nowMs + FULL_PAUSE_MS, store.advances > 0 ? { wakes: 0 } : {});
+    return { kind: "parked", send };
+  }
+
   async #conclude(): Promise<void> {
     if (this.#isConcluded) return;
     this.#isConcluded = true;
@@ -418,7 +445,7 @@ export class HandlerRun {
     let unneeded: ReturnType<typeof openChildren> = [];
     try {
       // If the ack is lost, the next run must not take released children for missing ones.
-      const open = this.#ending!.kind === "returned" ? openChildren(store) : [];
+      const open = isComplete(this.#ending!) ? openChildren(store) : [];
       for (const [name] of open) store.note({ kind: "released", name });
       if (store.interruption === undefined) await store.commit();
       unneeded = open;
@@ -480,6 +507,11 @@ export class HandlerRun {
       uncaught.includes(name) || store.current(name, "failed").length === 0
     );
   }
+}
+
+/** Whether the handler is done with its calls: it has returned, or restarts its job. */
+function isComplete(ending: Ending): boolean {
+  return ending.kind === "returned" || (ending.kind === "parked" && ending.restarts === true);
 }
 
 function hasFinalReason(error: unknown): boolean {

@@ -30,11 +30,12 @@ export async function runSleep(run: HandlerRun, name: string, delayMs: number): 
 export async function runWaitFor<Value>(
   run: HandlerRun,
   name: string,
-  timeoutMs: number,
+  timeoutMs: number = JOB_LIMITS.timeMs,
 ): Promise<Value | undefined> {
   const { store, order, worker: { link } } = run;
   const checkedMs = delayOf(timeoutMs, "job.waitFor", "timeoutMs");
-  return await run.call(name, "wait", async (call) => {
+  store.awaited.add(name);
+  return await run.call<Value | undefined>(name, "wait", async (call) => {
     const untilMs = (store.first(name, "wait") ?? await begin(run, call, name, "wait", checkedMs))
       .until!;
     while (!store.first(name, "received")) {
@@ -44,6 +45,7 @@ export async function runWaitFor<Value>(
     }
     const { at, timedOut, data } = store.first(name, "received")!;
     await wake(run, call, name, timedOut ? untilMs : at);
+    store.awaited.delete(name);
     try {
       return { value: timedOut ? undefined : link.codec.decode(data!) as Value };
     } catch (cause) {
@@ -74,7 +76,7 @@ export async function runChildren<Input, Result>(
     if (stored !== undefined) {
       return settle(run, call, stored, prepare().then(({ made }) => made), true);
     }
-    // An empty call has no entry for its outcome, so no other call may settle before it is due.
+    // A call without items stores no outcome to order it by, so it blocks the calls made after it.
     if (items.length > 0) order.set(call, "checking");
     const { made, planned } = await prepare();
     if (items.length === 0) {
@@ -122,7 +124,7 @@ export function delayOf(delayMs: number, operation: string, name = "the delay"):
   return Number(milliseconds(bounded, name, operation));
 }
 
-/** Stores when a new wait ends at the latest. */
+/** Stores the deadline of a sleep or wait that is called for the first time. */
 function begin(run: HandlerRun, call: Call, name: string, kind: "sleep" | "wait", delayMs: number) {
   const { store } = run;
   store.reserve(name, kind);
@@ -130,7 +132,7 @@ function begin(run: HandlerRun, call: Call, name: string, kind: "sleep" | "wait"
   return store.save({ kind, name, until: store.nowMs + delayMs });
 }
 
-/** Resolves in the turn in which a wait that ended at `endedMs` settles. */
+/** Resolves when a wait that ended at `endedMs` may return: after all that ended before it. */
 async function wake({ store, order }: HandlerRun, call: Call, name: string, endedMs: number) {
   const stored = store.first(name, "woke");
   if (stored !== undefined) return await order.finish(call, stored.position, undefined);

@@ -1,5 +1,6 @@
 // Turns a job's stored entries into the list of calls that `info({ steps: true })` returns. Pure.
 
+import { JOB_LIMITS } from "@felix/wire";
 import { decoded } from "../job_content.ts";
 import type { JobCall, JobCodec, JobStep } from "../queue_types.ts";
 import { childId, type StepEntry } from "../step_format.ts";
@@ -13,6 +14,11 @@ export function callsOf(
   for (const entry of entries) byName.set(entry.name, [...byName.get(entry.name) ?? [], entry]);
   const calls = [...byName.values()].flatMap((own) => callOf(codec, own) ?? []);
   return { steps: calls.filter((call) => call.kind !== "failed" && call.kind !== "wait"), calls };
+}
+
+/** A wait's end as Unix time; `undefined` if it is so far ahead that it stands for never. */
+export function endOf<Time extends number | bigint>(untilMs: Time | undefined): Time | undefined {
+  return Number(untilMs) < JOB_LIMITS.timeMs ? untilMs : undefined;
 }
 
 function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undefined {
@@ -37,7 +43,7 @@ function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undef
     const received = first("received");
     const end = { ...time("endedAt", received?.at), ...decoded(codec, "value", received?.data) };
     const timedOut = received?.timedOut && { timedOut: true };
-    return { kind: "wait", ...step, ...time("until", until), ...end, ...timedOut };
+    return { kind: "wait", ...step, ...time("until", endOf(until)), ...end, ...timedOut };
   }
   if (!children) return undefined;
   const { namespace, queue, group, count } = children;

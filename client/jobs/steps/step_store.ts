@@ -27,10 +27,13 @@ export const USUAL_BYTES = 8192;
 
 /** What each kind of call counts against `JOB_LIMITS.steps`, by its first entry. */
 const WEIGHTS: Partial<Record<Kind, number>> = { step: 1, sleep: 1, wait: 2, planned: 4 };
-/** The entries that show that a handler got further. */
+/** The kinds of entry that count as an advance: each shows that a call has begun or returned. */
 const ADVANCES: readonly Kind[] = ["step", "sleep", "wait", "planned", "woke", "results"];
 /** Entries and bytes that a new call leaves free, for those that running calls still need. */
 const HEADROOM = { entries: JOB_LIMITS.steps, bytes: 1024 };
+
+/** A request that takes longer is waiting for the broker, and pauses the job's timeout. */
+const SLOW_MS = 250;
 
 type Kind = StepEntry["kind"];
 type SaveBody = Pick<JobSaveMessage, "steps" | "progress" | "load_bytes" | "renews">;
@@ -49,13 +52,23 @@ export function stepLimit(message: string): FelixError {
   return new FelixError("limit_exceeded", { message, operation: OPERATION, detail });
 }
 
+/** How long a job waits before it tries again after `isBrokerFull`. */
+export const FULL_PAUSE_MS = 1000;
+
+/** Whether a broker has refused a request for lack of space that only finishing jobs free. */
+export function isBrokerFull(error: unknown): boolean {
+  if (!(error instanceof FelixError)) return false;
+  const reason = error.detail?.reason;
+  return reason === "job_memory" || reason === "queue_full" || isBrokerFull(error.cause);
+}
+
 function tooLarge(): FelixError {
   return stepLimit(`a job has at most ${JOB_LIMITS.stepBytes} bytes of steps`);
 }
 
 /** The stored steps and progress of one job, loaded under its current claim. */
 export class StepStore {
-  /** Why a run stops that finds entries of another worker, which had the job in between. */
+  /** Set if another worker has stored entries since this run loaded them; the run must stop. */
   overtaken: StaleClaimError | undefined;
   /** Whether the broker has renewed the job's attempts, so that this one is not the last. */
   isRenewed = false;
@@ -67,6 +80,14 @@ export class StepStore {
   loadedAdvances = 0;
   /** Returns the data of an `input` entry, which is stored before the job's first advance. */
   input: (() => Uint8Array | undefined) | undefined;
+  /** Whether the broker can restart jobs. Needs `load`. */
+  mayRestart = false;
+  /** The names of the `waitFor` calls that have not returned to the handler. */
+  readonly awaited: Set<string> = new Set();
+  /** The requests in flight, oldest first, with their monotonic start times. */
+  readonly #requests = new Set<{ readonly sinceMs: number }>();
+  /** The time spent in slow requests, counted up to `untilMs` on the monotonic clock. */
+  #stalled = { totalMs: 0, untilMs: 0 };
   /** By the name of a call, the `in` of its entries. */
   readonly callers = new Map<string, string>();
   readonly #link: QueueLink;
@@ -107,6 +128,12 @@ export class StepStore {
   /** The broker's Unix time. Needs `load`. */
   get nowMs(): number {
     return Math.floor(monotonicMs() + this.#clockOffsetMs);
+  }
+
+  /** How long this run has waited for a broker that was at a limit or unreachable. */
+  get stalledMs(): number {
+    this.#countStall();
+    return this.#stalled.totalMs;
   }
 
   /** Resolves when nothing is being saved; never rejects. */
@@ -173,7 +200,7 @@ export class StepStore {
     await this.load();
   }
 
-  /** Takes a new call's share of the limits, before it has any effect. @throws {FelixError} */
+  /** Counts a new call against the job's limits, before it has any effect. @throws {FelixError} */
   reserve(name: string, kind: Kind): void {
     const { weight, entries, bytes } = this.#used;
     const more = this.#weights.has(name) ? 0 : WEIGHTS[kind]!;
@@ -270,9 +297,25 @@ export class StepStore {
     });
   }
 
-  /** Retries `work` after transient failures, for as long as the handler is running. */
-  retrying<Result>(work: () => Promise<Result>): Promise<Result> {
-    const job = this.#job;
+  /** Starts the job afresh; the values of the `awaited` waits stay. Needs `mayRestart`. */
+  restart(claim: HeldClaim, data: Uint8Array, delayMs: number, awaited: readonly string[]) {
+    // Under a new claim, another worker may have gone on. A replay decides whether to restart.
+    if (claim !== this.#loaded?.by) return claim.release();
+    const body = { data, awaited, delay_ms: BigInt(delayMs) };
+    return this.#link.jobs.groups.settles.settle({
+      ...this.#request(claim),
+      answer: "cache_ok",
+      message: (id) => ({ type: "deno.job_restart", ...this.#fields(claim, id), ...body }),
+    });
+  }
+
+  /**
+   * Retries `work` after transient failures, for as long as the handler is running; after
+   * `isBrokerFull` only with `waitsForSpace`.
+   */
+  retrying<Result>(work: () => Promise<Result>, waitsForSpace = false): Promise<Result> {
+    const [job, request] = [this.#job, { sinceMs: monotonicMs() }];
+    this.#requests.add(request);
     let claim: HeldClaim;
     return outlast(null, () => (claim = job.claim, work()), (error) => {
       if (error instanceof StaleClaimError) {
@@ -281,8 +324,22 @@ export class StepStore {
         this.stop(error);
       }
       const isOver = job.state !== "running" || this.interruption !== undefined;
-      return isOver || !(error instanceof FelixError) ? null : pauseAfter(error);
+      if (isOver || !(error instanceof FelixError)) return null;
+      if (isBrokerFull(error)) return waitsForSpace ? FULL_PAUSE_MS : null;
+      return pauseAfter(error);
+    }).finally(() => {
+      this.#countStall();
+      this.#requests.delete(request);
     });
+  }
+
+  #countStall(): void {
+    const [[oldest], { totalMs, untilMs }, nowMs] = [this.#requests, this.#stalled, monotonicMs()];
+    if (oldest === undefined || nowMs - oldest.sinceMs <= SLOW_MS) return;
+    this.#stalled = {
+      totalMs: totalMs + nowMs - Math.max(oldest.sinceMs, untilMs),
+      untilMs: nowMs,
+    };
   }
 
   #check(): void {
@@ -297,7 +354,8 @@ export class StepStore {
       const renews = this.#mayRenew && this.advances > this.#sentAdvances && { renews: true };
       [this.#next, this.#unsent, this.#isProgressDirty] = [null, [], false];
       this.#sentAdvances = this.advances;
-      return this.retrying(() => this.#send({ steps, ...progress, ...renews }));
+      // The entries may be the results of steps, which must not run again.
+      return this.retrying(() => this.#send({ steps, ...progress, ...renews }), steps.length > 0);
     });
     this.#last = next.catch(() => {});
     return next;
@@ -329,6 +387,7 @@ export class StepStore {
     this.#used.bytes = Math.max(this.#used.bytes, bytes);
     this.#used.entries = Math.max(this.#used.entries, saved.steps!.length);
     this.epoch = saved.epoch;
+    this.mayRestart = saved.may_restart ?? false;
     this.#progress ??= decodeProgress(saved.progress);
     this.#loaded = { by: claim, atMs: this.#loaded?.atMs ?? this.nowMs };
   }

@@ -779,8 +779,9 @@ export class Group {
   async #read(state: GroupProgress, { claims }: Claimed): Promise<readonly GroupRecord[]> {
     if (claims.length === 0) return [];
     const { tracker } = state;
-    const { pages, environment: { counters } } = this.#on;
-    const { records: read, empty, left } = await readClaims(pages, claims);
+    const { pages, steps, environment: { counters } } = this.#on;
+    const restartOf = (offset: number) => steps.restartOf(state.stepOwner, offset);
+    const { records: read, empty, left } = await readClaims(pages, claims, restartOf);
     tracker.takeBack(left, "withdraw");
     const records = read.filter((record) => !this.#withholds(state, record));
     for (const offset of empty) tracker.skip(offset);
@@ -807,8 +808,16 @@ export class Group {
     });
   }
 
-  /** Ends the claim on a job that has expired, and returns whether it had. */
-  #withholds(state: GroupProgress, { offset, attempts, block }: ClaimedRecord): boolean {
+  /** Ends the claim on a job that has expired or is not due yet; returns whether it did. */
+  #withholds(state: GroupProgress, { offset, attempts, block, dueMs }: ClaimedRecord): boolean {
+    // A restart's delay holds even if a crash has lost its parking, or a value has woken the job.
+    const delayMs = dueMs === undefined ? 0 : dueMs - this.#on.environment.wallMs();
+    if (delayMs > 0 && state.tracker.stateOf(offset) === "claimed") {
+      const parking = { delayMs, wakes: 0, resetsAttempts: true };
+      state.tracker.park({ offset, attempts }, parking, this.#on.environment.nowMs());
+      void state.commit();
+      return true;
+    }
     if (!this.#hasExpired(state, offset, block)) return false;
     if (state.tracker.stateOf(offset) !== "claimed") return true;
     const { isClockTrusted, nowMs } = this.#on.environment;

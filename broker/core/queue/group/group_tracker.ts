@@ -29,6 +29,8 @@ export interface Parking {
   readonly wakes?: number | undefined;
   /** Whether other jobs with the same key must also wait until the delay ends. */
   readonly blocksKey?: boolean | undefined;
+  /** Whether the job gets all its attempts back, because it restarts. */
+  readonly resetsAttempts?: boolean | undefined;
 }
 
 const ALL_WAKES = 2 ** 30;
@@ -538,7 +540,8 @@ export class GroupTracker {
     const received = held?.state === "claimed" ? held.wakesReceived : Infinity;
     const wakes = parking.wakes && parking.wakes - received;
     const delayMs = parking.wakes && wakes! <= 0 ? 0 : parking.delayMs;
-    const next = dueAfter(usedBy(held, attempts) - 1, { ...parking, delayMs, wakes }, nowMs);
+    const used = parking.resetsAttempts ? 0 : usedBy(held, attempts) - 1;
+    const next = dueAfter(used, { ...parking, delayMs, wakes }, nowMs);
     this.#become(offset, "park", next, delayMs);
   }
 

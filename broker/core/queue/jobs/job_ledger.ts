@@ -36,6 +36,8 @@ const ENTRY_BYTES = 350;
 const WRITES_PER_TURN = 1024;
 /** Maximum unfinished jobs, besides its latest, that a schedule remembers for `skip_overlap`. */
 const MAX_EARLIER = 16;
+/** Minimum interval between a shard's warnings that the job memory is full. */
+const WARN_MS = 60_000;
 /** Journal key prefixes, indexed by `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
@@ -60,6 +62,7 @@ export class JobLedger {
   #applied: number;
   #timerCount = 0;
   #bytes = 0;
+  #warnedMs = -Infinity;
   #isClosed = false;
 
   constructor(on: GroupShard) {
@@ -138,7 +141,12 @@ export class JobLedger {
     if (bytes === 0 || this.#bytes + bytes <= share * freeBytes) return;
     counters.refused++;
     const message = "too many delayed jobs, ids, steps and schedules; raise FELIX_JOB_MEMORY_BYTES";
-    throw new GroupRefused("limit_exceeded", "fatal", message);
+    const { log, environment: { nowMs, warn } } = this.#on;
+    if (nowMs() - this.#warnedMs >= WARN_MS) {
+      this.#warnedMs = nowMs();
+      warn(`${log.label}: new jobs are refused and first steps wait: ${message}`);
+    }
+    throw new GroupRefused("limit_exceeded", "fatal", message, "job_memory");
   }
 
   /** Counts `bytes` against the broker's job memory budget. A negative value releases them. */

@@ -94,6 +94,14 @@ export class JobQueries {
     return termsIn(blockAt(await pages.at(offset), offset))?.owner;
   }
 
+  /** For how much longer a child's id is taken; `undefined` for any other job. */
+  heldMs({ id, offset }: JobView): number | undefined {
+    const { journal: { jobs: { children, entries } }, environment } = this.#on;
+    const entry = children.has(offset ?? -1) ? entries.get(PREFIX.id + id) : undefined;
+    if (entry?.type !== "placed") return undefined;
+    return Math.max(0, Math.floor(entry.takenUntilMs - environment.wallMs()));
+  }
+
   /** Reads a job's status and payload; `null` if the job is unknown. @throws {StorageError} */
   async get(group: Group, job: JobReference): Promise<JobView | null> {
     for (;;) {
@@ -310,9 +318,16 @@ export class JobQueries {
       if (!payload) return null;
       const block = blockAt(page, offset);
       const stamp = stampIn(block);
-      const addedMs = stamp?.addedMs ??
+      const restart = await this.#on.steps.restartOf(group.stepOwner, offset);
+      const addedMs = restart?.atMs ?? stamp?.addedMs ??
         Math.floor((await pages.originOf(offset)).timestampMicros / 1000);
-      const view = { ...job, payload, block: clientBlockOf(block), priority: stamp?.priority ?? 0 };
+      const view = {
+        ...job,
+        ...restart && job.errors && { errors: job.errors.filter(({ atMs }) => atMs >= addedMs) },
+        payload: restart?.data ?? payload,
+        block: clientBlockOf(block),
+        priority: stamp?.priority ?? 0,
+      };
       if (stamp?.kind !== StampKind.id) return { ...view, addedMs };
       const isSuperseded = await this.locate({ id: stamp.name }) !== offset;
       return { ...view, addedMs, id: stamp.name, isSuperseded };

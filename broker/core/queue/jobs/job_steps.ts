@@ -1,11 +1,19 @@
 // Stores the results of a running job's steps and its progress, and deletes them after the job has
 // finished (spec/jobs.md §8). Only the job's latest claim may save a step. A read returns every
-// step acknowledged before it. The steps of an unfinished or dead job are not deleted.
+// step acknowledged before it. Only a restart or a rerun removes steps of an unfinished or dead
+// job, and each takes effect with one record.
 
+import { TrimmedError } from "@felix/storage";
 import type { Group } from "../group/group.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
-import { parseStepOwner, PROGRESS_SLOT, STEP_LIMITS, stepKey } from "../journal/stored_steps.ts";
-import { GroupRefused } from "../shared/group_refused.ts";
+import { earlyValuesIn } from "../journal/job_terms.ts";
+import { entryOf, headOf, leadingKindOf, receivedEntry } from "../journal/step_entries.ts";
+import { replacementIn, replacingEntry, restartedEntry } from "../journal/step_entries.ts";
+import { type Restart, restartIn } from "../journal/step_entries.ts";
+import { FIRST_SLOT, parseStepOwner, PROGRESS_SLOT } from "../journal/stored_steps.ts";
+import { STEP_LIMITS, stepKey } from "../journal/stored_steps.ts";
+import { blockAt } from "../shared/record_pages.ts";
+import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { Delivery } from "../shared/claim.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
@@ -22,11 +30,6 @@ const SWEEP = { checks: 64, deletes: 1024 };
 const STARTED_SHARE = 0.9;
 /** Limits on the values that are sent to one job, which leave its handler room for its steps. */
 const VALUES = { count: 500, bytes: STEP_LIMITS.stepBytes / 2 };
-/** The start of the entry of a value or a timeout. Clients read it as a step (spec/jobs.md §8). */
-const RECEIVED = '{"kind":"received","name":"","of":';
-/** The start of the entry in which a worker stores a wait's deadline. */
-const WAIT = '{"kind":"wait",';
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /** What has become of a value that was sent to a job. */
 export type Sent = "stored" | "duplicate" | "late";
@@ -35,6 +38,13 @@ export type Sent = "stored" | "duplicate" | "late";
 export interface StepEntries {
   readonly steps: readonly Uint8Array[];
   readonly progress?: Uint8Array | undefined;
+}
+
+/** What a job restarts with. `awaited` names the waits that have not returned to its handler. */
+export interface RestartRequest {
+  readonly data: Uint8Array;
+  readonly delayMs: number;
+  readonly awaited: readonly string[];
 }
 
 interface StepJob {
@@ -47,6 +57,8 @@ export class JobSteps {
   readonly #ledger: JobLedger;
   /** Jobs that have ended, oldest first, with the monotonic time of their end. */
   readonly #ended = new Map<string, StepJob & { readonly endedMs: number }>();
+  /** The keys of the first entries of the jobs whose restart is being written. */
+  readonly #restarting = new Set<string>();
   #pass: Iterator<StepJob, undefined> | null = null;
   #chargedBytes = 0;
 
@@ -83,6 +95,8 @@ export class JobSteps {
   save(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const { offset } = claim;
     return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+      if (entries.steps.some(leadingKindOf)) throw invalid("only the broker writes this entry");
+      await this.#prepare(group.checkClaim(claim), offset);
       const owner = group.checkClaim(claim);
       await this.#write(owner, offset, entries);
       return owner;
@@ -96,6 +110,7 @@ export class JobSteps {
   async send(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
     const owner = await group.storedStepOwner();
     return await this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+      if (group.refreshJobs().stateOf(offset) !== "finished") await this.#prepare(owner, offset);
       const { outcome, others, untilMs } = await this.#received(owner, offset, name);
       if (outcome === "late") return outcome;
       if (outcome === undefined && group.refreshJobs().stateOf(offset) === "finished") {
@@ -107,11 +122,7 @@ export class JobSteps {
         await this.#write(owner, offset, this.#entryOf(name, null), "value_limit");
         return "late";
       }
-      const bytes = others.reduce((sum, { length }) => sum + length, value.length);
-      if (outcome === undefined && (others.length >= VALUES.count || bytes > VALUES.bytes)) {
-        const message = `a job takes at most ${VALUES.count} values, and ${VALUES.bytes} bytes`;
-        throw new GroupRefused("limit_exceeded", "fatal", message, "value_limit");
-      }
+      if (outcome === undefined) checkValue(others, value);
       // Wake the job for a duplicate too: the first request may have failed before it did.
       await allEnded([
         outcome === undefined &&
@@ -128,10 +139,89 @@ export class JobSteps {
   timeOut(group: Group, claim: Delivery, name: string): Promise<Sent> {
     const { offset } = claim;
     return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+      await this.#prepare(group.checkClaim(claim), offset);
       const owner = group.checkClaim(claim);
       const { outcome } = await this.#received(owner, offset, name);
       if (outcome === undefined) await this.#write(owner, offset, this.#entryOf(name, null));
       return outcome ?? "stored";
+    });
+  }
+
+  /**
+   * Starts a job afresh, and ends its claim. Of its entries, only the values that its handler has
+   * not got remain. @throws {GroupRefused}
+   */
+  restart(group: Group, claim: Delivery, request: RestartRequest): Promise<void> {
+    const [{ offset }, { data, delayMs, awaited }] = [claim, request];
+    const { journal, environment: { wallMs } } = this.#on;
+    return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+      const owner = group.checkClaim(claim);
+      const key = stepKey(owner, offset, FIRST_SLOT);
+      this.#restarting.add(key);
+      try {
+        await this.#prepare(owner, offset);
+        const { steps, progress } = await this.read(owner, offset, true);
+        const heads = steps.map(headOf);
+        const taken = new Set(heads.filter(({ kind }) => kind === "wait").map(({ name }) => name));
+        for (const name of awaited) taken.delete(name);
+        const values = steps.filter((_, at) => {
+          const { kind, name, timedOut } = heads[at]!;
+          return kind === "received" && !timedOut && !taken.has(name);
+        });
+        // Idempotency keys and the ids of children derive from this time, so it never repeats.
+        const nowMs = Math.floor(wallMs());
+        const beforeMs = restartIn(steps[0])?.atMs ?? await this.#appendedMs(offset);
+        const restart = { data, atMs: Math.max(nowMs, beforeMs + 1), untilMs: nowMs + delayMs };
+        if (progress) await journal.write(stepKey(owner, offset, PROGRESS_SLOT), null);
+        await this.#replace(owner, offset, [restartedEntry(restart), ...values]);
+      } finally {
+        this.#restarting.delete(key);
+      }
+      await group.park(claim, { delayMs, wakes: 0, resetsAttempts: true });
+    });
+  }
+
+  /** How a job has last restarted; `null`, at once for most jobs, if it never has. */
+  restartOf(owner: string, offset: number): Promise<Restart | null> | null {
+    const { cache, jobs: { steps: { leading } } } = this.#on.journal;
+    if (leading.size + this.#restarting.size === 0) return null;
+    const key = stepKey(owner, offset, FIRST_SLOT);
+    if (!leading.has(key) && !this.#restarting.has(key)) return null;
+    // Wait for a restart in flight: a delivery must not pair the old data with the new steps.
+    return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+      const first = (await cache.valuesOf([key])).get(key);
+      return restartIn(replacementIn(first)?.[0] ?? first);
+    });
+  }
+
+  /**
+   * Removes the calls and values with these names from a dead job, and retries it. Resolves to the
+   * removed entries that locate children; to `null` if the job is not dead. @throws {GroupRefused}
+   */
+  rerun(group: Group, offset: number, names: readonly string[]): Promise<Uint8Array[] | null> {
+    const owner = group.stepOwner;
+    return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+      if (group.refreshJobs().stateOf(offset) !== "dead") return null;
+      await this.#prepare(owner, offset);
+      const { steps } = await this.read(owner, offset, true);
+      const heads = steps.map(headOf);
+      const unknown = names.find((name) => !heads.some((head) => head.name === name));
+      if (unknown !== undefined) throw invalid(`the job has no call or value named "${unknown}"`);
+      const [named, at] = [new Set<unknown>(names), Math.floor(this.#on.environment.wallMs())];
+      const [kept, children]: [Uint8Array[], Uint8Array[]] = [[], []];
+      for (const [index, { kind, name }] of heads.entries()) {
+        const stays = !named.has(name) || kind === "uncaught" || kind === "forgotten";
+        if (stays) kept.push(steps[index]!);
+        else if (kind === "planned" || kind === "released") children.push(steps[index]!);
+        // Leave a trace of children, from which the worker derives other ids for the next ones.
+        if (stays || kind !== "planned") continue;
+        kept.push(entryOf({ kind: "forgotten", name: "", of: name, at, serial: index }));
+      }
+      // A job without entries would get the values that it was sent while delayed again.
+      if (kept.length === 0) kept.push(entryOf({ kind: "forgotten", name: "", at }));
+      await this.#replace(owner, offset, kept);
+      await group.redrive(offset);
+      return children;
     });
   }
 
@@ -145,7 +235,10 @@ export class JobSteps {
     );
     const values = await cache.valuesOf(keys);
     const [progress, ...steps] = keys.map((key) => values.get(key));
-    return { progress, steps: steps.filter((step) => step !== undefined) };
+    return {
+      progress,
+      steps: replacementIn(steps[0]) ?? steps.filter((step) => step !== undefined),
+    };
   }
 
   /** The size of a job's steps and progress. */
@@ -200,6 +293,51 @@ export class JobSteps {
     }
   }
 
+  /**
+   * Readies a job's entries for a change, under its lock: completes an interrupted replacement, or
+   * stores the values that the job was sent while delayed.
+   */
+  async #prepare(owner: string, offset: number): Promise<void> {
+    const { journal: { jobs: { steps } }, pages } = this.#on;
+    if (steps.leading.get(stepKey(owner, offset, FIRST_SLOT)) === "replacing") {
+      return await this.#spread(owner, offset, (await this.read(owner, offset, true)).steps);
+    }
+    if ((steps.sizesOf(owner, offset)?.length ?? 0) > FIRST_SLOT || !pages.has(offset)) return;
+    try {
+      const values = earlyValuesIn(blockAt(await pages.at(offset), offset));
+      const own = values.filter(({ group }) => group === parseStepOwner(owner).group);
+      if (own.length > 0) await this.#replace(owner, offset, own.map(({ entry }) => entry));
+    } catch (error) {
+      if (!(error instanceof TrimmedError)) throw error;
+    }
+  }
+
+  /** Replaces all steps of a job. One record that holds them all decides that. */
+  async #replace(owner: string, offset: number, steps: readonly Uint8Array[]): Promise<void> {
+    const { journal, log } = this.#on;
+    await journal.write(stepKey(owner, offset, FIRST_SLOT), replacingEntry(steps));
+    await this.#spread(owner, offset, steps);
+    if (log.isSynced) await journal.durableAsPublish();
+  }
+
+  /** Gives each step of a replacement its slot. The first slot holds them all, so it goes last. */
+  async #spread(owner: string, offset: number, steps: readonly Uint8Array[]): Promise<void> {
+    const { journal } = this.#on;
+    const stored = journal.jobs.steps.sizesOf(owner, offset)!.length - FIRST_SLOT;
+    const write = (at: number) =>
+      journal.write(stepKey(owner, offset, FIRST_SLOT + at), steps[at] ?? null);
+    const length = Math.max(stored, steps.length) - 1;
+    await allEnded(Array.from({ length }, (_, at) => write(at + 1)))
+      .then(() => write(0)).finally(() => this.#recharge());
+  }
+
+  async #appendedMs(offset: number): Promise<number> {
+    const { pages } = this.#on;
+    return pages.has(offset)
+      ? Math.floor((await pages.originOf(offset)).timestampMicros / 1000)
+      : 0;
+  }
+
   /** Call it under the job's lock. `reason` is that of a refusal for a limit. */
   async #write(
     owner: string,
@@ -211,10 +349,10 @@ export class JobSteps {
     const sizes = journal.jobs.steps.sizesOf(owner, offset) ?? [];
     // Check the memory budget only until a job has an entry. Refusing later saves would keep the
     // job from finishing, and finishing is what frees its memory. A worker's load, which saves
-    // nothing, is refused first, so that no step runs whose result would be.
+    // nothing, is refused first, also on a full disk, so that no step runs whose result would be.
     const share = steps.length > 0 && reason === "step_limit" ? STARTED_SHARE : undefined;
     if (sizes.length === 0) this.#ledger.admit(CHARGE.job, share);
-    if (steps.length === 0 && progress === undefined) return;
+    if (steps.length === 0 && progress === undefined) return log.checkSpace(1);
     const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
     const bytes = steps.reduce((sum, step) => sum + step.length, 0);
     const storedBytes = sizes.slice(PROGRESS_SLOT + 1).reduce((sum, size) => sum + size, 0);
@@ -235,30 +373,21 @@ export class JobSteps {
 
   /** What a further value for the wait `name` would be, its deadline, and all ended waits. */
   async #received(owner: string, offset: number, name: string) {
-    const starts = (step: Uint8Array, text: string): boolean =>
-      decoder.decode(step.subarray(0, encoder.encode(text).length)) === text;
     const { steps } = await this.read(owner, offset, true);
-    const others = steps.filter((step) => starts(step, RECEIVED));
-    const waits = steps.filter((step) => starts(step, WAIT));
-    const untilMs = Math.min(...waits.map((step) => deadlineIn(step, name)));
-    const head = `${RECEIVED}${JSON.stringify(name)},`;
-    const own = others.find((step) => starts(step, head));
-    const outcome: Sent | undefined = own &&
-      (starts(own, `${head}"timedOut"`) ? "late" : "duplicate");
+    const heads = steps.map(headOf);
+    const others = steps.filter((_, at) => heads[at]!.kind === "received");
+    const named = heads.filter((head) => head.name === name);
+    const { until } = named.find(({ kind }) => kind === "wait") ?? {};
+    const untilMs = typeof until === "number" ? until : Infinity;
+    const own = named.find(({ kind }) => kind === "received");
+    const outcome: Sent | undefined = own && (own.timedOut ? "late" : "duplicate");
     // The request that wrote the entry may have failed before it was durable.
     if (own !== undefined && this.#on.log.isSynced) await this.#on.journal.durableAsPublish();
     return { outcome, others, untilMs };
   }
 
-  /** The broker writes the first line, so that a sender cannot forge another entry. */
   #entryOf(name: string, value: Uint8Array | null): StepEntries {
-    const timedOut = value === null ? '"timedOut":true,' : "";
-    const atMs = Math.floor(this.#on.environment.wallMs());
-    const line = encoder.encode(`${RECEIVED}${JSON.stringify(name)},${timedOut}"at":${atMs}}\n`);
-    const entry = new Uint8Array(line.length + (value?.length ?? 0));
-    entry.set(line);
-    entry.set(value ?? [], line.length);
-    return { steps: [entry] };
+    return { steps: [receivedEntry(name, value, Math.floor(this.#on.environment.wallMs()))] };
   }
 
   *#all(): Generator<StepJob, undefined> {
@@ -296,14 +425,12 @@ export class JobSteps {
   }
 }
 
-/** The deadline in a wait's entry, which has no bytes after its line, if that wait is `name`. */
-function deadlineIn(entry: Uint8Array, name: string): number {
-  try {
-    const { of, until } = JSON.parse(decoder.decode(entry));
-    return of === name && typeof until === "number" ? until : Infinity;
-  } catch {
-    return Infinity;
-  }
+/** Checks that a job with the entries `others` may take a further value. @throws {GroupRefused} */
+export function checkValue(others: readonly Uint8Array[], value: Uint8Array): void {
+  const bytes = others.reduce((sum, { length }) => sum + length, value.length);
+  if (others.length < VALUES.count && bytes <= VALUES.bytes) return;
+  const message = `a job takes at most ${VALUES.count} values, and ${VALUES.bytes} bytes`;
+  throw new GroupRefused("limit_exceeded", "fatal", message, "value_limit");
 }
 
 function checkLimit(value: number, max: number, what: string, reason: string): void {

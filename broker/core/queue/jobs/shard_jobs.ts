@@ -16,7 +16,9 @@ import { JobMover } from "./job_mover.ts";
 import { allEnded } from "./key_locks.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
 import type { Group } from "../group/group.ts";
-import { JobSteps, type Sent, type StepEntries } from "./job_steps.ts";
+import { earlyValuesIn, withEarlyValues } from "../journal/job_terms.ts";
+import { headOf, receivedEntry } from "../journal/step_entries.ts";
+import { checkValue, JobSteps, type Sent, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
@@ -34,6 +36,8 @@ const MAX_SKIPPED_UPKEEPS = 3;
  */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
+/** Maximum size of a delayed job with its values; `JOB_LIMITS.jobBytes` of `@felix/wire`. */
+const MAX_JOB_BYTES = 8_000_000;
 const MAX_SCHEDULES = 10_000;
 const MAX_CONFIGURED_GROUPS = 256;
 /** Maximum delayed jobs cancelled, and bytes read, by one `cancelTimers` call. */
@@ -223,6 +227,36 @@ export class ShardJobs {
       if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
       return await this.steps.send(group, offset, name, value);
     });
+  }
+
+  /**
+   * Stores a value in a delayed job, which takes it into the stream. Resolves to `null` if the job
+   * is no longer delayed. @throws {GroupRefused}
+   */
+  async sendEarly(
+    group: string,
+    job: { readonly id: string; readonly request?: number | undefined },
+    name: string,
+    value: Uint8Array,
+  ): Promise<Sent | null> {
+    let outcome: Sent | null = null;
+    await this.#changeTimer(job.id, job.request, async (key, timer) => {
+      const values = earlyValuesIn(timer.body.block);
+      const own = values.filter((each) => each.group === group).map(({ entry }) => entry);
+      if (own.some((entry) => headOf(entry).name === name)) return void (outcome = "duplicate");
+      checkValue(values.map(({ entry }) => entry), value);
+      const entry = receivedEntry(name, value, Math.floor(this.#on.environment.wallMs()));
+      const block = withEarlyValues(timer.body.block, [...values, { group, entry }]);
+      if (block.length + timer.body.payload.length > MAX_JOB_BYTES) {
+        const message = `a delayed job has at most ${MAX_JOB_BYTES} bytes with its values`;
+        throw new GroupRefused("limit_exceeded", "fatal", message, "value_limit");
+      }
+      this.#on.log.checkSpace(block.length + timer.body.payload.length);
+      await this.ledger.putTimer(key, { ...timer, body: { ...timer.body, block } }, true);
+      this.#clock.wake();
+      outcome = "stored";
+    });
+    return outcome;
   }
 
   /**

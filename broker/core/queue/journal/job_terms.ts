@@ -1,9 +1,10 @@
 // Encodes and decodes a job's terms: when it expires, and who awaits it (spec/jobs.md §2). They are
 // a reserved header at the start of the job's own headers, so delayed, scheduled and moved jobs
-// carry them like any other header.
+// carry them like any other header. The values that a job was sent while delayed are the next one.
 
 import { afterStamp, countAt, headerAt, stampIn, withoutFirst, withoutStamp } from "./job_stamp.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
+import { joinParts, splitParts } from "./step_entries.ts";
 
 /** When a job expires, and who may await it. */
 export interface JobTerms {
@@ -14,21 +15,54 @@ export interface JobTerms {
   readonly owner: Uint8Array;
 }
 
+/** A value that was sent to a job while it was delayed: its group, and its `received` entry. */
+export interface EarlyValue {
+  readonly group: string;
+  readonly entry: Uint8Array;
+}
+
 const VERSION = 1;
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder("utf-8", { ignoreBOM: true })];
+const VALUES_NAME = encoder.encode("\0\x11felix.deno.values");
 /** The header's name, prefixed with its length. */
-const NAME = new TextEncoder().encode("\0\x10felix.deno.terms");
+const NAME = encoder.encode("\0\x10felix.deno.terms");
 /** Size of the fields that precede `owner` in the header's value. */
 const FIXED_BYTES = 8;
 
 /** A job's encoded key and headers, with `terms` as the first header. */
 export function withTerms(block: Uint8Array, terms: JobTerms): Uint8Array {
   const { expiresMs, isFromTick, owner } = terms;
-  const [at, valueBytes] = [countAt(block), FIXED_BYTES + owner.length];
-  const out = new FieldWriter(Math.max(block.length, 5) + NAME.length + 4 + valueBytes);
+  const value = new FieldWriter(FIXED_BYTES + owner.length).uint(1, VERSION);
+  value.uint(1, isFromTick ? 1 : 0).uint(6, expiresMs).bytes(owner);
+  return withFirst(block, NAME, value.written);
+}
+
+/** A delayed job's encoded key and headers, with `values` in place of those that it had. */
+export function withEarlyValues(block: Uint8Array, values: readonly EarlyValue[]): Uint8Array {
+  const parts = values.flatMap(({ group, entry }) => [encoder.encode(group), entry]);
+  const terms = termsIn(block);
+  const changed = withFirst(clientBlockOf(block), VALUES_NAME, joinParts(parts));
+  return terms === null ? changed : withTerms(changed, terms);
+}
+
+/** The values in a job's key and headers, which may have a stamp. */
+export function earlyValuesIn(block: Uint8Array): EarlyValue[] {
+  const start = afterStamp(block);
+  const terms = headerAt(block, start, NAME);
+  const termsBytes = terms === null ? 0 : NAME.length + 4 + terms.uint(4);
+  const fields = headerAt(block, start + termsBytes, VALUES_NAME);
+  const parts = fields === null ? [] : splitParts(fields.bytes(fields.uint(4)));
+  return Array.from({ length: parts.length / 2 }, (_, at) => (
+    { group: decoder.decode(parts[2 * at]), entry: parts[2 * at + 1]! }
+  ));
+}
+
+function withFirst(block: Uint8Array, name: Uint8Array, value: Uint8Array): Uint8Array {
+  const at = countAt(block);
+  const out = new FieldWriter(Math.max(block.length, 5) + name.length + 4 + value.length);
   if (block.length === 0) out.uint(1, 0).uint(4, 1);
   else out.bytes(block.subarray(0, at)).uint(4, new FieldReader(block, at).uint(4) + 1);
-  out.bytes(NAME).uint(4, valueBytes).uint(1, VERSION).uint(1, isFromTick ? 1 : 0);
-  return out.uint(6, expiresMs).bytes(owner).bytes(block.subarray(at + 4)).written;
+  return out.bytes(name).uint(4, value.length).bytes(value).bytes(block.subarray(at + 4)).written;
 }
 
 /** The terms in a job's key and headers, which may have a stamp; `null` if it has none. */
@@ -48,7 +82,7 @@ export function expiryIn(block: Uint8Array): number {
   return terms.expiresMs + (terms.isFromTick ? stampIn(block)?.timeMs ?? Infinity : 0);
 }
 
-/** A job's key and headers as the client sent them, without its stamp and terms. */
+/** A job's key and headers as the client sent them, without the broker's headers. */
 export function clientBlockOf(block: Uint8Array): Uint8Array {
-  return withoutFirst(withoutStamp(block), NAME);
+  return withoutFirst(withoutFirst(withoutStamp(block), NAME), VALUES_NAME);
 }

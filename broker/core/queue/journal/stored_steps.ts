@@ -1,12 +1,15 @@
 // Indexes the job steps stored in a journal (spec/jobs.md §5); their contents stay on disk. Each
-// job has numbered slots. Slot 0 holds its progress, and each further slot holds one step and is
-// written once.
+// job has numbered slots. Slot 0 holds its progress, and each further slot holds one step and
+// changes only when a restart or a rerun replaces all steps.
 
 import { PREFIX } from "./job_format.ts";
 import { SEPARATOR } from "./journal_format.ts";
+import { type LeadingKind, leadingKindOf } from "./step_entries.ts";
 
 /** The slot of a job's progress entry. */
 export const PROGRESS_SLOT = 0;
+/** The slot of a job's first step entry. */
+export const FIRST_SLOT = 1;
 /** Limits on the steps and progress of one job. Clients have the same limits in `JOB_LIMITS`. */
 export const STEP_LIMITS = { stepEntries: 4000, stepBytes: 4 * 1024 * 1024, progressBytes: 65_536 };
 /** The prefix of a child job's id, as in `@felix/wire`. */
@@ -41,6 +44,8 @@ export class StoredSteps {
   jobCount = 0;
   /** Number of stored steps and progress entries. */
   slotCount = 0;
+  /** By journal key, the first entries that the broker has to interpret. */
+  readonly leading: Map<string, LeadingKind> = new Map();
   readonly #recent = new Map<string, readonly number[]>();
 
   /** The sizes of a job's progress entry and steps; `undefined` if it has neither. */
@@ -63,8 +68,12 @@ export class StoredSteps {
     for (let at = 0; at < length; at++) sizes[at] = before[at] ?? 0;
     sizes[slot] = value === null ? 0 : Math.max(1, value.length);
     this.slotCount += Math.sign(sizes[slot]) - Math.sign(before[slot] ?? 0);
+    while (sizes.at(-1) === 0) sizes.pop();
+    const kind = slot === FIRST_SLOT && value !== null ? leadingKindOf(value) : undefined;
+    if (kind !== undefined) this.leading.set(key, kind);
+    else if (slot === FIRST_SLOT) this.leading.delete(key);
     this.jobCount -= jobs.size;
-    if (sizes.some((size) => size > 0)) jobs.set(offset, this.#shared(sizes));
+    if (sizes.length > 0) jobs.set(offset, this.#shared(sizes));
     else jobs.delete(offset);
     this.jobCount += jobs.size;
     if (jobs.size > 0) this.owners.set(owner, jobs);

@@ -43,7 +43,7 @@ export interface GroupEnvironment {
   readonly isClockTrusted?: () => boolean;
   /** Calls `run` after `delayMs`; returns a function that cancels it. */
   readonly after: (delayMs: number, run: () => void) => () => void;
-  /** Logs an inconsistency that was repaired. */
+  /** Logs an inconsistency that was repaired, or a limit that holds jobs back. */
   readonly warn: (what: string) => void;
 }
 

@@ -4,6 +4,7 @@ import type { SegmentLog } from "@felix/storage";
 import type { JobHistory } from "../journal/job_history.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
 import type { GroupEnvironment } from "./group_environment.ts";
+import type { Restart } from "../journal/step_entries.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import type { Holder } from "./claim.ts";
 import type { ClaimedRecord } from "./read_claims.ts";
@@ -145,8 +146,12 @@ export interface GroupShard {
   readonly waiting: Set<Appendable>;
   readonly watchers: Watchers;
   readonly changes: JobChanges;
-  /** Notified of each job that is completed or cancelled, whose steps can then be deleted. */
-  readonly steps: { ended(owner: string, offset: number): void };
+  readonly steps: {
+    /** Notified of each job that is completed or cancelled, whose steps can then be deleted. */
+    ended(owner: string, offset: number): void;
+    /** See `JobSteps.restartOf`. */
+    restartOf(owner: string, offset: number): Promise<Restart | null> | null;
+  };
   /** Frees the id of a job that was cancelled for its expiry. Never rejects. */
   expired(offset: number, block: Uint8Array): Promise<void>;
   /** Resolves once a majority holds the stream's whole log, fsynced here. @throws {StorageError} */

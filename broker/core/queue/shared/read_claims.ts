@@ -1,6 +1,7 @@
 // Reads the records of claims, as many as fit one response (spec/semantics.md §8.2, step 7).
 
 import type { Claim } from "./claim.ts";
+import type { Restart } from "../journal/step_entries.ts";
 import { blockAt, type RecordPages } from "./record_pages.ts";
 
 /** A response takes no more records once it has this many bytes (spec/semantics.md §8.12). */
@@ -11,6 +12,8 @@ export interface ClaimedRecord extends Claim {
   readonly payload: Uint8Array;
   /** The record's key and headers, encoded. */
   readonly block: Uint8Array;
+  /** If the job has restarted, the Unix time from which it is due. */
+  readonly dueMs: number | undefined;
 }
 
 export interface ReadClaims {
@@ -21,10 +24,14 @@ export interface ReadClaims {
   readonly left: readonly Claim[];
 }
 
-/** Reads the records of `claims`, which must be sorted by offset. @throws {StorageError} */
+/**
+ * Reads the records of `claims`, which must be sorted by offset. A job that has restarted gets its
+ * new data as the payload. @throws {StorageError}
+ */
 export async function readClaims(
   pages: RecordPages,
   claims: readonly Claim[],
+  restartOf?: (offset: number) => Promise<Restart | null> | null,
 ): Promise<ReadClaims> {
   const records: ClaimedRecord[] = [];
   const empty: number[] = [];
@@ -35,19 +42,22 @@ export async function readClaims(
     const { first, payloads } = page;
     for (; at < claims.length; at++) {
       const { offset, attempts } = claims[at]!;
-      const payload = payloads[offset - first];
-      if (payload === undefined) break;
-      if (payload === null) {
+      const stored = payloads[offset - first];
+      if (stored === undefined) break;
+      if (stored === null) {
         empty.push(offset);
         continue;
       }
+      const reading = restartOf?.(offset);
+      const restart = reading && await reading;
+      const payload = restart?.data ?? stored;
       const block = blockAt(page, offset);
       const isLarge = payload.length + block.length > MAX_PAYLOAD_BYTES;
       if (bytes >= MAX_PAYLOAD_BYTES || (isLarge && bytes > 0)) {
         return { records, empty, left: claims.slice(at) };
       }
       bytes += payload.length + block.length;
-      records.push({ offset, attempts, payload, block });
+      records.push({ offset, attempts, payload, block, dueMs: restart?.untilMs });
     }
   }
   return { records, empty, left: [] };

@@ -350,7 +350,8 @@ export const SCENARIOS: Scenarios = {
     assertEquals([await parked!.result(SOON), await brief!.result(SOON)], [false, "timeout"]);
 
     const delayed = await queue.add(0, { delayMs: DAY_MS });
-    await assertRejects(() => delayed.send("ok", 1), JobError, "still delayed");
+    assertEquals([await delayed.send("ok", 1), await delayed.promote()], ["stored", true]);
+    assertEquals(await delayed.result(SOON), 1);
     await assertRejects(() => queue.job("nobody").send("ok", 1), JobError, "is unknown");
   }),
 

@@ -1,0 +1,150 @@
+// The ways forward for a workflow: restarts, reruns, values, and the broker's limits (spec/jobs.md
+// §8).
+
+import type { FelixClient, JobHandle, QueueHandle } from "@felix/client";
+import { FelixError } from "@felix/client/errors";
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const HOUR_MS = 3_600_000;
+const SOON = { timeoutMs: 60_000 };
+const streams = ["events", "orders"].map((name) => ({ name, shards: 1, durable: true }));
+const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+
+const until = (job: JobHandle, state: string) =>
+  poll(async () => (await job.info())?.state === state, { what: `the state ${state}` });
+
+function test(
+  name: string,
+  run: (queue: QueueHandle, client: FelixClient, broker: DevBroker) => Promise<void>,
+  env: Record<string, string> = {},
+): void {
+  Deno.test(name, async () => {
+    await using broker = await DevBroker.start({ durable: true, catalog, env });
+    await using client = await connectTo(broker);
+    await run(client.queue("events"), client, broker);
+  });
+}
+
+test("a restart renews data, steps, attempts and keys, and keeps unread values", async (queue) => {
+  const [keys, seen] = [new Set<string>(), [] as unknown[]];
+  const sent = Promise.withResolvers<void>();
+  await using _ = queue.work(async (job) => {
+    const round = job.data as number;
+    if (job.attempts === 1) throw new Error("once per round");
+    keys.add(await job.idempotencyKey("charge"));
+    await job.step("work", () => seen.push(round));
+    if (round === 0) await job.waitFor("read");
+    else if (round === 2) return [await job.waitFor("unread"), await job.waitFor("read")];
+    await job.step("hold", () => sent.promise);
+    await job.restart(round + 1);
+  }, { retry: { baseMs: 1 } });
+  const job = await queue.add(0, { attempts: 2 });
+  assertEquals([await job.send("read", 1), await job.send("unread", 2)], ["stored", "stored"]);
+  sent.resolve();
+  await poll(() => seen.length === 3);
+  await until(job, "parked");
+  const { data, dueAt } = (await job.info())!;
+  assertEquals([data, dueAt, await job.send("read", 3)], [2, undefined, "stored"]);
+  assertEquals([await job.result(SOON), seen, keys.size], [[2, 3], [0, 1, 2], 3]);
+});
+
+test("a restart's delay outlasts the broker and a value", async (queue, _client, broker) => {
+  const seen: unknown[] = [];
+  await using _ = queue.work((job) => {
+    seen.push(job.data);
+    return job.data === "first" ? job.restart("second", { delayMs: HOUR_MS }) : null;
+  }, { concurrency: 1 });
+  const job = await queue.add("first", { id: "customer" });
+  await until(job, "parked");
+  await broker.restart();
+  assertEquals(await poll(() => job.send("early", 1).catch(() => null)), "stored");
+  await (await queue.add("other")).result(SOON);
+  await until(job, "parked");
+  assertEquals([seen, (await job.info())!.data], [["first", "other"], "second"]);
+  assert(await queue.job("customer").cancel());
+});
+
+test("a rerun forgets the named steps, values and children only", async (queue, client) => {
+  const [children, runs] = [client.queue("orders"), [] as string[]];
+  await using _children = children.work(() => runs.push("child"));
+  await using _ = queue.work(async (job) => {
+    for (const name of ["charge", "ship"]) await job.step(name, () => runs.push(name));
+    await job.children("labels", children, [0]);
+    if (!await job.waitFor("approval")) throw new Error("rejected");
+  });
+  const job = await queue.add(null, { attempts: 1 });
+  await job.send("approval", false);
+  await until(job, "dead");
+  await assertRejects(() => job.retry({ rerun: ["ship", "shop"] }), FelixError, '"shop"');
+  assert(await job.retry({ rerun: ["ship", "labels", "approval"] }));
+  assertEquals(await job.send("approval", true), "stored");
+  await job.result(SOON);
+  assertEquals(runs, ["charge", "ship", "child", "ship", "child"]);
+  assertEquals(await job.retry({ rerun: ["ship"] }), false);
+});
+
+test("a delayed job takes values, which no header shows", async (queue, _client, broker) => {
+  const options = { delayMs: HOUR_MS, expiresInMs: HOUR_MS, key: "k", headers: { own: "1" } };
+  const job = await queue.add(null, options);
+  const outcomes = [await job.send("a", 1), await job.send("b", 2), await job.send("a", 3)];
+  assertEquals(outcomes, ["stored", "stored", "duplicate"]);
+  await broker.restart();
+  await poll(() => job.promote().catch(() => false));
+  const [claim] = await queue.claim({ waitMs: 20_000 });
+  assertEquals([claim!.key, claim!.headers], ["k", { own: "1" }]);
+  await claim!.fail("not now", { delayMs: 0 });
+  assertEquals(await job.send("b", 4), "duplicate");
+  await using _ = queue.work((job) => Promise.all([job.waitFor("a"), job.waitFor("b")]));
+  assertEquals(await job.result(SOON), [1, 2]);
+});
+
+for (const resultTtlMs of [HOUR_MS, 1]) {
+  test(
+    `children end with a parent that retention removes (${resultTtlMs})`,
+    async (queue, client) => {
+      const [children, runs] = [client.queue("orders"), [] as unknown[]];
+      await queue.configure({ deadRetentionMs: 1, resultTtlMs });
+      await using _ = queue.work(async (job) => {
+        await Promise.race([job.children("parts", children, [job.data]), job.waitFor("stop")]);
+        if (job.data === "dies") throw new Error("no");
+      });
+      for (const data of ["dies", "returns"]) {
+        const parent = await queue.add(data, { attempts: 1 });
+        await until(parent, "parked");
+        await parent.send("stop", 1);
+        const ended = resultTtlMs === 1 ? "expired" : data === "dies" ? "cancelled" : "completed";
+        await until(parent, ended);
+      }
+      await using _children = children.work((job) => void runs.push(job.data));
+      await poll(async () => Object.values(await children.counts()).every((count) => count === 0));
+      assertEquals(runs, ["returns"]);
+    },
+  );
+}
+
+test("full job memory costs no attempt and repeats no step", async (queue) => {
+  let runs = 0;
+  const jobs = await queue.addMany(Array(30).fill({ data: null, attempts: 1 }));
+  await using _ = queue.work(async (job) => {
+    await job.step("charge", () => runs++);
+    await job.waitFor("go");
+  }, { timeoutMs: 5000 });
+  await poll(async () => (await queue.counts()).retrying > 0);
+  await queue.configure({ resultTtlMs: 1 });
+  for (const job of jobs) await poll(() => job.send("go", 1).catch(() => null), SOON);
+  await poll(async () => Object.values(await queue.counts()).every((count) => count === 0), SOON);
+  assertEquals(runs, 30);
+}, { FELIX_JOB_MEMORY_BYTES: "20000" });
+
+test("waiting for a quota does not count against a job's timeout", async (queue) => {
+  let runs = 0;
+  const job = await queue.add(null, { attempts: 1 });
+  await using _ = queue.work(async (job) => {
+    for (let n = 0; n < 6; n++) await job.step(`${n}`, () => runs++);
+  }, { timeoutMs: 2000 });
+  await job.result(SOON);
+  assertEquals(runs, 6);
+}, { FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "1" });
