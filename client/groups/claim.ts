@@ -202,6 +202,11 @@ export class FelixClaim implements HeldClaim {
     return await this.#extend(extendMs, true, options);
   }
 
+  /** Extends the claim until its job times out, which `backoffMs` then follows. */
+  extendToTimeout(extendMs: number, backoffMs: number, options: CallOptions): Promise<number> {
+    return this.#extend(extendMs, true, options, backoffMs);
+  }
+
   hold(extendMs: number): Promise<number> {
     return this.#extend(extendMs, false, {});
   }
@@ -226,12 +231,17 @@ export class FelixClaim implements HeldClaim {
     await this.#settle(nackRequest(this.#parts.scope, this, delayMs, why), "nacks", options);
   }
 
-  async #extend(extendMs: number, hasStarted: boolean, options: CallOptions): Promise<number> {
+  async #extend(
+    extendMs: number,
+    hasStarted: boolean,
+    options: CallOptions,
+    backoffMs?: number,
+  ): Promise<number> {
     if (!(extendMs >= 1 && Number.isFinite(extendMs))) {
       throw this.#invalid("group.extend", `a claim cannot be extended by ${extendMs} ms`);
     }
     const sentAtMs = monotonicMs();
-    const request = extendRequest(this.#parts.scope, this, extendMs, hasStarted);
+    const request = extendRequest(this.#parts.scope, this, extendMs, hasStarted, backoffMs);
     const answer = await this.#ask(request, options).catch(async (error) => {
       // This client's own ack or nack may have ended the claim. Wait, so that `settled` shows it.
       if (error instanceof StaleClaimError) await this.#settling?.catch(() => undefined);

@@ -116,6 +116,7 @@ export function extendRequest(
   { shard, offset, attempts, logId, token }: Delivery,
   extendMs: number,
   hasStarted = true,
+  backoffMs?: number,
 ): SettleRequest {
   return {
     operation: "group.extend",
@@ -133,6 +134,7 @@ export function extendRequest(
       extend_ms: BigInt(Math.round(extendMs)),
       ...tokenField(token),
       ...!hasStarted && { unstarted: true },
+      ...backoffMs !== undefined && { timeout_backoff_ms: Math.floor(backoffMs) },
       request_id,
     }),
   };

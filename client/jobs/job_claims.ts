@@ -78,7 +78,9 @@ async function start<Data, Result>(
 ): Promise<types.ClaimedJob<Data, Result> | null> {
   const { shard, offset, attempts, logId, token, recordKey } = claim;
   const { name, timeoutMs, backoff, parent } = parseMeta(claim.header(META_HEADER));
-  const grantedMs = await claim.extend(Math.min(visibilityMs, timeoutMs ?? Infinity));
+  const grantedMs = timeoutMs === undefined || visibilityMs < timeoutMs
+    ? await claim.extend(visibilityMs)
+    : await claim.extendToTimeout(timeoutMs, await backoffMsOf(link, claim, backoff, {}), {});
   const deadlineMs = timeoutMs === undefined ? null : Date.now() + timeoutMs;
   const fields = [shard, Number(offset), attempts, token, logId, deadlineMs];
   const meta = (backoff ?? parent) === undefined ? [] : [{ backoff, parent }];
@@ -121,7 +123,8 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     whole(visibilityMs, "visibilityMs", 1, JOB_LIMITS.timeMs, operation);
     const leftMs = (this.#held.deadlineMs ?? Infinity) - Date.now();
     if (leftMs < 1) throw new StaleClaimError({ message: "the job has timed out", operation });
-    return await this.#claim.extend(Math.min(visibilityMs, leftMs), options);
+    if (visibilityMs < leftMs) return await this.#claim.extend(visibilityMs, options);
+    return await this.#claim.extendToTimeout(leftMs, await this.#backoffMs(options), options);
   }
 
   async report({ progress, logs = [] }: types.JobReport, options: CallOptions = {}): Promise<void> {
@@ -167,10 +170,8 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     await this.#wakeParent("nack");
   }
 
-  async #backoffMs(options: CallOptions): Promise<number> {
-    const [link, { shard, attempts, meta }] = [this.#link, this.#held];
-    const backoff = meta.backoff ?? await backoffOfQueue(link, shard, options) ?? DEFAULT_BACKOFF;
-    return backoffDelay(link, backoff, attempts);
+  #backoffMs(options: CallOptions): Promise<number> {
+    return backoffMsOf(this.#link, this.#held, this.#held.meta.backoff, options);
   }
 
   async #wakeParent(settled: "ack" | "nack"): Promise<void> {
@@ -178,6 +179,17 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
     if (parent === undefined) return;
     await wakeParent(link, new ParentWakes(link.jobs), parent, this.#held, settled);
   }
+}
+
+/** Draws the delay after a failed attempt, by the job's `own` back-off or else the queue's. */
+async function backoffMsOf(
+  link: QueueLink,
+  { shard, attempts }: Pick<Delivery, "shard" | "attempts">,
+  own: types.JobBackoff | undefined,
+  options: CallOptions,
+): Promise<number> {
+  const backoff = own ?? await backoffOfQueue(link, shard, options) ?? DEFAULT_BACKOFF;
+  return backoffDelay(link, backoff, attempts);
 }
 
 /** Encodes a receipt as JSON in base64url, so that it fits into a URL. */

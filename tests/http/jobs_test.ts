@@ -203,6 +203,23 @@ Deno.test("jobs can be added, claimed and completed over HTTP", async (test) => 
     assertEquals(await send("missing", "text", { data: 1 }), "404 job_unknown");
   });
 
+  await test.step("a retry forgets the steps that `rerun` names", async () => {
+    const [queue, runs] = [client.queue("sms", { group: "rerun" }), [] as string[]];
+    await using _worker = queue.work(async (job) => {
+      if (job.id !== "stuck") return;
+      for (const name of ["a", "b", "c"]) await job.step(name, () => runs.push(name));
+      if (runs.length === 3) throw new Error("stuck");
+    });
+    const job = await queue.add(null, { id: "stuck", attempts: 1 });
+    await job.result().catch(() => {});
+    const retry = async (names: string) =>
+      codeOf(await api(`POST queues/sms/jobs/stuck/retry?group=rerun&${names}`));
+    assertEquals(await retry("rerun=d"), "400 invalid_request");
+    assertEquals(await retry("rerun=a&rerun=c"), "204");
+    await job.result({ timeoutMs: 30_000 });
+    assertEquals(runs.join(), "a,b,c,a,c");
+  });
+
   await test.step("without a control plane, no queue or token can be created", async () => {
     assertEquals(codeOf(await api("PUT queues/mail")), "200");
     assertEquals(codeOf(await api("PUT queues/missing")), "501 unsupported");

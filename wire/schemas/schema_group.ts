@@ -95,6 +95,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("log_id", TEXT),
     optional("token", U32),
     optional("unstarted", BOOL),
+    optional("timeout_backoff_ms", U32),
   ),
   message(
     "group_dead_letter",

@@ -156,9 +156,14 @@ export async function nack(request: GroupNackMessage, { context, groups }: Journ
 }
 
 export async function extend(request: GroupExtendMessage, { context, groups }: JournalCall): Reply {
-  const { offset, extend_ms, unstarted, request_id } = request;
+  const { offset, extend_ms, unstarted, timeout_backoff_ms, request_id } = request;
   const group = groups.group(request.group);
-  const granted = group.extend(deliveryOf(request), Number(extend_ms), !unstarted);
+  const granted = group.extend(
+    deliveryOf(request),
+    Number(extend_ms),
+    !unstarted,
+    timeout_backoff_ms,
+  );
   await group.claimCommitted(Number(offset));
   context.metrics.groups.settled.extend++;
   return { type: "group_extended", visible_ms: BigInt(granted), request_id };

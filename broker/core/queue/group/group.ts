@@ -8,7 +8,7 @@ import { attemptsIn } from "../journal/job_stamp.ts";
 import { expiryIn } from "../journal/job_terms.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
-import { GroupProgress, type ProgressHost, WORKER_LOST } from "./group_progress.ts";
+import { GroupProgress, type ProgressHost, TIMED_OUT, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
 import type { GroupTracker, Parking } from "./group_tracker.ts";
@@ -365,16 +365,22 @@ export class Group {
   /**
    * Extends a claim to `extendMs` from now, and returns the duration granted. `hasStarted` tells
    * whether the worker has started the job's handler. The caller must await `claimCommitted` before
-   * it responds.
+   * it responds. `timeoutBackoffMs` is given if the job times out after `extendMs`.
    * @throws {GroupRefused}
    */
-  extend(delivery: Delivery, extendMs: number, hasStarted = true): number {
+  extend(
+    delivery: Delivery,
+    extendMs: number,
+    hasStarted = true,
+    timeoutBackoffMs?: number,
+  ): number {
     if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
     const { tracker } = this.#current();
     const { nowMs, settings } = this.#on.environment;
     const granted = Math.min(extendMs, settings.maxVisibilityMs);
+    const backoffMs = granted === extendMs ? timeoutBackoffMs : undefined;
     const stands = this.#isOpen(tracker, delivery.offset) &&
-      tracker.extend(delivery, granted, nowMs(), hasStarted);
+      tracker.extend(delivery, granted, nowMs(), hasStarted, backoffMs);
     if (!stands) throw stale(delivery);
     return granted;
   }
@@ -595,7 +601,8 @@ export class Group {
     if (letter?.state === "redriven" && state.tracker.stateOf(offset) === "finished") {
       return await this.#finish(state, offset, false);
     }
-    if (letter?.reason !== WORKER_LOST || letter.attempts !== attempts) return;
+    const hasLapsed = letter?.reason === WORKER_LOST || letter?.reason === TIMED_OUT;
+    if (!hasLapsed || letter.attempts !== attempts) return;
     if (state.needsOutcome(offset, true, result !== undefined)) {
       state.completed(offset, letter.attempts, undefined, result);
     }
@@ -868,7 +875,9 @@ export class Group {
     const current = this.#current();
     try {
       await Promise.all(offsets.map((offset) => {
-        const otherwise = wasLost(tracker.held.get(offset)) ? WORKER_LOST : "out of attempts";
+        const held = tracker.held.get(offset);
+        const lapse = held?.state === "buried" && held.hasTimedOut ? TIMED_OUT : WORKER_LOST;
+        const otherwise = wasLost(held) ? lapse : "out of attempts";
         const cause = { attempts: tracker.attemptsOf(offset), reason: reason ?? otherwise };
         return current.setLetter(offset, { ...cause, state: "dead", finishes: state === current });
       }));

@@ -33,6 +33,8 @@ const RETIME_MS = 250;
 
 /** The error text recorded for an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
+/** The error text recorded for a claim that expired with its job's timeout. */
+export const TIMED_OUT = "TimeoutError: the job timed out";
 const CLAIM_EXPIRED = "the claim expired";
 
 /** Whether a failed attempt's stored text is one that marks an expired claim. */
@@ -243,9 +245,10 @@ export class GroupProgress implements TrackerObserver {
       case "lapse":
         if (before?.state === "claimed" && before.phase === "started") {
           const text = typeof before.token === "number" ? WORKER_LOST : CLAIM_EXPIRED;
-          this.failed(offset, before.attempts, before, text);
+          const hasTimedOut = before.timeoutBackoffMs !== undefined;
+          this.failed(offset, before.attempts, before, hasTimedOut ? TIMED_OUT : text);
         }
-        this.#returned(offset, after, 0);
+        this.#returned(offset, after, forMs);
         break;
       case "refund":
         // If the claim had already expired, it was journaled as an attempt.

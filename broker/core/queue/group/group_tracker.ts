@@ -313,6 +313,7 @@ export class GroupTracker {
       // have, so that the parent does not wait for one in vain.
       wakesReceived: ALL_WAKES,
       isRenewed: false,
+      timeoutBackoffMs: undefined,
     });
   }
 
@@ -373,24 +374,32 @@ export class GroupTracker {
         next = Math.min(next, held.untilMs);
         const isLast = held.state === "claimed" && held.attempts >= this.limitOf(offset);
         if (isLast) nextSpent = Math.min(nextSpent, held.untilMs);
-      } else if (held.state === "claimed") this.#lapse(offset, held);
-      // The end of a delay never makes a dead letter. A delayed record can be over the attempt
-      // limit, because a poll may raise that limit and a restart resets it.
-      else this.#become(offset, "due", ready(held.attempts, held.state === "parked"));
+      } else if (held.state === "claimed") {
+        this.#lapse(offset, held, nowMs);
+      } else {
+        // The end of a delay never makes a dead letter. A delayed record can be over the attempt
+        // limit, because a poll may raise that limit and a restart resets it.
+        this.#become(offset, "due", ready(held.attempts, held.state === "parked"));
+      }
     }
     // With many records in flight, scan less often, so that each scan expires several claims.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
     this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
   }
 
-  #lapse(offset: number, claim: ClaimedJob): void {
-    const { token, phase } = claim;
+  #lapse(offset: number, claim: ClaimedJob, nowMs: number): void {
+    const { token, phase, untilMs, timeoutBackoffMs } = claim;
+    const hasTimedOut = timeoutBackoffMs !== undefined;
     const attempts = usedBy(claim, claim.attempts) - (phase === "started" ? 0 : 1);
     const isWorker = typeof token === "number";
     if (phase === "started" && attempts >= this.limitOf(offset)) {
-      this.#become(offset, "lapse", { state: "buried", attempts, wasLost: isWorker });
+      this.#become(offset, "lapse", { state: "buried", attempts, wasLost: isWorker, hasTimedOut });
       this.#spent.push(offset);
       return;
+    }
+    if (hasTimedOut) {
+      const delayMs = Math.max(0, untilMs + timeoutBackoffMs - nowMs);
+      return this.#become(offset, "lapse", dueAfter(attempts, { delayMs }, nowMs), delayMs);
     }
     this.#become(offset, "lapse", isWorker ? { state: "lost", attempts, token } : ready(attempts));
   }
@@ -436,6 +445,7 @@ export class GroupTracker {
         wasLost,
         wakesReceived: 0,
         isRenewed: false,
+        timeoutBackoffMs: undefined,
       });
       if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.limitOf(offset));
       claims.push({ offset, attempts: attempts + 1 });
@@ -666,9 +676,16 @@ export class GroupTracker {
 
   /**
    * Extends a current claim to `extendMs` from now; `false` if it is not current. `hasStarted`: the
-   * worker has started the job's handler, so the claim counts as an attempt.
+   * worker has started the job's handler, so the claim counts as an attempt. For
+   * `timeoutBackoffMs`, see `ClaimedJob`.
    */
-  extend(delivery: Delivery, extendMs: number, nowMs: number, hasStarted: boolean): boolean {
+  extend(
+    delivery: Delivery,
+    extendMs: number,
+    nowMs: number,
+    hasStarted: boolean,
+    timeoutBackoffMs?: number,
+  ): boolean {
     const { offset } = delivery;
     const held = this.#held.get(offset);
     if (held?.state !== "claimed" || !isCurrentClaim(held, delivery, nowMs)) return false;
@@ -676,6 +693,7 @@ export class GroupTracker {
       held.phase = "started";
       this.#lost.started(offset, nowMs);
     }
+    held.timeoutBackoffMs = hasStarted ? timeoutBackoffMs : undefined;
     this.#renew(offset, "extend", held, extendMs, nowMs);
     return true;
   }

@@ -32,6 +32,8 @@ export interface ClaimedJob {
   wakesReceived: number;
   /** Whether the job's handler got further, so that this delivery counts as its first attempt. */
   isRenewed: boolean;
+  /** Set if the claim expires with the job's timeout: the back-off that follows. Not journaled. */
+  timeoutBackoffMs: number | undefined;
 }
 
 /** The record is in back-off. */
@@ -67,6 +69,8 @@ export interface BuriedJob {
   readonly attempts: number;
   /** Whether it died because its worker stopped responding. */
   readonly wasLost: boolean;
+  /** Whether it died because its claim expired with the job's timeout. */
+  readonly hasTimedOut?: boolean;
 }
 
 /** The state of an unfinished record that the next poll cannot simply take. */
@@ -92,7 +96,7 @@ const TRANSITIONS = {
   withdraw: { from: ["claimed"], to: ["ready", "lost"] },
   send: { from: ["claimed"], to: ["claimed"] },
   extend: { from: ["claimed"], to: ["claimed"] },
-  lapse: { from: ["claimed"], to: ["ready", "lost", "buried"] },
+  lapse: { from: ["claimed"], to: ["ready", "lost", "buried", "delayed"] },
   refund: { from: ["claimed", "ready"], to: ["ready", "lost"] },
   nack: {
     from: ["claimed", "ready", "delayed", "parked", "lost"],
