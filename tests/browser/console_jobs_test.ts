@@ -135,11 +135,32 @@ async function timeline({ tab, client }: Setting): Promise<void> {
   await tab.sees("Duplicate: approval already has a value");
   await tab.audit();
 
+  assert(await entries(tab, "Timeline").locator(".bar i").count() >= 5);
+  await tab.go("queues/checkout/workers/parked");
+  await tab.sees("Value: approval", tab.row("undecided"));
+  await tab.sees("Sleep: rest, Back-off: survey", tab.row("order"));
+
   await tab.go("streams/checkout");
   await tab.sees("7 d (queue)");
   await tab.go("streams");
   await tab.sees("7 d (queue)", tab.row("checkout"));
   await tab.sees("not set", tab.row("labels"));
+}
+
+async function rerun({ tab, client }: Setting): Promise<void> {
+  await createStream(tab, "stuck");
+  const [queue, runs] = [client.queue("stuck"), [] as string[]];
+  await using _worker = queue.work(async (job) => {
+    for (const name of ["charge", "pack", "ship"]) await job.step(name, () => runs.push(name));
+    if (runs.length === 3) throw new Error("wrong address");
+  });
+  await queue.add(1, { id: "order", attempts: 1 });
+  await tab.go("queues/stuck/workers/job/order");
+  await tab.sees("Rerun from here");
+  await tab.audit();
+  const within = entries(tab, "Timeline").filter({ hasText: "pack" });
+  await tab.act("Rerun from here", "--rerun pack --rerun ship", { within });
+  await eventually(() => runs.join() === "charge,pack,ship,pack,ship", "the rerun");
 }
 
 async function activeJob({ tab, client }: Setting): Promise<void> {
@@ -295,6 +316,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
   const steps = {
     "a job is added and found, and shows its attempts, log, steps and children": jobPage,
     "a workflow has a timeline, shows what it waits for, and is sent a value": timeline,
+    "a dead job is rerun from one of its steps": rerun,
     "workers and brokers are listed, and an active job is cancelled": activeJob,
     "queue settings are edited, a schedule is run, job rates are charted": settingsAndSchedules,
     "job lists show previews and cut long keys": largeJobs,

@@ -1,4 +1,4 @@
-// Actions on jobs: add, retry, promote, cancel, and send a value.
+// Actions on jobs: add, retry, rerun, promote, cancel, and send a value.
 
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
@@ -99,6 +99,28 @@ export function SendValue(
           late: `Late: the wait ${name} has timed out, or the job has finished`,
         }[outcome];
       }}
+      onDone={onDone}
+    />
+  );
+}
+
+/** Retries a dead job, which first forgets the calls with these names. */
+export function Rerun(
+  { queue, job, names, onDone }: { queue: Queue; job: Job; names: string[]; onDone: () => void },
+): JSX.Element {
+  const [id, ref] = [nameOf(job), refOf(job)];
+  return (
+    <Action
+      label="Rerun from here"
+      needs={queue.needs.manage}
+      title={`Rerun ${id} from ${names[0]}?`}
+      effect={`These run again, even if they have succeeded: ${
+        names.join(", ")
+      }. Nothing is undone.`}
+      command={() => queue.command("job", "retry", ref, ...names.flatMap((n) => flag("rerun", n)))}
+      run={async () => await (await queue.handle()).job(ref).retry({ rerun: names })
+        ? `Retried ${id}`
+        : `Nothing was changed: ${id} is no longer dead`}
       onDone={onDone}
     />
   );

@@ -1,4 +1,4 @@
-// One job: its data, what it waits for, its timeline and children. It refreshes until the job ends.
+// One job: what it waits for, its timeline, data and children. It refreshes until the job ends.
 
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
@@ -11,7 +11,7 @@ import { JobActions, SendValue } from "./job_actions.tsx";
 import { Children } from "./job_children.tsx";
 import { Timeline, Waits } from "./job_timeline.tsx";
 import { isFinal, type Job, nameOf, queueIn, refOf, TONES } from "./queue.ts";
-import { waitsOf } from "./timeline.ts";
+import { firstStartOf, waitsOf } from "./timeline.ts";
 
 /** The page of one job. `id` is the job's id or `ref`. */
 export function JobPage(
@@ -27,7 +27,7 @@ export function JobPage(
   const found = query.data;
   const waits = found ? waitsOf(found, Date.now()) : [];
   // A wait for a value has a button of its own.
-  const offersSend = found && !isFinal(found.state) && found.state !== "delayed" &&
+  const offersSend = found && !isFinal(found.state) &&
     !waits.some(({ kind }) => kind === "wait");
   return (
     <>
@@ -52,11 +52,11 @@ export function JobPage(
                 {waits.length > 0 && (
                   <Waits queue={queue} job={job} waits={waits} onDone={query.reload} />
                 )}
+                <Timeline queue={queue} job={job} waits={waits} onDone={query.reload} />
                 <div class="columns">
                   <Summary job={job} />
                   <Contents job={job} />
                 </div>
-                <Timeline job={job} waits={waits} />
                 {job.calls?.map((call) =>
                   call.kind === "children" && call.count > 0 &&
                   <Children key={call.idPrefix} queue={queue} parent={refOf(job)} call={call} />
@@ -71,6 +71,7 @@ export function JobPage(
 function Summary({ job }: { job: Job }): JSX.Element {
   const scope = useScope();
   const { parent, progress, addedAt, dueAt, startedAt, finishedAt } = job;
+  const firstStart = firstStartOf(job);
   return (
     <Card title="Details">
       <Details
@@ -94,7 +95,7 @@ function Summary({ job }: { job: Job }): JSX.Element {
           Priority: job.priority,
           Attempts: job.attempts,
           Added: addedAt && time(addedAt),
-          Started: startedAt && time(startedAt),
+          Started: firstStart && time(firstStart),
           [job.state === "parked" ? "Wakes by" : "Due"]: dueAt && time(dueAt),
           Finished: finishedAt && time(finishedAt),
           "Last run took": startedAt && finishedAt &&

@@ -6,9 +6,9 @@ import { count, duration, plural, time } from "../ui/format.ts";
 import { Badge, Card, type Tone } from "../ui/layout.tsx";
 import { Payload } from "../ui/payload.tsx";
 import { usePage } from "../ui/table.tsx";
-import { SendValue } from "./job_actions.tsx";
+import { Rerun, SendValue } from "./job_actions.tsx";
 import { type Job, type Queue, TONES } from "./queue.ts";
-import { endOf, type Moment, timelineOf, type Waiting } from "./timeline.ts";
+import { barOf, endOf, type Moment, namesFrom, timelineOf, type Waiting } from "./timeline.ts";
 
 const PAGE_MOMENTS = 200;
 const WAITS = { wait: "Value", sleep: "Sleep", children: "Children", failed: "Back-off" } as const;
@@ -21,6 +21,13 @@ interface Row {
   readonly note?: string | undefined;
   readonly body?: ComponentChildren;
   readonly tookMs?: number | undefined;
+}
+
+interface WaitsProps {
+  readonly queue: Queue;
+  readonly job: Job;
+  readonly waits: readonly Waiting[];
+  readonly onDone: () => void;
 }
 
 function between(start: Date | undefined, end: Date | undefined): number | undefined {
@@ -40,12 +47,12 @@ function callRow(call: JobCall, isPending: boolean): Row {
       return { label: "Sleep", tone, name, note, tookMs: between(at, call.until) };
     }
     case "wait": {
-      const note = `for a value, until ${time(call.until)}`;
+      const note = `for a value${call.until ? `, until ${time(call.until)}` : ""}`;
       return { label: "Wait", tone, name, note, tookMs: between(at, call.endedAt) };
     }
     case "children": {
       const note = `${count(call.count)} in ${call.queue}${call.done ? ", all completed" : ""}`;
-      const tookMs = between(at, call.endedAt);
+      const tookMs = between(at, call.endedAt ?? call.failures?.at(-1)?.at);
       return { label: "Children", tone: call.done ? "good" : tone, name, note, tookMs };
     }
     default: {
@@ -99,8 +106,12 @@ function Time({ at }: { at: Date }): JSX.Element {
 }
 
 /** Everything that is stored about a job's runs, oldest first. */
-export function Timeline({ job, waits }: { job: Job; waits: readonly Waiting[] }): JSX.Element {
-  const [moments, pager] = usePage(timelineOf(job), "entries", PAGE_MOMENTS);
+export function Timeline({ queue, job, waits, onDone }: WaitsProps): JSX.Element {
+  const all = timelineOf(job);
+  const [moments, pager] = usePage(all, "entries", PAGE_MOMENTS);
+  const whole = { startMs: +(all[0]?.at ?? 0), endMs: +(job.finishedAt ?? Date.now()) };
+  /** Each call of a dead job can be rerun from its last moment. */
+  const lastMoments = new Map(all.flatMap((each) => "call" in each ? [[each.call, each]] : []));
   return (
     <Card title="Timeline">
       <ol class="timeline" aria-label="Timeline">
@@ -114,6 +125,11 @@ export function Timeline({ job, waits }: { job: Job; waits: readonly Waiting[] }
             );
           }
           const { label, tone, name, note, body, tookMs } = rowOf(moment, job, waits);
+          const lengthMs = tone === "pending" ? Infinity : tookMs;
+          const bar = moment.kind === "call" && lengthMs !== undefined &&
+            barOf(+moment.at, lengthMs, whole);
+          const isLast = "call" in moment && lastMoments.get(moment.call) === moment;
+          const rerun = job.state === "dead" && isLast && namesFrom(job, moment.call);
           return (
             <li key={index} data-tone={tone}>
               <Time at={moment.at} />
@@ -125,7 +141,11 @@ export function Timeline({ job, waits }: { job: Job; waits: readonly Waiting[] }
                   </p>
                 )}
                 {body}
+                {rerun && <Rerun queue={queue} job={job} names={rerun} onDone={onDone} />}
               </div>
+              <span class="bar" aria-hidden="true">
+                {bar && <i style={{ left: `${bar.left}%`, width: `${bar.width}%` }} />}
+              </span>
               {tookMs !== undefined && <span class="took">{duration(tookMs)}</span>}
             </li>
           );
@@ -138,18 +158,19 @@ export function Timeline({ job, waits }: { job: Job; waits: readonly Waiting[] }
 
 function waitText(call: Waiting): string {
   if (call.kind === "children") return `${count(call.count)} in ${call.queue}`;
-  const end = endOf(call)!;
+  const end = endOf(call);
+  if (end === undefined) return "no timeout";
   const verb = { wait: "times out", sleep: "ends", failed: "runs again" }[call.kind];
   return `${verb} in ${duration(Math.max(0, +end - Date.now()))}, at ${time(end)}`;
 }
 
+/** What a parked job waits for, in short. */
+export function waitsText(waits: readonly Waiting[]): string {
+  return waits.map(({ kind, name }) => `${WAITS[kind]}: ${name}`).join(", ") || "–";
+}
+
 /** What a parked job waits for, with a button for each value. */
-export function Waits({ queue, job, waits, onDone }: {
-  queue: Queue;
-  job: Job;
-  waits: readonly Waiting[];
-  onDone: () => void;
-}): JSX.Element {
+export function Waits({ queue, job, waits, onDone }: WaitsProps): JSX.Element {
   return (
     <Card title="Waiting for">
       <ul class="waits" aria-label="Waiting for">

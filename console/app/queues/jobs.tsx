@@ -11,7 +11,9 @@ import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Pager, Table } from "../ui/table.tsx";
 import { DeadActions, JobActions } from "./job_actions.tsx";
+import { waitsText } from "./job_timeline.tsx";
 import { type Job, nameOf, type Queue, refOf } from "./queue.ts";
+import { waitsOf } from "./timeline.ts";
 
 const PREVIEW_BYTES = 512;
 
@@ -36,6 +38,19 @@ async function readJobs(
     if (matched++ >= page * PAGE_ROWS && rows.push(job) > PAGE_ROWS) break;
   }
   return { rows, isPartial: false };
+}
+
+/** What a parked job waits for. Its steps may be large, so they are fetched once per wait. */
+function WaitsOf({ queue, job }: { queue: Queue; job: Job }): JSX.Element {
+  const { data } = useQuery(
+    async () => {
+      const info = await (await queue.handle()).job(refOf(job)).info({ steps: true });
+      return waitsText(info ? waitsOf(info, Date.now()) : []);
+    },
+    [Math.round(Number(job.dueAt ?? 0) / 1000)],
+    60_000,
+  );
+  return <div class="clamped">{data}</div>;
 }
 
 /**
@@ -79,7 +94,10 @@ export function Jobs({ queue, state, added, onChange }: {
     waiting: [["Priority", (job) => job.priority, "number"], actions],
     active: [attempts, ["Started", (job) => time(job.startedAt)], actions],
     delayed: [due, actions],
-    parked: [["Wakes by", (job) => time(job.dueAt)], actions],
+    parked: [["Waits for", (job) => <WaitsOf queue={queue} job={job} />, "wide"], [
+      "Wakes by",
+      (job) => time(job.dueAt),
+    ], actions],
     retrying: [error, attempts, due, actions],
     dead: [error, attempts, actions],
     completed: [["Result", payload("result"), "wide"], finished],

@@ -37,7 +37,7 @@ function momentsOf(call: JobCall): Moment[] {
   const moments = (call.failures ?? []).map(({ at }, index): Moment => (
     { kind: "failure", at, call, index }
   ));
-  if (call.kind !== "failed" && (call.kind !== "wait" || call.until !== undefined)) {
+  if (call.kind !== "failed" && (call.kind !== "wait" || isAwaited(call))) {
     moments.push({ kind: "call", at: call.kind === "step" && call.startedAt || call.at, call });
   }
   if (call.kind === "wait" && call.endedAt) {
@@ -88,7 +88,8 @@ export function waitsOf({ state, calls = [] }: JobInfo, nowMs: number): Waiting[
   return calls.filter((call): call is Waiting => {
     if (call.kind === "step") return false;
     if (call.kind !== "children") {
-      return !(call.kind === "wait" && call.endedAt) && Number(endOf(call)) > nowMs;
+      if (call.kind !== "wait") return Number(endOf(call)) > nowMs;
+      return isAwaited(call) && !call.endedAt && +(call.until ?? Infinity) > nowMs;
     }
     // After a child's failure, a later call shows that the handler has gone past it.
     const failedAt = call.failures?.at(-1)?.at;
@@ -96,7 +97,39 @@ export function waitsOf({ state, calls = [] }: JobInfo, nowMs: number): Waiting[
   });
 }
 
-/** When a wait ends at the latest; children have no limit. */
+/** Whether the handler has asked for a value, rather than only been sent it. */
+function isAwaited({ until, runAt }: JobCall & { kind: "wait" }): boolean {
+  return (until ?? runAt) !== undefined;
+}
+
+/** When a job was first started, as far as its stored calls, log and errors show. */
+export function firstStartOf(job: JobInfo): Date | undefined {
+  const first = timelineOf(job).find(({ kind }) => kind === "run")?.at;
+  return first && !(job.startedAt && job.startedAt < first) ? first : job.startedAt;
+}
+
+/** The names of `call`, and of the calls that the handler began after it. */
+export function namesFrom({ calls = [] }: JobInfo, call: JobCall): string[] {
+  const made = calls.filter((each) => each === call || each.kind !== "wait" || isAwaited(each));
+  const startOf = (each: JobCall): number =>
+    +(each.failures?.[0]?.at ?? (each.kind === "step" && each.startedAt || each.at));
+  made.sort((one, other) => startOf(one) - startOf(other));
+  return made.slice(made.indexOf(call)).map(({ name }) => name);
+}
+
+/** Where a duration lies within `whole`, as percentages of its length. */
+export function barOf(
+  startMs: number,
+  tookMs: number,
+  whole: { readonly startMs: number; readonly endMs: number },
+): { left: number; width: number } {
+  const percentAt = (ms: number): number =>
+    Math.min(Math.max(100 * (ms - whole.startMs) / (whole.endMs - whole.startMs || 1), 0), 100);
+  const left = percentAt(startMs);
+  return { left, width: percentAt(startMs + tookMs) - left };
+}
+
+/** When a wait ends at the latest; `undefined` if it has no limit. */
 export function endOf(call: Waiting): Date | undefined {
   if (call.kind === "children") return undefined;
   return call.kind === "failed" ? call.retryAt : call.until;
