@@ -123,7 +123,7 @@ export interface RequestOptions
 /** A queue from `client.queue`, of which `job.children` needs the types of data and results. */
 export interface ChildTarget<Input, Result> {
   /** See `QueueHandle.add`. */
-  add(data: Input): Promise<{ result(): Promise<Result> }>;
+  add(data: Input): Promise<Pick<JobHandle<unknown, Result>, "result">>;
 }
 
 /** Options for all children of a call, or a function that returns the options for each child. */

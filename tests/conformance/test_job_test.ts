@@ -62,3 +62,34 @@ Deno.test("a test job takes the branches that a worker would", async () => {
   await assertRejects(() => job.sleep("text", "3d" as never), TestJobError, "milliseconds");
   await job.sleep("last", 86_400_000);
 });
+
+Deno.test("`run` replays a handler after every wait, and records each call once", async () => {
+  let [runs, tries] = [0, 0];
+  const children = { labels: (item: unknown) => typeof item };
+  const job = testJob(null, { values: { ok: 1 }, children });
+  const result = await job.run(async (job) => {
+    let charge = `run ${++runs}`;
+    await job.step("charge", () => ++tries < 2 ? Promise.reject() : charge = "ch_1");
+    await job.sleep("day", 86_400_000);
+    const labels = await job.children("labels", shipping, [new Date(0) as never]);
+    const values = [];
+    for (const name of ["ok", "no"]) values.push(await job.waitFor(name, { timeoutMs: 1e6 }));
+    return [charge, labels, values];
+  }, { steps: { attempts: 2, backoff: { baseMs: 60_000 } } });
+  assertEquals(result, ["run 6", ["string"], [1, null]]);
+  assertEquals(job.calls.map(({ name }) => name), ["charge", "day", "labels", "ok", "no"]);
+});
+
+Deno.test("`run` retries a job, and rejects with the error that makes it dead", async () => {
+  const attempts: number[] = [];
+  const failing = async (job: HandlerJob) => {
+    if (attempts.push(job.attempts) === 1) await job.retryAfter(1000).catch(() => {});
+    throw new RangeError();
+  };
+  await assertRejects(() => testJob(null).run(failing), RangeError);
+  assertEquals(attempts, [1, 1, 2, 3, 4, 5]);
+  const unstable = (job: HandlerJob) => job.children("c", shipping, [`${Math.random()}`]);
+  await assertRejects(() => testJob(null).run(unstable), Error, "had other items before");
+  const large = (job: HandlerJob) => job.step("a", () => "x".repeat(5e6));
+  await assertRejects(() => testJob(null).run(large), Error, "bytes of steps");
+});

@@ -402,9 +402,9 @@ export class HandlerRun {
   #parking(untilMs: number, wakes: number): Ending {
     const { store } = this;
     this.reports.markDone();
-    // A job without entries cannot be parked, but has nothing to continue from either.
+    // A job without entries cannot be parked. Every wait has one, also a first step's back-off.
     const send = (claim: HeldClaim) =>
-      store.advances > 0 ? store.park(claim, untilMs, { wakes }) : claim.release();
+      store.advances > 0 || untilMs > 0 ? store.park(claim, untilMs, { wakes }) : claim.release();
     return { kind: "parked", send };
   }
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { runInNewContext } from "node:vm";
+import { runInNewContext, runInThisContext } from "node:vm";
 import { decodeValue, encodeValue, StoredErrors } from "./stored_value.ts";
 
 class Declined extends Error {
@@ -51,4 +51,27 @@ Deno.test("errors, dates and plain objects from another realm are stored like an
   assertEquals(decodeValue(encodeValue(data)!), { at: new Date(5) });
   const { error } = copyOf(runInNewContext('new AggregateError([new Error("inner")], "outer")'));
   assertEquals([error.message, error.errors[0].message], ["outer", "inner"]);
+});
+
+Deno.test("a class is found again after a minifier has swapped the names of classes", () => {
+  const build = (names: string, body: (label: string) => string) =>
+    ["Fraud", "Declined"].map((label, at) =>
+      runInThisContext(`(class ${names[at]} extends Error{${body(label)}})`)
+    );
+  const forms = [
+    (label: string) => `name="${label}"`,
+    (label: string) => `constructor(){super(),this.name='${label}'}`,
+    () => "",
+  ];
+  for (const form of forms) {
+    const [before, after] = [build("te", form), build("et", form)];
+    const bytes = new StoredErrors(before, () => {}).encode(new before[1]());
+    const { error, isExact } = new StoredErrors(after, () => {}).decode(bytes);
+    assertEquals([error instanceof after[1], isExact], [true, form("") !== ""]);
+  }
+  // An entry of 0.4.0 has only the names of the classes and of the error.
+  const old = '{"classes":["e","Error"],"members":{"name":"Declined","message":""}}';
+  const listed = build("et", forms[0]!);
+  const { error } = new StoredErrors(listed, () => {}).decode(new TextEncoder().encode(old));
+  assert(error instanceof listed[1]);
 });

@@ -174,7 +174,7 @@ async function check(client: FelixClient, program: Program, index: number, trace
   });
   let result = await job.result(CALL).catch(String);
   for (let deaths = 0; deaths < 50 && mayDie(program, index); deaths++) {
-    if (!/waited for "p\.\d=finally"/.test(`${result}`)) break;
+    if (!`${result}`.includes("because the handler then waited for")) break;
     await job.retry(CALL);
     result = await job.result(CALL).catch(String);
   }

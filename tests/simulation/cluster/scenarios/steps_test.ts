@@ -2,7 +2,7 @@
 
 import type { FelixClient, HandlerJob, JobHandle, QueueHandle, WorkOptions } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
-import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
@@ -166,6 +166,89 @@ export const SCENARIOS: Scenarios = {
       throw last;
     });
     assertEquals([loop.state, runs], ["completed", 3]);
+  }),
+
+  "a worker's `steps` retry a step before the handler sees its error": withQueues(async (scene) => {
+    const steps = { attempts: 3, retryIf: (error: unknown) => !(error instanceof Declined) };
+    const outcomes = [];
+    for (const [error, own] of [[Error, {}], [Declined, {}], [Error, { attempts: 2 }]] as const) {
+      let runs = 0;
+      const { state, attempts } = await runOne(
+        scene.queue,
+        (job) =>
+          job.step("pay", () => ++runs < 3 && Promise.reject(new error()), own)
+            .finally(() => job.step("tidy", () => {})),
+        { steps },
+      );
+      outcomes.push([state, attempts, runs]);
+    }
+    assertEquals(outcomes, [["completed", 1, 3], ["dead", 1, 1], ["dead", 1, 2]]);
+    assertThrows(() => scene.queue.work(() => {}, { steps: { retryIf: () => true } }));
+  }),
+
+  "a failure is final only if the handler waited for a later step": withQueues(
+    async ({ queue }) => {
+      for (const isReworded of [false, true]) {
+        let runs = 0;
+        const { state } = await runOne(
+          queue,
+          (job) =>
+            job.step("a", () => ++runs < 2 && fail()).catch((error) => {
+              void job.step("next in a limiter", () => {});
+              throw isReworded ? new Error("reworded") : error;
+            }),
+        );
+        assertEquals([state, runs], ["completed", 2]);
+      }
+      const tidy = (job: HandlerJob) =>
+        job.step("a", fail).finally(() => job.step("tidy", () => {}));
+      assertMatch((await runOne(queue, tidy)).error!, /^Error: no .*waited for "tidy".*`steps: /);
+    },
+  ),
+
+  "a copy of an error leads to no other branch": withQueues(async ({ queue }) => {
+    for (const otherwise of ["step", "return", "throw"]) {
+      const did: string[] = [];
+      const handler = async (job: HandlerJob) => {
+        const charge = () => (did.push("charge"), Promise.reject(new Declined()));
+        const error = await job.step("card", charge, { attempts: 1 }).catch((error) => error);
+        await job.step("note", () => {});
+        if (error instanceof Declined) return await job.sleep("nap", 5000);
+        if (otherwise === "throw") throw error;
+        if (otherwise === "step") await job.step("ship", () => did.push("ship"));
+      };
+      const job = await queue.add(null);
+      for (const state of ["parked", "dead"]) {
+        await using _ = queue.work(handler);
+        await until(job, state);
+      }
+      assertMatch((await job.info())!.error!, /list its class/);
+      await using _ = queue.work(handler, { errors: [Declined] });
+      await job.retry();
+      await job.result(SOON);
+      assertEquals(did, ["charge"]);
+    }
+  }),
+
+  "a partial copy of an error lets other branches continue": withQueues(async ({ queue }) => {
+    const cut = () => Promise.reject(Object.assign(new Error(), { socket: sleep }));
+    const { state } = await runOne(queue, async (job) => {
+      await job.step("cut", cut).catch(() => {});
+      await Promise.all([
+        job.sleep("nap", 3000).then(() => job.step("new", () => {})),
+        job.step("outer", () => job.step("inner", () => {})).then(() => job.sleep("long", 9000)),
+      ]);
+    });
+    assertEquals(state, "completed");
+  }),
+
+  "a step that is not awaited fails the job": withQueues(async ({ queue }) => {
+    const forgetful = (job: HandlerJob) => void job.step("mail", () => {});
+    for (const handler of [forgetful, (job: HandlerJob) => job.step("a", () => forgetful(job))]) {
+      const { state, attempts, error } = await runOne(queue, handler);
+      assertEquals([state, attempts], ["dead", 1]);
+      assertMatch(error!, /returned before "mail" had started/);
+    }
   }),
 
   "a failure is stored while other steps still run": withQueues(async ({ queue }) => {
