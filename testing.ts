@@ -14,7 +14,7 @@
 
 import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
-import type { ChildOptions, StepContext, StepOptions, WorkOptions } from "@felix/client";
+import type { StepContext, StepOptions, WorkOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { InvalidArgumentError } from "@felix/client/errors";
 import { decodeSteps, encode, encodeStep, JobRunner, JSON_CODEC } from "@felix/client/internal";
@@ -354,8 +354,7 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
     children: (name, _queue, items, fields) =>
       call(
         { kind: "children", name, value: items },
-        (job) =>
-          job.children(name, store.childQueue(name) as never, items, fields as ChildOptions<never>),
+        (job) => job.children(name, store.childQueue(name) as never, items, fields as never),
       ),
     retryAfter: (value, how) =>
       call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),

@@ -123,7 +123,7 @@ export interface RequestOptions
 /** A queue from `client.queue`, of which `job.children` needs the types of data and results. */
 export interface ChildTarget<Input, Result> {
   /** See `QueueHandle.add`. */
-  add(data: Input): Promise<Pick<JobHandle<unknown, Result>, "result">>;
+  add(data: Input): Promise<{ result(): Promise<Result> }>;
 }
 
 /** Options for all children of a call, or a function that returns the options for each child. */
@@ -405,7 +405,8 @@ export interface Job<Data = unknown> {
    */
   children<Input, Result>(
     name: string,
-    queue: ChildTarget<Input, Result>,
+    // TypeScript 7 infers no `Result` from `ChildTarget` alone.
+    queue: ChildTarget<Input, Result> | QueueHandle<unknown, Result, Input>,
     items: readonly NoInfer<Input>[],
     options?: ChildOptions<NoInfer<Input>>,
   ): Promise<Result[]>;
