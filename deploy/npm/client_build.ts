@@ -3,11 +3,14 @@
 //   client/ transport/ wire/   ES modules that import each other by relative path
 //   cjs/                       one CommonJS bundle behind all entry points, and the declarations
 
-import { dirname, join, relative } from "@std/path";
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
+import { posix } from "node:path";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
+
+/** Paths become import specifiers, which have forward slashes on Windows too. */
+const { dirname, join } = posix;
 
 const PACKAGES = ["wire", "transport", "client"];
 /**
@@ -25,7 +28,7 @@ const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
 const INDENT = /(?<=^(?: {4})*) {4}/gm;
 const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
 /** Matches `import(name)` of an optional package, which bundlers must not try to resolve. */
-const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
+const COMPUTED_IMPORT = /\bimport\((?=[\w$]+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
 /**
  * Declares `JsonWebKey` for projects without TypeScript's `dom` library; with that library, the
@@ -77,14 +80,8 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await rewrite(
     folder,
     scripts,
-    (text) =>
-      text.replace(DOC_COMMENT, "$1").replace(LINE_COMMENT, "").replace(
-        COMPUTED_IMPORT,
-        `import(${BUNDLER_HINTS} `,
-      ),
+    (text) => indentWithTabs(text.replace(DOC_COMMENT, "$1").replace(LINE_COMMENT, "")),
   );
-  await rewrite(folder, scripts, indentWithTabs);
-  await bundleCli(folder, scripts);
   const { exports } = JSON.parse(await Deno.readTextFile(join(root, "client", "deno.json")));
   const entries = Object.entries<string>(exports)
     .filter(([name]) => name !== "./internal")
@@ -92,7 +89,10 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
   const paths = entries.map(([, path]) => path);
   const substitutes = Object.values(browser).map((script) => join(script.replace(/\.js$/, "")));
-  await keepReached(folder, files, [...paths, ...substitutes], ".js");
+  const roots = [...paths, ...substitutes];
+  await minifyInternals(folder, await keepReached(folder, files, roots, ".js"));
+  const kept = await keepReached(folder, files, roots, ".js");
+  await rewrite(folder, kept, (text) => text.replace(COMPUTED_IMPORT, `import(${BUNDLER_HINTS} `));
   const declarations = await keepReached(folder, files, paths, ".d.ts");
   await rewrite(
     folder,
@@ -114,33 +114,29 @@ function indentWithTabs(text: string): string {
 }
 
 /**
- * Replaces the CLI's scripts with one minified file that still imports the rest of the client. No
- * application's stack trace passes through them.
+ * Minifies the scripts that an application's stack traces rarely pass through: the CLI, which
+ * becomes one file, and each file of `wire` and `transport`.
  */
-async function bundleCli(folder: string, scripts: readonly string[]): Promise<void> {
-  const [cli, outside] = [join("client", "cli"), "@felix/outside"];
-  const own = scripts.filter((file) => file.startsWith(`${cli}/`));
+async function minifyInternals(folder: string, scripts: readonly string[]): Promise<void> {
+  const isCli = (file: string) => file.startsWith("client/cli/");
+  const libraries = scripts.filter((file) => !file.startsWith("client/"));
+  const own = [...libraries, ...scripts.filter(isCli)];
+  const entries = [...libraries, "client/cli/main.js"];
+  // The bundler leaves the imports with this prefix alone.
+  const outside = "@felix/outside";
   for (const file of own) {
     await rewrite(folder, [file], (text) =>
       text.replace(RELATIVE_MODULE, (all, path) => {
         const target = join(dirname(file), path);
-        return target.startsWith(`${cli}/`) ? all : `"${outside}/${target}.js"`;
+        return isCli(target) ? all : `"${outside}/${target}.js"`;
       }));
   }
-  const flags = [
-    "--quiet",
-    "--no-config",
-    "--minify",
-    "--external",
-    "@felix/*",
-    "--output",
-    "cli.js",
-  ];
-  const main = join(cli, "main.js");
-  await run(Deno.execPath(), ["bundle", ...flags, main], folder);
+  const flags = ["--quiet", "--no-config", "--minify", "--external", "@felix/*"];
+  await run(Deno.execPath(), ["bundle", ...flags, "--outdir", "minified", ...entries], folder);
   for (const file of own) await Deno.remove(join(folder, file));
-  await Deno.rename(join(folder, "cli.js"), join(folder, main));
-  await rewrite(folder, [main], (text) => text.replaceAll(`"${outside}/`, '"../../'));
+  for (const file of entries) await Deno.rename(join(folder, "minified", file), join(folder, file));
+  await Deno.remove(join(folder, "minified"), { recursive: true });
+  await rewrite(folder, entries, (text, up) => text.replaceAll(`"${outside}/`, `"${up}/`));
 }
 
 /**
@@ -251,7 +247,7 @@ async function rewrite(
 }
 
 function upFrom(file: string): string {
-  return relative(dirname(file), ".") || ".";
+  return "../".repeat(file.split("/").length - 1).slice(0, -1) || ".";
 }
 
 async function write(path: string, text: string): Promise<void> {
