@@ -93,3 +93,12 @@ Deno.test("`run` retries a job, and rejects with the error that makes it dead", 
   const large = (job: HandlerJob) => job.step("a", () => "x".repeat(5e6));
   await assertRejects(() => testJob(null).run(large), Error, "bytes of steps");
 });
+
+Deno.test("a test job follows a restart, and fails instead of waiting forever", async () => {
+  const result = await testJob(0, { values: { tick: 2 } }).run(async (job) =>
+    job.data > 4 ? job.data : job.restart(job.data + await job.waitFor<number>("tick"))
+  );
+  assertEquals(result, 6);
+  await assertRejects(() => testJob(0).run((job) => job.waitFor("a")), TestJobError, "forever");
+  await assertRejects(() => testJob(0).waitFor("a"), TestJobError, "forever");
+});

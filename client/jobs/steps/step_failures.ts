@@ -149,10 +149,13 @@ export class StepFailures {
       .flatMap((name) => this.#store.entriesOf(name).filter((each) => each.position > position));
   }
 
-  /** Whether an entry was stored while a failure stood that has been cleared since. */
+  /** Whether an entry may depend on an outcome that a retry or a rerun has cleared since. */
   #followsRetried({ position }: Entry): boolean {
     return [...this.#store.names].some((name) => {
       const entries = this.#store.entriesOf(name);
+      if (entries.some((each) => each.kind === "forgotten" && each.position > position)) {
+        return true;
+      }
       return entries.some((each) => each.kind === "failed" && each.position <= position) &&
         entries.some((each) => each.kind === "retried" && each.position >= position);
     });
