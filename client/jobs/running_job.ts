@@ -221,7 +221,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
         excusedMs += moreMs;
         if (moreMs > 0) return void (stopTimer = startTimeout(onTimeout, moreMs));
         const message = `the job timed out after ${timeoutMs} ms`;
-        const error = timedOut = new TimeoutError(timeoutMs, { message, operation: OPERATION });
+        const error = timedOut = new TimeoutError(timeoutMs!, { message, operation: OPERATION });
         if (this.#calls === undefined) this.#onEnded!({ kind: "failed", error });
         else this.#calls.interrupt(error);
         this.#finish(error);

@@ -1,6 +1,6 @@
 // Runs a generated program as a job's handler, and records every run of a step's function.
 
-import type { HandlerJob, QueueHandle, WorkOptions } from "@felix/client";
+import type { HandlerJob, QueueHandle, WorkflowJob, WorkOptions } from "@felix/client";
 import { JobError } from "@felix/client/errors";
 import { sleep } from "../../../support/poll.ts";
 import type { Period } from "../scheduler.ts";
@@ -67,6 +67,18 @@ function limiter(slots: number) {
       turns.shift()?.();
     }
   };
+}
+
+/** The data of the job for program number `index`: negative if it restarts before the program. */
+export function dataOf(index: number): number {
+  return index % 4 === 1 ? -index : index;
+}
+
+/** Stores a result under the name of the program's first part, which the restart must discard. */
+export async function restartFirst(job: WorkflowJob<number>): Promise<never> {
+  await job.step("p.0", () => "stale");
+  await job.sleep("before", 100);
+  return await job.restart(-job.data, { delayMs: 100 });
 }
 
 export function runProgram(

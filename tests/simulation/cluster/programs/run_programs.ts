@@ -7,7 +7,7 @@ import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { create, nextLeader } from "../scenarios/scene.ts";
 import { type Period, SimulatedProcess } from "../scheduler.ts";
-import { type Child, releaseOf, runProgram, type Trace } from "./handler.ts";
+import { type Child, dataOf, releaseOf, restartFirst, runProgram, type Trace } from "./handler.ts";
 import { differences, wasInterrupted } from "./interpreter.ts";
 import { generatePrograms, hasDefaults, mayDie, type Program, walk } from "./program.ts";
 
@@ -64,6 +64,7 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
       const children = own.queue<Child, string>(CHILDREN);
       host.workers = releases.map((release) =>
         own.queue<number>(release.hasDefaults ? RETRIED : PARENTS).work((job) => {
+          if (job.data < 0) return restartFirst(job);
           const program = programs[job.data]!;
           const mayOutlastDrain = walk(program).some(([{ kind }]) => kind === "nested");
           const faults = () => [...host.faults, ...outages, ...mayOutlastDrain ? host.drains : []];
@@ -152,8 +153,11 @@ async function checkTestJob(program: Program, index: number): Promise<string[]> 
   const children = Object.fromEntries(walk(program).map(([, path]) => [path, runChild]));
   const release = releaseOf(0, hasDefaults(index));
   const calm = { faults: () => [], mayStart: () => true };
-  const result = await testJob(index, { values, children }).run(
-    (job) => runProgram(program, job, {} as never, trace, calm, release),
+  const result = await testJob(dataOf(index), { values, children }).run(
+    (job) =>
+      job.data < 0
+        ? restartFirst(job)
+        : runProgram(program, job, {} as never, trace, calm, release),
     { ...release.options, retry: { maxAttempts: 100 } },
   ).catch((error) =>
     // The interpreter has no result for a program that has not finished.
@@ -165,7 +169,7 @@ async function checkTestJob(program: Program, index: number): Promise<string[]> 
 
 /** Adds one job, sends its values, and returns the program and its differences if it has any. */
 async function check(client: FelixClient, program: Program, index: number, trace: Trace) {
-  const job = await client.queue(hasDefaults(index) ? RETRIED : PARENTS).add(index, CALL);
+  const job = await client.queue(hasDefaults(index) ? RETRIED : PARENTS).add(dataOf(index), CALL);
   const sends = new Map<string, string>();
   const sending = walk(program).map(async ([part, path]) => {
     if (part.kind !== "wait") return;
