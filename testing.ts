@@ -14,8 +14,7 @@
 
 import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
-import type { ChildOptions, StepContext, StepOptions, WorkOptions } from "@felix/client";
-import type { WorkflowJob } from "@felix/client";
+import type { StepContext, StepOptions, WorkflowJob, WorkOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { InvalidArgumentError } from "@felix/client/errors";
 import { decodeSteps, encode, encodeStep, JobRunner, JSON_CODEC } from "@felix/client/internal";
@@ -185,6 +184,8 @@ export class TestJobError extends Error {
 const ATTEMPTS = 5;
 /** After this many runs, a handler is taken to call `retryAfter` without end. */
 const MAX_RUNS = 5000;
+/** A wait without a timeout ends later than this, which is 300 years. */
+const ENDLESS_MS = 1e13;
 
 /** The members that a store reads of the step engine's requests. */
 interface StoreRequest {
@@ -210,6 +211,8 @@ class MemoryStore {
   attempts: number;
   /** The data of each restart so far. */
   readonly restarts: Uint8Array[] = [];
+  /** The names of the `waitFor` calls without a timeout. */
+  readonly endless: Set<string> = new Set();
   readonly #options: TestJobOptions;
   readonly #steps: Uint8Array[] = [];
   #progress: Uint8Array | undefined;
@@ -232,6 +235,10 @@ class MemoryStore {
 
   /** Moves the clock past a wait, unless a wake-up ends that wait first. */
   skip(delayMs: number, wakes = 0): void {
+    const name = [...this.#waits.keys()].find((name) => this.endless.has(name));
+    if (name !== undefined && !this.#isWoken && delayMs > ENDLESS_MS) {
+      throw new TestJobError("invalid_argument", `the job waits forever: add "${name}" to values`);
+    }
     if (wakes === 0 || !this.#isWoken) this.#offsetMs += Math.max(0, delayMs);
     this.#isWoken = false;
   }
@@ -362,13 +369,15 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
     },
     sleep: (name, value) => call({ kind: "sleep", name, value }, (job) => job.sleep(name, value)),
     restart: (data, how) => call(null, (job) => job.restart(data, how)),
-    waitFor: (name: string, limits: { readonly timeoutMs?: number | undefined } = {}) =>
-      call({ kind: "waitFor", name, value: limits?.timeoutMs }, (job) => job.waitFor(name, limits)),
+    waitFor: (name: string, limits: { readonly timeoutMs?: number | undefined } = {}) => {
+      const value = limits?.timeoutMs;
+      if (value === undefined) store.endless.add(name);
+      return call({ kind: "waitFor", name, value }, (job) => job.waitFor(name, limits));
+    },
     children: (name, _queue, items, fields) =>
       call(
         { kind: "children", name, value: items },
-        (job) =>
-          job.children(name, store.childQueue(name) as never, items, fields as ChildOptions<never>),
+        (job) => job.children(name, store.childQueue(name) as never, items, fields as never),
       ),
     retryAfter: (value, how) =>
       call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),
@@ -399,8 +408,8 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
   const skipWait = (run: HandlerRun, untilMs: number, wakes: number): void => {
     if (isSkipping) return;
     isSkipping = true;
-    store.skip(untilMs - store.nowMs, wakes);
-    run.store.reload().finally(() => isSkipping = false)
+    const skip = async () => (store.skip(untilMs - store.nowMs, wakes), await run.store.reload());
+    skip().finally(() => isSkipping = false)
       .then(() => run.order.check(), (error) => run.interrupt(error));
   };
   const errors = new StoredErrors([], () => {});

@@ -408,7 +408,8 @@ export interface Job<Data = unknown> {
    */
   children<Input, Result>(
     name: string,
-    queue: ChildTarget<Input, Result>,
+    // TypeScript 7 infers no `Result` from `ChildTarget` alone.
+    queue: ChildTarget<Input, Result> | QueueHandle<unknown, Result, Input>,
     items: readonly NoInfer<Input>[],
     options?: ChildOptions<NoInfer<Input>>,
   ): Promise<Result[]>;

@@ -205,7 +205,11 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
   }
 
   /** Calls the handler; resolves once the run has ended. `parked` is the abort reason for that. */
-  run(handler: (job: this) => unknown, timeoutMs: number | undefined, parked: unknown) {
+  run(
+    handler: (job: this) => unknown,
+    timeoutMs: number | undefined,
+    parked: unknown,
+  ): Promise<Ending> {
     return new Promise<Ending>((resolve) => {
       const link = this.#link;
       const span = isTraced(link) ? startRunSpan(link, this, this.#claim.shard) : undefined;
@@ -217,7 +221,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
         excusedMs += moreMs;
         if (moreMs > 0) return void (stopTimer = startTimeout(onTimeout, moreMs));
         const message = `the job timed out after ${timeoutMs} ms`;
-        const error = timedOut = new TimeoutError(timeoutMs, { message, operation: OPERATION });
+        const error = timedOut = new TimeoutError(timeoutMs!, { message, operation: OPERATION });
         if (this.#calls === undefined) this.#onEnded!({ kind: "failed", error });
         else this.#calls.interrupt(error);
         this.#finish(error);

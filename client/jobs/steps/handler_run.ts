@@ -85,7 +85,7 @@ export class HandlerRun {
   readonly worker: WorkerMemory;
   readonly job: WorkerJob;
   /** By name, how many of a step's stored failures this run has met. */
-  readonly failuresMet = new Map<string, number>();
+  readonly failuresMet: Map<string, number> = new Map();
   readonly #onEnded: (ending: Ending) => void;
   readonly #names = new Set<string>();
   /** The steps and `children` calls made since a call last settled that have not started. */
@@ -421,9 +421,9 @@ export class HandlerRun {
   #parking(untilMs: number, wakes: number): Ending {
     const { store } = this;
     this.reports.markDone();
-    // A job without entries cannot be parked, but has nothing to continue from either.
+    // A job without entries cannot be parked. Every wait has one, also a first step's back-off.
     const send = (claim: HeldClaim) =>
-      store.advances > 0 ? store.park(claim, untilMs, { wakes }) : claim.release();
+      store.advances > 0 || untilMs > 0 ? store.park(claim, untilMs, { wakes }) : claim.release();
     return { kind: "parked", send };
   }
 

@@ -89,7 +89,7 @@ export class StepStore {
   /** The time spent in slow requests, counted up to `untilMs` on the monotonic clock. */
   #stalled = { totalMs: 0, untilMs: 0 };
   /** By the name of a call, the `in` of its entries. */
-  readonly callers = new Map<string, string>();
+  readonly callers: Map<string, string> = new Map();
   readonly #link: QueueLink;
   readonly #job: WorkerJob;
   readonly #mayRenew: boolean;
@@ -298,7 +298,12 @@ export class StepStore {
   }
 
   /** Starts the job afresh; the values of the `awaited` waits stay. Needs `mayRestart`. */
-  restart(claim: HeldClaim, data: Uint8Array, delayMs: number, awaited: readonly string[]) {
+  restart(
+    claim: HeldClaim,
+    data: Uint8Array,
+    delayMs: number,
+    awaited: readonly string[],
+  ): Promise<unknown> {
     // Under a new claim, another worker may have gone on. A replay decides whether to restart.
     if (claim !== this.#loaded?.by) return claim.release();
     const body = { data, awaited, delay_ms: BigInt(delayMs) };
