@@ -1,4 +1,4 @@
-// `work`, `claim` and claims over HTTP treat attempts, timeouts and back-off alike (spec/jobs.md §7).
+// `work`, `claim` and HTTP claims treat attempts, timeouts and back-off alike (spec/jobs.md §7).
 
 import { connect, type JobFields, type QueueHandle, type QueueSettings } from "@felix/client";
 import { assertEquals } from "@std/assert";

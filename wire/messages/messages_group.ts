@@ -101,7 +101,7 @@ export interface GroupExtendMessage extends AboutGroup, WithRequestId {
   readonly token?: number;
   /** This implementation only: the worker has prefetched the record but not started it. */
   readonly unstarted?: boolean;
-  /** This implementation only: the job times out with this extension, and then backs off so long. */
+  /** This implementation only: the job times out with this extension; its back-off then. */
   readonly timeout_backoff_ms?: number;
 }
 
