@@ -13,7 +13,7 @@ export interface ClaimedRecord extends Claim {
   /** The record's key and headers, encoded. */
   readonly block: Uint8Array;
   /** If the job has restarted, the Unix time from which it is due. */
-  readonly dueMs: number | undefined;
+  readonly dueMs?: number | undefined;
 }
 
 export interface ReadClaims {
