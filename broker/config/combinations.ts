@@ -25,6 +25,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
   checkWorkers(settings);
   checkMembership(settings);
   checkTls(settings);
+  checkQuicListener(settings);
   checkClientCa(settings);
   checkCipherSuites(settings);
   checkWeb(settings);
@@ -152,6 +153,18 @@ const NATIVE_CANNOT_VERIFY =
 function isTcpOnly(settings: ResolvedSettings): boolean {
   return settings.textOrNull("FELIX_TLS_CLIENT_CA") !== null &&
     settings.textOrNull("FELIX_QUIC_ENGINE") === "native";
+}
+
+function checkQuicListener(settings: ResolvedSettings): void {
+  if (settings.textOrNull("FELIX_QUIC_LISTENER") !== "off") return;
+  if (settings.textOrNull("FELIX_TCP_LISTENER") === "off") {
+    throw conflict("FELIX_QUIC_LISTENER and FELIX_TCP_LISTENER are both off: unset one of them");
+  }
+  if (settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null) {
+    throw conflict(
+      "FELIX_QUIC_ALPN_BIND is set, and FELIX_QUIC_LISTENER is off: unset one of them",
+    );
+  }
 }
 
 function checkClientCa(settings: ResolvedSettings): void {

@@ -19,6 +19,7 @@ quic_bind: "127.0.0.1:5000" # source: env FELIX_QUIC_BIND
 workers: 1 # source: default
 quic_alpn_bind: # source: default
 quic_engine: "native" # source: default
+quic_listener: "on" # source: default
 tcp_listener: "auto" # source: default
 tcp_idle_timeout_ms: 60000 # source: default
 metrics_bind: "0.0.0.0:8080" # source: default

@@ -89,6 +89,18 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
     "needs the TCP listener",
   ],
   [
+    "no listener",
+    { env: { FELIX_QUIC_LISTENER: "off", FELIX_TCP_LISTENER: "off" } },
+    "conflict",
+    "both off",
+  ],
+  [
+    "ALPN without QUIC",
+    { env: { FELIX_QUIC_LISTENER: "off", FELIX_QUIC_ALPN_BIND: "127.0.0.1:5010" } },
+    "conflict",
+    "FELIX_QUIC_LISTENER is off",
+  ],
+  [
     "client CA with plaintext",
     { env: { FELIX_TLS_CLIENT_CA: "/ca", FELIX_WEB_PLAINTEXT: "true" } },
     "conflict",

@@ -32,7 +32,7 @@ export type KafkaSettings = Values<typeof KAFKA_SETTINGS>;
 /** All settings of a broker process; docs/configuration.md describes each. */
 export interface BrokerSettings
   extends
-    Values<typeof LISTENER_SETTINGS>,
+    Omit<Values<typeof LISTENER_SETTINGS>, "quicListener">,
     Values<typeof IDENTITY_SETTINGS>,
     Values<typeof CLUSTER_SETTINGS>,
     Omit<Values<typeof STORAGE_SETTINGS>, "fsyncMode">,
@@ -42,6 +42,8 @@ export interface BrokerSettings
     Values<typeof QUOTA_SETTINGS>,
     Values<typeof DELIVERY_SETTINGS>,
     Values<typeof LIFECYCLE_SETTINGS> {
+  /** Whether clients can connect over QUIC; absent: `on`. */
+  readonly quicListener?: "auto" | "on" | "off";
   /** When records are fsynced. The setting's value `shared` is `on_commit` with `sharesFsync`. */
   readonly fsyncMode: "none" | "periodic" | "on_commit";
   /** Whether the small appends of many shards share one fsync in mode `on_commit`. */

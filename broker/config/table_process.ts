@@ -67,6 +67,11 @@ export const LISTENER_SETTINGS = {
       "QUIC engine of the client listeners. `quiche` needs `--allow-ffi`, and clients must " +
       "offer ALPN `felix/1`, which published clients do not by default.",
   }),
+  quicListener: setting("FELIX_QUIC_LISTENER", choice("auto", "on", "off"), "on", {
+    key: "quic_listener",
+    summary: "Whether clients can connect over QUIC. If that listener cannot start, `on` fails " +
+      "to start, and `auto` logs a warning and serves TCP only. `off` is for networks without UDP.",
+  }),
   tcpListener: setting("FELIX_TCP_LISTENER", choice("auto", "on", "off"), "auto", {
     key: "tcp_listener",
     summary: "Whether clients can also connect over TCP, at the address of `FELIX_QUIC_BIND`. " +

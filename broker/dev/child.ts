@@ -29,6 +29,7 @@ const LIBRARY_VARIABLES = ["LOG_STREAM", "LOG_TOKENS"];
 const LISTENER_VARIABLES = [
   "FELIX_QUIC_ALPN_BIND",
   "FELIX_QUIC_ENGINE",
+  "FELIX_QUIC_LISTENER",
   "FELIX_TLS_CIPHER_SUITES",
   "FELIX_TLS_CLIENT_CA",
   "FELIX_TLS_REQUIRE_ALPN",
@@ -83,13 +84,18 @@ export function brokerArguments(
     "--no-prompt",
     "--unstable-net",
     "--allow-net",
-    `--allow-read=${read.join(",")}`,
-    `--allow-write=${write.join(",")}`,
+    `--allow-read=${read.map(grantable).join(",")}`,
+    `--allow-write=${write.map(grantable).join(",")}`,
     `--allow-env=FELIX_*,RUST_LOG,${LIBRARY_VARIABLES.join(",")}`,
     "--allow-sys=statfs",
     ...more,
     ...programArguments("broker"),
   ];
+}
+
+/** The path or its nearest parent without a comma, which a permission flag cannot escape. */
+function grantable(path: string): string {
+  return path.includes(",") ? grantable(dirname(path)) : path;
 }
 
 function ownSettings(
@@ -125,7 +131,7 @@ function ownSettings(
   if (!LISTENER_VARIABLES.some((name) => env[name]) && !existsSync(DEFAULT_CONFIG)) {
     own["FELIX_QUIC_ALPN_BIND"] = `127.0.0.1:${alpnPort}`;
   }
-  return { ...own, ...webSettings(env) };
+  return { ...own, ...listenerSettings(env) };
 }
 
 /**
@@ -138,11 +144,15 @@ function listedNames({ streams, caches }: DevelopmentState): object {
   return { streams: streams.slice(0, count), caches: caches.slice(0, count) };
 }
 
-/** Settings that let local web pages connect without TLS, unless `env` may conflict with them. */
-export function webSettings(env: Readonly<Record<string, string>>): Record<string, string> {
+/**
+ * Settings that let local web pages connect without TLS, and the broker run without UDP, unless
+ * `env` may conflict with them.
+ */
+export function listenerSettings(env: Readonly<Record<string, string>>): Record<string, string> {
   const mayConflict = env["FELIX_TLS_CLIENT_CA"] || env["FELIX_TCP_LISTENER"] === "off" ||
     env["FELIX_TLS_CIPHER_SUITES"] || env["FELIX_BROKER_CONFIG"] || existsSync(DEFAULT_CONFIG);
   return mayConflict ? {} : {
+    FELIX_QUIC_LISTENER: env["FELIX_QUIC_LISTENER"] || "auto",
     FELIX_WEB_ORIGINS: env["FELIX_WEB_ORIGINS"] || LOOPBACK_ORIGINS,
     FELIX_WEB_PLAINTEXT: env["FELIX_WEB_PLAINTEXT"] || "true",
   };

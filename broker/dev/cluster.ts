@@ -6,7 +6,7 @@ import { serveLocalConsole } from "@felix/console";
 import { onSignals, Supervisor } from "@felix/service";
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { join } from "@std/path";
-import { brokerArguments, configDirectories, webSettings } from "./child.ts";
+import { brokerArguments, configDirectories, listenerSettings } from "./child.ts";
 import { ClusterFailed, keepBroker } from "./cluster_broker.ts";
 import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 import { createCatalog } from "./cluster_catalog.ts";
@@ -178,7 +178,7 @@ export async function planBrokers(
       FELIX_TLS_CERT: certFile,
       FELIX_TLS_KEY: keyFile,
       FELIX_DEV_FILE: file,
-      ...webSettings(Deno.env.toObject()),
+      ...listenerSettings(Deno.env.toObject()),
       ...kafkaPort !== undefined &&
         kafkaSettings(portOf(kafkaPort, at), anonymous, Deno.env.toObject()),
       ...internal?.get(id),

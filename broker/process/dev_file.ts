@@ -24,7 +24,7 @@ export function describeRunning(
   const description = {
     broker: address,
     ...(settings.webPlaintext ? { webSocket: `ws://${address}` } : {}),
-    ...(quicAlpnBind === null
+    ...(quicAlpnBind === null || broker.alpnPort === null
       ? {}
       : { alpnBroker: `${dialHost(quicAlpnBind.hostname)}:${broker.alpnPort}` }),
     ...listen && { kafka: `${dialHost(listen.hostname)}:${broker.kafkaPort ?? listen.port}` },

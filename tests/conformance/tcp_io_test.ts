@@ -84,6 +84,23 @@ Deno.test("a TCP port in use fails the start only if the TCP listener is require
   }
 });
 
+Deno.test("a UDP port in use fails the start only if the QUIC listener is required", async () => {
+  const port = await freeUdpPort();
+  const taken = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port });
+  using _taken = { [Symbol.dispose]: () => taken.close() };
+  const start = (mode: string) => DevBroker.start({ port, env: { FELIX_QUIC_LISTENER: mode } });
+  await assertRejects(() => start("on"), Error, "bind_failed");
+  for (const mode of ["", "off"]) {
+    await using broker = await start(mode);
+    await using client = await connectTo(broker, { transport: "auto" });
+    await client.stream("events").publish("hello");
+    const log = () => broker.stdout + broker.stderr;
+    await poll(() => log().includes("tcp listener started"), { what: "the log" });
+    assertEquals(log().includes("quic listener cannot be started"), mode === "");
+    assert(!(await Deno.readTextFile(`${broker.state}/dev.json`)).includes("alpnBroker"));
+  }
+});
+
 Deno.test("with FELIX_TLS_CLIENT_CA every listener requires a client certificate", async () => {
   const authority = await createCertificateAuthority("Clients");
   const env = { FELIX_TLS_CLIENT_CA: "" };

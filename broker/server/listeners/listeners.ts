@@ -40,7 +40,8 @@ export async function openListeners(options: ListenerOptions): Promise<ClientLis
     throw new TransportError("bad_certificate", "tlsClientCa is set: pass its PEM as clientCa");
   }
   const listeners = await openMainPort(options);
-  if (quicAlpnBind === null) return listeners;
+  const hasFallenBack = listeners.quic === undefined && unenforceable(options, transport) === null;
+  if (quicAlpnBind === null || hasFallenBack) return listeners;
   try {
     return { ...listeners, alpn: await listen(options, transport, quicAlpnBind, ["felix/1"]) };
   } catch (error) {
@@ -51,18 +52,27 @@ export async function openListeners(options: ListenerOptions): Promise<ClientLis
 
 async function openMainPort(options: ListenerOptions): Promise<ClientListeners> {
   const { settings, transport, log } = options;
-  const { quicBind: bind, tcpListener } = settings;
+  const { quicBind: bind, quicListener, tcpListener } = settings;
   const tcp = tcpListener === "off" ? undefined : options.tcpTransport;
-  if (tcp !== undefined && unenforceable(options, transport) !== null) {
+  if (tcp !== undefined && (quicListener === "off" || unenforceable(options, transport) !== null)) {
     return { tcp: await listen(options, tcp, bind, []) };
   }
   for (let attempt = 1;; attempt++) {
-    const quic = await listen(options, transport, bind, settings.tlsRequireAlpn ? ["felix/1"] : []);
+    let quic: Listener;
+    try {
+      quic = await listen(options, transport, bind, settings.tlsRequireAlpn ? ["felix/1"] : []);
+    } catch (error) {
+      if (tcp === undefined || quicListener !== "auto") throw error;
+      const only = await listen(options, tcp, bind, []);
+      const hint = "only TCP clients can connect; free the port or set FELIX_QUIC_LISTENER=off";
+      log.warn("quic listener cannot be started", { addr: only.address, ...causeOf(error), hint });
+      return { tcp: only };
+    }
     if (tcp === undefined) return { quic };
     try {
       return { quic, tcp: await listen(options, tcp, { ...bind, port: quic.port }, []) };
     } catch (error) {
-      const code = error instanceof TransportError ? error.code : "internal";
+      const { code } = causeOf(error);
       const retries = code === "bind_failed" && bind.port === 0 && attempt < PORT_ATTEMPTS;
       if (!retries && tcpListener === "auto") {
         const hint = "only QUIC clients can connect; free the port or set FELIX_TCP_LISTENER=off";
@@ -73,6 +83,10 @@ async function openMainPort(options: ListenerOptions): Promise<ClientListeners> 
       if (!retries) throw error;
     }
   }
+}
+
+function causeOf(error: unknown): { readonly code: string; readonly error: unknown } {
+  return { code: error instanceof TransportError ? error.code : "internal", error };
 }
 
 /** A required setting that `engine` does not support; `null`: none. */
