@@ -94,7 +94,8 @@ export function adminApi(
         throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");
       }
       if (isForUser) return await userToken(body, mint);
-      return await catalog.inTurn(() => answer(catalog, request, body));
+      const task = () => answer(catalog, request, body);
+      return await (posted && topic ? catalog.inSharedTurn(topic[1], task) : catalog.inTurn(task));
     } catch (error) {
       const { status, code, message } = refusalOf(error);
       return Response.json({ code, message, request_id: null }, { status });

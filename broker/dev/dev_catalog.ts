@@ -1,6 +1,6 @@
 // The catalog of a single development broker: the built-in and `--catalog` entries, plus what was
-// created through its admin API. Changes run one at a time, and each resolves only after the
-// broker has applied it.
+// created through its admin API. Changes run one at a time, except that creations of different
+// names share one write. Each resolves only after the broker has applied it.
 
 import { readFileOrNull } from "@felix/service";
 import { shardDirectoryName } from "@felix/storage";
@@ -35,6 +35,18 @@ export type CatalogDocument = {
 export interface Scope {
   readonly tenant: string;
   readonly namespace: string;
+}
+
+/** A change of one namespace's created entries. */
+interface Change {
+  readonly scope: Scope;
+  readonly edit: (namespace: NamespaceEntry) => void;
+}
+
+/** Changes that share one write. */
+interface Batch {
+  readonly changes: Change[];
+  readonly applied: Promise<void>;
 }
 
 const CREATED_FILE = "created.json";
@@ -76,6 +88,12 @@ export class DevCatalog {
   /** The last parsed catalog file, cached because thousands of streams take a second to parse. */
   #parsed: { readonly text: string; readonly document: CatalogDocument } | null = null;
   #last: Promise<unknown> = Promise.resolve();
+  /** The tasks of the last turn, by name, while it has not begun and others may join it. */
+  #joinable: Map<string, () => Promise<void>> | null = null;
+  /** The changes of the current turn, until they are written. */
+  #batch: Batch | null = null;
+  /** The last change of a refused batch that was tried alone. */
+  #retried: Promise<void> = Promise.resolve();
 
   /** `extra`: the `--catalog` file. @throws {CatalogError} `created.json` is damaged */
   constructor(directory: string, extra: string | null, isInMemory: boolean) {
@@ -107,7 +125,26 @@ export class DevCatalog {
   inTurn<Result>(task: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(task);
     this.#last = result.catch(() => {});
+    this.#joinable = null;
     return result;
+  }
+
+  /**
+   * Like `inTurn`, but waiting tasks with different names run together. Each must call `change`, if
+   * at all, before it first waits.
+   */
+  inSharedTurn<Result>(name: string, task: () => Promise<Result>): Promise<Result> {
+    if (this.#joinable === null || this.#joinable.has(name)) {
+      const tasks = new Map<string, () => Promise<void>>();
+      this.inTurn(() => {
+        if (this.#joinable === tasks) this.#joinable = null;
+        return Promise.all([...tasks.values()].map((run) => run()));
+      });
+      this.#joinable = tasks;
+    }
+    return new Promise((resolve, reject) => {
+      this.#joinable!.set(name, () => task().then(resolve, reject));
+    });
   }
 
   /** Writes the broker's catalog file. @throws {CatalogError} the `--catalog` file is unusable */
@@ -115,17 +152,40 @@ export class DevCatalog {
     await writeCatalog(this.#directory, this.#extra, this.isInMemory, created);
   }
 
-  /** Edits the created entries of a namespace, adding it if needed. Call it within `inTurn`. */
-  async change(scope: Scope, edit: (namespace: NamespaceEntry) => void): Promise<void> {
+  /** Edits the created entries of a namespace, adding it if needed. Call it within a turn. */
+  async change(scope: Scope, edit: Change["edit"]): Promise<void> {
+    const { changes, applied }: Batch = this.#batch ??= {
+      changes: [],
+      applied: Promise.resolve().then(() => {
+        this.#batch = null;
+        return this.#apply(changes);
+      }),
+    };
+    const change = { scope, edit };
+    changes.push(change);
+    try {
+      await applied;
+    } catch (error) {
+      // The catalog may have refused another change of the batch, so try this one alone.
+      if (!(error instanceof CatalogError) || changes.length === 1) throw error;
+      const alone = this.#retried.then(() => this.#apply([change]));
+      this.#retried = alone.catch(() => {});
+      await alone;
+    }
+  }
+
+  async #apply(changes: readonly Change[]): Promise<void> {
     const created = structuredClone(this.created);
-    if (!created.tenants.some(({ id }) => id === scope.tenant)) {
-      created.tenants.push({ id: scope.tenant });
+    for (const { scope, edit } of changes) {
+      if (!created.tenants.some(({ id }) => id === scope.tenant)) {
+        created.tenants.push({ id: scope.tenant });
+      }
+      if (namespaceIn(created, scope) === undefined) {
+        const tenant = created.tenants.find(({ id }) => id === scope.tenant)!;
+        (tenant.namespaces ??= []).push({ name: scope.namespace });
+      }
+      edit(namespaceIn(created, scope)!);
     }
-    if (namespaceIn(created, scope) === undefined) {
-      const tenant = created.tenants.find(({ id }) => id === scope.tenant)!;
-      (tenant.namespaces ??= []).push({ name: scope.namespace });
-    }
-    edit(namespaceIn(created, scope)!);
     await this.write(created);
     if (!this.isInMemory) {
       const save = (file: string, text: string) =>

@@ -14,6 +14,7 @@ import { asMissing, topicId, topicNames, topicRefusal, UNKNOWN_ID } from "./topi
 type Wanted = Request<"CreateTopics">["topics"][number];
 
 const POLL_MS = 20;
+const CONCURRENT_CREATIONS = 50;
 const FIRST_USE = { maxTopics: 16, waitMs: 5000 };
 const DEFAULT = -1;
 const NO_ID = new Uint8Array(16);
@@ -36,12 +37,14 @@ export async function createTopics(
   const deadlineMs = broker.nowMs() + request.timeoutMs;
   const plans: (NewTopic | Failure)[] = [];
   const named = distinct(request.topics, ({ name }) => name);
-  for (const [wanted, isRepeated] of named) {
-    const plan = isRepeated ? REPEATED : planOf(wanted, call);
-    const isSent = !("errorCode" in plan) && !request.validateOnly;
-    plans.push(
-      isSent ? failureOf(await topicAdmin.create(caller.adminToken, plan), call) ?? plan : plan,
-    );
+  for (let from = 0; from < named.length; from += CONCURRENT_CREATIONS) {
+    const part = named.slice(from, from + CONCURRENT_CREATIONS);
+    const creations = part.map(async ([wanted, isRepeated]) => {
+      const plan = isRepeated ? REPEATED : planOf(wanted, call);
+      if ("errorCode" in plan || request.validateOnly) return plan;
+      return failureOf(await topicAdmin.create(caller.adminToken, plan), call) ?? plan;
+    });
+    plans.push(...await Promise.all(creations));
   }
   const topics = [];
   for (const [at, plan] of plans.entries()) {
