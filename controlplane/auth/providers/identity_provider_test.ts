@@ -43,6 +43,26 @@ Deno.test("subject and groups come from the claims that the tenant names", async
   }
 });
 
+const API = "https://felix.example";
+/** The audiences of each recipe in docs/permissions.md, and what that provider's tokens claim. */
+const RECIPES: [string, string[], Record<string, unknown>][] = [
+  ["Kubernetes", ["felix"], { aud: ["felix"] }],
+  ["Auth0", [API, "shop"], { aud: [API, `${ISSUER}/userinfo`], azp: "shop" }],
+  ["Keycloak", ["felix", "shop"], { aud: ["felix", "account"], azp: "shop" }],
+  ["Cognito", ["shop"], { aud: undefined, client_id: "shop", token_use: "access" }],
+];
+
+for (const [name, audiences, claims] of RECIPES) {
+  Deno.test(`a token of ${name} is accepted only with its recipe's last audience`, async () => {
+    const lab = new ProviderLab([key]);
+    const token = await providerToken(key, claims);
+    const identify = (audiences: string[]) =>
+      lab.providers.identify(token, [labIssuer({ audiences })]);
+    assertEquals((await identify(audiences)).subject, "alice");
+    assertEquals(await reasonOf(() => identify(audiences.with(-1, "other"))), "invalid_token");
+  });
+}
+
 const CLAIMS: [string, Record<string, unknown>, RefusalReason | null][] = [
   ["exp at the edge", { exp: NOW - 60 }, null],
   ["a fraction of a second", { iat: NOW + 0.5 }, null],
@@ -57,6 +77,10 @@ const CLAIMS: [string, Record<string, unknown>, RefusalReason | null][] = [
   ["no audience", { aud: undefined }, "invalid_token"],
   ["for others too, who got it", { aud: ["felix", "x"], azp: "x" }, "invalid_token"],
   ["for others too, and nobody says who got it", { aud: ["felix", "x"] }, "invalid_token"],
+  ["for a listed client", { aud: undefined, token_use: "access", client_id: "felix" }, null],
+  ["for another client", { aud: undefined, token_use: "access", client_id: "x" }, "invalid_token"],
+  ["a client, but no use", { aud: undefined, client_id: "felix" }, "invalid_token"],
+  ["foreign audience", { aud: "x", token_use: "access", client_id: "felix" }, "invalid_token"],
   ["no subject", { sub: "" }, "invalid_token"],
   ["a number as subject", { sub: 7 }, "invalid_token"],
   ["another issuer", { iss: "https://evil.example" }, "forbidden"],

@@ -23,7 +23,10 @@ export function checkProviderClaims(
   issuer: IdpIssuer,
   nowSeconds: number,
 ): ProviderIdentity {
-  const { aud, azp, exp, nbf, iat } = payload;
+  const { azp, exp, nbf, iat } = payload;
+  // Cognito's access tokens have no audience, and name their client instead.
+  const isForClient = payload["aud"] === undefined && payload["token_use"] === "access";
+  const aud = payload[isForClient ? "client_id" : "aud"];
   const audiences = Array.isArray(aud) ? aud : [aud];
   if (!issuer.audiences.some((each) => audiences.includes(each))) {
     throw invalid("it is for another audience");
@@ -32,7 +35,10 @@ export function checkProviderClaims(
   // §3.1.3.7).
   const isShared = audiences.some((each) => !issuer.audiences.includes(each));
   if (isShared && !issuer.audiences.some((each) => each === azp)) {
-    throw invalid("it was issued to another party (`azp`)");
+    throw invalid(
+      "it was issued to another party (`azp`); to accept that client, add its id to the " +
+        "issuer's audiences",
+    );
   }
   if (!isTime(exp)) throw invalid("it has no expiry");
   if (nowSeconds > exp + SKEW_SECONDS) throw invalid("it has expired");
