@@ -22,6 +22,9 @@ server:
   # Longer than twice FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: the two processes drain in turn.
   terminationGracePeriodSeconds: 60
 
+# Refuse `helm upgrade` unless every pod is ready within two minutes.
+checkBeforeUpgrade: true
+
 # Storage class of all volumes; empty: the cluster's default.
 storageClass: ""
 

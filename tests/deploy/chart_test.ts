@@ -25,7 +25,7 @@ interface Resource {
 
 /** The resources that `helm template` renders. */
 async function render(...flags: readonly string[]): Promise<Resource[]> {
-  const text = await succeed("helm", ["template", "felix", CHART, ...flags]);
+  const text = await succeed("helm", ["template", "--no-hooks", "felix", CHART, ...flags]);
   return parseAllDocuments(text).map((document) => {
     assertEquals(document.errors, []);
     const resource = document.toJS() as Resource;
@@ -140,3 +140,47 @@ testWith(
     }
   },
 );
+
+/** The container of the hook that checks an upgrade; `undefined` if there is none. */
+async function upgradeCheck(chart: string, values: string) {
+  const text = await succeed("helm", ["template", "felix", chart, "--set", values]);
+  const job = parseAllDocuments(text).map((one) => one.toJS()).find(({ kind }) => kind === "Job");
+  if (job === undefined) return undefined;
+  assertEquals(job.metadata.annotations["helm.sh/hook"], "pre-upgrade");
+  return job.spec.template.spec.containers[0] as { command: string[]; args: string[] };
+}
+
+testWith("helm", "the upgrade check asks every running pod, and can be turned off", async () => {
+  const probes = async (chart: string, values: string) =>
+    (await upgradeCheck(chart, values))?.args.slice(1);
+  const pods = (kind: string, ...ports: number[]) =>
+    [0, 1, 2].flatMap((at) => ports.map((port) => `felix-${kind}-${at}.felix-${kind}:${port}`));
+  const separate = [...pods("broker", 8080), ...pods("controlplane", 8081)];
+  assertEquals(await probes(CHART, "found=false"), separate);
+  assertEquals(await probes(CHART, "checkBeforeUpgrade=null"), separate, "with --reuse-values");
+  assertEquals(await probes(CHART, "checkBeforeUpgrade=false"), undefined);
+
+  await using folder = await temporaryFolder();
+  const chart = `${folder.path}/chart`;
+  await succeed("cp", ["-r", CHART, chart]);
+  const file = `${chart}/templates/upgrade_check.yaml`;
+  const template = await Deno.readTextFile(file);
+  await Deno.writeTextFile(file, template.replace(/\(lookup .*?\)/, "$$.Values.running"));
+  const growing = "server.enabled=true,server.replicas=5,running.spec.replicas=3";
+  assertEquals(await probes(chart, growing), pods("server", 8080, 8081));
+});
+
+testWith("helm", "the upgrade check waits for a pod, and names one that stays down", async () => {
+  const { command: [, ...words] } = (await upgradeCheck(CHART, "server.enabled=true"))!;
+  let refusals = 0;
+  const listen = { hostname: "127.0.0.1", port: 0, onListen() {} };
+  await using ready = Deno.serve(listen, () => new Response("ok"));
+  await using late = Deno.serve(
+    listen,
+    () => new Response("", { status: refusals++ < 2 ? 503 : 200 }),
+  );
+  const probes = [ready, late].map(({ addr }) => `127.0.0.1:${addr.port}`);
+  const check = (seconds: string) => succeed(Deno.execPath(), [...words, seconds, ...probes]);
+  await assertRejects(() => check("0"), Error, `Not ready: ${probes[1]}.`);
+  await check("120");
+});

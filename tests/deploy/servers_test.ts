@@ -183,7 +183,7 @@ testWith("helm", "the chart's servers store a record behind Services, and restar
   );
   const [, , release, chart, ...flags] = install!.split(" ");
   const path = new URL(chart!, REPOSITORY_ROOT).pathname;
-  const rendered = await succeed("helm", ["template", release!, path, ...flags]);
+  const rendered = await succeed("helm", ["template", "--no-hooks", release!, path, ...flags]);
   const resources = parseAllDocuments(rendered).map((document) => document.toJS());
   const sets = resources.filter((resource) => resource.kind === "StatefulSet");
   assertEquals(sets.map(({ metadata, spec }) => [metadata.name, spec.replicas]), [[
