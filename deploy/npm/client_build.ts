@@ -17,7 +17,8 @@ const PACKAGES = ["wire", "transport", "client"];
  * The only `@felix/*` import that is not replaced by a bundled copy, because it needs npm packages.
  * Only `./cli` imports it.
  */
-const CERTIFICATES = "@felix/transport/certificates";
+const CERTIFICATES = "transport/certificates";
+const UNCHECKED = "// @ts-nocheck\n";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
@@ -66,30 +67,23 @@ interface ClientManifest {
 
 /** Builds the client in `folder`, which must not exist. */
 export async function writeClient(root: string, folder: string): Promise<void> {
-  await Promise.all(PACKAGES.map(async (name) => {
-    await Deno.mkdir(join(folder, name), { recursive: true });
-    await writeLibrary(root, name, join(folder, name));
-    for (const file of ["package.json", "README.md"]) {
-      await rm(join(folder, name, file), { force: true });
-    }
-  }));
-  const browser = await writeBrowserFiles(root, folder);
+  const { exports } = await readJson(join(root, "client", "deno.json"));
+  const entries = Object.entries<string>(exports)
+    .filter(([name]) => name !== "./internal")
+    .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
+  const paths = entries.map(([, path]) => path);
+  const browser = await browserField(root);
+  const substitutes = Object.values(browser).map((script) => join(script.replace(/\.js$/, "")));
+  const roots = [...paths, ...substitutes];
+  await compile(root, roots, folder);
   const files = await filesIn(folder);
   const scripts = files.filter((file) => file.endsWith(".js"));
-  await rewrite(folder, files, linkPackages);
   await rewrite(
     folder,
     scripts,
     (text) => indentWithTabs(text.replace(DOC_COMMENT, "$1").replace(LINE_COMMENT, "")),
   );
-  const { exports } = JSON.parse(await Deno.readTextFile(join(root, "client", "deno.json")));
-  const entries = Object.entries<string>(exports)
-    .filter(([name]) => name !== "./internal")
-    .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
   await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
-  const paths = entries.map(([, path]) => path);
-  const substitutes = Object.values(browser).map((script) => join(script.replace(/\.js$/, "")));
-  const roots = [...paths, ...substitutes];
   await minifyInternals(folder, await keepReached(folder, files, roots, ".js"));
   const kept = await keepReached(folder, files, roots, ".js");
   await rewrite(folder, kept, (text) => text.replace(COMPUTED_IMPORT, `import(${BUNDLER_HINTS} `));
@@ -105,6 +99,43 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     await Deno.rename(join(folder, file), join(folder, "cjs", file));
   }
   await write(join(folder, "package.json"), JSON.stringify(manifestOf(entries, browser), null, 2));
+}
+
+/**
+ * Writes the scripts and declarations that `roots` import. The packages are compiled as one and not
+ * type-checked, which takes a third of the time: npm runs this when it installs from a repository.
+ */
+async function compile(root: string, roots: readonly string[], folder: string): Promise<void> {
+  const copy = await Deno.makeTempDir({ prefix: "felix-client-" });
+  try {
+    for (const file of (await Promise.all(PACKAGES.map((name) => filesIn(root, name)))).flat()) {
+      if (!file.endsWith(".ts") || file.endsWith("_test.ts")) continue;
+      const text = file === `${CERTIFICATES}.ts` ? "" : await Deno.readTextFile(join(root, file));
+      await write(join(copy, file), UNCHECKED + linkPackages(text, upFrom(file)));
+    }
+    const { imports, compilerOptions } = await readJson(join(root, "deno.json"));
+    const exports = Object.fromEntries(roots.map((path) => [`./${path}`, `./${path}.ts`]));
+    const manifest = { name: "@felix/all", version: "0.0.0", exports, imports, compilerOptions };
+    await write(join(copy, "deno.json"), JSON.stringify(manifest));
+    await Deno.copyFile(join(root, "deno.lock"), join(copy, "deno.lock"));
+    await Deno.mkdir(folder, { recursive: true });
+    await writeLibrary(copy, ".", folder);
+  } finally {
+    await Deno.remove(copy, { recursive: true });
+  }
+  // Files that nothing imports are packed as they are.
+  for (const file of await filesIn(folder)) {
+    if (!/\.(?:js|d\.ts)$/.test(file)) await Deno.remove(join(folder, file));
+  }
+  await rewrite(
+    folder,
+    await filesIn(folder),
+    (text, up) =>
+      text.replace(UNCHECKED, "").replaceAll(
+        `"${up}/${CERTIFICATES}.js"`,
+        `"@felix/${CERTIFICATES}"`,
+      ),
+  );
 }
 
 /** Halves a script's indentation in bytes, unless it may have a template that spans lines. */
@@ -186,34 +217,18 @@ function manifestOf(
   };
 }
 
-/**
- * Adds the files that `client/browser_imports.json` substitutes in browsers, which no entry point
- * imports. Returns the `browser` field for them.
- */
-async function writeBrowserFiles(
-  root: string,
-  folder: string,
-): Promise<ClientManifest["browser"]> {
-  const map = join(root, "client", "browser_imports.json");
+/** The `browser` field for the files that `client/browser_imports.json` substitutes. */
+async function browserField(root: string): Promise<ClientManifest["browser"]> {
+  const { imports } = await readJson(join(root, "client", "browser_imports.json"));
   const scriptOf = (source: string) => `./${join("client", source.replace(/\.ts$/, ".js"))}`;
-  const browser: Record<string, string> = {};
-  const { imports } = JSON.parse(await Deno.readTextFile(map));
-  for (const [usual, substitute] of Object.entries<string>(imports)) {
-    const script = browser[scriptOf(usual)] = scriptOf(substitute);
-    const transpile = ["transpile", "--quiet", "--source-map", "none", "--output"];
-    const paths = [join(folder, script), join("client", substitute)];
-    await run(Deno.execPath(), [...transpile, ...paths], root);
-    await rewrite(folder, [script], (text) => text.replace(/(from "\..*)\.ts"/g, '$1.js"'));
-  }
-  return browser;
+  return Object.fromEntries(Object.entries<string>(imports).map((pair) => pair.map(scriptOf)));
 }
 
 /** Rewrites `@felix/*` imports as relative paths; `up` leads from the file to the build root. */
 function linkPackages(text: string, up: string): string {
   return text.replace(
-    /^(?! \*)(.*(?:from |import\())"(@felix\/(\w+)(?:\/(\w+))?)"/gm,
-    (all, before, specifier, name, entry = "mod") =>
-      specifier === CERTIFICATES ? all : `${before}"${up}/${name}/${entry}.js"`,
+    /^(?! *\*)(.*(?:from |import\())"@felix\/(\w+)(?:\/(\w+))?"/gm,
+    (_, before, name, entry = "mod") => `${before}"${up}/${name}/${entry}.ts"`,
   );
 }
 
@@ -244,6 +259,12 @@ async function rewrite(
     const path = join(folder, file);
     await Deno.writeTextFile(path, change(await Deno.readTextFile(path), upFrom(file)));
   }
+}
+
+async function readJson(
+  path: string,
+): Promise<Record<"exports" | "imports" | "compilerOptions", Record<string, string>>> {
+  return JSON.parse(await Deno.readTextFile(path));
 }
 
 function upFrom(file: string): string {

@@ -2,14 +2,16 @@
 // task package`, and the one that npm builds from a repository. Also tests the client in common
 // build tools, and the libraries under a strict compiler. Needs npm and PostgreSQL.
 
-import { assert, assertEquals, assertExists, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
 import { foundAndReplace, Machines } from "../../tests/support/clusters/machines.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import { checkConditions } from "./conditions_check.ts";
 import { checkNestJs, checkOutbox } from "./examples_check.ts";
+import { ORDER_PRINTS, readme } from "./readme.ts";
 import { run } from "./run.ts";
 import { checkTestRunners, checkTools } from "./tools_check.ts";
 
@@ -23,19 +25,6 @@ const FELIX = "../node_modules/.bin/felix";
 const MAX_CLIENT_BYTES = 2_000_000;
 
 Deno.test.beforeAll(async () => void await run(Deno.execPath(), ["task", "package"], ROOT));
-
-/** The README and the pages that continue its walkthrough. */
-const PAGES = ["README.md", "docs/getting-started.md", "docs/standalone.md"];
-
-/** Returns the first code block in `PAGES` that contains `line`. */
-async function readme(line: string): Promise<string> {
-  const text = (await Promise.all(PAGES.map((page) => Deno.readTextFile(ROOT + page)))).join("");
-  const block = [...text.matchAll(/```(?:sh|js|yaml)\n([\s\S]*?)```/g)].find(([, code]) =>
-    code!.includes(line)
-  );
-  assertExists(block, `no page has ${line}`);
-  return block[1]!;
-}
 
 /** Runs a server until `use` has finished; returns its standard error. */
 async function serve(
@@ -170,7 +159,7 @@ Deno.test("the local package runs the README's tour in an empty folder", async (
     await context.step("the README's job runs on Node", async () => {
       await Deno.writeTextFile(`${folder.path}/order.mjs`, await readme("job.step"));
       const printed = await run("node", ["order.mjs"], folder.path);
-      assertEquals(printed, "charged 42\nshipped, approved by ada\n");
+      assertEquals(printed, ORDER_PRINTS);
     });
     await context.step("the console is served from the package's files", async () => {
       const dev = JSON.parse(await Deno.readTextFile(`${folder.path}/.felix/dev.json`));
@@ -221,6 +210,9 @@ Deno.test("the local package works in Jest and Vitest", async (context) => {
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
   await checkTestRunners(context, folder.path);
 });
+
+Deno.test("the README's example runs under unfriendly conditions", (context) =>
+  checkConditions(context, `${ROOT}dist/felix-${VERSION}.tgz`));
 
 const ADAPTED = [
   "keyv@5.6.0",
@@ -333,9 +325,6 @@ Deno.test("the README's commands and the tour work in an empty folder", async (c
   await using folder = await temporaryFolder();
   await using elsewhere = await temporaryFolder();
   const runtimes = await installRuntimes(elsewhere.path);
-  // npm builds this commit four times. Cache the bundles so that only the first build makes them.
-  Deno.env.set("FELIX_BUNDLES_CACHE", `${elsewhere.path}/bundles`);
-  using _cache = { [Symbol.dispose]: () => Deno.env.delete("FELIX_BUNDLES_CACHE") };
   await whileServing(await readme('npx -y "git+$URL" dev'), folder.path, async () => {
     const install = (await readme("npm install")).replace("$URL", `file://${ROOT}`);
     await run("bash", ["-c", install], folder.path);

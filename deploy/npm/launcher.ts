@@ -79,11 +79,17 @@ const child = start(process.argv.slice(2));
 // Do not forward Ctrl-C from a terminal, because the terminal sends it to the child too.
 const isFromTerminal = (signal: NodeJS.Signals): boolean =>
   signal === "SIGINT" && process.stdin.isTTY;
+/** Windows would kill a server without a drain, so there it is stopped by closing its input. */
+function forward(signal: NodeJS.Signals): void {
+  if (process.platform !== "win32") child.kill(signal);
+  else if (child.stdin !== null) child.stdin.end();
+  else child.kill();
+}
 let isStopping = false;
 for (const signal of SIGNALS) {
   process.on(signal, () => {
     isStopping ||= signal !== "SIGHUP";
-    if (!isFromTerminal(signal)) child.kill(signal);
+    if (!isFromTerminal(signal)) forward(signal);
   });
 }
 // Under `npx`, stop the child when the parent process exits: `npx` runs this launcher through a
@@ -94,7 +100,7 @@ if (process.env["npm_command"] === "exec") {
     // Send SIGTERM only once: a second signal would cut a server's drain short.
     if (isStopping || process.ppid === parent) return;
     isStopping = true;
-    child.kill("SIGTERM");
+    forward("SIGTERM");
   }, 500).unref();
 }
 child.on("exit", (code, signal) => {

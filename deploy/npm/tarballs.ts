@@ -39,7 +39,8 @@ export async function packCommand(root: string, dist: string): Promise<string> {
   // The repository lists Deno as a peer dependency, so that Deno does not install itself. The
   // tarball makes it a regular dependency.
   const { peerDependencies: { deno, ...peers } = {}, scripts: _, ...others } = manifest;
-  const installed = { ...others, dependencies: { deno }, peerDependencies: peers };
+  const built = { bin: { felix: "dist/felix/launcher.js" }, files: ["dist/felix"] };
+  const installed = { ...others, ...built, dependencies: { deno }, peerDependencies: peers };
   return await pack(join(dist, `felix-${manifest.version}.tgz`), async (folder) => {
     await Deno.mkdir(join(folder, "dist"));
     await run("cp", ["-r", join(dist, "felix"), join(folder, "dist")], root);

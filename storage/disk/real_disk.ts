@@ -337,9 +337,10 @@ export class RealDisk implements Disk {
           // Unlock explicitly: a child process that another thread has just forked shares the lock.
           try {
             file.unlockSync();
-          } finally {
-            file.close();
+          } catch {
+            // Wine refuses this, and Windows has no forks: closing releases the lock.
           }
+          file.close();
         },
       };
     });
