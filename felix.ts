@@ -33,12 +33,22 @@ function endWithLauncher(): void {
   Deno.unrefTimer(timer);
 }
 
+/** Keeps requests to this machine, such as those to `felix dev`, away from a proxy. */
+async function bypassProxy(): Promise<void> {
+  if (Deno.permissions.querySync({ name: "env" }).state !== "granted") return;
+  if (!Object.keys(Deno.env.toObject()).some((name) => /^(?:https?|all)_proxy$/i.test(name))) {
+    return;
+  }
+  (await import("@felix/service")).bypassProxyFor();
+}
+
 async function run(args: readonly string[]): Promise<number> {
   const [name = ""] = args;
   if (name === "--version") {
     Deno.stdout.writeSync(new TextEncoder().encode(`felix ${manifest.version}\n`));
     return 0;
   }
+  await bypassProxy();
   if (name === "log") return await (await import("@felix/storage/inspect")).runLogCommand(args);
   if (name === "raft") return await (await import("@felix/raft/command")).runRaft(args.slice(1));
   if (Object.hasOwn(SERVERS, name)) {

@@ -214,6 +214,24 @@ Deno.test("the local package works in Jest and Vitest", async (context) => {
 Deno.test("the README's example runs under unfriendly conditions", (context) =>
   checkConditions(context, `${ROOT}dist/felix-${VERSION}.tgz`));
 
+const LINTERS = ["@arethetypeswrong/cli@0.18.5", "publint@0.3.25"];
+
+Deno.test("the packages pass publint and arethetypeswrong", async () => {
+  await using folder = await temporaryFolder();
+  await run("npm", ["install", "--prefix", ".", ...LINTERS], folder.path);
+  const exceptions = [
+    // Both builds share one set of declarations, so that their types are the same types. That is
+    // wrong only for a default import, and nothing is exported as a default.
+    ...["--ignore-rules", "false-cjs"],
+    // It runs only in Deno, and has no CommonJS build.
+    ...["--exclude-entrypoints", "./cli"],
+  ];
+  for (const tarball of [CLIENT_TARBALL, `${ROOT}dist/felix-${VERSION}.tgz`]) {
+    await run("npx", ["publint", "run", tarball], folder.path);
+    await run("npx", ["attw", tarball, ...exceptions], folder.path);
+  }
+});
+
 const ADAPTED = [
   "keyv@5.6.0",
   "@keyv/test-suite@2.1.2",
