@@ -34,6 +34,8 @@ async function isCurrent(): Promise<boolean> {
   return paths.every((path) => statSync(path).mtimeMs < mtimeMs);
 }
 
+// pnpm puts temporary files into `node_modules`, where Deno does not compile TypeScript.
+if (Deno.env.get("TMPDIR")?.includes("node_modules")) Deno.env.delete("TMPDIR");
 if (!await isCurrent()) {
   console.error("Building Felix; this takes up to a minute.");
   const start = new Date();

@@ -1,7 +1,7 @@
 // The npm launcher under Node, with a stand-in for the `deno` package whose install script has not
 // run, and a server that counts its stop requests.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { poll, within } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -54,6 +54,14 @@ async function install(
   const transpile = ["transpile", "--quiet", "--source-map", "none", "--output"];
   await succeed(Deno.execPath(), [...transpile, `${folder.path}/launcher.js`, source]);
 }
+
+testWith("node", "a package that was not built names the command that builds it", async () => {
+  await using folder = await temporaryFolder();
+  const command = `${folder.path}/deploy/npm/felix.mjs`;
+  await Deno.mkdir(`${folder.path}/deploy/npm`, { recursive: true });
+  await Deno.copyFile(new URL("deploy/npm/felix.js", REPOSITORY_ROOT), command);
+  await assertRejects(() => succeed("node", [command]), Error, "--ignore-scripts=false");
+});
 
 testWith("node", "a server stops when its launcher is killed", async () => {
   await using folder = await temporaryFolder();
