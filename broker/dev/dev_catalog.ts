@@ -154,13 +154,7 @@ export class DevCatalog {
 
   /** Edits the created entries of a namespace, adding it if needed. Call it within a turn. */
   async change(scope: Scope, edit: Change["edit"]): Promise<void> {
-    const { changes, applied }: Batch = this.#batch ??= {
-      changes: [],
-      applied: Promise.resolve().then(() => {
-        this.#batch = null;
-        return this.#apply(changes);
-      }),
-    };
+    const { changes, applied } = this.#batch ??= this.#newBatch();
     const change = { scope, edit };
     changes.push(change);
     try {
@@ -172,6 +166,16 @@ export class DevCatalog {
       this.#retried = alone.catch(() => {});
       await alone;
     }
+  }
+
+  /** A batch that is written once the tasks of the turn have added their changes. */
+  #newBatch(): Batch {
+    const changes: Change[] = [];
+    const applied = Promise.resolve().then(() => {
+      this.#batch = null;
+      return this.#apply(changes);
+    });
+    return { changes, applied };
   }
 
   async #apply(changes: readonly Change[]): Promise<void> {
