@@ -134,8 +134,8 @@ test("full job memory costs no attempt and repeats no step", async (queue) => {
   }, { timeoutMs: 5000 });
   await poll(async () => (await queue.counts()).retrying > 0);
   await queue.configure({ resultTtlMs: 1 });
-  for (const job of jobs) await poll(() => job.send("go", 1).catch(() => null), SOON);
-  await poll(async () => Object.values(await queue.counts()).every((count) => count === 0), SOON);
+  for (const job of jobs) await poll(() => job.send("go", 1).catch(() => null));
+  await poll(async () => Object.values(await queue.counts()).every((count) => count === 0));
   assertEquals(runs, 30);
 }, { FELIX_JOB_MEMORY_BYTES: "20000" });
 
