@@ -1,6 +1,7 @@
 // Every operation that sends a request, against every fault. The error follows from the operation's
 // effect and from whether a broker may have applied the request (spec/client.md §4.1).
 
+import type { FelixClaim } from "../groups/claim.ts";
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import type { FelixClient } from "../client_types.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
@@ -79,6 +80,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "claim.ack": ({ claim }, o) => claim.ack(o),
     "claim.nack": ({ claim }, o) => claim.nack(o),
     "claim.extend": ({ claim }, o) => claim.extend(1000, o),
+    "claim.extendToTimeout": ({ claim }, o) => (claim as FelixClaim).extendToTimeout(1000, 1, o),
     "claim.deadLetter": ({ claim }, o) => claim.deadLetter(o),
     "group.ackAll": ({ group, claim }, o) => group.ackAll([claim], o),
     "group.discard": ({ group }, o) => group.discard(RECORD, o),

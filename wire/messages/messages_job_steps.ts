@@ -58,9 +58,19 @@ export interface JobSavedMessage extends WithRequestId {
 }
 
 /** Ends a claim, and starts its job afresh with other data; answered by `cache_ok`. */
-export interface JobRestartMessage extends Omit<JobParkMessage, "type" | "wakes" | "whole_key"> {
+export interface JobRestartMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.job_restart";
+  /** Offset of the job's record. */
+  readonly offset: bigint;
+  /** Delivery number of the claim. */
+  readonly attempts: number;
+  /** The fencing `token` from the poll's response, which identifies the claim. */
+  readonly token: number;
+  /** Id of the log that the job was claimed from. */
+  readonly log_id?: string;
+  /** The job starts again after this time. */
+  readonly delay_ms: bigint;
   /** The job's new payload. */
   readonly data: Uint8Array;
   /** The waits that have not returned to the handler. Their values stay. */
