@@ -3,7 +3,7 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { isIP } from "node:net";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import type { AdminClient } from "../../admin/admin_client.ts";
 import { AdminError } from "../../admin/http/admin_error.ts";
 import { adminClient } from "../admin/command_forms.ts";
@@ -171,9 +171,15 @@ function adminPermissions(tenant: string): string[] {
   ].sort();
 }
 
+/** A path as it can be pasted into a shell; Windows' shells need double quotes. */
+function shellWord(path: string): string {
+  if (/^[\w@+=:./-]+$/.test(path)) return path;
+  return sep === "/" ? `'${path.replaceAll("'", "'\\''")}'` : `"${path}"`;
+}
+
 function startLines(parent: string, machines: readonly Machine[]): string {
   return machines.map((machine) =>
-    `  felix server ${join(parent, nodeName(machine))}    # on ${machine.host}\n`
+    `  felix server ${shellWord(join(parent, nodeName(machine)))}    # on ${machine.host}\n`
   ).join("");
 }
 
@@ -234,7 +240,7 @@ async function init(call: Call): Promise<void> {
   call.print(
     { admin: context, machines: machines.map((one) => describe(out, one)) },
     `Copy each directory to its machine, and start it there:\n\n${startLines(out, machines)}\n` +
-      `Then:\n\n  felix --context ${context} cluster status\n\n` +
+      `Then:\n\n  felix --context ${shellWord(context)} cluster status\n\n` +
       `${context} holds the CA's key and the administrator's secret: back it up, and keep it ` +
       `private.\n${portsNote(ports, machines)}${kafkaNote(ports, machines)}` +
       toleranceNote(machines),

@@ -57,6 +57,15 @@ Deno.test("init picks TCP between brokers, and `auto` workers except on loopback
   assertEquals(await written("c", "--hosts 127.0.0.2 --workers 2"), ["tcp", 2, "5000, 5010"]);
 });
 
+Deno.test("init quotes an odd path in the commands that it prints", async () => {
+  await using folder = await temporaryFolder();
+  const printed = await done(felixIn(folder.path), "cluster init --out it's#1 --hosts a.example");
+  const paths = [...printed.matchAll(/^ {2}felix (?:server|--context) (\S+)/gm)].map(([, path]) =>
+    path
+  );
+  assertEquals(paths, ["'it'\\''s#1/node-1'", "'it'\\''s#1/admin'"]);
+});
+
 Deno.test("init writes a Kafka port only on request", async () => {
   await using folder = await temporaryFolder();
   const rows = [["", undefined], ["--kafka", 9092], ["--kafka --base-port 7000", 7006], [
