@@ -134,7 +134,7 @@ export interface TestJobOptions
   readonly headers?: Readonly<Record<string, string>>;
   /** By name, functions that run in place of steps' own. */
   readonly steps?: Readonly<Record<string, () => unknown>>;
-  /** By name, the values that `waitFor` returns. Any other wait times out. */
+  /** By name, what `waitFor` returns, also after each restart. Any other wait times out. */
   readonly values?: Readonly<Record<string, unknown>>;
   /** By the name of a `children` call, the handler of one child; by default results are empty. */
   readonly children?: Readonly<Record<string, (data: never, index: number) => unknown>>;

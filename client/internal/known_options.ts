@@ -136,7 +136,7 @@ export const NEW_JOB = { ...JOB, data: true } as const;
 export const JOBS = { ...CALL, newestFirst: true, previewBytes: true } as const;
 export const JOB_INFO = { ...CALL, steps: true } as const;
 export const RETRY_JOB = { ...CALL, rerun: true } as const;
-export const RESTART = { delayMs: true } as const;
+export const RESTART = { delayMs: true, keep: true } as const;
 export const CANCEL_JOB = { ...CALL, force: true } as const;
 export const STEP = {
   attempts: true,

@@ -84,7 +84,7 @@ export class JobRunner<Data> {
     link.core.hooks.optionNames.check(OPERATION, { steps }, { steps: known.STEP });
     checkStepOptions(steps, OPERATION);
     const { maxAttempts } = this.#retry;
-    this.#memory = { link, errors, steps, maxAttempts, lingersMs: new Map() };
+    this.#memory = { link, errors, steps: options.steps, maxAttempts, lingersMs: new Map() };
   }
 
   /** Runs one job. Resolves to `undefined` for a plain ack, which most jobs end with. */

@@ -488,9 +488,13 @@ export interface WorkflowJob<Data = unknown> extends HandlerJob<Data> {
   waitFor<Value = unknown>(name: string): Promise<Value>;
   /**
    * Ends the handler, and starts the job afresh with `data` (at most 1 MiB) under the same id. Only
-   * values that no `waitFor` has returned stay. Await it: it never resolves. Needs 0.5.0 brokers.
+   * values that no `waitFor` has taken stay, and those named in `keep`. Await it: it never
+   * resolves. Needs 0.5.0 brokers.
    */
-  restart(data: Data, options?: { readonly delayMs?: number }): Promise<never>;
+  restart(
+    data: Data,
+    options?: { readonly delayMs?: number; readonly keep?: readonly string[] },
+  ): Promise<never>;
 }
 
 /** A subclass of `Error`. */

@@ -1,7 +1,7 @@
 // A job as its handler sees it, for one run (spec/jobs.md §7). Most handlers make no call and never
 // read their signal, so both are set up on demand.
 
-import { JOB_LIMITS } from "@felix/wire";
+import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { JobError, TimeoutError, UnsupportedError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { FelixClaim } from "../groups/claim.ts";
@@ -22,7 +22,7 @@ import type { ChildQueue } from "./steps/children.ts";
 import { type Ending, HandlerRun, type WorkerMemory } from "./steps/handler_run.ts";
 import { runStep } from "./steps/run_step.ts";
 import { delayOf, runChildren, runSleep, runWaitFor } from "./steps/run_waits.ts";
-import { isBrokerFull } from "./steps/step_store.ts";
+import { isBrokerFull, stepLimit } from "./steps/step_store.ts";
 import { decodeValue, encodeValue } from "./steps/stored_value.ts";
 
 const OPERATION = "queue.work";
@@ -126,13 +126,24 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     return await runWaitFor(this.#useCalls(), name, options?.timeoutMs) as Value;
   }
 
-  async restart(data: Data, options: { readonly delayMs?: number } = {}): Promise<never> {
-    const operation = "job.restart";
+  async restart(
+    data: Data,
+    options: { readonly delayMs?: number; readonly keep?: readonly string[] } = {},
+  ): Promise<never> {
+    const [operation, calls, { delayMs = 0, keep = [] }] = [
+      "job.restart",
+      this.#useCalls(),
+      options,
+    ];
     this.#link.core.hooks.optionNames.check(operation, options, known.RESTART);
+    refuse(Array.isArray(keep) ? null : "keep must be an array of names", operation);
+    for (const name of keep) refuse(nameProblem("a name in keep", name), operation);
+    refuse(data === undefined ? "the data must be defined" : null, operation);
     const bytes = encode(this.#link.codec, data, operation);
-    const isValid = data !== undefined && bytes.length <= JOB_LIMITS.restartBytes;
-    refuse(isValid ? null : "the data must be defined, and at most 1 MiB", operation);
-    return await this.#useCalls().restart(bytes, delayOf(options.delayMs ?? 0, operation));
+    if (bytes.length > JOB_LIMITS.restartBytes) {
+      throw stepLimit("a restart has at most 1 MiB of data");
+    }
+    return await calls.restart(bytes, delayOf(delayMs, operation), keep);
   }
 
   children<Input, Result>(

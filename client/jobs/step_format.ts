@@ -63,6 +63,8 @@ export interface StepEntry {
   readonly attempt?: number;
   /** For a call after a failure: the step whose function made it; empty if the handler did. */
   readonly in?: string;
+  /** The step whose function made the call; a rerun of the call runs that step again. */
+  readonly within?: string;
   /** A step's error as text. */
   readonly reason?: string;
   /** Whether a wait has `received` its timeout rather than a value. */

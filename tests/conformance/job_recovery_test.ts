@@ -1,10 +1,11 @@
 // The ways forward for a workflow: restarts, reruns, values, and the broker's limits (spec/jobs.md
 // §8).
 
-import type { FelixClient, JobHandle, QueueHandle } from "@felix/client";
+import type { FelixClient, JobHandle, QueueHandle, StepContext } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
+import { freeUdpPort } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -22,7 +23,8 @@ function test(
   env: Record<string, string> = {},
 ): void {
   Deno.test(name, async () => {
-    await using broker = await DevBroker.start({ durable: true, catalog, env });
+    const port = await freeUdpPort();
+    await using broker = await DevBroker.start({ durable: true, catalog, env, port });
     await using client = await connectTo(broker);
     await run(client.queue("events"), client, broker);
   });
@@ -84,6 +86,50 @@ test("a rerun forgets the named steps, values and children only", async (queue, 
   await job.result(SOON);
   assertEquals(runs, ["charge", "ship", "child", "ship", "child"]);
   assertEquals(await job.retry({ rerun: ["ship"] }), false);
+});
+
+test("a restart keeps the value of a wait that lost a race, if asked to", async (queue) => {
+  await using _ = queue.work(async (job) => {
+    if (job.data === 2) return "never stopped";
+    if (await Promise.race([job.waitFor("stop"), job.sleep("tick", 1000)])) return job.data;
+    await job.step("send", () => queue.job(job.id).send("stop", true));
+    await job.sleep("pause", 100);
+    await job.restart(job.data as number + 1, { keep: ["stop"] });
+  });
+  assertEquals(await (await queue.add(0)).result(SOON), 1);
+});
+
+test("a restart with too much data is not tried again", async (queue) => {
+  await using _ = queue.work((job) => job.restart("x".repeat(2 ** 20)));
+  const job = await queue.add(null);
+  await assertRejects(() => job.result(SOON), FelixError, "1 MiB");
+  assertEquals((await job.info())!.attempts, 1);
+});
+
+test("a rerun of a nested step runs the steps around it, and no other", async (queue) => {
+  const runs: string[] = [];
+  await using _ = queue.work(async (job) => {
+    const count = await job.step("outer", async () => {
+      await job.step("beside", () => runs.push("beside"));
+      return await job.step("middle", () => job.step("inner", () => runs.push("inner")));
+    });
+    if (count === 2) throw new Error("too few");
+  });
+  const job = await queue.add(null, { attempts: 1 });
+  await until(job, "dead");
+  assert(await job.retry({ rerun: ["inner"] }));
+  await job.result(SOON);
+  assertEquals(runs, ["beside", "inner", "inner"]);
+});
+
+test("a worker's step options give a step its signal", async (queue) => {
+  const signals: AbortSignal[] = [];
+  const hang = (context?: StepContext) => (signals.push(context!.signal), new Promise(() => {}));
+  await using _ = queue.work((job) => job.step("hang", hang), {
+    steps: { attempts: 1, timeoutMs: 50 },
+  });
+  await until(await queue.add(null), "dead");
+  assertEquals(signals.map(({ aborted }) => aborted), [true]);
 });
 
 test("a delayed job takes values, which no header shows", async (queue, _client, broker) => {

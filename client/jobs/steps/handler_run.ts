@@ -149,6 +149,7 @@ export class HandlerRun {
     [this.#idleMs, this.#lastName] = [undefined, name];
     const call = order.open(scope?.call, name, kind === "step" || kind === "planned");
     failures.called(call);
+    if (scope !== undefined) store.outers.set(name, scope.call.name);
     if (call.hasEffect) this.#unstarted.add(call);
     let settled: Settled<Value>;
     try {
@@ -263,11 +264,11 @@ export class HandlerRun {
   }
 
   /** Ends the run; once its running steps have ended, the job starts afresh with `data`. */
-  restart(data: Uint8Array, delayMs: number): Promise<never> {
+  restart(data: Uint8Array, delayMs: number, keep: readonly string[]): Promise<never> {
     const [scope, { store, order }] = [this.#scope, this];
     refuse(scope === undefined ? null : "a step cannot restart its job", "job.restart");
     if (!this.#mayStart(scope)) return this.#refuse();
-    const awaited = [...store.awaited];
+    const awaited = [...new Set([...store.awaited, ...keep])];
     const send = (claim: HeldClaim) => store.restart(claim, data, delayMs, awaited);
     const call = order.open(undefined);
     this.end({ kind: "parked", restarts: true, send });

@@ -149,11 +149,11 @@ async function runFunction(
   attempt: number,
   timeoutMs: number | undefined,
 ) {
-  const { name, options, job } = step;
+  const { name, options = run.worker.steps, job } = step;
   const span = isTraced(run.worker.link) ? startStepSpan(name, attempt) : undefined;
   // Pass no argument without options: the function may have an optional parameter of its own.
   const start = options === undefined ? step.run as () => unknown : () => step.run(context);
-  if ((options ?? timeoutMs) === undefined) return await run.runFunction(call, start, span);
+  if (options === undefined) return await run.runFunction(call, start, span);
   const timeout = new AbortController();
   let signal: AbortSignal | undefined;
   const context = {

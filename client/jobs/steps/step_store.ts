@@ -90,6 +90,8 @@ export class StepStore {
   #stalled = { totalMs: 0, untilMs: 0 };
   /** By the name of a call, the `in` of its entries. */
   readonly callers: Map<string, string> = new Map();
+  /** The `within` member for the entries of each call that a step's function has made. */
+  readonly outers: Map<string, string> = new Map();
   readonly #link: QueueLink;
   readonly #job: WorkerJob;
   readonly #mayRenew: boolean;
@@ -223,7 +225,9 @@ export class StepStore {
     const isRepeatable = kind === "failed" || kind === "uncaught" || kind === "retried";
     const serial = isRepeatable && { serial: this.#identities.size };
     const caller = this.callers.has(name) && { in: this.callers.get(name)! };
-    const stored = { ...fields, at: this.nowMs, run: this.#loaded!.atMs, ...serial, ...caller };
+    const outer = this.outers.has(name) && { within: this.outers.get(name)! };
+    const times = { at: this.nowMs, run: this.#loaded!.atMs };
+    const stored = { ...fields, ...times, ...serial, ...caller, ...outer };
     const isKnown = ["step", "sleep", "planned"].includes(kind) || this.first(name, "planned");
     const bytes = encodeStep(stored, !isKnown);
     if (this.#used.bytes + bytes.length > JOB_LIMITS.stepBytes) throw tooLarge();

@@ -208,6 +208,10 @@ export class JobSteps {
       const unknown = names.find((name) => !heads.some((head) => head.name === name));
       if (unknown !== undefined) throw invalid(`the job has no call or value named "${unknown}"`);
       const [named, at] = [new Set<unknown>(names), Math.floor(this.#on.environment.wallMs())];
+      // A call is made again only if the steps around it run again.
+      for (const inner of named) {
+        for (const { name, within } of heads) if (name === inner && within) named.add(within);
+      }
       const [kept, children]: [Uint8Array[], Uint8Array[]] = [[], []];
       for (const [index, { kind, name }] of heads.entries()) {
         const stays = !named.has(name) || kind === "uncaught" || kind === "forgotten";

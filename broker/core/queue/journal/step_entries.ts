@@ -22,6 +22,8 @@ export interface EntryHead {
   readonly at?: unknown;
   readonly until?: unknown;
   readonly timedOut?: unknown;
+  /** The name of the step whose function made the call. */
+  readonly within?: unknown;
 }
 
 /** How a job has last restarted: its new data, the Unix time of that, and when it is due. */
