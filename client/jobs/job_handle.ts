@@ -19,7 +19,7 @@ import type { CallOptions } from "../types.ts";
 import { decoded, encode, refuse } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";
 import { operationOf, pauseAfter, type QueueLink } from "./queue_link.ts";
-import { tooOld } from "./queue_settings.ts";
+import { JOB_TERMS, tooOld } from "./queue_settings.ts";
 import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
 import { ChildCensus, type ParentJob } from "./child_census.ts";
@@ -244,7 +244,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     }
     const { steps = [] } = await link.ask(shard, "deno.job_rerun", { offset, names }, call)
       .catch((error) => {
-        throw error.code === "unsupported" ? tooOld("rerun", operation, "0.5.0") : error;
+        throw error.code === "unsupported" ? tooOld("rerun", operation, JOB_TERMS) : error;
       });
     await afterWrite(operation, cancelOrphans(link.jobs, link.scope.route, [steps], call));
     return true;
@@ -270,9 +270,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
       if (answer?.outcome === "delayed") isDelayed = true;
       else if (answer && answer.outcome !== "unknown") return answer.outcome;
     }
-    const why = isDelayed
-      ? "is still delayed, and takes values only on brokers of 0.5.0"
-      : NO_RESULT.unknown;
+    const why = isDelayed ? `is still delayed, so a value needs ${JOB_TERMS}` : NO_RESULT.unknown;
     const detail = isDelayed ? { reason: "delayed" } : undefined;
     throw new JobError("unknown", { message: `job ${this.id} ${why}`, operation, detail });
   }

@@ -1,7 +1,8 @@
-// Jobs with an expiry, and lists that are continued, on a broker of 0.4.0 (spec/jobs.md §6, §7).
+// Jobs with an expiry, continued lists, reruns and values on a broker of 0.4.0 (spec/jobs.md §6,
+// §7, §8).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { UnsupportedError } from "../errors/classes.ts";
+import { JobError, UnsupportedError } from "../errors/classes.ts";
 import { connectTo } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../../tests/scripted/scripted_broker.ts";
 import { test } from "../../tests/scripted/virtual_time.ts";
@@ -54,4 +55,21 @@ test("a list continues inside a page of an older broker", async () => {
     const rest = await Array.fromAsync(listJobs(link, "completed", {}, { cursor, skip: 1 }));
     assertEquals(rest.map(({ job }) => job.id), ids.slice(at + 1));
   }
+});
+
+test("an older broker refuses a rerun, and a value for a delayed job", async () => {
+  const types = ["deno.job_get", "deno.job_rerun", "deno.job_send", "group_redrive"] as const;
+  const script = on(types, (stream, { type, request_id }) => {
+    const jobs = [{ ...JOB, state: "dead", offset: 0n } as const];
+    if (type === "deno.job_get") stream.send({ type: "deno.job_page", request_id, jobs });
+    else if (type !== "deno.job_send") {
+      stream.send({ type: "unsupported", request_type: type, request_id });
+    } else stream.send({ type: "deno.job_sent", request_id, outcome: "delayed" });
+  });
+  await using broker = await ScriptedBroker.start(script);
+  await using client = await connectTo(broker);
+  const [job, needs] = [client.queue("orders").job("0@0"), "needs brokers of 0.5.0 or later"];
+  await assertRejects(() => job.retry({ rerun: ["ship"] }), UnsupportedError, `rerun ${needs}`);
+  assertEquals(script.seen, 2, "no plain retry takes the place of the rerun");
+  await assertRejects(() => job.send("approval", true), JobError, `a value ${needs}`);
 });

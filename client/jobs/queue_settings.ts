@@ -13,9 +13,17 @@ import { allWrites } from "../call/call.ts";
 
 const OPERATION = "queue.configure";
 
+/** What restarts, reruns and values for delayed jobs need. */
+export const JOB_TERMS =
+  "brokers of 0.5.0 or later, and in a cluster `felix feature finalize deno_job_terms`";
+
 /** The error for an option that an older broker ignored. */
-export function tooOld(option: string, operation: string, release = "0.3.0"): UnsupportedError {
-  const message = `${option} needs brokers of ${release} or later`;
+export function tooOld(
+  option: string,
+  operation: string,
+  needed = "brokers of 0.3.0 or later",
+): UnsupportedError {
+  const message = `${option} needs ${needed}`;
   return new UnsupportedError({ message, operation, feature: option });
 }
 

@@ -103,6 +103,23 @@ Deno.test("retention waits for unfinished jobs, and a full queue refuses more", 
   assert(await broker.metric("felix_storage_retention_bytes_reclaimed_total") > 0);
 });
 
+testWithPermissions("felix job retry --rerun forgets the named steps", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const [felix, queue, runs] = [felixAt(broker), client.queue("events"), [] as string[]];
+  await using _ = queue.work(async (job) => {
+    for (const name of ["a", "b", "c"]) await job.step(name, () => runs.push(name));
+    if (runs.length === 3) throw new Error("stuck");
+  });
+  const job = await queue.add(null, { id: "x", attempts: 1 });
+  await assertRejects(() => job.result(), FelixError, "stuck");
+  assertMatch(await fails(felix, 2, "job retry events --all --rerun a"), /needs named jobs/);
+  assertMatch(await fails(felix, 4, "job retry events x --rerun d"), /no call or value named "d"/);
+  assertEquals(await done(felix, "job retry events x --rerun a --rerun c"), "retried x\n");
+  await job.result();
+  assertEquals(runs, ["a", "b", "c", "a", "c"]);
+});
+
 testWithPermissions("the felix job, queue and schedule commands work", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const felix = felixAt(broker);

@@ -250,11 +250,9 @@ async function nonceOf({ name, parent, store }: ChildrenCall, owner: string, dig
   const addedMs = store.epoch === undefined ? undefined : (await entryOf(parent))?.added_ms;
   if (addedMs === undefined) return randomName();
   const place = [owner, parent.link.scope.group, store.epoch, shard, offset];
-  // Each rerun of the call leaves an entry, and gets new children.
-  const reruns = store.entriesOf(name).filter(({ kind }) => kind === "forgotten").map(({ at }) =>
-    at
-  );
-  return digestOf([...place, name, digest, ...reruns]) + addedMs.toString(36);
+  // Each rerun of the call gets new children.
+  const rerun = store.first(name, "forgotten");
+  return digestOf([...place, name, digest, ...rerun ? [rerun.at] : []]) + addedMs.toString(36);
 }
 
 function placeOf({ scope: { route, group } }: QueueLink) {

@@ -13,7 +13,7 @@ import type { Span } from "../../runtime/tracing.ts";
 import { ALL_WAKES, holdChildren, linkTo } from "../child_requests.ts";
 import { refuse } from "../job_content.ts";
 import type { QueueLink } from "../queue_link.ts";
-import { tooOld } from "../queue_settings.ts";
+import { JOB_TERMS, tooOld } from "../queue_settings.ts";
 import type { StepOptions } from "../queue_types.ts";
 import { type Call, CallOrder, type Wait } from "./call_order.ts";
 import { openChildren, retryChildren } from "./children.ts";
@@ -272,7 +272,7 @@ export class HandlerRun {
     const call = order.open(undefined);
     this.end({ kind: "parked", restarts: true, send });
     return store.load().then(() => {
-      if (!store.mayRestart) throw tooOld("restart", "job.restart", "0.5.0");
+      if (!store.mayRestart) throw tooOld("restart", "job.restart", JOB_TERMS);
     }).catch((error) => {
       if (this.#ending?.kind !== "parked") return;
       this.#ending = isBrokerFull(error) ? this.#awaitingSpace() : { kind: "failed", error };
@@ -332,7 +332,8 @@ export class HandlerRun {
 
   /** Whether `call` is new, and may be on a branch that a rebuilt error has led to. */
   #mayStray({ name, outer }: Call): boolean {
-    return this.store.entriesOf(name).every(({ kind }) => kind === "received") &&
+    const entries = this.store.entriesOf(name);
+    return entries.every(({ kind }) => kind === "received" || kind === "forgotten") &&
       this.failures.misleading(outer) !== undefined;
   }
 

@@ -9,7 +9,7 @@ import { resultTtlMsOf } from "../journal/job_format.ts";
 import { earlyValuesIn } from "../journal/job_terms.ts";
 import { entryOf, headOf, leadingKindOf, receivedEntry } from "../journal/step_entries.ts";
 import { replacementIn, replacingEntry, restartedEntry } from "../journal/step_entries.ts";
-import { type Restart, restartIn } from "../journal/step_entries.ts";
+import { dataOf, joinParts, type Restart, restartIn, splitParts } from "../journal/step_entries.ts";
 import { FIRST_SLOT, parseStepOwner, PROGRESS_SLOT } from "../journal/stored_steps.ts";
 import { STEP_LIMITS, stepKey } from "../journal/stored_steps.ts";
 import { blockAt } from "../shared/record_pages.ts";
@@ -196,7 +196,8 @@ export class JobSteps {
 
   /**
    * Removes the calls and values with these names from a dead job, and retries it. Resolves to the
-   * removed entries that locate children; to `null` if the job is not dead. @throws {GroupRefused}
+   * removed entries that locate children; to `null` if the job is not dead. A crash may leave the
+   * job dead without them; the same request then completes the work. @throws {GroupRefused}
    */
   rerun(group: Group, offset: number, names: readonly string[]): Promise<Uint8Array[] | null> {
     const owner = group.stepOwner;
@@ -204,22 +205,9 @@ export class JobSteps {
       if (group.refreshJobs().stateOf(offset) !== "dead") return null;
       await this.#prepare(owner, offset);
       const { steps } = await this.read(owner, offset, true);
-      const heads = steps.map(headOf);
-      const unknown = names.find((name) => !heads.some((head) => head.name === name));
-      if (unknown !== undefined) throw invalid(`the job has no call or value named "${unknown}"`);
-      const [named, at] = [new Set<unknown>(names), Math.floor(this.#on.environment.wallMs())];
-      const [kept, children]: [Uint8Array[], Uint8Array[]] = [[], []];
-      for (const [index, { kind, name }] of heads.entries()) {
-        const stays = !named.has(name) || kind === "uncaught" || kind === "forgotten";
-        if (stays) kept.push(steps[index]!);
-        else if (kind === "planned" || kind === "released") children.push(steps[index]!);
-        // Leave a trace of children, from which the worker derives other ids for the next ones.
-        if (stays || kind !== "planned") continue;
-        kept.push(entryOf({ kind: "forgotten", name: "", of: name, at, serial: index }));
-      }
-      // A job without entries would get the values that it was sent while delayed again.
-      if (kept.length === 0) kept.push(entryOf({ kind: "forgotten", name: "", at }));
-      await this.#replace(owner, offset, kept);
+      const nowMs = Math.floor(this.#on.environment.wallMs());
+      const { entries, children } = forgetting(steps, names, nowMs);
+      await this.#replace(owner, offset, entries);
       await group.redrive(offset);
       return children;
     });
@@ -423,6 +411,34 @@ export class JobSteps {
     this.#ledger.charge(bytes - this.#chargedBytes);
     this.#chargedBytes = bytes;
   }
+}
+
+/**
+ * A job's entries after a rerun of `names`, and the removed ones that locate children. Each name
+ * gets one `forgotten` entry at the end. It shows a worker that the entries before it may be from
+ * another path, and lets a repeated request find the name and its children. @throws {GroupRefused}
+ */
+function forgetting(steps: readonly Uint8Array[], names: readonly string[], nowMs: number) {
+  const all = steps.map((entry) => ({ ...headOf(entry), entry }));
+  const [named, byName] = [new Set<unknown>(names), Map.groupBy(all, ({ name }) => name)];
+  const entries = steps.filter((_, at) =>
+    !named.has(all[at]!.name) || all[at]!.kind === "uncaught"
+  );
+  const children: Uint8Array[] = [];
+  for (const name of named) {
+    const own = byName.get(name);
+    if (own === undefined) throw invalid(`the job has no call or value named "${name}"`);
+    const before = own.find(({ kind }) => kind === "forgotten");
+    const planned = own.filter(({ kind }) => kind === "planned" || kind === "released");
+    const removed = before && planned.length === 0
+      ? splitParts(dataOf(before.entry))
+      : planned.map(({ entry }) => entry);
+    // The ids of the next children derive from this time, so it never repeats.
+    const at = Math.max(nowMs, Number(before?.at ?? 0) + 1);
+    entries.push(entryOf({ kind: "forgotten", name: "", of: name, at }, joinParts(removed)));
+    children.push(...removed);
+  }
+  return { entries, children };
 }
 
 /** Checks that a job with the entries `others` may take a further value. @throws {GroupRefused} */

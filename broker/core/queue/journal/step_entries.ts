@@ -47,6 +47,11 @@ export function headOf(entry: Uint8Array): EntryHead {
   }
 }
 
+/** The bytes after an entry's first line. */
+export function dataOf(entry: Uint8Array): Uint8Array {
+  return entry.subarray(entry.indexOf(NEWLINE) + 1);
+}
+
 export function entryOf(head: object, data: Uint8Array | null = null): Uint8Array {
   const line = encoder.encode(`${JSON.stringify(head)}\n`);
   const out = new FieldWriter(line.length + (data?.length ?? 0)).bytes(line);
@@ -67,8 +72,7 @@ export function restartedEntry({ data, atMs, untilMs }: Restart): Uint8Array {
 export function restartIn(entry: Uint8Array | undefined): Restart | null {
   if (entry === undefined || leadingKindOf(entry) !== "restarted") return null;
   const { at, until } = headOf(entry);
-  const data = entry.subarray(entry.indexOf(NEWLINE) + 1);
-  return { data, atMs: Number(at), untilMs: Number(until) };
+  return { data: dataOf(entry), atMs: Number(at), untilMs: Number(until) };
 }
 
 /** One entry that stands for all of `entries`. */
