@@ -32,7 +32,12 @@ export interface Trace {
   readonly effects: Map<string, Effect[]>;
   readonly runs: Run[];
   readonly problems: string[];
+  /** If set, the job dies once its program has returned, and leaves the result here. */
+  readonly death?: { result?: unknown };
 }
+
+/** The error with which a job dies that is to be rerun. */
+export const STUCK = "the job is stuck";
 
 /**
  * The error classes of steps, which handlers also recognize in a replay, and the worker's options.
@@ -85,7 +90,7 @@ export function runProgram(
   root: Program,
   job: HandlerJob<unknown>,
   children: QueueHandle<Child, string>,
-  { effects, runs, problems }: Trace,
+  { effects, runs, problems, death }: Trace,
   { faults, mayStart }: Pick<Run, "faults"> & { mayStart(): boolean },
   { Outage, Refusal, hasDefaults, retries }: ReturnType<typeof releaseOf>,
 ): Promise<unknown> {
@@ -191,5 +196,9 @@ export function runProgram(
         }
     }
   };
-  return run(root, "p");
+  if (death === undefined) return run(root, "p");
+  return run(root, "p").then((result) => {
+    death.result = result;
+    return job.step("end", () => Promise.reject(new Error(STUCK)), { attempts: 1 });
+  });
 }

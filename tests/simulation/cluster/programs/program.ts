@@ -79,6 +79,17 @@ export function hasDefaults(index: number): boolean {
   return index % 3 === 0;
 }
 
+/** The path of the part that program number `index` reruns after it has died at its end, if any. */
+export function rerunOf(program: Program, index: number): string | undefined {
+  const parts = partsOf(program, "p");
+  return index % 5 === 2 ? parts[Math.floor(index / 5) % parts.length]![1] : undefined;
+}
+
+/** Whether the call `name` belongs to the part at `path`. */
+export function isWithin(name: string, path: string): boolean {
+  return name.startsWith(path) && !/\d/.test(name[path.length] ?? "");
+}
+
 /** Whether a step without attempts may fail before a `finally` step, which makes the job dead. */
 export function mayDie(program: Program, index: number): boolean {
   return !hasDefaults(index) && partsOf(program, "p").some(([{ kind }]) => kind === "finally");

@@ -1,5 +1,5 @@
 // Runs generated programs on real workers and brokers, which are stopped, killed and stalled at
-// random, and in `testJob`. Compares each job with the interpreter.
+// random or reach their limits, and in `testJob`. Compares each job with the interpreter.
 
 import type { FelixClient, GroupWorker } from "@felix/client";
 import { testJob } from "../../../../testing.ts";
@@ -7,9 +7,12 @@ import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { create, nextLeader } from "../scenarios/scene.ts";
 import { type Period, SimulatedProcess } from "../scheduler.ts";
-import { type Child, dataOf, releaseOf, restartFirst, runProgram, type Trace } from "./handler.ts";
+import { type Child, dataOf, releaseOf, restartFirst, runProgram } from "./handler.ts";
+import { STUCK, type Trace } from "./handler.ts";
 import { differences, wasInterrupted } from "./interpreter.ts";
-import { generatePrograms, hasDefaults, mayDie, type Program, walk } from "./program.ts";
+import { isLimit, reachLimits, whenAccepted } from "./limits.ts";
+import { generatePrograms, hasDefaults, isWithin, mayDie, type Program } from "./program.ts";
+import { rerunOf, walk } from "./program.ts";
 
 /** The worker of `RETRIED` has the option `steps`. */
 const [PARENTS, RETRIED, CHILDREN] = ["programs", "retried", "parts"];
@@ -37,12 +40,21 @@ interface Host {
   isStopping?: true;
 }
 
-/** Runs `count` programs; resolves to the differences of the smallest one that has any. */
-export async function runPrograms(cluster: SimulatedCluster, count: number): Promise<string[]> {
+/**
+ * Runs `count` programs; resolves to the differences of the smallest one that has any. Under
+ * `limits` nothing crashes, so no effect has a reason to repeat.
+ */
+export async function runPrograms(
+  cluster: SimulatedCluster,
+  count: number,
+  under: "faults" | "limits",
+): Promise<string[]> {
   const { scheduler, scheduler: { random } } = cluster;
   for (const stream of QUEUES) await create(cluster, "stream", stream);
   const programs = generatePrograms(random.below(2 ** 30), count);
-  const traces = programs.map((): Trace => ({ effects: new Map(), runs: [], problems: [] }));
+  const traces = programs.map((program, at): Trace => (
+    { effects: new Map(), runs: [], problems: [], ...rerunOf(program, at) && { death: {} } }
+  ));
   await using client = await cluster.connect();
   // Crashes must not use up a job's attempts.
   for (const name of QUEUES) await client.queue(name).configure({ attempts: 100 });
@@ -53,6 +65,9 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
 
   // Without a leader, a claim may expire and a drain may end before a step is stored.
   const outages: Period[] = [];
+  const onError = (error: unknown, { data = 0 }: { data: number | undefined }): undefined => {
+    if (isLimit(error)) traces[Math.abs(data)]!.problems.push(`an attempt failed with ${error}`);
+  };
   let spawned = 0;
   const spawn = (): Host => {
     const [name, address] = [`worker${++spawned}`, `198.51.100.${spawned}`];
@@ -77,7 +92,7 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
             { faults, mayStart },
             release,
           );
-        }, { ...WORKER, ...release.options })
+        }, { ...WORKER, ...release.options, onError })
       );
     });
     return host;
@@ -121,11 +136,12 @@ export async function runPrograms(cluster: SimulatedCluster, count: number): Pro
   const [found] = await Promise.all([
     Promise.all(programs.map(async (program, at) => {
       await sleep(at / count * FAULTY_MS);
-      const lines = await check(client, program, at, traces[at]!);
-      return lines.length > 0 ? lines : await checkTestJob(program, at);
+      const lines = await check(client, program, at, traces);
+      return lines.length > 0 || under === "limits" ? lines : await checkTestJob(program, at);
     })),
-    ...hosts.keys().map(disturb),
-    random.chance(0.5) && failOver(),
+    ...under === "limits"
+      ? [reachLimits(cluster, QUEUES.map((name) => client.queue(name)), endMs)]
+      : [...hosts.keys().map(disturb), random.chance(0.5) && failOver()],
   ]);
   for (const { process } of hosts) process.kill();
   const failed = found.filter((lines) => lines.length > 0);
@@ -167,26 +183,47 @@ async function checkTestJob(program: Program, index: number): Promise<string[]> 
   return problems.length === 0 ? [] : [JSON.stringify(program), "in testJob", ...problems];
 }
 
-/** Adds one job, sends its values, and returns the program and its differences if it has any. */
-async function check(client: FelixClient, program: Program, index: number, trace: Trace) {
-  const job = await client.queue(hasDefaults(index) ? RETRIED : PARENTS).add(dataOf(index), CALL);
+/**
+ * Adds one job, sends its values, and returns the program and its differences if it has any. A job
+ * that dies at its end is rerun: one part must then run afresh, and the others not again.
+ */
+async function check(client: FelixClient, program: Program, index: number, traces: Trace[]) {
+  const queue = client.queue(hasDefaults(index) ? RETRIED : PARENTS);
+  const job = await whenAccepted(() => queue.add(dataOf(index), CALL));
   const sends = new Map<string, string>();
-  const sending = walk(program).map(async ([part, path]) => {
-    if (part.kind !== "wait") return;
-    await sleep(part.sendAfterMs);
-    sends.set(path, await job.send(path, "sent", CALL));
-  });
-  let result = await job.result(CALL).catch(String);
-  for (let deaths = 0; deaths < 50 && mayDie(program, index); deaths++) {
-    if (!`${result}`.includes("because the handler then waited for")) break;
-    await job.retry(CALL);
-    result = await job.result(CALL).catch(String);
+  /** Sends the values of the part at `root`, and resolves to the job's result or error. */
+  const finish = async (root: string): Promise<unknown> => {
+    const sending = walk(program).map(async ([part, path]) => {
+      if (part.kind !== "wait" || !isWithin(path, root)) return;
+      await sleep(part.sendAfterMs);
+      sends.set(path, await whenAccepted(() => job.send(path, "sent", CALL)));
+    });
+    let result = await job.result(CALL).catch(String);
+    for (let deaths = 0; deaths < 50 && mayDie(program, index); deaths++) {
+      if (!`${result}`.includes("because the handler then waited for")) break;
+      await job.retry(CALL);
+      result = await job.result(CALL).catch(String);
+    }
+    await Promise.all(sending);
+    return result;
+  };
+  let [trace, result] = [traces[index]!, await finish("p")];
+  const rerun = rerunOf(program, index);
+  if (rerun !== undefined && `${result}`.includes(STUCK)) {
+    trace.problems.push(...differences(program, { ...trace, sends, result: trace.death!.result }));
+    // A stalled worker may still add to the earlier trace.
+    const effects = new Map([...trace.effects].filter(([name]) => !isWithin(name, rerun)));
+    trace = traces[index] = { effects, runs: trace.runs, problems: trace.problems };
+    const { calls = [] } = (await job.info({ ...CALL, steps: true }))!;
+    const names = calls.map(({ name }) => name).filter((name) => isWithin(name, rerun));
+    await job.retry({ ...CALL, rerun: names });
+    result = await finish(rerun);
   }
-  await Promise.all(sending);
   const problems = [...trace.problems, ...differences(program, { ...trace, sends, result })];
   const { logs = [], steps } = (await job.info({ ...CALL, steps: true }))!;
   // A run that fails or crashes may log its last lines again, as may a step that waits.
-  const mayRepeat = [...trace.effects.values()].flat().some(({ fails }) => fails) ||
+  const mayRepeat = rerun !== undefined ||
+    [...trace.effects.values()].flat().some(({ fails }) => fails) ||
     trace.runs.some(wasInterrupted) || walk(program).some(([{ kind }]) => kind === "nested");
   const lines = logs.filter(({ attempt }) => attempt === 1).map(({ text }) => text);
   if (!mayRepeat && new Set(lines).size < lines.length) problems.push(`its log is ${lines}`);

@@ -8,7 +8,7 @@ import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import type { Scenarios } from "../scenario.ts";
-import { connectRaw, create, nextLeader, startLoad } from "./scene.ts";
+import { connectRaw, create, limitVolumes, nextLeader, startLoad } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const MIB = 1024 * 1024;
@@ -23,16 +23,6 @@ interface NodeHealth {
 
 async function healthOf({ plane }: SimulatedCluster, { id }: SimulatedBroker) {
   return (await plane.ask<{ health?: NodeHealth }>("GET", `/v1/nodes/${id}`)).health;
-}
-
-/** Restarts the brokers on volumes whose free space they can measure. */
-async function limitVolumes(cluster: SimulatedCluster): Promise<void> {
-  for (const broker of cluster.brokers) {
-    await broker.stop();
-    broker.volume.sizeBytes = 16 * MIB;
-    broker.start();
-  }
-  await poll(async () => (await cluster.members()).length === cluster.brokers.length);
 }
 
 async function isRefusedAsFull(call: () => Promise<unknown>): Promise<void> {

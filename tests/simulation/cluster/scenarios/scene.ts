@@ -111,6 +111,16 @@ export async function isMissed(cluster: SimulatedCluster, { id }: SimulatedBroke
   await poll(isUnreachable, { everyMs: 100, what: `${id} is missed` });
 }
 
+/** Restarts the brokers on volumes of 16 MiB, whose free space they can measure. */
+export async function limitVolumes(cluster: SimulatedCluster): Promise<void> {
+  for (const broker of cluster.brokers) {
+    await broker.stop();
+    broker.volume.sizeBytes = 16 * 1024 * 1024;
+    broker.start();
+  }
+  await poll(async () => (await cluster.members()).length === cluster.brokers.length);
+}
+
 /** Fills the disk of a broker, and waits until a write has failed. */
 export async function fill(broker: SimulatedBroker): Promise<void> {
   const failures = () => broker.metric("felix_storage_full_total");
