@@ -25,6 +25,8 @@ const REMOVAL_CHECK_MS = 5000;
 const POLL_MS = 100;
 const REMIND_MS = 10_000;
 const PERMISSIONS = ["net", "read", "write", "env"].map((name) => `--allow-${name}`);
+/** Without `sys`, Deno cannot reach an identity provider if NODE_EXTRA_CA_CERTS is set. */
+const CONTROL_PLANE = ["--allow-sys", ...BUILD_PERMISSIONS];
 
 /** Runs until a stop request or the exit of a child; resolves to the exit code. */
 export async function supervise(
@@ -37,7 +39,7 @@ export async function supervise(
   const supervisor = new Supervisor(true);
   const { stopping } = supervisor;
   const spawn = (program: "broker" | "controlplane", variables: Record<string, string>) => {
-    const own = program === "controlplane" ? BUILD_PERMISSIONS : ["--allow-sys=statfs"];
+    const own = program === "controlplane" ? CONTROL_PLANE : ["--allow-sys=statfs"];
     const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
     const child = supervisor.start(["run", ...flags, ...programArguments(program)], variables);
     print(`started the ${program}, pid ${child.process.pid}`);

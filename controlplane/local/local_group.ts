@@ -28,7 +28,7 @@ export async function runMembers(
     "run",
     "--quiet",
     "--no-prompt",
-    ...["net", "read", "write", "env"].map((name) => `--allow-${name}`),
+    ...["net", "read", "write", "env", "sys"].map((name) => `--allow-${name}`),
     ...BUILD_PERMISSIONS,
     ...Deno.mainModule.endsWith(".js") ? BUNDLED : [],
     Deno.mainModule,

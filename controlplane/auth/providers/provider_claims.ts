@@ -23,7 +23,11 @@ export function checkProviderClaims(
   issuer: IdpIssuer,
   nowSeconds: number,
 ): ProviderIdentity {
-  const { azp, exp, nbf, iat } = payload;
+  const { exp, nbf, iat, typ } = payload;
+  // Providers sign logout and refresh tokens with the same keys, and for the same audience.
+  if (payload["events"] !== undefined || typ === "Refresh" || typ === "Offline") {
+    throw invalid("it is neither an access token nor an ID token");
+  }
   // Cognito's access tokens have no audience, and name their client instead.
   const isForClient = payload["aud"] === undefined && payload["token_use"] === "access";
   const aud = payload[isForClient ? "client_id" : "aud"];
@@ -31,13 +35,16 @@ export function checkProviderClaims(
   if (!issuer.audiences.some((each) => audiences.includes(each))) {
     throw invalid("it is for another audience");
   }
-  // A token that also lists foreign audiences must name a configured one in `azp` (OIDC Core
-  // §3.1.3.7).
+  // A token that also lists foreign audiences must name a configured one as its client (OIDC Core
+  // §3.1.3.7, RFC 9068 §2.2).
   const isShared = audiences.some((each) => !issuer.audiences.includes(each));
-  if (isShared && !issuer.audiences.some((each) => each === azp)) {
+  const client = payload["azp"] ?? payload["client_id"];
+  if (isShared && !issuer.audiences.some((each) => each === client)) {
     throw invalid(
-      "it was issued to another party (`azp`); to accept that client, add its id to the " +
-        "issuer's audiences",
+      client === undefined
+        ? "it has other audiences too, and names no client (`azp`); request it for one audience"
+        : "it was issued to another party (`azp`); to accept that client, add its id to the " +
+          "issuer's audiences",
     );
   }
   if (!isTime(exp)) throw invalid("it has no expiry");

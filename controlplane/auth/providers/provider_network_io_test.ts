@@ -1,8 +1,11 @@
 // Over loopback: a request goes to the checked address, whatever the name resolves to.
 
 import { assertEquals, assertRejects } from "@std/assert";
+import { testCertificates } from "../../../tests/support/certificates.ts";
 import { IdentityProvider } from "../../../tests/support/clusters/identity_provider.ts";
 import { freePortRange } from "../../../tests/support/free_ports.ts";
+import { REPOSITORY_ROOT } from "../../../tests/support/repository.ts";
+import { temporaryFolder } from "../../../tests/support/temporary_folder.ts";
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
 import { networkWith, providerNetwork } from "./provider_network.ts";
 
@@ -62,4 +65,25 @@ Deno.test("the error for an unreachable provider names the cause", async () => {
     await fails(url, "NODE_EXTRA_CA_CERTS");
   }
   await fails(url, "ECONNREFUSED");
+});
+
+Deno.test("a private CA is trusted under the permissions of the control plane's task", async () => {
+  await using provider = await IdentityProvider.start();
+  await using folder = await temporaryFolder();
+  const [caFile, script] = [`${folder.path}/ca.pem`, `${folder.path}/fetch.ts`];
+  await Deno.writeTextFile(caFile, (await testCertificates()).ca);
+  await Deno.writeTextFile(
+    script,
+    `import { providerNetwork as network } from "${import.meta.resolve("./provider_network.ts")}";
+    const answer = await network.fetch(new URL(Deno.args[0]), [], network.timeout(60_000));
+    console.log(Object.keys(await answer.json()).join());`,
+  );
+  const { tasks } = JSON.parse(await Deno.readTextFile(new URL("deno.json", REPOSITORY_ROOT)));
+  const flags = tasks.controlplane.command.match(/--allow-\S+/g);
+  const { stdout } = await new Deno.Command(Deno.execPath(), {
+    args: ["run", "--no-config", "--no-prompt", ...flags, script, `${provider.issuer}/keys`],
+    env: { NODE_EXTRA_CA_CERTS: caFile, NO_PROXY: "*" },
+    stderr: "inherit",
+  }).output();
+  assertEquals(new TextDecoder().decode(stdout), "keys\n");
 });
