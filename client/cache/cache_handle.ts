@@ -21,7 +21,7 @@ import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
 import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
-import { deleteIf, getEntry, putIf } from "./versioned.ts";
+import { deleteIf, getEntry, getOrMiss, putIf } from "./versioned.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 import { resolveWatch } from "./watch_options.ts";
 import type { CacheWatch, FeedItem, WatchItem, WatchOptions } from "./watch_types.ts";
@@ -116,7 +116,7 @@ export interface CacheHandle {
   /**
    * Gets a key's value, or loads and stores it. Of all callers in all processes, one runs `load`
    * and the others wait. If `load` throws, nothing is stored and the callers in this client get its
-   * error. The signal passed to `load` aborts when the last caller stops waiting.
+   * error; nor is a value stored whose key was written or deleted while it loaded. The signal passed to `load` aborts when the last caller stops waiting.
    * @throws {ConnectionError} the client is disconnected; the call does not wait for a broker
    * @throws {UnsupportedError} the broker does not support entry versions
    */
@@ -163,7 +163,8 @@ export interface CacheHandle {
 export interface LockingCacheHandle extends CacheHandle {
   /**
    * Waits for the lock `name`, runs `run` while renewing the lock, and releases it. Without
-   * `timeoutMs` or `signal`, it waits as long as the lock is held. Locks are not re-entrant.
+   * `timeoutMs` or `signal`, it waits as long as the lock is held. Clients take turns. Locks are
+   * not re-entrant.
    *
    * @example
    * ```ts
@@ -305,6 +306,10 @@ export class FelixCache implements VersionedCache {
     this.#core.hooks.optionNames.check("cache.deleteIf", options, known.DELETE_IF);
     this.#check("cache.deleteIf", key, null, options);
     return await deleteIf(this.#context, this.#scope, key, version, options);
+  }
+
+  getOrMiss(key: string): ReturnType<typeof getOrMiss> {
+    return getOrMiss(this.#context, this.#scope, key);
   }
 
   async getOrSet(

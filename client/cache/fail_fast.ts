@@ -11,7 +11,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 /** How long calls wait for a dial, and for how long after a failed one they do not wait at all. */
 const DIAL_MS = 1000;
 /** The default timeout of an adapter's requests; long enough for a failover. */
-const STORE_TIMEOUT_MS = 5000;
+export const STORE_TIMEOUT_MS = 5000;
 
 /** The key of a cache or counter handle's `FailFast`; the same in every build of the package. */
 export const FAIL_FAST: unique symbol = Symbol.for("felix.failFast");

@@ -14,6 +14,8 @@ const TRUSTED = 0.9;
 /** How often a write whose outcome is unknown is tried. */
 const ATTEMPTS = 3;
 const MIN_REQUEST_MS = 1000;
+/** How long a lock stays reserved for the next waiter, which may have crashed. */
+const RESERVED_MS = 1000;
 
 /** The cache methods that a lock uses. */
 export interface LockCache {
@@ -29,6 +31,9 @@ export interface LockCache {
   deleteIf(key: string, version: bigint, options: VersionOptions): Promise<boolean>;
 }
 
+/** Resolves to the ticket of the waiter whose turn it is, if any. Never rejects. */
+export type NextWaiter = () => Promise<string | undefined>;
+
 /** Identifies a key among all caches of a client. */
 export function idOf({ namespace, name }: LockCache, key: string): string {
   return JSON.stringify([namespace, name, key]);
@@ -37,6 +42,11 @@ export function idOf({ namespace, name }: LockCache, key: string): string {
 /** The wait after a lock was found held `polls` times: at most 10 ms, doubling up to 250 ms. */
 export function pollDelayMs(polls: number): number {
   return Math.min(10 * 2 ** polls, 250) * (1 - Math.random() / 2);
+}
+
+/** A name that no other holder or waiter has. */
+export function uniqueName(): string {
+  return crypto.getRandomValues(new Uint32Array(4)).join("-");
 }
 
 const isUnknown = (error: unknown): boolean => error instanceof FelixError && error.outcomeUnknown;
@@ -76,14 +86,19 @@ export class Lock {
     return this.#lost.signal;
   }
 
-  /** Takes the lock if it is free, and renews it. Call `release` also if this rejects. */
-  async acquire(): Promise<boolean> {
+  /**
+   * Takes the lock if it is free, or still is the `reservation`, and renews it. Call `release` also
+   * if this rejects.
+   */
+  async acquire(reservation: EntryVersion | null = null): Promise<boolean> {
     for (let attempt = 1;; attempt++) {
       // A new name for each put, so that one which arrives late is not mistaken for this hold.
-      this.#holder = crypto.getRandomValues(new Uint32Array(4)).join("-");
+      this.#holder = uniqueName();
       const sentMs = monotonicMs();
       try {
-        this.#written = await this.#put("absent", {});
+        this.#written = await this.#put(reservation?.version ?? "absent", {
+          logId: reservation?.logId,
+        });
       } catch (error) {
         if (!isUnknown(error)) this.#holder = "";
         if (this.#holder === "" || attempt === ATTEMPTS) throw error;
@@ -115,12 +130,22 @@ export class Lock {
     this.#lost.abort(new LockLostError({ message, ...about, cause }));
   }
 
-  /** Releases the lock. Never rejects: if the delete fails, the lock expires on its own. */
-  release(): Promise<void> {
-    return this.#released ??= this.#release();
+  /**
+   * Releases the lock, or reserves it for the waiter that `next` returns. Never rejects: if that
+   * fails, the lock expires on its own.
+   */
+  release(next?: NextWaiter): Promise<void> {
+    return this.#released ??= this.#release(next);
   }
 
-  async #release(): Promise<void> {
+  /** Releases the lock if it is reserved for `ticket`. */
+  decline(ticket: string, next: NextWaiter): Promise<void> {
+    this.#holder = ticket;
+    return this.release(next);
+  }
+
+  async #release(next: NextWaiter | undefined): Promise<void> {
+    let waiter: Promise<string | undefined> | undefined;
     let known = this.signal.aborted ? null : this.#written;
     let mustBeOurs = known !== null;
     this.#stop();
@@ -134,8 +159,13 @@ export class Lock {
           if (mustBeOurs && monotonicMs() < this.#trustedUntilMs) this.#taken();
           return;
         }
-        const options = { ...limit(), logId: known.logId };
-        if (await this.#cache.deleteIf(this.#key, known.version, options)) return;
+        const ticket = next && await (waiter ??= next());
+        const [key, { version, logId }] = [this.#key, known];
+        const options = { ...limit(), logId };
+        const released = ticket === undefined
+          ? this.#cache.deleteIf(key, version, options)
+          : this.#cache.putVersioned(key, ticket, version, { ...options, ttlMs: RESERVED_MS });
+        if (await released) return;
       } catch (error) {
         if (!isUnknown(error)) return;
         mustBeOurs = false;

@@ -5,7 +5,18 @@ import { CallGuard } from "../call/call_guard.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { CallOptions } from "../types.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
+import { LockLine } from "./lock_line.ts";
+import type { EntryVersion } from "./versioned.ts";
+
+/**
+ * The average time for which a client holds a lock between two looks at its line. Passing a lock on
+ * takes several requests, so brief holds share a turn.
+ */
+const TURN_MS = 50;
+/** A waiter joins the line once it has found the lock held this often, which takes about a turn. */
+const POLLS_OUTSIDE = 3;
 
 /** Settings of `withLock` and `tryLock`. `timeoutMs` limits the wait, not the hold. */
 export interface LockOptions extends CallOptions {
@@ -35,11 +46,18 @@ export interface LockRequest {
   readonly leaseMs: number;
 }
 
+/** The callers of one client for one lock. */
+interface Callers {
+  readonly request: LockRequest;
+  /** The `withLock` calls in order of arrival, each with the function that starts it. */
+  readonly queue: Map<CallGuard, () => void>;
+  line?: LockLine;
+}
+
 /** The locks that one client holds or waits for. */
 export class Locks {
   readonly #core: ClientCore;
-  /** By lock, the `withLock` calls in order of arrival, each with the function that starts it. */
-  readonly #queues = new Map<string, Map<CallGuard, () => void>>();
+  readonly #callers = new Map<string, Callers>();
   readonly #waiting = new Set<CallGuard>();
   readonly #held = new Set<Lock>();
   /** The puts and releases in flight. */
@@ -53,7 +71,8 @@ export class Locks {
     const guard = this.#begin(request, options, this.#core.settings.requestTimeoutMs);
     const lock = await this.#take(request, guard).finally(() => this.#end(guard));
     if (lock === null) return null;
-    const release = () => this.#release(lock);
+    const [callers, sinceMs] = [{ request, queue: new Map() }, monotonicMs()];
+    const release = () => this.#release(lock, callers, sinceMs);
     return {
       fence: lock.fence,
       get signal() {
@@ -71,20 +90,20 @@ export class Locks {
   ): Promise<Result> {
     const guard = this.#begin(request, options, Infinity);
     const id = idOf(request.cache, request.key);
-    const queue = this.#queues.get(id) ?? new Map<CallGuard, () => void>();
-    this.#queues.set(id, queue);
+    const callers: Callers = this.#callers.get(id) ?? { request, queue: new Map() };
+    const { queue } = callers;
+    this.#callers.set(id, callers);
     const turn = new Promise<void>((resolve) => queue.set(guard, resolve));
     const leave = (): void => {
       if (!queue.delete(guard)) return;
-      if (queue.size === 0) this.#queues.delete(id);
-      else queue.values().next().value!();
+      if (queue.size > 0) return queue.values().next().value!();
+      this.#callers.delete(id);
+      if (callers.line?.isJoined) void this.#track(leaveLine(request, callers.line));
     };
-    let lock: Lock | null;
+    let lock: Lock;
     try {
       if (queue.size > 1) await guard.wait(turn);
-      for (let polls = 0; (lock = await this.#take(request, guard)) === null; polls++) {
-        await guard.delay(pollDelayMs(polls));
-      }
+      lock = await this.#take(request, guard) ?? await this.#wait(request, callers, guard);
     } catch (error) {
       // In an outage the others would otherwise fail one after another, each after its retries.
       if (!guard.signal.aborted) { for (const other of queue.keys()) other.cancel(error); }
@@ -93,7 +112,7 @@ export class Locks {
     } finally {
       this.#end(guard);
     }
-    return await this.#hold(lock, run, options.signal, leave);
+    return await this.#hold(lock, callers, run, options.signal, leave);
   }
 
   /** Ends all waits and holds. A held lock is left to expire, since its holder may still work. */
@@ -109,10 +128,12 @@ export class Locks {
 
   async #hold<Result>(
     lock: Lock,
+    callers: Callers,
     run: (lock: LockContext) => Result | Promise<Result>,
     outer: AbortSignal | undefined,
     leave: () => void,
   ): Promise<Result> {
+    const sinceMs = monotonicMs();
     const abort = new AbortController();
     const cancel = (): void => abort.abort(outer!.reason);
     outer?.addEventListener("abort", cancel);
@@ -133,20 +154,40 @@ export class Locks {
       });
     } finally {
       outer?.removeEventListener("abort", cancel);
-      await this.#release(lock);
+      await this.#release(lock, callers, sinceMs);
       leave();
       // Replaces the function's outcome: its result is unprotected, and its error a consequence.
       lock.signal.throwIfAborted();
     }
   }
 
-  /** Takes the lock if it is free. */
-  async #take(request: LockRequest, guard: CallGuard): Promise<Lock | null> {
-    for (;;) {
+  /** Waits until the lock is free, or reserved for this client, and takes it. */
+  async #wait(request: LockRequest, callers: Callers, guard: CallGuard): Promise<Lock> {
+    const line = lineOf(callers);
+    let holder: string | undefined;
+    for (let polls = 0, unchanged = 0;; polls++) {
+      await guard.delay(pollDelayMs(unchanged++));
+      const entry = await guard.wait(request.cache.entry(request.key, {}));
+      // While the lock changes hands, this client's turn may be near.
+      if (holder !== (holder = entry?.text())) unchanged = 0;
+      if (entry === null || holder === line.ticket) {
+        const lock = await this.#take(request, guard, entry);
+        if (lock !== null) return lock;
+      } else if (polls >= POLLS_OUTSIDE) await guard.wait(line.join());
+    }
+  }
+
+  /** Takes the lock if it is free, or still is the `reservation`. */
+  async #take(
+    request: LockRequest,
+    guard: CallGuard,
+    reservation: EntryVersion | null = null,
+  ): Promise<Lock | null> {
+    for (;; reservation = null) {
       guard.check();
       const lock = new Lock(request.cache, request.key, request.leaseMs, request.operation);
       // The put is not cancelled with the call, because the release must come after it.
-      const taking = lock.acquire();
+      const taking = lock.acquire(reservation);
       const settled = this.#track(taking);
       try {
         if (!await guard.wait(taking)) return null;
@@ -161,13 +202,15 @@ export class Locks {
         return lock;
       }
       // The answer took longer than the lease.
-      await guard.wait(this.#release(lock));
+      await guard.wait(this.#track(lock.release()));
     }
   }
 
-  #release(lock: Lock): Promise<void> {
+  #release(lock: Lock, callers: Callers, sinceMs: number): Promise<void> {
     this.#held.delete(lock);
-    return this.#track(lock.release());
+    const endsTurn = monotonicMs() - sinceMs > Math.random() * TURN_MS ||
+      callers.line?.isJoined && callers.queue.size <= 1;
+    return this.#track(lock.release(endsTurn ? () => lineOf(callers).takeNext() : undefined));
   }
 
   #track(work: Promise<unknown>): Promise<void> {
@@ -188,4 +231,15 @@ export class Locks {
     guard.dispose();
     this.#waiting.delete(guard);
   }
+}
+
+function lineOf(callers: Callers): LockLine {
+  return callers.line ??= new LockLine(callers.request.cache, callers.request.key);
+}
+
+/** Leaves the line, and passes on a reservation that was made meanwhile. */
+async function leaveLine(request: LockRequest, line: LockLine): Promise<void> {
+  await line.leave();
+  const lock = new Lock(request.cache, request.key, request.leaseMs, request.operation);
+  await lock.decline(line.ticket, () => line.takeNext());
 }

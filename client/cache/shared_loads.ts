@@ -1,21 +1,25 @@
 // `getOrSet`: one loader per key across processes (spec/client.md §9). The callers of one client
 // share a load, and clients compete for a lock entry that its holder renews. Rule: a loaded value
-// is stored only while the lock is held, and never replaces another value.
+// is stored only while the lock is held, and only if its key was not written or deleted meanwhile.
 
 import { watchCall } from "../call/call_guard.ts";
-import { TimeoutError } from "../errors/classes.ts";
+import { ConnectionError, TimeoutError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { toBytes } from "../internal/bytes.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
-import type { FailFast } from "./fail_fast.ts";
+import { type FailFast, STORE_TIMEOUT_MS } from "./fail_fast.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
 
 const OPERATION = "cache.getOrSet";
 /** The lock key is the key plus a suffix, so a permission on a key prefix covers the lock too. */
 const LOCK_SUFFIX = "\u001flock";
+/** After this many loads of other clients without a value, a waiter runs its own loader. */
+const MAX_AWAITED_LOADS = 2;
 
 /** The cache methods that a load uses. */
 interface LoadCache extends LockCache {
-  get(key: string): Promise<Uint8Array | null>;
+  get(key: string, options?: CallOptions): Promise<Uint8Array | null>;
+  getOrMiss(key: string): Promise<Uint8Array | bigint | "absent">;
 }
 
 /** The validated arguments of a `getOrSet` call. */
@@ -29,10 +33,12 @@ export interface LoadRequest {
 }
 
 interface Load {
-  readonly result: Promise<Uint8Array>;
   /** Aborts the loader function; fired when the last `getOrSet` caller stops waiting. */
   readonly abort: AbortController;
+  result?: Promise<Uint8Array>;
   callers: number;
+  /** `outdated`: the key was written or deleted while the loader ran. */
+  state: "waiting" | "loading" | "outdated";
 }
 
 /** The loads in flight of one client. */
@@ -43,26 +49,32 @@ export class SharedLoads {
   async join(request: LoadRequest, options: CallOptions): Promise<Uint8Array> {
     options.signal?.throwIfAborted();
     const id = idOf(request.cache, request.key);
-    const running = this.#loads.get(id);
-    const load = running ?? this.#start(id, request);
-    load.callers++;
-    let unwatch: (() => void) | null | undefined;
-    try {
-      const value = await new Promise<Uint8Array>((resolve, reject) => {
-        const { timeoutMs = 0 } = options;
-        const message = `the value was not loaded within ${timeoutMs} ms`;
-        const expire = () => reject(new TimeoutError(timeoutMs, { message, operation: OPERATION }));
-        unwatch = watchCall(options, reject, expire);
+    const { promise: ended, reject } = Promise.withResolvers<never>();
+    const { timeoutMs = 0 } = options;
+    const message = `the value was not loaded within ${timeoutMs} ms`;
+    const expire = () => reject(new TimeoutError(timeoutMs, { message, operation: OPERATION }));
+    const unwatch = watchCall(options, reject, expire);
+    for (;;) {
+      const running = this.#loads.get(id);
+      const load = running ?? this.#start(id, request);
+      const isLate = load.state !== "waiting";
+      load.callers++;
+      try {
         // The running load may be waiting for a request that it sent before an outage was noticed.
-        if (running) request.failFast.run(OPERATION, () => load.result).then(resolve, reject);
-        else load.result.then(resolve, reject);
-      });
-      return new Uint8Array(value);
-    } finally {
-      unwatch?.();
-      if (--load.callers === 0) {
-        if (this.#loads.get(id) === load) this.#loads.delete(id);
-        load.abort.abort();
+        const result = running ? request.failFast.run(OPERATION, () => load.result!) : load.result!;
+        const value = await Promise.race([result, ended]);
+        // A caller that came after the loader began may also have come after the change.
+        if (isLate && load.state === "outdated") continue;
+        unwatch?.();
+        return new Uint8Array(value);
+      } catch (error) {
+        unwatch?.();
+        throw error;
+      } finally {
+        if (--load.callers === 0 || load.state === "outdated") {
+          if (this.#loads.get(id) === load) this.#loads.delete(id);
+        }
+        if (load.callers === 0) load.abort.abort();
       }
     }
   }
@@ -76,10 +88,9 @@ export class SharedLoads {
   }
 
   #start(id: string, request: LoadRequest): Load {
-    const abort = new AbortController();
-    const isWanted = (): boolean => this.#loads.get(id) === load;
-    const load: Load = { result: getOrLoad(request, abort.signal, isWanted), abort, callers: 0 };
+    const load: Load = { abort: new AbortController(), callers: 0, state: "waiting" };
     this.#loads.set(id, load);
+    load.result = getOrLoad(request, load, () => this.#loads.get(id) === load);
     return load;
   }
 }
@@ -88,7 +99,8 @@ function failingFast({ cache, failFast }: LoadRequest): LoadCache {
   return {
     namespace: cache.namespace,
     name: cache.name,
-    get: (key) => failFast.run(OPERATION, () => cache.get(key)),
+    get: (...args) => failFast.run(OPERATION, () => cache.get(...args)),
+    getOrMiss: (key) => failFast.run(OPERATION, () => cache.getOrMiss(key)),
     entry: (...args) => failFast.run(OPERATION, () => cache.entry(...args)),
     putVersioned: (...args) => failFast.run(OPERATION, () => cache.putVersioned(...args)),
     deleteIf: (...args) => failFast.run(OPERATION, () => cache.deleteIf(...args)),
@@ -97,35 +109,53 @@ function failingFast({ cache, failFast }: LoadRequest): LoadCache {
 
 async function getOrLoad(
   request: LoadRequest,
-  signal: AbortSignal,
+  load: Load,
   isWanted: () => boolean,
 ): Promise<Uint8Array> {
-  const { key, load, ttlMs, lockMs } = request;
+  const [{ key, ttlMs, lockMs }, { signal }] = [request, load.abort];
   const cache = failingFast(request);
   const lock = new Lock(cache, key + LOCK_SUFFIX, lockMs, OPERATION);
+  const holders = new Set<string>();
   try {
-    for (let polls = 0;; polls++) {
+    for (let polls = 0; holders.size <= MAX_AWAITED_LOADS; polls++) {
+      if (polls > 0) {
+        const pause = new Promise((resolve) => setTimeout(resolve, pollDelayMs(polls - 1)));
+        await unlessAborted(pause, signal);
+      }
       const cached = await cache.get(key);
       if (cached !== null) return cached;
       signal.throwIfAborted();
       if (await lock.acquire()) break;
-      await unlessAborted(
-        new Promise((resolve) => setTimeout(resolve, pollDelayMs(polls))),
-        signal,
-      );
+      const holder = await cache.entry(key + LOCK_SUFFIX, {});
+      if (holder !== null) holders.add(holder.text());
     }
     // Check the cache again: the lock's previous holder may have stored a value just before it
     // released the lock.
-    const cached = await cache.get(key);
-    if (cached !== null) return cached;
+    const miss = await cache.getOrMiss(key);
+    if (typeof miss === "object") return miss;
     signal.throwIfAborted();
-    const value = toBytes(await unlessAborted(load(signal), signal), OPERATION);
-    if (await lock.read() === null || !isWanted()) return value;
-    const stored = await cache.putVersioned(key, value, "absent", ttlMs === null ? {} : { ttlMs });
-    return stored === null ? await cache.get(key) ?? value : value;
+    load.state = "loading";
+    const value = toBytes(await unlessAborted(request.load(signal), signal), OPERATION);
+    try {
+      const limit = { timeoutMs: STORE_TIMEOUT_MS };
+      if (await lock.read(limit) === null || !isWanted()) return value;
+      const options = ttlMs === null ? limit : { ...limit, ttlMs };
+      if (await cache.putVersioned(key, value, miss, options) !== null) return value;
+      load.state = "outdated";
+      return await cache.get(key, limit) ?? value;
+    } catch (error) {
+      if (isOutage(error)) return value;
+      throw error;
+    }
   } finally {
     await lock.release();
   }
+}
+
+/** Whether the broker cannot store a value for now, which is no reason to withhold it. */
+function isOutage(error: unknown): boolean {
+  return error instanceof ConnectionError || error instanceof TimeoutError ||
+    error instanceof FelixError && (error.retryable || error.outcomeUnknown);
 }
 
 function unlessAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {

@@ -82,6 +82,25 @@ export async function getEntry(
   return value === null ? null : { value, ...versionIn(answer), text: () => fromUtf8(value) };
 }
 
+/**
+ * A key's value, or else the condition under which a put fails once the key was written or deleted.
+ * That is only `"absent"` if the broker gives a miss no version.
+ */
+export async function getOrMiss(
+  context: LeaderContext,
+  scope: CacheScope,
+  key: string,
+): Promise<Uint8Array | bigint | "absent"> {
+  const request = { operation: "cache.get", answer: "cache_value", effect: "read" } as const;
+  const message = (fields: CacheFields): Message => ({
+    type: "cache_get",
+    ...fields,
+    version_miss: true,
+  });
+  const { value, version } = await ask(context, scope, key, request, message, {});
+  return value ?? version ?? "absent";
+}
+
 function versionIn(
   { version = 0n, log_id: logId }: { readonly version?: bigint; readonly log_id?: string },
 ): EntryVersion {

@@ -125,7 +125,7 @@ const KEEPS_CLASS = /^(job\.|queue\.(?!add)|group\.(discard|redrive|seek if))/;
 /** Methods that send no request of their own: they are local, or made of the rows above. */
 const WITHOUT_REQUEST: Record<keyof Handles, string> = {
   stream: "publishMany batcher writable group",
-  cache: "putVersioned getOrSet withLock tryLock",
+  cache: "putVersioned getOrMiss getOrSet withLock tryLock",
   counters: "",
   producer: "resolve close newId stop end",
   group: "pollAs claimed claimOf consume startWorker",

@@ -68,6 +68,8 @@ Deno.test("getOrSet", async (test) => {
     const writes = [
       [(key: string) => b.put(key, "new"), "new"],
       [(key: string) => a.delete(key), null],
+      [(key: string) => b.delete(key), null],
+      [async (key: string) => b.deleteIf(key, (await b.putIf(key, "new", "absent"))!), null],
       [(key: string) => b.delete(`${key}\u001flock`), null],
     ] as const;
     for (const [at, [write, stored]] of writes.entries()) {
@@ -78,6 +80,29 @@ Deno.test("getOrSet", async (test) => {
       finish("stale");
       assertEquals([await call, await b.getText(`w${at}`)], [stored ?? "stale", stored]);
     }
+  });
+
+  await test.step("a caller that comes after another client's delete loads anew", async () => {
+    const { load, started, finish } = heldLoader();
+    const early = text(a.getOrSet("late", load));
+    await started;
+    await b.delete("late");
+    const late = text(a.getOrSet("late", () => "new"));
+    finish("old");
+    assertEquals([await early, await late, await b.getText("late")], ["old", "new", "new"]);
+  });
+
+  await test.step("a waiter runs its own loader after two others have failed", async () => {
+    const lockKey = "down\u001flock";
+    let loads = 0;
+    await b.put(lockKey, "first");
+    const call = text(a.getOrSet("down", () => `own ${++loads}`));
+    for (const holder of ["second", "third"]) {
+      await sleep(1000);
+      assertEquals(loads, 0);
+      await b.put(lockKey, holder);
+    }
+    assertEquals([await call, await b.get("down")], ["own 1", null]);
   });
 
   await test.step("getOrSet aborts a loader only when its last caller stops waiting", async () => {
@@ -92,4 +117,11 @@ Deno.test("getOrSet", async (test) => {
     assert(signal.aborted);
     assertEquals(await text(b.getOrSet("hung", () => "next", { timeoutMs: 5000 })), "next");
   });
+});
+
+Deno.test("getOrSet returns the loaded value if the broker is lost meanwhile", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const load = () => broker.kill().then(() => "loaded");
+  assertEquals(await text(client.cache("wide").getOrSet("k", load)), "loaded");
 });

@@ -14,7 +14,7 @@ import {
 } from "@felix/client/errors";
 import type { VersionedCache } from "@felix/client/internal";
 import { connectTo } from "../support/dev_client.ts";
-import { poll, within } from "../support/poll.ts";
+import { poll, sleep, within } from "../support/poll.ts";
 import { stall } from "../support/virtual_clock.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -162,6 +162,51 @@ Deno.test("locks", async (test) => {
     await ended[0];
     await finish();
     assertEquals(await last, "ran");
+  });
+
+  const lineOf = async (name: string) =>
+    (await b.getText(`${keyOf(name)}\u001fline`))?.split(" ") ?? [];
+
+  await test.step("clients get a lock in order of arrival, before a busy one's next", async () => {
+    await using stack = new AsyncDisposableStack();
+    const { finish } = await hold(a, "fair");
+    const order: string[] = [];
+    const calls = [a.withLock("fair", () => order.push("busy"))];
+    for (const [at, name] of ["x", "y", "z"].entries()) {
+      const cache = stack.use(await connectTo(broker)).cache("wide");
+      calls.push(cache.withLock("fair", () => order.push(name)));
+      await poll(async () => (await lineOf("fair")).length > at);
+    }
+    await Promise.all([finish(), ...calls]);
+    assertEquals(order, ["x", "y", "z", "busy"]);
+    await poll(async () => (await a.keys({ prefix: "fair" })).keys.length === 0);
+  });
+
+  await test.step("a waiter that has given up leaves the line, and its reservation", async () => {
+    for (const isReserved of [false, true]) {
+      const { finish } = await hold(b, "left");
+      const [cache, abort] = [first.cache("wide"), new AbortController()];
+      const call = assertRejects(() => cache.withLock("left", unused, { signal: abort.signal }));
+      await poll(async () => (await lineOf("left")).length === 1);
+      // The waiter must not see its reservation.
+      const [entry, aborted] = [cache.entry.bind(cache), Promise.withResolvers<void>()];
+      cache.entry = (...args) => entry(...args).finally(() => aborted.promise);
+      if (isReserved) await b.put(keyOf("left"), (await lineOf("left"))[0]!);
+      abort.abort();
+      aborted.resolve();
+      await call;
+      await poll(async () => (await lineOf("left")).length === 0);
+      if (isReserved) await poll(() => isFree("left"));
+      await (isReserved ? assertRejects(finish, LockLostError) : finish());
+    }
+  });
+
+  await test.step("a crashed waiter delays the others only once", async () => {
+    await b.put(`${keyOf("crashed")}\u001fline`, "ticket");
+    await a.withLock("crashed", () => sleep(60));
+    assertEquals([await b.getText(keyOf("crashed")), await lineOf("crashed")], ["ticket", []]);
+    await a.withLock("crashed", () => sleep(60), { timeoutMs: 10_000 });
+    assert(await isFree("crashed"));
   });
 
   await test.step("signal reaches a running function, which keeps the lock", async () => {

@@ -24,6 +24,8 @@ export interface CacheGetMessage extends AboutKey {
   readonly request_id?: bigint;
   /** This implementation only: asks for `log_id` in the response. */
   readonly log_id?: string;
+  /** This implementation only: asks for a `version` also if the key has no value. */
+  readonly version_miss?: boolean;
 }
 
 /** Removes a value and returns it. */

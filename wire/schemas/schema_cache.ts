@@ -38,6 +38,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("key", TEXT),
     optional("request_id", U64),
     optional("log_id", TEXT),
+    optional("version_miss", BOOL),
   ),
   message(
     "cache_delete",

@@ -70,6 +70,10 @@ export class ReplicatedCache {
     return read(this.quorum, this.log.getInOrder(key, nowMs));
   }
 
+  missVersion(key: string, nowMs: number): number | null {
+    return this.log.missVersion(key, nowMs);
+  }
+
   put(key: string, value: Uint8Array, ttlMs: number | null, nowMs: number): Promise<number> {
     return write(this.quorum, () => this.log.put(key, value, ttlMs, nowMs));
   }

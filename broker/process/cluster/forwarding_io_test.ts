@@ -90,6 +90,13 @@ Deno.test("forwarding: cache requests behave as they do on the leader", async ()
   const { version } = await stream.ask({ type: "cache_get", ...KEY, request_id: 2 });
   const removed = await stream.ask({ type: "cache_delete_if", ...KEY, version, request_id: 3 });
   assertEquals(removed["applied"], true);
+  for (const isDeleted of [true, false]) {
+    const miss = await stream.ask({ type: "cache_get", ...KEY, request_id: 4, version_miss: true });
+    if (isDeleted) await stream.ask({ type: "cache_delete", ...KEY, request_id: 5 });
+    const put = { type: "cache_put_if", ...KEY, value: "", request_id: 6 };
+    const answer = await stream.ask({ ...put, condition: { version: miss["version"] } });
+    assertEquals(answer["applied"], !isDeleted);
+  }
 });
 
 Deno.test("forwarding: counter expiry and delete require their fleet feature", async () => {

@@ -184,12 +184,13 @@ export class LogCacheRequests {
   #get(log: ServedCache, request: CacheGetMessage): void {
     const now = this.#context.wallMs();
     const { key } = request;
+    const missVersion = request.version_miss ? log.missVersion(key, now) : null;
     // Read at once if no response is pending; otherwise wait for this client stream's earlier
     // writes.
     const read = this.#answers.owed === 0 ? log.get(key, now) : log.getInOrder(key, now);
     this.#add("cache get", ANSWER_BYTES, read, (found) => {
       this.#countGet(found?.value ?? null);
-      const version = this.#versions ? found?.version ?? null : null;
+      const version = this.#versions ? found?.version ?? missVersion : null;
       this.#value(request, found?.value ?? null, version);
     });
   }

@@ -107,8 +107,10 @@ function forwardOf(request: LogCacheRequest, sendsVersions: boolean): CacheForwa
   const { key } = request;
   const plain = { kind: "cache", key, ttlMs: null, value: NO_VALUE, condition: null } as const;
   switch (request.type) {
-    case "cache_get":
-      return { ...plain, operation: "get", condition: sendsVersions ? "told" : null };
+    case "cache_get": {
+      const versioned = request.version_miss ? "absent" : "told";
+      return { ...plain, operation: "get", condition: sendsVersions ? versioned : null };
+    }
     case "cache_put":
     case "cache_put_if": {
       const { value, ttl_ms } = request;

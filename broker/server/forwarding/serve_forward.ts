@@ -186,8 +186,9 @@ async function onLog(
   mayRead: boolean,
 ): Promise<ForwardDone> {
   if (operation === "get") {
+    const missVersion = condition === "absent" ? log.missVersion(key, now) : null;
     const found = await log.get(key, now);
-    return done(found?.value ?? null, found?.version ?? null);
+    return done(found?.value ?? null, found?.version ?? missVersion);
   }
   const version = typeof condition === "object" && condition !== null
     ? Number(condition.version)

@@ -41,7 +41,8 @@ export interface CacheForward {
   readonly value: Uint8Array;
   /**
    * The write's precondition: `absent`, a required version, or `null` for none. `told` means no
-   * precondition, but the response includes the version.
+   * precondition, but the response includes the version. A get with `absent` asks for the
+   * version of a miss too.
    */
   readonly condition: "absent" | "told" | { readonly version: bigint } | null;
 }

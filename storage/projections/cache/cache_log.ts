@@ -20,6 +20,7 @@ import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogCommitter } from "../ordered_writes.ts";
 import type { KeyRange } from "./key_bytes.ts";
+import { OpenMisses } from "./open_misses.ts";
 import { PackedEntries } from "./packed_entries.ts";
 import { Projection } from "../projection.ts";
 import type { ValueMemory } from "./value_memory.ts";
@@ -78,6 +79,7 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
   #observer: Replayed | null = null;
+  readonly #misses = new OpenMisses();
   readonly #reads = new Set<Promise<unknown>>();
   /** For each key, the newest write that is in the log but not yet applied to the index. */
   readonly staged: Map<string, CacheWrite> = new Map();
@@ -240,6 +242,14 @@ export class CacheLog implements CacheIndex, Compactable {
     return (await this.putIf(key, value, ttlMs, null, nowMs)).version!;
   }
 
+  /**
+   * A version for the absence of `key`, which `putIf` accepts until the key is written or deleted.
+   * `null` if the key has a value, or too many such versions are in use.
+   */
+  missVersion(key: string, nowMs: number): number | null {
+    return this.find(key, nowMs) === null ? this.#misses.open(key, nowMs) : null;
+  }
+
   /** Stores a value if `condition`, evaluated in log order, holds; always if it is `null`. */
   putIf(
     key: string,
@@ -253,6 +263,12 @@ export class CacheLog implements CacheIndex, Compactable {
     } catch (error) {
       return Promise.reject(error);
     }
+    // A version that is no open miss is checked in log order, and leaves a miss open if it fails.
+    const version = condition === "absent" ? undefined : condition?.version;
+    if (version === undefined || this.#misses.isOpen(key, version)) {
+      this.#misses.close(key);
+      if (version !== undefined) condition = "absent";
+    }
     // An expiry of 0 means never, so clamp to at least 1 ms after the epoch.
     const expiresAtMs = ttlMs === null ? 0 : Math.min(Math.max(1, nowMs + ttlMs), LAST_MS);
     return this.#write({ op: "put", key, value, expiresAtMs, nowMs, condition });
@@ -260,6 +276,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Removes a key. Resolves to its previous value; `null` if it was missing or expired. */
   async delete(key: string, nowMs: number): Promise<Uint8Array | null> {
+    this.#misses.close(key);
     return (await this.#write({ op: "delete", key, nowMs, condition: null })).value;
   }
 
@@ -280,6 +297,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Removes a key if its live value has this version. */
   deleteIf(key: string, version: number, nowMs: number): Promise<WriteResult> {
+    this.#misses.close(key);
     return this.#write({ op: "delete", key, nowMs, condition: { version } });
   }
 
