@@ -242,12 +242,12 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     if (names.length === 0) {
       return await link.group.redrive({ shard, offset }, call).then(() => true);
     }
-    const { steps = [] } = await link.ask(shard, "deno.job_rerun", { offset, names }, call)
+    const { found, steps = [] } = await link.ask(shard, "deno.job_rerun", { offset, names }, call)
       .catch((error) => {
         throw error.code === "unsupported" ? tooOld("rerun", operation, JOB_TERMS) : error;
       });
     await afterWrite(operation, cancelOrphans(link.jobs, link.scope.route, [steps], call));
-    return true;
+    return found;
   }
 
   async send(

@@ -136,7 +136,8 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
       options,
     ];
     this.#link.core.hooks.optionNames.check(operation, options, known.RESTART);
-    refuse(Array.isArray(keep) ? null : "keep must be an array of names", operation);
+    const isList = Array.isArray(keep) && keep.length <= JOB_LIMITS.steps / 2;
+    refuse(isList ? null : "keep must be an array of at most 500 names", operation);
     for (const name of keep) refuse(nameProblem("a name in keep", name), operation);
     refuse(data === undefined ? "the data must be defined" : null, operation);
     const bytes = encode(this.#link.codec, data, operation);

@@ -88,6 +88,20 @@ test("a rerun forgets the named steps, values and children only", async (queue, 
   assertEquals(await job.retry({ rerun: ["ship"] }), false);
 });
 
+test("of two reruns at once, only the one that took effect says so", async (queue) => {
+  const runs: string[] = [];
+  await using _ = queue.work(async (job) => {
+    for (const name of ["a", "b"]) await job.step(name, () => runs.push(name));
+    if (runs.length === 2) throw new Error("once");
+  });
+  const job = await queue.add(null, { attempts: 1 });
+  await until(job, "dead");
+  const names = ["a", "b", "a"];
+  const answers = await Promise.all(names.map((name) => job.retry({ rerun: [name] })));
+  await job.result(SOON);
+  assertEquals(answers, names.map((name) => name === runs[2]));
+});
+
 test("a restart keeps the value of a wait that lost a race, if asked to", async (queue) => {
   await using _ = queue.work(async (job) => {
     if (job.data === 2) return "never stopped";
@@ -184,6 +198,20 @@ test("full job memory costs no attempt and repeats no step", async (queue) => {
   await poll(async () => Object.values(await queue.counts()).every((count) => count === 0));
   assertEquals(runs, 30);
 }, { FELIX_JOB_MEMORY_BYTES: "20000" });
+
+test("parents that fill the job memory leave room for their children", async (queue) => {
+  await using _ = queue.work(async (job) => {
+    if (job.data === "child") return await job.step("work", () => "done");
+    await job.waitFor("go");
+    return await job.children("c", queue, ["child", "child", "child"]);
+  });
+  const first = await queue.add("parent");
+  await until(first, "parked");
+  for (let n = 0; n < 60; n++) await queue.add("parent");
+  await poll(() => queue.add(0, { id: crypto.randomUUID() }).then(() => false, () => true));
+  await first.send("go", true);
+  assertEquals(await first.result(SOON), ["done", "done", "done"]);
+}, { FELIX_JOB_MEMORY_BYTES: "40000" });
 
 test("waiting for a quota does not count against a job's timeout", async (queue) => {
   let runs = 0;

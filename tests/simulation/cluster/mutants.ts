@@ -190,6 +190,13 @@ export const MUTANTS: readonly Mutant[] = [
     profile: "generated handlers",
   },
   {
+    name: "full job memory counts as a failure of the job",
+    file: "../client/jobs/steps/handler_run.ts",
+    from: "else if (isBrokerFull(error)) this.#ending ??=",
+    to: "else if (false) this.#ending ??=",
+    profile: "full job memory",
+  },
+  {
     name: "a group forgets the jobs that were moved into the journal",
     file: "core/queue/group/group.ts",
     from: "this.policy.settings.keep ? moved :",

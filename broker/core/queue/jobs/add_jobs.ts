@@ -17,6 +17,7 @@ import {
 } from "../journal/job_format.ts";
 import { chargeOf, type JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
+import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 import { allEnded } from "./key_locks.ts";
 
 /** A job to add. */
@@ -62,6 +63,8 @@ export interface AddedJob {
  * refused.
  */
 const PRODUCER_SHARE = 0.9;
+/** Children are work that was already accepted: their parents free memory only after them. */
+const CHILDREN_SHARE = 0.85;
 const encoder = new TextEncoder();
 
 /**
@@ -164,7 +167,8 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     if (timers.size > 0) {
       on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
     }
-    ledger.admit(newBytes);
+    const areChildren = newBytes > 0 && jobs.every(({ id }) => id?.startsWith(CHILD_ID_PREFIX));
+    ledger.admit(newBytes, areChildren ? CHILDREN_SHARE : undefined);
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
     const archiving = timers.size > 0 ? ledger.archiveIds(timers.keys()) : null;
     if (archiving !== null) await archiving;

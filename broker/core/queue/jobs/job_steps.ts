@@ -26,8 +26,11 @@ const MAX_FINISHED = 1000;
 /** Maximum jobs checked for having finished per sweep, and whose steps are deleted per batch. */
 const SWEEP = { checks: 64, deletes: 1024 };
 
-/** The share of the free job memory up to which a job that has run a step may store it. */
-const STARTED_SHARE = 0.9;
+/**
+ * The shares of the free job memory up to which a job may start its first step, and store it. A
+ * child's are higher, because parents free their memory only after their children.
+ */
+const SHARES = { job: { start: undefined, store: 0.9 }, child: { start: 0.9, store: 0.95 } };
 /** Limits on the values that are sent to one job, which leave its handler room for its steps. */
 const VALUES = { count: 500, bytes: STEP_LIMITS.stepBytes / 2 };
 
@@ -196,13 +199,16 @@ export class JobSteps {
 
   /**
    * Removes the calls and values with these names from a dead job, and retries it. Resolves to the
-   * removed entries that locate children; to `null` if the job is not dead. A crash may leave the
-   * job dead without them; the same request then completes the work. @throws {GroupRefused}
+   * removed entries that locate children; to `null` if the job is not dead, unless this repeats
+   * its last rerun. A crash may leave the job dead without them; the same request then completes
+   * the work. @throws {GroupRefused}
    */
   rerun(group: Group, offset: number, names: readonly string[]): Promise<Uint8Array[] | null> {
     const owner = group.stepOwner;
     return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
-      if (group.refreshJobs().stateOf(offset) !== "dead") return null;
+      if (group.refreshJobs().stateOf(offset) !== "dead") {
+        return lastRerun((await this.read(owner, offset, true)).steps, names);
+      }
       await this.#prepare(owner, offset);
       const { steps } = await this.read(owner, offset, true);
       const nowMs = Math.floor(this.#on.environment.wallMs());
@@ -338,8 +344,10 @@ export class JobSteps {
     // Check the memory budget only until a job has an entry. Refusing later saves would keep the
     // job from finishing, and finishing is what frees its memory. A worker's load, which saves
     // nothing, is refused first, also on a full disk, so that no step runs whose result would be.
-    const share = steps.length > 0 && reason === "step_limit" ? STARTED_SHARE : undefined;
-    if (sizes.length === 0) this.#ledger.admit(CHARGE.job, share);
+    if (sizes.length === 0) {
+      const { start, store } = SHARES[journal.jobs.children.has(offset) ? "child" : "job"];
+      this.#ledger.admit(CHARGE.job, steps.length > 0 && reason === "step_limit" ? store : start);
+    }
     if (steps.length === 0 && progress === undefined) return log.checkSpace(1);
     const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
     const bytes = steps.reduce((sum, step) => sum + step.length, 0);
@@ -443,6 +451,15 @@ function forgetting(steps: readonly Uint8Array[], names: readonly string[], nowM
     children.push(...removed);
   }
   return { entries, children };
+}
+
+/** The answer to a job's last rerun, if that forgot all of `names`; otherwise `null`. */
+function lastRerun(steps: readonly Uint8Array[], names: readonly string[]): Uint8Array[] | null {
+  const all = steps.map((entry) => ({ ...headOf(entry), entry }));
+  const forgotten = all.filter(({ kind }) => kind === "forgotten");
+  const last = forgotten.filter(({ at }) => at === forgotten.at(-1)!.at);
+  if (!names.every((name) => last.some((each) => each.name === name))) return null;
+  return last.flatMap(({ entry }) => splitParts(dataOf(entry)));
 }
 
 /** Checks that a job with the entries `others` may take a further value. @throws {GroupRefused} */
