@@ -69,8 +69,9 @@ export interface RedisPersistence {
 export async function startRedis(
   persistence: RedisPersistence | null,
   tls?: { readonly certFile: string; readonly keyFile: string },
+  program = "redis-server",
 ): Promise<PeerServer | null> {
-  const path = findProgram("redis-server");
+  const path = findProgram(program);
   if (path === null) return null;
   const port = freeTcpPort();
   const listening = tls === undefined ? ["--port", String(port)] : [

@@ -1,0 +1,108 @@
+// Felix in `bench everyday`, as a new installation of a checkout runs. As a program, it serves the
+// rows for another checkout: the argument is the number of servers, and the folder its root.
+
+import { connect, type FelixClient } from "@felix/client";
+import { pathToFileURL } from "node:url";
+import type { Machines } from "../../support/clusters/machines.ts";
+import { poll } from "../../support/poll.ts";
+import { Child } from "../child.ts";
+import { linesOf, sendLine } from "../worker.ts";
+import { CONCURRENCY, DATA, jobLoad, nothing, queueNames, rateOf, ROWS, VALUE } from "./rows.ts";
+import type { Load, Row, System } from "./rows.ts";
+
+type Support =
+  & typeof import("../../support/dev_client.ts")
+  & typeof import("../../support/servers.ts")
+  & typeof import("../../support/clusters/machines.ts")
+  & typeof import("../../support/clusters/operations_page.ts");
+
+const SUPPORT = ["dev_client", "servers", "clusters/machines", "clusters/operations_page"];
+const mode = Deno.env.get("FELIX_DURABLE_FSYNC_MODE");
+const MODE: Record<string, string> = mode ? { FELIX_DURABLE_FSYNC_MODE: mode } : {};
+
+/** Starts the servers of the checkout at `root`, whose client this process must have. */
+export async function startFelix(
+  resources: AsyncDisposableStack,
+  servers: number,
+  root = new URL("../../../", import.meta.url),
+): Promise<System> {
+  const modules = SUPPORT.map((name) => import(`${root}tests/support/${name}.ts`));
+  const support: Support = Object.assign({}, ...await Promise.all(modules));
+  if (servers === 1) {
+    const streams = [...new Set(ROWS.flatMap(queueNames))].map((name) => ({ name, durable: true }));
+    const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+    const options = { durable: true, catalog, env: MODE };
+    const broker = resources.use(await support.DevBroker.start(options));
+    const client = resources.use(await support.connectTo(broker, { transport: "tcp" }));
+    return ["Felix", (row) => prepare(client, false, row)];
+  }
+  const NODE_OPTIONS = `--require ${import.meta.dirname}/count_promises.cjs`;
+  const machines = resources.use(await support.Machines.create({ ...MODE, NODE_OPTIONS }));
+  await support.found(machines);
+  const client = resources.use(await connect({ ...machines.admin, transport: "tcp" }));
+  return ["Felix", (row) => prepare(client, true, row), () => promisesOf(machines)];
+}
+
+/** Starts the client and the servers of the checkout in the folder `root`. */
+export async function startOtherFelix(
+  resources: AsyncDisposableStack,
+  servers: number,
+  root: string,
+): Promise<System> {
+  const flags = ["--quiet", "--no-check", "--unstable-net", "-A", "--config=deno.json"];
+  const args = ["run", ...flags, import.meta.filename!, `${servers}`];
+  const child = resources.use(new Child({ command: Deno.execPath(), args, cwd: root }));
+  await child.answer();
+  // The servers may need longer to stop than the child is given.
+  resources.defer(async () => void await child.ask({}));
+  return ["Beside", async (row) => {
+    await child.ask({ row });
+    return {
+      call: nothing,
+      run: async (ms) => (await child.ask<{ rate: number }>({ ms })).rate,
+      [Symbol.asyncDispose]: async () => void await child.ask({ row: null }),
+    };
+  }];
+}
+
+async function prepare(client: FelixClient, create: boolean, row: Row): Promise<Load> {
+  const cache = client.cache("sessions", { create });
+  if (row.kind === "lock") {
+    return { call: (at) => cache.withLock(`lock-${at}`, () => {}), [Symbol.asyncDispose]: nothing };
+  }
+  if (row.kind === "get") {
+    await cache.put("key", VALUE);
+    return { call: () => cache.get("key"), [Symbol.asyncDispose]: nothing };
+  }
+  const queues = queueNames(row).map((name) => client.queue(name, { create }));
+  for (const queue of queues) await queue.counts();
+  return jobLoad(row, (at) => queues[at]!.add(DATA), (at, handler) => {
+    const worker = queues[at]!.work(handler, { concurrency: CONCURRENCY / row.queues });
+    return () => worker.stop();
+  });
+}
+
+async function promisesOf(machines: Machines): Promise<number> {
+  let sum = 0;
+  for (const id of [1, 2, 3]) {
+    const counts = () => [...machines.log(id).matchAll(/^promises so far: (\d+)$/gm)];
+    const before = counts().length;
+    Deno.kill(Number(/started the broker, pid (\d+)/.exec(machines.log(id))![1]), "SIGURG");
+    await poll(() => counts().length > before, { everyMs: 5 });
+    sum += Number(counts()[before]![1]);
+  }
+  return sum;
+}
+
+if (import.meta.main) {
+  await using resources = new AsyncDisposableStack();
+  const [, prepare] = await startFelix(resources, +Deno.args[0]!, pathToFileURL(`${Deno.cwd()}/`));
+  let [load, callers] = [null as Load | null, 0];
+  sendLine({});
+  for await (const line of linesOf(Deno.stdin.readable)) {
+    const { row, ms }: { row?: Row | null; ms?: number } = JSON.parse(line);
+    if (row) [load, callers] = [await prepare(row), row.callers];
+    else if (ms === undefined) await (row === null ? load! : resources)[Symbol.asyncDispose]();
+    sendLine({ rate: ms && await rateOf(load!, callers, ms) });
+  }
+}
