@@ -9,6 +9,7 @@ services:
     user: ${FELIX_USER:-1000:1000}
     environment:
       FELIX_CATALOG_FILE: /var/lib/felix/catalog.yml
+      FELIX_DURABLE_FSYNC_MODE: shared
       FELIX_JWKS_FILE: /var/lib/felix/jwks.json
       FELIX_TLS_CERT: /var/lib/felix/broker.pem
       FELIX_TLS_KEY: /var/lib/felix/broker_key.pem

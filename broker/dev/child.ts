@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "@std/path";
 import type { AdminAccess } from "./admin_server.ts";
 import type { DevOptions } from "./dev_arguments.ts";
-import { NAMESPACE, TENANT } from "./state.ts";
+import { fsyncModeOf, NAMESPACE, TENANT } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 import { codeDirectory, programArguments } from "../process/program.ts";
 
@@ -131,7 +131,18 @@ function ownSettings(
   if (!LISTENER_VARIABLES.some((name) => env[name]) && !existsSync(DEFAULT_CONFIG)) {
     own["FELIX_QUIC_ALPN_BIND"] = `127.0.0.1:${alpnPort}`;
   }
-  return { ...own, ...listenerSettings(env) };
+  return { ...own, ...listenerSettings(env), ...fsyncSettings(state.directory, env) };
+}
+
+/** The fsync mode of a state directory, unless `env` or a configuration file may set one. */
+export function fsyncSettings(
+  directory: string,
+  env: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const mayBeSet = env["FELIX_DURABLE_FSYNC_MODE"] || env["FELIX_BROKER_CONFIG"] ||
+    existsSync(DEFAULT_CONFIG);
+  const mode = !mayBeSet && fsyncModeOf(directory);
+  return mode ? { FELIX_DURABLE_FSYNC_MODE: mode } : {};
 }
 
 /**

@@ -6,7 +6,7 @@ import { serveLocalConsole } from "@felix/console";
 import { onSignals, Supervisor } from "@felix/service";
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { join } from "@std/path";
-import { brokerArguments, configDirectories, listenerSettings } from "./child.ts";
+import { brokerArguments, configDirectories, fsyncSettings, listenerSettings } from "./child.ts";
 import { ClusterFailed, keepBroker } from "./cluster_broker.ts";
 import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 import { createCatalog } from "./cluster_catalog.ts";
@@ -179,6 +179,7 @@ export async function planBrokers(
       FELIX_TLS_KEY: keyFile,
       FELIX_DEV_FILE: file,
       ...listenerSettings(Deno.env.toObject()),
+      ...fsyncSettings(state, Deno.env.toObject()),
       ...kafkaPort !== undefined &&
         kafkaSettings(portOf(kafkaPort, at), anonymous, Deno.env.toObject()),
       ...internal?.get(id),

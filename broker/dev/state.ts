@@ -4,7 +4,7 @@
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "@std/path";
 import { parse, stringify } from "yaml";
 import { CatalogError } from "../catalog/catalog_file.ts";
@@ -16,6 +16,8 @@ export const TENANT = "t1";
 export const NAMESPACE = "default";
 const PRINCIPAL = "p:dev";
 const CATALOG = "catalog.yml";
+/** Holds the fsync mode of a state directory; those of earlier releases have none. */
+const FSYNC_MODE = "fsync_mode";
 /** Lifetime of the tokens in a state directory. */
 export const TOKEN_TTL_SECONDS = 7 * 24 * 3600;
 
@@ -70,6 +72,14 @@ export async function makeStateDirectory(directory: string): Promise<void> {
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
   const ignore = join(directory, ".gitignore");
   if (isOurs && !existsSync(ignore)) await Deno.writeTextFile(ignore, "*\n");
+  const isNew = !["data", "cluster", FSYNC_MODE].some((name) => existsSync(join(directory, name)));
+  if (isNew) await Deno.writeTextFile(join(directory, FSYNC_MODE), "shared\n");
+}
+
+/** The fsync mode of a state directory; `undefined` if it names none. */
+export function fsyncModeOf(directory: string): string | undefined {
+  const path = join(directory, FSYNC_MODE);
+  return existsSync(path) ? readFileSync(path, "utf8").trim() : undefined;
 }
 
 type CertificateFiles = Pick<DevelopmentCertificates, "caFile" | "certFile" | "keyFile">;

@@ -3,6 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { existsSync } from "node:fs";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import { fsyncSettings } from "./child.ts";
 import { prepareState } from "./state.ts";
 
 Deno.test("a state directory is git-ignored unless it already existed", async () => {
@@ -14,4 +15,19 @@ Deno.test("a state directory is git-ignored unless it already existed", async ()
   }
   await prepareState(folder.path, null, true);
   assertEquals(existsSync(`${folder.path}/.gitignore`), false);
+});
+
+Deno.test("only a state directory without data gets the shared fsync, and keeps it", async () => {
+  await using folder = await temporaryFolder();
+  const settingsOf = async (name: string, env = {}) => {
+    const { directory } = await prepareState(`${folder.path}/${name}`, null, false);
+    await Deno.mkdir(`${directory}/data`, { recursive: true });
+    return fsyncSettings(directory, env);
+  };
+  await Deno.mkdir(`${folder.path}/old/data`, { recursive: true });
+  assertEquals(await settingsOf("old"), {});
+  for (const _ of [1, 2]) {
+    assertEquals(await settingsOf("new"), { FELIX_DURABLE_FSYNC_MODE: "shared" });
+  }
+  assertEquals(await settingsOf("new", { FELIX_DURABLE_FSYNC_MODE: "none" }), {});
 });

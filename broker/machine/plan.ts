@@ -45,6 +45,7 @@ const ClusterFile = z.object({
     kafka: Port.optional(),
   }),
   peerTransport: z.enum(["quic", "tcp"]).optional(),
+  fsyncMode: z.enum(["on_commit", "shared"]).optional(),
   machines: z.array(
     z.object({
       id: z.number().int().min(1),
@@ -169,7 +170,7 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
 /** A worker's environment, derived from `env`, that of `felix server`. */
 export function brokerVariables(machine: Machine, env: Readonly<Variables>, worker = 1): Variables {
   const { cluster, directory, address, bind, workers } = machine;
-  const { id, ports, machines, peerTransport } = cluster;
+  const { id, ports, machines, peerTransport, fsyncMode } = cluster;
   const controlPlanes = controlPlanesOf(cluster).join(",");
   const budgets = Object.entries(SHARED_BUDGETS)
     .map(([name, total]) => [name, `${Math.floor(total / workers)}`]);
@@ -178,6 +179,7 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
   const variables: Variables = {
     ...workers > 1 && !machine.hasConfigFile && Object.fromEntries(budgets),
     ...peerTransport !== undefined && { FELIX_INTERNAL_TRANSPORT: peerTransport },
+    ...fsyncMode && !machine.hasConfigFile && { FELIX_DURABLE_FSYNC_MODE: fsyncMode },
     ...zone !== undefined && { FELIX_NODE_ZONE: zone },
     ...admitsConsole && { FELIX_WEB_ORIGINS: controlPlanes },
     FELIX_BROKER_METRICS_BIND: at(bind, ports.brokerMetrics),

@@ -37,3 +37,17 @@ Deno.test("workers listen for Kafka clients on consecutive ports", () => {
     "k:102",
   ]);
 });
+
+Deno.test("the fsync mode of cluster.json yields to a variable and to a configuration file", () => {
+  const ports = { client: 1, peer: 2, api: 3, raft: 4, brokerMetrics: 5, controlPlaneMetrics: 6 };
+  const modeOf = (fsyncMode?: string, env = {}, hasConfigFile = false) => {
+    const file = { id: 1, clusterId: "c", ports, fsyncMode, machines: [{ id: 1, host: "h" }] };
+    const cluster = parseClusterFile("node", JSON.stringify(file));
+    const place = { directory: "d", dataDirectory: "d", address: "10.0.0.1", bind: "0.0.0.0" };
+    const machine = { cluster, ...place, workers: 1, mayFound: false, hasConfigFile };
+    return brokerVariables(machine, env)["FELIX_DURABLE_FSYNC_MODE"];
+  };
+  assertEquals([modeOf(), modeOf("shared")], [undefined, "shared"]);
+  assertEquals(modeOf("shared", { FELIX_DURABLE_FSYNC_MODE: "none" }), "none");
+  assertEquals(modeOf("shared", {}, true), undefined);
+});

@@ -71,6 +71,25 @@ testWith("helm", "the chart has three of each server, with settings that they kn
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "false");
 });
 
+testWith("helm", "a new release gets the shared fsync, and an upgrade keeps the mode", async () => {
+  const modeOf = async (...flags: string[]) =>
+    variables(await render(...flags), "felix-broker")["FELIX_DURABLE_FSYNC_MODE"];
+  assertEquals([await modeOf(), await modeOf("--is-upgrade")], ["shared", undefined]);
+  assertEquals(await modeOf("--set", "broker.env.FELIX_DURABLE_FSYNC_MODE=none"), "none");
+  await using folder = await temporaryFolder();
+  await succeed("cp", ["-r", `${CHART}/.`, folder.path]);
+  const file = `${folder.path}/templates/broker.yaml`;
+  const template = await Deno.readTextFile(file);
+  await Deno.writeTextFile(file, template.replace(/\(lookup .*?\)/, "$$.Values.running"));
+  const env = [{ name: "FELIX_DURABLE_FSYNC_MODE", value: "shared" }];
+  const running = JSON.stringify({ spec: { template: { spec: { containers: [{ env }] } } } });
+  const flags = ["--is-upgrade", "--set-json", `running=${running}`];
+  assertMatch(
+    await succeed("helm", ["template", "felix", folder.path, ...flags]),
+    /MODE.*"shared"/,
+  );
+});
+
 testWith("helm", "a first installation creates the Raft group and enables bootstrap", async () => {
   const controlPlane = variables(await render("--set", "found=true"), "felix-controlplane");
   assertEquals(controlPlane["FELIX_RAFT_INITIAL_CLUSTER_STATE"], "new");

@@ -213,6 +213,7 @@ async function init(call: Call): Promise<void> {
     tenant,
     ports,
     peerTransport: "tcp",
+    fsyncMode: "shared",
     machines,
     ca,
     peerToken,

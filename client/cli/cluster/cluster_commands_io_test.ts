@@ -50,6 +50,7 @@ Deno.test("init picks TCP between brokers, and `auto` workers except on loopback
   const written = async (out: string, flags: string) => {
     const printed = await done(felixIn(folder.path), `cluster init --out ${out} ${flags}`);
     const file = JSON.parse(Deno.readTextFileSync(`${folder.path}/${out}/node-1/cluster.json`));
+    assertEquals(file.fsyncMode, "shared");
     return [file.peerTransport, file.machines[0].workers, /Open (.*) to/.exec(printed)?.[1]];
   };
   assertEquals(await written("a", "--hosts a.example"), ["tcp", "auto", "5000, 5010, 5020, 5030"]);

@@ -38,6 +38,8 @@ export interface ClusterFile {
   readonly ports: Ports;
   /** The transport between brokers; absent: the default of the broker. */
   readonly peerTransport?: "quic" | "tcp";
+  /** The brokers' `FELIX_DURABLE_FSYNC_MODE`; absent: their default. */
+  readonly fsyncMode?: "on_commit" | "shared";
   readonly machines: readonly Machine[];
 }
 
@@ -112,10 +114,11 @@ export function credentialsOf(
 export async function writeClusterFile(
   call: Call,
   directory: string,
-  { clusterId, tenant, ports, peerTransport, machines }: ClusterFile,
+  { clusterId, tenant, ports, peerTransport, fsyncMode, machines }: ClusterFile,
   id?: number,
 ): Promise<void> {
-  const text = JSON.stringify({ id, clusterId, tenant, ports, peerTransport, machines }, null, 2);
+  const file = { id, clusterId, tenant, ports, peerTransport, fsyncMode, machines };
+  const text = JSON.stringify(file, null, 2);
   await call.host.writePrivateFile(join(directory, "cluster.json"), `${text}\n`);
 }
 

@@ -16,6 +16,16 @@
   "FELIX_INTERNAL_TLS_CERT" "/etc/felix/tls.crt"
   "FELIX_INTERNAL_TLS_KEY" "/etc/felix/tls.key"
   "FELIX_INTERNAL_TLS_CA" "/etc/felix/ca.crt" }}
+{{- /* A new release gets the shared fsync, and an existing one keeps its mode. */}}
+{{- if .Release.IsInstall }}{{ $_ := set $env "FELIX_DURABLE_FSYNC_MODE" "shared" }}{{ end }}
+{{- $running := (lookup "apps/v1" "StatefulSet" .Release.Namespace $name).spec }}
+{{- range ((($running).template).spec).containers }}
+{{- range .env }}
+{{- if and (eq .name "FELIX_DURABLE_FSYNC_MODE") (eq (toString .value) "shared") }}
+{{- $_ := set $env .name .value }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $ports := list
   (dict "name" "clients" "port" 5000 "protocol" "UDP")
   (dict "name" "clients-tcp" "port" 5000 "protocol" "TCP")

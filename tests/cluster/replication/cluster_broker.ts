@@ -94,6 +94,7 @@ export class ClusterBroker implements AsyncDisposable {
         FELIX_PEER_PARTITION_FILE: partitionFile,
         FELIX_STORAGE_FAULT_FILE: this.#storageFaultFile,
         FELIX_CLIENT_ADVERTISE_ADDR: `127.0.0.1:${clients}`,
+        FELIX_DURABLE_FSYNC_MODE: "shared",
         ...this.#plan.env,
         ...env,
         ...(this.#plan.canBeSlow ? { FELIX_INTERNAL_DIAL_BIND: this.#plan.dialsFrom } : {}),

@@ -37,7 +37,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     brokers: random.pick([3, 3, 4, 5]),
     replicas: random.pick([1, 2, 3, 3, 3, 3, 5]),
     consistency: random.pick(["Quorum", "Quorum", "Leader"]),
-    fsync: random.pick(["on_commit", "shared", "periodic", "none"]),
+    fsync: random.pick(["on_commit", "shared", "periodic", "none", "shared", "shared"]),
     segmentBytes: random.pick([2048, 16_384, 256 * 2 ** 20]),
     latencyMs: random.pick([0.2, 2, 10]),
     syncMs: random.pick([0.5, 4, 15]),
