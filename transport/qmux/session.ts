@@ -22,6 +22,11 @@ const MAX_STREAM_SHARE = 1 / 8;
 const MAX_REASON_BYTES = 1024;
 /** Minimum ping interval, however short an idle timeout the peer announces. */
 const MIN_PEER_TICK_MS = 100;
+/**
+ * Streams whose reads complete in one turn. With more, their output leaves in parts, so that the
+ * peer and the disk work on one part while this side works on the next.
+ */
+const READS_PER_TURN = 32;
 const SOON = Promise.resolve();
 
 /** A session's callbacks to its I/O driver. */
@@ -32,6 +37,8 @@ export interface SessionEvents {
   onOutput(): void;
   /** The session has ended. With `hasCloseFrame`, send the remaining output before closing. */
   onEnd(info: CloseInfo, hasCloseFrame: boolean): void;
+  /** Calls `run` once the output of this turn has left. Without it, no read is put off. */
+  afterOutput?(run: () => void): void;
 }
 
 /** Whether a stream is two-way or one-way. Each kind has its own stream limit. */
@@ -75,7 +82,7 @@ export class QmuxSession {
   /** Streams that wait for connection credit. */
   readonly #blocked = new Set<QmuxStream>();
   readonly #changed = new Set<QmuxStream>();
-  /** Streams that received data in this turn of the event loop. */
+  /** Streams that have received data, and whose reads have yet to complete. */
   readonly #readable: QmuxStream[] = [];
   #peer: TransportParameters | null = null;
   #ended: CloseInfo | null = null;
@@ -166,11 +173,14 @@ export class QmuxSession {
   }
 
   readonly #settleReads = (): void => {
-    for (const stream of this.#readable) {
+    const [readable, events] = [this.#readable, this.#events];
+    const maySplit = events.afterOutput !== undefined && this.#ended === null;
+    const parts = maySplit ? Math.ceil(readable.length / READS_PER_TURN) : 1;
+    for (const stream of readable.splice(0, Math.ceil(readable.length / parts))) {
       stream.hasNewData = false;
       stream.settleRead();
     }
-    this.#readable.length = 0;
+    if (readable.length > 0) events.afterOutput!(this.#settleReads);
   };
 
   /** Whole size-prefixed records to send, possibly none; valid until the next call. */

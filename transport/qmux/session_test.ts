@@ -23,11 +23,12 @@ class End {
   ended: CloseInfo | null = null;
   hasOutput = true;
 
-  constructor(role: "client" | "server", options: CommonOptions = {}) {
+  constructor(role: "client" | "server", options: CommonOptions = {}, later?: (() => void)[]) {
     this.session = new QmuxSession(role, options, {
       onEstablished: () => {},
       onOutput: () => this.hasOutput = true,
       onEnd: (info) => this.ended = info,
+      ...later && { afterOutput: (run) => later.push(run) },
     });
   }
 
@@ -77,6 +78,31 @@ Deno.test("qmux: reads and writes the bytes captured from other implementations"
   server.feed("1d 05 03 627965");
   assertEquals(server.ended, { by: "peer", applicationCode: 5, reason: "bye" });
   assertEquals(textOf(await readAll(stream)), "hi!");
+});
+
+Deno.test("qmux: the reads of many streams complete in equal parts, and all at the end", async () => {
+  const later: (() => void)[] = [];
+  const server = new End("server", {}, later).feed(PARAMETERS);
+  const frames = (type: string, data: string) =>
+    Array.from({ length: 90 }, (_, at) => `${type} ${(0x4000 + 4 * at).toString(16)} ${data}`);
+  const turn = () => new Promise((resolve) => setImmediate(resolve));
+  server.feed(...frames("08", ""));
+  await turn();
+  while (later.length > 0) later.shift()!();
+  let reads = 0;
+  for (let count = 0; count < 90; count++) {
+    const stream = await server.session.accept("bidirectional");
+    void stream!.read(new Uint8Array(8)).then((view) => reads += view!.length);
+  }
+  const counts = [];
+  for (const step of [() => server.feed(...frames("08", "21")), () => later.shift()!()]) {
+    step();
+    await turn();
+    counts.push(reads);
+  }
+  server.session.lose("gone");
+  await turn();
+  assertEquals([...counts, reads], [30, 60, 90]);
 });
 
 const SMALL = { connectionWindowBytes: 16, maxBidirectionalStreams: 10 };

@@ -69,6 +69,8 @@ export class TcpConnection implements Connection {
         handshake.onEstablished(this);
       },
       onOutput: () => this.#schedule(),
+      // The first immediate runs before the one that writes what the reads cause.
+      afterOutput: (run) => setImmediate(() => setImmediate(run)),
       onEnd: (info, hasCloseFrame) => {
         this.#end(info, hasCloseFrame);
         handshake.onFailed(info.reason);
