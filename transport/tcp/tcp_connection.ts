@@ -1,6 +1,6 @@
 // A QMux session on a TLS socket. The socket is always read, because pausing it does not stop the
-// sender in Deno; QMux credit bounds the input instead. There is at most one write per turn of the
-// event loop, and one in flight.
+// sender in Deno; QMux credit bounds the input instead. One write is in flight at most. It waits for
+// the end of the event loop's turn, unless the recent writes have gained nothing from that.
 
 import { clearImmediate, setImmediate } from "node:timers";
 import type { Socket } from "node:net";
@@ -21,6 +21,9 @@ import { reusePlaintextBuffer } from "./plaintext_buffer.ts";
 
 /** Milliseconds that the peer gets to read a close frame and close its side. */
 const LINGER_MS = 1000;
+/** After `count` writes in a row of less than `bytes`, the next one starts in a microtask. */
+const SMALL_WRITES = { count: 8, bytes: 600 };
+const SOON = Promise.resolve();
 
 /**
  * Callbacks for the exchange of QMux transport parameters. `onFailed` may also be called after
@@ -44,6 +47,7 @@ export class TcpConnection implements Connection {
   #flushing: ReturnType<typeof setImmediate> | undefined;
   #state: "idle" | "scheduled" | "writing" | "ended" = "idle";
   #hasOutput = false;
+  #smallWrites = 0;
 
   /**
    * `socket` has completed its TLS handshake and, with `framing`, its WebSocket upgrade.
@@ -128,13 +132,16 @@ export class TcpConnection implements Connection {
     this.#hasOutput = true;
     if (this.#state !== "idle") return;
     this.#state = "scheduled";
-    this.#flushing = setImmediate(this.#flush);
+    if (this.#smallWrites >= SMALL_WRITES.count) void SOON.then(this.#flush);
+    else this.#flushing = setImmediate(this.#flush);
   }
 
   readonly #flush = (): void => {
+    if (this.#state === "ended") return;
     this.#state = "writing";
     this.#hasOutput = false;
     const records = this.#takeOutput();
+    this.#smallWrites = records.length < SMALL_WRITES.bytes ? this.#smallWrites + 1 : 0;
     if (records.length === 0) this.#onWritten();
     else this.#socket.write(records, this.#onWritten);
   };
