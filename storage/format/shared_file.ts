@@ -34,7 +34,7 @@ export interface SharedContents {
   readonly entries: readonly SharedEntry[];
   /** Where bytes that had been fsynced are damaged; `null` if none are. */
   readonly damagedAt: number | null;
-  /** Where an unfinished write begins; `null` if the file ends with a whole frame. */
+  /** Where an unfinished write begins; `null` if only zeros follow the last frame. */
   readonly tornAt: number | null;
 }
 
@@ -128,6 +128,7 @@ export function decodeSharedFile(
   // The header is fsynced before a frame is written.
   let damagedAt = hasHeader || bytes.length <= SHARED_HEADER_BYTES ? null : 0;
   let doubtful = 0;
+  const lastByte = bytes.findLastIndex((byte) => byte !== 0);
   let frame = SHARED_HEADER_BYTES;
   while (frame + FRAME_HEADER_BYTES <= bytes.length) {
     const start = frame + FRAME_HEADER_BYTES;
@@ -137,7 +138,8 @@ export function decodeSharedFile(
       view.getUint32(frame + 8) === crc32(bytes, start, end);
     if (!isWhole) {
       end = frame + 1;
-      while (end < bytes.length && !isFrameAt(end)) end++;
+      while (end <= lastByte && !isFrameAt(end)) end++;
+      if (end > lastByte) end = bytes.length;
       // A frame is written only once the one before it is fsynced.
       if (end === bytes.length && frame >= synced) break;
     }
@@ -152,7 +154,7 @@ export function decodeSharedFile(
     doubtful = entries.length;
   }
   for (let at = 0; at < doubtful; at++) entries[at]!.isDoubtful = true;
-  return { entries, damagedAt, tornAt: frame < bytes.length ? frame : null };
+  return { entries, damagedAt, tornAt: frame <= lastByte ? frame : null };
 }
 
 const decoder = new TextDecoder();

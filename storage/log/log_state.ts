@@ -8,7 +8,7 @@ import { GroupCommit } from "./group_commit.ts";
 import { Landmarks } from "./metadata/landmarks.ts";
 import type { MarkFile } from "./metadata/mark_file.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
-import { MAX_SHARED_BYTES } from "../shared_fsync/shared_fsync.ts";
+import { MAX_LONE_BYTES, MAX_SHARED_BYTES } from "../shared_fsync/shared_fsync.ts";
 import type { ActiveSegment, Segment } from "./segment.ts";
 import type { LogEnvironment } from "./settings.ts";
 import { type Done, promised, WriteLoop } from "./write_loop.ts";
@@ -243,14 +243,17 @@ export class LogState {
     const size = this.#copiedBytes;
     this.#copies = [];
     this.#copiedBytes = 0;
+    const isAlone = syncPolicy?.isAlone === true;
+    const mayBlock = isForOne && syncPolicy?.isQuick === true;
+    const began = isAlone ? this.environment.nowMicros() : 0;
     const shared = (isDurable: boolean): void => {
       if (!isDurable) return this.#syncFile(false, ended);
+      if (isAlone) syncPolicy.took(this.environment.nowMicros() - began, mayBlock);
       this.#endSync();
       ended(null);
     };
-    // A log that flushes alone has nothing to gain from writing its bytes twice.
-    const isShared = copies !== null && syncPolicy?.isAlone !== true &&
-      sharedFsync.copy(this, id, bytes - size, copies, size, shared);
+    const isShared = copies !== null && (!isAlone || size <= MAX_LONE_BYTES) &&
+      sharedFsync.copy(this, id, bytes - size, copies, size, shared, mayBlock);
     if (isShared) this.#isSyncing = this.#isShared = true;
     else this.#syncFile(isForOne, ended);
   }

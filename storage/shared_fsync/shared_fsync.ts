@@ -15,6 +15,14 @@ import { guardDirectory, removeWitness, sharedDirectory } from "./shared_files.t
 
 /** A log that has more to make durable than this fsyncs its own segment. */
 export const MAX_SHARED_BYTES = 32 * 1024;
+/** A log that flushes alone shares only this much: more is not worth writing twice. */
+export const MAX_LONE_BYTES = 2048;
+/**
+ * After small frames the file is filled with this many zeros, so that most fsyncs change no
+ * metadata. It is filled a page at a time, or each fsync would write a larger part of the cache.
+ */
+const FILL_BYTES = 64 * 1024;
+const ZERO_PAGE = new Uint8Array(4096);
 /** Default size at which the file is replaced. */
 const FILE_BYTES = 32 * 1024 * 1024;
 /** Segments that are fsynced at once in a checkpoint, which leaves threads for commits. */
@@ -61,7 +69,10 @@ interface OpenFile {
   readonly path: string;
   readonly file: DiskFile;
   readonly salt: number;
+  /** Where the next frame goes. */
   bytes: number;
+  /** The end of the zeros that follow the frames, if there are any. */
+  filledBytes: number;
   /** Records how much of the file is fsynced; `null` while the file is created or removed. */
   witness: MarkFile | null;
   /** Whether a write or fsync has failed, so that nothing may follow it. */
@@ -82,6 +93,8 @@ export class SharedFsync {
   readonly #frame = new FrameWriter();
   /** The callbacks of the entries in `#frame`. */
   #waiting: OnDurable[] = [];
+  /** Whether the next frame has one entry, whose fsync may block the event loop. */
+  #mayBlock = false;
   #isFlushing = false;
   #onIdle: (() => void) | null = null;
   #open: OpenFile | null = null;
@@ -99,6 +112,7 @@ export class SharedFsync {
   /**
    * Makes the `size` bytes durable that a log has written at `position` of a segment. Its earlier
    * bytes must be durable already. Returns false, and never calls `done`, if the file is not ready.
+   * `mayBlock`: if no other log joins, the fsync may run on this thread.
    */
   copy(
     log: SharingLog,
@@ -107,6 +121,7 @@ export class SharedFsync {
     chunks: readonly Uint8Array[],
     size: number,
     done: OnDurable,
+    mayBlock = false,
   ): boolean {
     if (this.#freeBytes <= 0) {
       this.#replaceFile();
@@ -127,7 +142,7 @@ export class SharedFsync {
     const before = this.#frame.length;
     this.#frame.add(member.name, segment, position, chunks, size);
     this.#freeBytes -= this.#frame.length - before;
-    this.#await(done);
+    this.#await(done, mayBlock);
     return true;
   }
 
@@ -176,8 +191,8 @@ export class SharedFsync {
     await this.#change(() => this.#checkpoint());
   }
 
-  #await(done: OnDurable): void {
-    this.#waiting.push(done);
+  #await(done: OnDurable, mayBlock = false): void {
+    this.#mayBlock = this.#waiting.push(done) === 1 && mayBlock;
     if (this.#isFlushing) return;
     this.#isFlushing = true;
     this.#setup.loop.call(this.#flush);
@@ -213,10 +228,14 @@ export class SharedFsync {
     try {
       writeAll(open.file, frame, frame.length, open.bytes);
       open.bytes += frame.length;
-      startSync(open.file, ended);
+      if (open.bytes >= open.filledBytes && frame.length <= ZERO_PAGE.length) {
+        fill(open, this.#setup.fileBytes ?? FILE_BYTES);
+      }
+      if (!this.#mayBlock || !open.file.syncDataNow?.()) return startSync(open.file, ended);
     } catch (error) {
-      ended(error);
+      return ended(error);
     }
+    ended(null);
   };
 
   /** Starts replacing a full or failed file, or creating the first. */
@@ -280,7 +299,15 @@ export class SharedFsync {
     const file = disk.open(path, "create");
     const salt = nowMicros() % 2 ** 32 >>> 0;
     const bytes = SHARED_HEADER_BYTES;
-    const open: OpenFile = { path, file, salt, bytes, witness: null, hasFailed: false };
+    const open: OpenFile = {
+      path,
+      file,
+      salt,
+      bytes,
+      filledBytes: 0,
+      witness: null,
+      hasFailed: false,
+    };
     this.#open = open;
     writeAll(file, encodeSharedHeader(salt), SHARED_HEADER_BYTES, 0);
     await file.sync();
@@ -307,6 +334,19 @@ export class SharedFsync {
         throw error;
       }
     });
+  }
+}
+
+/** Writes zeros after the last frame, as far as there is space. */
+function fill(open: OpenFile, maxBytes: number): void {
+  const page = ZERO_PAGE.length;
+  open.filledBytes = Math.min(open.bytes - open.bytes % page + FILL_BYTES, maxBytes);
+  try {
+    for (let at = open.bytes; at < open.filledBytes; at += page - at % page) {
+      writeAll(open.file, ZERO_PAGE, Math.min(page - at % page, open.filledBytes - at), at);
+    }
+  } catch (error) {
+    if (!(error instanceof StorageError && error.code === "full")) throw error;
   }
 }
 

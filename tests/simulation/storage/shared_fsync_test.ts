@@ -10,12 +10,21 @@ import { KEY, untilPowerLoss } from "./simulated_log.ts";
 
 const FILE = "/data/shared-fsync/0";
 const SHARDS = [0, 1, 2];
+const TOO_LARGE_ALONE = "x".repeat(3000);
 const LOST = { names: "lost", data: "lost" } as const;
 
 const keyOf = (shard: number) => ({ ...KEY, shard });
 const recordOf = (text: string) => [{ payload: new TextEncoder().encode(text) }];
 const textsOf = async (log: SegmentLog) =>
   (await readAll(log)).map(({ payload }) => new TextDecoder().decode(payload));
+
+/** Where the frames of the shared file end, and its zeros begin. */
+function framesEnd(disk: SimulatedDisk): number {
+  const view = new DataView(disk.bytes(FILE).slice().buffer);
+  let at = 16;
+  while (at + 8 <= view.byteLength && view.getUint32(at) === at) at += view.getUint32(at + 4);
+  return at;
+}
 
 interface Opening {
   readonly sharedFsync?: { fileBytes?: number; isEnabled?(): boolean } | undefined;
@@ -152,17 +161,26 @@ Deno.test("shared fsync: a clean stop leaves nothing, and the file is bounded", 
   assertEquals([disk.list("/data/shared-fsync"), disk.list("/data/restoring")], [null, []]);
 });
 
-Deno.test("shared fsync: no copy for a lone log, a large batch, or while it is off", async () => {
+Deno.test("shared fsync: no copy of a large batch, or while it is off", async () => {
   const { disk, logs, appendToAll } = await sharing();
-  const size = disk.fileSize(FILE);
-  await logs[0]!.append(recordOf("alone"));
+  const size = framesEnd(disk);
+  await logs[0]!.append(recordOf(TOO_LARGE_ALONE));
   await appendToAll("x".repeat(40_000));
-  assertEquals(disk.fileSize(FILE), size);
+  assertEquals(framesEnd(disk), size);
 
   const other = new SimulatedDisk();
   const disabled = await open(other, { sharedFsync: { isEnabled: () => false } });
   for (const text of ["first", "second", "third"]) await disabled.appendToAll(text);
   assertEquals([other.list("/data/shared-fsync"), other.list("/data/restoring")], [null, null]);
+});
+
+Deno.test("shared fsync: a lone log's small writes go into zeros that are no torn write", async () => {
+  const { disk, logs } = await sharing();
+  const [size, end] = [disk.fileSize(FILE), framesEnd(disk)];
+  await logs[0]!.append(recordOf("alone"));
+  assert(framesEnd(disk) > end && disk.fileSize(FILE) === size);
+  const { logs: [texts], warnings } = await startOn(disk.afterCrash(LOST));
+  assertEquals([texts, warnings], [["first", "second", "alone"], []]);
 });
 
 Deno.test("shared fsync: if the file fails, logs fsync alone until it is replaced", async () => {
@@ -187,7 +205,8 @@ Deno.test("shared fsync: if the file fails, logs fsync alone until it is replace
 Deno.test("shared fsync: a segment whose fsync fails gets its records back", async () => {
   const { disk, store, logs } = await sharing();
   disk.fail({ operation: "sync", code: "io" });
-  await assertRejects(() => logs[0]!.append(recordOf("alone")), StorageError, "an fsync failed");
+  const append = () => logs[0]!.append(recordOf(TOO_LARGE_ALONE));
+  await assertRejects(append, StorageError, "an fsync failed");
   await store.closeLog("streams", keyOf(0));
   // The kernel drops the pages that it could not write.
   disk.dropCache();
@@ -233,7 +252,7 @@ async function startOn(disk: SimulatedDisk, owner: string | null = "test") {
 Deno.test("shared fsync: a flipped bit costs nothing while the segments are intact", async () => {
   const { disk, appendToAll } = await sharing();
   await appendToAll("third");
-  for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+  for (let at = 0; at < framesEnd(disk) + 32; at++) {
     const { logs } = await startOn(flipped(disk.afterKill(), at));
     assertEquals(logs, SHARDS.map(() => ["first", "second", "third"]), `byte ${at}`);
   }
@@ -242,10 +261,10 @@ Deno.test("shared fsync: a flipped bit costs nothing while the segments are inta
 Deno.test("shared fsync: a flipped bit and a power loss leave no log silently short", async () => {
   const { disk, logs, appendToAll } = await sharing();
   await logs[0]!.generations.accept(1, "leader");
-  const fsynced = disk.fileSize(FILE)!;
+  const fsynced = framesEnd(disk);
   await appendToAll("third");
   const inRecord = new TextDecoder("latin1").decode(disk.bytes(FILE)).indexOf("second");
-  for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+  for (let at = 0; at < framesEnd(disk); at++) {
     const { logs, warnings, mayVote } = await startOn(flipped(disk.afterCrash(LOST), at));
     if (at >= fsynced) {
       assertEquals(logs[0], ["first", "second"], "beyond the mark, a damaged last frame is torn");
@@ -263,7 +282,7 @@ Deno.test("shared fsync: a flipped bit and a power loss leave no log silently sh
 Deno.test("shared fsync: a damaged or missing end is no torn write below the mark", async () => {
   const { disk, store, logs, appendToAll } = await sharing();
   await logs[0]!.generations.accept(1, "leader");
-  const lastFrame = disk.fileSize(FILE)!;
+  const lastFrame = framesEnd(disk);
   await appendToAll("third");
   await store.checkpoint();
   const cut = (left: SimulatedDisk, at: number) => {
@@ -271,7 +290,7 @@ Deno.test("shared fsync: a damaged or missing end is no torn write below the mar
     return left;
   };
   assertEquals((await startOn(disk.afterCrash(LOST))).warnings, []);
-  for (let at = 0; at < disk.fileSize(FILE)!; at++) {
+  for (let at = 0; at < framesEnd(disk); at++) {
     for (const damage of at < lastFrame ? [cut] : [cut, flipped]) {
       const { logs, warnings, mayVote } = await startOn(damage(disk.afterCrash(LOST), at));
       assertMatch(warnings.join(), /shared-fsync\/0 is damaged at byte/, `byte ${at}`);
@@ -286,7 +305,7 @@ Deno.test("shared fsync: a damaged or missing end is no torn write below the mar
 Deno.test("shared fsync: an end that is cut off undoes no truncation", async () => {
   for (const isFull of [false, true]) {
     const { disk, store, logs: [log] } = await sharing();
-    const end = disk.fileSize(FILE)!;
+    const end = framesEnd(disk);
     await log!.truncate(1);
     await log!.append(recordOf("other"));
     await store.checkpoint();
@@ -322,9 +341,9 @@ Deno.test("shared fsync: a lost voiding entry undoes no truncation and no remova
   for (const [expected, change] of Object.entries(changes)) {
     const opened = await sharing();
     const { disk } = opened;
-    const start = disk.fileSize(FILE)!;
+    const start = framesEnd(disk);
     await change(opened);
-    const end = disk.fileSize(FILE)!;
+    const end = start + new DataView(disk.bytes(FILE).slice().buffer).getUint32(start + 4);
     await Promise.all(opened.logs.slice(1).map((log) => log.append(recordOf("third"))));
     const left = disk.afterCrash(LOST);
     left.setBytes(FILE, left.bytes(FILE).fill(0, start, end));
