@@ -6,7 +6,7 @@
 import { StorageError } from "@felix/storage";
 import { type CommitFailure, CommitUnknownError, NotReadyError } from "../../committer.ts";
 import type { PublishJob, PublishOutcome, WriteSource } from "../../publish/publish_job.ts";
-import { type RecordBatch, recordBatchOf } from "../../stream/record_batch.ts";
+import { RECORD_PREFIX_BYTES, type RecordBatch } from "../../stream/record_batch.ts";
 import { Ring } from "../../ring.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
 import { FieldWriter } from "../journal/fields.ts";
@@ -141,10 +141,18 @@ export class JobAppender {
 }
 
 function batchOf(jobs: readonly StampedJob[]): RecordBatch {
-  let maxBytes = 0;
-  for (const { body, stamp } of jobs) maxBytes += stampedBytes(body.block, stamp);
+  const count = jobs.length;
+  let [maxBytes, payloadBytes] = [0, 0];
+  for (const { body, stamp } of jobs) {
+    maxBytes += stampedBytes(body.block, stamp);
+    payloadBytes += body.payload.length;
+  }
   const blocks = new FieldWriter(maxBytes);
-  for (const { body, stamp } of jobs) writeStamped(blocks, body.block, stamp);
-  const { body, count, payloadBytes } = recordBatchOf(jobs.map(({ body }) => body.payload));
-  return { body, count, payloadBytes, blocks: blocks.written, publisher: jobs[0]!.body.publisher };
+  const records = new FieldWriter(payloadBytes + RECORD_PREFIX_BYTES * count);
+  for (const { body: { block, payload }, stamp } of jobs) {
+    writeStamped(blocks, block, stamp);
+    records.uint(RECORD_PREFIX_BYTES, payload.length).bytes(payload);
+  }
+  const { publisher } = jobs[0]!.body;
+  return { body: records.written, count, payloadBytes, blocks: blocks.written, publisher };
 }
