@@ -79,3 +79,4 @@ export { Ring } from "./ring.ts";
 export { asCommitter, asJournalLeader, asLedCache } from "./earlier_forms.ts";
 export type { KeptCache, KeptJournal, PromisingCommitter } from "./earlier_forms.ts";
 export { marksLapse } from "./queue/group/group_progress.ts";
+export { transientBytes } from "./slab.ts";

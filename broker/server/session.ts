@@ -10,10 +10,11 @@ import {
   KNOWN_FLAGS,
   WireError,
 } from "@felix/wire";
-import { decodeRequest } from "@felix/wire/internal";
+import { AddReader, BINARY_ADD, decodeRequest } from "@felix/wire/internal";
 import type { AuthMessage, Frame, Message } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
+import { transientBytes } from "../core/mod.ts";
 import { Transfer } from "./backup/transfer.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
@@ -46,6 +47,7 @@ export class Session implements SessionControl {
   readonly #openedWhileDraining: boolean;
   #client: ClientInfo | null = null;
   #publisher: Publisher | null = null;
+  #adds: AddReader | undefined;
   #transfer: Transfer | null = null;
   #ended = false;
   #finishing: Promise<void> | null = null;
@@ -174,7 +176,7 @@ export class Session implements SessionControl {
     if (this.#requests.serveQuick(payload)) return null;
     let message: Message;
     try {
-      message = decodeRequest(payload);
+      message = payload[0] === BINARY_ADD ? this.#binaryAdd(payload) : decodeRequest(payload);
     } catch (error) {
       return this.#undecodable(error);
     }
@@ -187,6 +189,13 @@ export class Session implements SessionControl {
     const serve = sessionHandlerOf(message);
     if (serve === undefined) return this.#request(client, message);
     return serve(this, client, message, payload);
+  }
+
+  #binaryAdd(payload: Uint8Array): Message {
+    // The next read overwrites the frame, and the jobs may have to wait for their shard.
+    const copy = transientBytes(payload.length);
+    copy.set(payload);
+    return (this.#adds ??= new AddReader()).decode(copy);
   }
 
   publish(client: ClientInfo, message: PublishMessages): Promise<void> | null {

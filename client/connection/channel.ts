@@ -132,12 +132,13 @@ export class Channel {
   append(
     request: Message,
     context: { readonly operation: string; readonly resource?: string | undefined },
+    encode: typeof encodeMessage = encodeMessage,
   ): void {
     const out = this.#filling;
     const start = out.length;
     let refusal: FelixError | null;
     try {
-      encodeMessage(request, out);
+      encode(request, out);
       const bytes = out.length - start;
       if (bytes > this.#maxFrameBytes) {
         throw new RangeError(`${bytes} bytes exceed the frame limit`);

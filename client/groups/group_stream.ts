@@ -12,6 +12,7 @@ import type {
   JobSentMessage,
   Message,
 } from "@felix/wire";
+import { AddReader, AddWriter, BINARY_ADD, DENO_FEATURE_BINARY_ADDS } from "@felix/wire/internal";
 import type { Call } from "../call/call.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
@@ -95,6 +96,9 @@ export class GroupStream implements ChannelUser {
   readonly #pending: Unanswered<GroupCall>;
   readonly #ended: () => void;
   readonly #link: Link;
+  /** Set if the broker takes binary adds. */
+  readonly #writer: AddWriter | undefined;
+  readonly #reader = new AddReader();
   #usedMs = Infinity;
   /** When the request was sent whose response last had the broker's clock, and that reading. */
   #clock = { sentMs: -Infinity, brokerMs: 0 };
@@ -105,6 +109,8 @@ export class GroupStream implements ChannelUser {
     this.#ended = ended;
     this.#channel = channel;
     this.#pending = new Unanswered(link, channel, "group");
+    const takesBinary = (channel.negotiated!.privateFeatures ?? 0) & DENO_FEATURE_BINARY_ADDS;
+    this.#writer = takesBinary ? new AddWriter() : undefined;
     channel.user = this;
   }
 
@@ -141,7 +147,8 @@ export class GroupStream implements ChannelUser {
     const named = serves(with_, "groupClaimControl");
     const ageMs = call.sentMs - this.#clock.sentMs;
     const brokerMs = ageMs > CLOCK_MS ? Infinity : this.#clock.brokerMs + ageMs;
-    this.#channel.append(request.message(BigInt(call.requestId), named, brokerMs), call);
+    const message = request.message(BigInt(call.requestId), named, brokerMs);
+    this.#channel.append(message, call, this.#writer?.encode);
     write?.sent();
     this.#usedMs = call.sentMs;
     this.#pending.push(call);
@@ -157,7 +164,9 @@ export class GroupStream implements ChannelUser {
 
   onFrame(flags: number, payload: Uint8Array): void {
     if (flags !== 0) throw this.#pending.unexpected(`frame flags ${flags}`);
-    const message = decodeMessage(payload);
+    const message = payload[0] === BINARY_ADD
+      ? this.#reader.decode(payload)
+      : decodeMessage(payload);
     switch (message.type) {
       case "cache_ok":
       case "group_extended":

@@ -11,6 +11,7 @@ import {
 } from "@felix/wire";
 import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
 import type { JobAddMessage, JobAddStrictMessage } from "@felix/wire";
+import { AddWriter, DENO_FEATURE_BINARY_ADDS } from "@felix/wire/internal";
 import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import { deliveryOf, isGroupName } from "../../core/mod.ts";
@@ -78,6 +79,7 @@ export class GroupRequests {
   readonly #connection: ClientConnection;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
+  readonly #encode: typeof encodeMessage;
   #last: Target | null = null;
   readonly #stopWaiting = new AbortController();
   readonly #gone = new AbortController();
@@ -94,6 +96,8 @@ export class GroupRequests {
     this.#connection = connection;
     this.#outbox = outbox;
     this.#answers = answers;
+    const readsBinary = (client.privateFeatures & DENO_FEATURE_BINARY_ADDS) !== 0;
+    this.#encode = readsBinary ? new AddWriter().encode : encodeMessage;
   }
 
   /** Completes the client's long polls immediately. Called when it will send no more requests. */
@@ -309,7 +313,7 @@ export class GroupRequests {
   }
 
   #send(message: Message): void {
-    encodeMessage(message, this.#outbox.writer);
+    this.#encode(message, this.#outbox.writer);
   }
 
   #error(refusal: Refusal): void {
