@@ -1,16 +1,35 @@
 // Types of a single cache request.
 
-import type { CounterValueMessage, Message } from "@felix/wire";
+import type {
+  CacheConditionResultMessage,
+  CacheValueMessage,
+  CounterValueMessage,
+  Message,
+} from "@felix/wire";
 import type { FeatureName } from "../config/features.ts";
 import type { Call, CallWork } from "../call/call.ts";
 import type { Effect } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 
-export type CacheKind = "get" | "put" | "delete" | "counterAdd" | "counterGet" | "counterDelete";
+/** The requests whose responses have versions. */
+export type VersionedKind = "entry" | "putIf" | "deleteIf";
+export type CacheKind =
+  | "get"
+  | "put"
+  | "delete"
+  | "counterAdd"
+  | "counterGet"
+  | "counterDelete"
+  | VersionedKind;
 
-/** A request's result: a value, a counter or `null`. */
-export type CacheAnswer = Uint8Array | CounterValueMessage | null;
+/** A request's result: a value, a counter, the response to a versioned request, or `null`. */
+export type CacheAnswer =
+  | Uint8Array
+  | CounterValueMessage
+  | CacheValueMessage
+  | CacheConditionResultMessage
+  | null;
 
 /** Each kind's operation name, and whether it is read-only. */
 const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly reads: boolean }>> =
@@ -18,6 +37,9 @@ const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly r
     get: { operation: "cache.get", reads: true },
     put: { operation: "cache.put", reads: false },
     delete: { operation: "cache.delete", reads: false },
+    entry: { operation: "cache.entry", reads: true },
+    putIf: { operation: "cache.putIf", reads: false },
+    deleteIf: { operation: "cache.deleteIf", reads: false },
     counterAdd: { operation: "counter.add", reads: false },
     counterGet: { operation: "counter.get", reads: true },
     counterDelete: { operation: "counter.delete", reads: false },
@@ -73,6 +95,11 @@ export class CacheRequest implements CallWork {
     readonly other: OtherRequest | null = null,
   ) {
     this.effect = KINDS[kind].reads ? "read" : mayRepeat ? "repeatable" : "once";
+  }
+
+  /** Whether the request needs a stream that has offered versions. */
+  get isVersioned(): boolean {
+    return this.other?.feature === "cacheConditional";
   }
 
   get operation(): string {

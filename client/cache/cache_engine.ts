@@ -2,6 +2,7 @@
 // per socket read or write rather than per request: another stream opens only when all are busy
 // (spec/client.md §13.1).
 
+import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -27,7 +28,9 @@ const BUSY_REQUESTS = 64;
 /** Minimum time without a response before a stream is abandoned. */
 const STALL_MS = 30_000;
 
+/** The plain or the versioned streams to a broker. Responses on plain ones carry no version. */
 interface BrokerStreams {
+  readonly isVersioned: boolean;
   readonly open: CacheStream[];
   opening: Promise<void> | null;
 }
@@ -42,13 +45,14 @@ export class CacheEngine implements CacheStreamHost {
   readonly #core: ClientCore;
   readonly #brokers: BrokerSet;
   readonly #routes: Routes;
-  readonly #streams = new Map<Broker, BrokerStreams>();
+  readonly #streams = new Map<Broker, readonly [plain: BrokerStreams, BrokerStreams]>();
   readonly #waiting: Deque<CacheCall> = new Deque();
   /** Calls that wait for a route, a stream or their next attempt. */
   readonly #parked = new Set<CacheCall>();
   readonly #settled = (call: CacheCall, answer: CacheAnswer | undefined): void =>
     this.#onSettled(call, answer);
   #inflight = 0;
+  #isClosed = false;
   readonly #idle: (() => void)[] = [];
 
   /** Creates an engine; streams open on demand. */
@@ -69,13 +73,18 @@ export class CacheEngine implements CacheStreamHost {
   }
 
   request(request: CacheRequest, options: CallOptions): Promise<CacheAnswer> {
-    if (this.#core.closed) return Promise.reject(clientClosed(request.operation));
+    // Locks are renewed and released by versioned requests, so those do not wait behind the others,
+    // and are still sent while the client drains.
+    const { isVersioned } = request;
+    if (isVersioned ? this.#isClosed : this.#core.closed) {
+      return Promise.reject(clientClosed(request.operation));
+    }
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
     const { settings, counters, clock } = this.#core;
     const timeoutMs = settings.requestTimeoutMs;
     const call = new Call(request, options, timeoutMs, clock.now(), this.#settled);
     counters.cache.requests++;
-    if (this.#inflight >= settings.cacheInflight) this.#waiting.push(call);
+    if (!isVersioned && this.#inflight >= settings.cacheInflight) this.#waiting.push(call);
     else this.#admit(call);
     return call.promise;
   }
@@ -90,18 +99,16 @@ export class CacheEngine implements CacheStreamHost {
   sweep(nowMs: number): void {
     for (const call of this.#waiting) call.expire(nowMs);
     for (const call of this.#parked) call.expire(nowMs);
-    for (const { open } of this.#streams.values()) {
-      for (const stream of [...open]) stream.sweep(nowMs);
-    }
+    for (const stream of this.#open()) stream.sweep(nowMs);
   }
 
   /** Fails pending calls and closes all streams. */
   close(): void {
     const error = clientClosed("cache");
+    this.#isClosed = true;
     for (const call of this.#waiting.takeAll()) call.fail(error);
     for (const call of [...this.#parked]) call.fail(error);
-    const open = [...this.#streams.values()].flatMap((streams) => [...streams.open]);
-    for (const stream of open) stream.channel.abandon(error);
+    for (const stream of this.#open()) stream.channel.abandon(error);
   }
 
   // Implements `CacheStreamHost`: retries or rejects a failed request.
@@ -124,10 +131,23 @@ export class CacheEngine implements CacheStreamHost {
   }
 
   ended(stream: CacheStream): void {
-    for (const { open } of this.#streams.values()) {
+    for (const { open } of [...this.#streams.values()].flat()) {
       const at = open.indexOf(stream);
       if (at >= 0) open.splice(at, 1);
     }
+  }
+
+  #open(): CacheStream[] {
+    return [...this.#streams.values()].flat().flatMap(({ open }) => open);
+  }
+
+  #streamsTo(broker: Broker, { work }: CacheCall): BrokerStreams {
+    let both = this.#streams.get(broker);
+    if (both === undefined) {
+      const none = (isVersioned: boolean) => ({ isVersioned, open: [], opening: null });
+      this.#streams.set(broker, both = [none(false), none(true)]);
+    }
+    return both[work.isVersioned ? 1 : 0];
   }
 
   #later(call: CacheCall, delayMs: number | null): void {
@@ -161,7 +181,7 @@ export class CacheEngine implements CacheStreamHost {
     }
     const { entry } = this.#brokers;
     if (broker === null && entry.connected && !entry.suspect) broker = entry;
-    const stream = broker === null ? undefined : this.#pick(broker);
+    const stream = broker === null ? undefined : this.#pick(broker, call);
     if (stream !== undefined) return this.#send(call, stream);
     this.#parked.add(call);
     void this.#openFor(call, broker);
@@ -173,9 +193,8 @@ export class CacheEngine implements CacheStreamHost {
     stream.send(call, this.#core.nextRequestId(), nowMs);
   }
 
-  #pick(broker: Broker): CacheStream | undefined {
-    const streams = this.#streams.get(broker);
-    if (streams === undefined) return undefined;
+  #pick(broker: Broker, call: CacheCall): CacheStream | undefined {
+    const streams = this.#streamsTo(broker, call);
     let least: CacheStream | undefined;
     for (const stream of streams.open) {
       if (!stream.usable) continue;
@@ -193,13 +212,12 @@ export class CacheEngine implements CacheStreamHost {
   async #openFor(call: CacheCall, known: Broker | null): Promise<void> {
     try {
       const broker = known ?? await this.#brokers.reach();
-      let streams = this.#streams.get(broker);
-      if (streams === undefined) this.#streams.set(broker, streams = { open: [], opening: null });
+      const streams = this.#streamsTo(broker, call);
       if (!streams.open.some((stream) => stream.usable)) {
         await (streams.opening ??= this.#openStream(broker, streams));
       }
       if (call.state !== "waiting") return;
-      const stream = this.#pick(broker);
+      const stream = this.#pick(broker, call);
       if (stream === undefined) throw endedAtOnce(call.operation, broker.address.text);
       this.#send(call, stream);
     } catch (error) {
@@ -215,8 +233,9 @@ export class CacheEngine implements CacheStreamHost {
       const pool = broker.pool("cache");
       const usable = streams.open.filter((stream) => stream.usable).length;
       const link = await pool.acquireNth(Math.floor(usable / cacheStreams));
-      const channel = await link.openChannel();
-      streams.open.push(new CacheStream(this, link, channel));
+      const { isVersioned } = streams;
+      const channel = await link.openChannel(isVersioned ? FEATURE_CACHE_CONDITIONAL : 0);
+      streams.open.push(new CacheStream(this, link, channel, isVersioned));
     } finally {
       streams.opening = null;
     }

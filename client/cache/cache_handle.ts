@@ -21,7 +21,7 @@ import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
 import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
-import { deleteIf, getEntry, getOrMiss, putIf } from "./versioned.ts";
+import { Versioned } from "./versioned.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 import { resolveWatch } from "./watch_options.ts";
 import type { CacheWatch, FeedItem, WatchItem, WatchOptions } from "./watch_types.ts";
@@ -217,6 +217,7 @@ export class FelixCache implements VersionedCache {
   readonly #engine: CacheEngine;
   readonly #queries: Queries;
   readonly #scope: CacheScope;
+  readonly #versioned: Versioned;
   readonly #watches: Watches;
   readonly #clock: MirrorClock;
 
@@ -229,6 +230,7 @@ export class FelixCache implements VersionedCache {
     this.#engine = engine;
     this.#queries = queries;
     this.#scope = scope;
+    this.#versioned = new Versioned(scope, core.settings.tenant, engine.request.bind(engine));
     this.#watches = watches;
     this.#clock = parts.clock ?? systemClock;
   }
@@ -275,7 +277,7 @@ export class FelixCache implements VersionedCache {
   async entry(key: string, options: CallOptions = {}): Promise<CacheEntry | null> {
     this.#core.hooks.optionNames.check("cache.entry", options, known.CALL);
     this.#check("cache.entry", key, null, options);
-    return await getEntry(this.#context, this.#scope, key, options);
+    return await this.#versioned.entry(key, options);
   }
 
   async putIf(
@@ -299,17 +301,17 @@ export class FelixCache implements VersionedCache {
     this.#check(operation, key, bytes, options);
     const write = { key, value: bytes, ttlMs: wholeTtl(options.ttlMs, operation) };
     const when = condition === "absent" ? condition : { version: condition };
-    return await putIf(this.#context, this.#scope, write, when, options);
+    return await this.#versioned.putIf(write, when, options);
   }
 
   async deleteIf(key: string, version: bigint, options: VersionOptions = {}): Promise<boolean> {
     this.#core.hooks.optionNames.check("cache.deleteIf", options, known.DELETE_IF);
     this.#check("cache.deleteIf", key, null, options);
-    return await deleteIf(this.#context, this.#scope, key, version, options);
+    return await this.#versioned.deleteIf(key, version, options);
   }
 
-  getOrMiss(key: string): ReturnType<typeof getOrMiss> {
-    return getOrMiss(this.#context, this.#scope, key);
+  getOrMiss(key: string): ReturnType<Versioned["getOrMiss"]> {
+    return this.#versioned.getOrMiss(key);
   }
 
   async getOrSet(

@@ -19,6 +19,9 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
   get: "cache_value",
   put: "cache_ok",
   delete: "cache_value",
+  entry: "cache_value",
+  putIf: "cache_condition_result",
+  deleteIf: "cache_condition_result",
   counterAdd: "counter_value",
   counterGet: "counter_value",
   counterDelete: "counter_value",
@@ -44,8 +47,8 @@ export class CacheStream implements ChannelUser {
   readonly #slab = new ValueSlab();
   readonly #answer: QuickAnswer = { kind: "other", id: 0, position: 0 };
 
-  /** Takes over an authenticated channel. */
-  constructor(host: CacheStreamHost, link: Link, channel: Channel) {
+  /** Takes over an authenticated channel, which has offered versions if `isVersioned`. */
+  constructor(host: CacheStreamHost, link: Link, channel: Channel, readonly isVersioned: boolean) {
     this.#host = host;
     this.#pending = new Unanswered(link, channel, "cache");
     this.channel = channel;
@@ -86,6 +89,7 @@ export class CacheStream implements ChannelUser {
   }
 
   onFrame(flags: number, payload: Uint8Array): void {
+    if (this.isVersioned) return this.#readOther(flags, payload);
     const answer = readQuickly(payload, this.#answer);
     if (flags !== 0 || answer.kind === "other") return this.#readOther(flags, payload);
     const call = this.#pending.take(answer.id);
@@ -144,7 +148,9 @@ export class CacheStream implements ChannelUser {
         return call.fail(this.#pending.unknownType(call, message.request_type));
       }
       case "cache_value":
-        return this.#settle(message, message.value);
+        return this.#settle(message, this.isVersioned ? message : message.value);
+      case "cache_condition_result":
+        return this.#settle(message, message);
       case "cache_ok":
         return this.#settle(message, null);
       case "counter_value":

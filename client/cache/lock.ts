@@ -36,7 +36,7 @@ export type NextWaiter = () => Promise<string | undefined>;
 
 /** Identifies a key among all caches of a client. */
 export function idOf({ namespace, name }: LockCache, key: string): string {
-  return JSON.stringify([namespace, name, key]);
+  return `${namespace.length} ${name.length} ${namespace}${name}${key}`;
 }
 
 /** The wait after a lock was found held `polls` times: at most 10 ms, doubling up to 250 ms. */
@@ -44,9 +44,12 @@ export function pollDelayMs(polls: number): number {
   return Math.min(10 * 2 ** polls, 250) * (1 - Math.random() / 2);
 }
 
+let prefix: string | undefined;
+let names = 0;
+
 /** A name that no other holder or waiter has. */
 export function uniqueName(): string {
-  return crypto.getRandomValues(new Uint32Array(4)).join("-");
+  return `${prefix ??= crypto.getRandomValues(new Uint32Array(4)).join("-")}-${names++}`;
 }
 
 const isUnknown = (error: unknown): boolean => error instanceof FelixError && error.outcomeUnknown;
@@ -55,13 +58,16 @@ const isUnknown = (error: unknown): boolean => error instanceof FelixError && er
 export class Lock {
   /** The version of the put that took the lock. */
   fence = 0n;
+  /** Called after the signal has fired. */
+  onLost: (() => void) | undefined;
   readonly #cache: LockCache;
   readonly #key: string;
   readonly #leaseMs: number;
   readonly #operation: string;
   /** Short enough that a renewal which is not answered leaves time for another. */
   readonly #requestMs: number;
-  readonly #lost = new AbortController();
+  /** Made when it is first needed, which for most holds is never. */
+  #lost: AbortController | undefined;
   /** Empty unless the entry may be ours. */
   #holder = "";
   #written: EntryVersion | null = null;
@@ -80,10 +86,16 @@ export class Lock {
     this.#requestMs = Math.max(leaseMs / 3, MIN_REQUEST_MS);
   }
 
-  /** Fires when the lock is lost. Reads the clock, because timers are late after a stall. */
-  get signal(): AbortSignal {
+  /** Reads the clock, because timers are late after a stall. */
+  get isLost(): boolean {
     if (this.#stopRenewal !== null && monotonicMs() >= this.#trustedUntilMs) this.#expire();
-    return this.#lost.signal;
+    return this.#lost?.signal.aborted === true;
+  }
+
+  /** Fires when the lock is lost. */
+  get signal(): AbortSignal {
+    void this.isLost;
+    return (this.#lost ??= new AbortController()).signal;
   }
 
   /**
@@ -127,7 +139,8 @@ export class Lock {
     const { namespace, name } = this.#cache;
     const message = `the lock ${JSON.stringify(this.#key.split("\u001f")[0])} is lost: ${why}`;
     const about = { operation: this.#operation, resource: `${namespace}/${name}` };
-    this.#lost.abort(new LockLostError({ message, ...about, cause }));
+    (this.#lost ??= new AbortController()).abort(new LockLostError({ message, ...about, cause }));
+    this.onLost?.();
   }
 
   /**
@@ -146,7 +159,7 @@ export class Lock {
 
   async #release(next: NextWaiter | undefined): Promise<void> {
     let waiter: Promise<string | undefined> | undefined;
-    let known = this.signal.aborted ? null : this.#written;
+    let known = this.isLost ? null : this.#written;
     let mustBeOurs = known !== null;
     this.#stop();
     const endMs = monotonicMs() + this.#requestMs;
@@ -203,7 +216,7 @@ export class Lock {
   }
 
   get #isHeld(): boolean {
-    return !this.signal.aborted && this.#stopRenewal !== null;
+    return !this.isLost && this.#stopRenewal !== null;
   }
 
   #expire(): void {

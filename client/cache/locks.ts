@@ -134,22 +134,23 @@ export class Locks {
     leave: () => void,
   ): Promise<Result> {
     const sinceMs = monotonicMs();
-    const abort = new AbortController();
-    const cancel = (): void => abort.abort(outer!.reason);
+    let abort: AbortController | undefined;
+    const cancel = (): void => (abort ??= new AbortController()).abort(outer!.reason);
     outer?.addEventListener("abort", cancel);
-    lock.signal.addEventListener("abort", () => {
-      abort.abort(lock.signal.reason);
+    lock.onLost = () => {
+      this.#held.delete(lock);
+      (abort ??= new AbortController()).abort(lock.signal.reason);
       // A function that ignores its signal must not block this client's other callers.
       leave();
-    });
+    };
     try {
       outer?.throwIfAborted();
-      lock.signal.throwIfAborted();
+      throwIfLost(lock);
       return await run({
         fence: lock.fence,
         get signal() {
-          void lock.signal;
-          return abort.signal;
+          void lock.isLost;
+          return (abort ??= new AbortController()).signal;
         },
       });
     } finally {
@@ -157,7 +158,7 @@ export class Locks {
       await this.#release(lock, callers, sinceMs);
       leave();
       // Replaces the function's outcome: its result is unprotected, and its error a consequence.
-      lock.signal.throwIfAborted();
+      throwIfLost(lock);
     }
   }
 
@@ -196,9 +197,9 @@ export class Locks {
         void this.#track(settled.then(() => lock.release()));
         throw error;
       }
-      if (!lock.signal.aborted) {
+      if (!lock.isLost) {
         this.#held.add(lock);
-        lock.signal.addEventListener("abort", () => this.#held.delete(lock));
+        lock.onLost = () => this.#held.delete(lock);
         return lock;
       }
       // The answer took longer than the lease.
@@ -231,6 +232,10 @@ export class Locks {
     guard.dispose();
     this.#waiting.delete(guard);
   }
+}
+
+function throwIfLost(lock: Lock): void {
+  if (lock.isLost) throw lock.signal.reason;
 }
 
 function lineOf(callers: Callers): LockLine {

@@ -1,15 +1,10 @@
-// Versioned reads and conditional writes. They use separate streams, so that responses to plain
-// requests need not carry a version.
+// Versioned reads and conditional writes.
 
-import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type { CacheCondition, Message } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
-import type { LeaderContext } from "../routing/ask_leader.ts";
-import { askShard } from "../routing/ask_shard.ts";
-import type { ShardAnswer } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
-import type { CacheScope } from "./cache_call.ts";
-import type { Effect } from "../call/retry_policy.ts";
+import { CacheRequest, type CacheScope, type VersionedKind } from "./cache_call.ts";
+import type { CacheAnswer } from "./cache_call.ts";
 
 /** A value and its version. */
 export interface CacheEntry {
@@ -35,119 +30,95 @@ export interface VersionOptions extends CallOptions {
 /** A version, and the cache that it belongs to. */
 export type EntryVersion = Pick<CacheEntry, "version" | "logId">;
 
-interface CacheFields {
-  readonly tenant_id: string;
-  readonly namespace: string;
-  readonly cache: string;
-  readonly key: string;
-  readonly request_id: bigint;
-  readonly log_id: string;
-}
+type Answer<Type extends Message["type"]> = Extract<Message, { type: Type }>;
 
-/** Sends a request to the leader of `key`'s shard. */
-async function ask<T extends Message["type"]>(
-  context: LeaderContext,
-  { route }: CacheScope,
-  key: string,
-  request: { readonly operation: string; readonly answer: T; readonly effect: Effect },
-  message: (fields: CacheFields) => Message,
-  options: VersionOptions,
-): Promise<ShardAnswer<T>> {
-  const { operation, effect } = request;
-  const shard = route.shardOfText(key);
-  const { answer } = await askShard(context, route, shard, {
-    operation,
-    effect,
-    feature: "cacheConditional",
-    offers: FEATURE_CACHE_CONDITIONAL,
-    reusesStream: true,
-    answers: [request.answer],
-    message: ({ stream: cache, shard: _, ...names }) =>
-      message({ ...names, cache, key, log_id: options.logId ?? "" }),
-  }, options);
-  return answer;
-}
+/** The versioned requests of one cache. */
+export class Versioned {
+  constructor(
+    readonly scope: CacheScope,
+    readonly tenant: string,
+    readonly send: (request: CacheRequest, options: CallOptions) => Promise<CacheAnswer>,
+  ) {}
 
-/** The value of a key with its version. */
-export async function getEntry(
-  context: LeaderContext,
-  scope: CacheScope,
-  key: string,
-  options: CallOptions,
-): Promise<CacheEntry | null> {
-  const request = { operation: "cache.entry", answer: "cache_value", effect: "read" } as const;
-  const message = (fields: CacheFields): Message => ({ type: "cache_get", ...fields });
-  const answer = await ask(context, scope, key, request, message, options);
-  const { value } = answer;
-  return value === null ? null : { value, ...versionIn(answer), text: () => fromUtf8(value) };
-}
+  /** The value of a key with its version. */
+  async entry(key: string, options: CallOptions): Promise<CacheEntry | null> {
+    const answer = await this.#get(key, false, options);
+    const { value } = answer;
+    return value === null ? null : { value, ...versionIn(answer), text: () => fromUtf8(value) };
+  }
 
-/**
- * A key's value, or else the condition under which a put fails once the key was written or deleted.
- * That is only `"absent"` if the broker gives a miss no version.
- */
-export async function getOrMiss(
-  context: LeaderContext,
-  scope: CacheScope,
-  key: string,
-): Promise<Uint8Array | bigint | "absent"> {
-  const request = { operation: "cache.get", answer: "cache_value", effect: "read" } as const;
-  const message = (fields: CacheFields): Message => ({
-    type: "cache_get",
-    ...fields,
-    version_miss: true,
-  });
-  const { value, version } = await ask(context, scope, key, request, message, {});
-  return value ?? version ?? "absent";
+  /**
+   * A key's value, or else the condition under which a put fails once the key was written or
+   * deleted. That is only `"absent"` if the broker gives a miss no version.
+   */
+  async getOrMiss(key: string): Promise<Uint8Array | bigint | "absent"> {
+    const { value, version } = await this.#get(key, true, {});
+    return value ?? version ?? "absent";
+  }
+
+  /** Stores a value if `condition` holds; returns the new version, or `null` if it does not. */
+  async putIf(
+    { key, value, ttlMs }: { key: string; value: Uint8Array; ttlMs: number | null },
+    condition: CacheCondition,
+    options: VersionOptions,
+  ): Promise<EntryVersion | null> {
+    const { tenant: tenant_id, scope: { namespace, cache } } = this;
+    const [type, log_id] = ["cache_put_if" as const, options.logId ?? ""];
+    const answer = await this.#ask<"cache_condition_result">(
+      "putIf",
+      key,
+      options,
+      (request_id) => {
+        const put = {
+          type,
+          tenant_id,
+          namespace,
+          cache,
+          key,
+          value,
+          condition,
+          request_id,
+          log_id,
+        };
+        return ttlMs === null ? put : Object.assign(put, { ttl_ms: BigInt(ttlMs) });
+      },
+    );
+    return answer.applied ? versionIn(answer) : null;
+  }
+
+  /** Removes a key if it has this version; returns whether it did. */
+  async deleteIf(key: string, version: bigint, options: VersionOptions): Promise<boolean> {
+    const { tenant: tenant_id, scope: { namespace, cache } } = this;
+    const [type, log_id] = ["cache_delete_if" as const, options.logId ?? ""];
+    const message = (request_id: bigint): Message => (
+      { type, tenant_id, namespace, cache, key, version, request_id, log_id }
+    );
+    return (await this.#ask<"cache_condition_result">("deleteIf", key, options, message)).applied;
+  }
+
+  #get(key: string, versionsMiss: boolean, options: CallOptions): Promise<Answer<"cache_value">> {
+    const { tenant: tenant_id, scope: { namespace, cache } } = this;
+    return this.#ask("entry", key, options, (request_id) => ({
+      ...{ type: "cache_get" as const, tenant_id, namespace, cache, key, request_id, log_id: "" },
+      ...versionsMiss && { version_miss: true },
+    }));
+  }
+
+  #ask<Type extends Message["type"]>(
+    kind: VersionedKind,
+    key: string,
+    options: CallOptions,
+    message: (requestId: bigint) => Message,
+  ): Promise<Answer<Type>> {
+    const other = { feature: "cacheConditional", message } as const;
+    const request = new CacheRequest(this.scope, kind, key, false, null, null, other);
+    // The cast is safe: `CacheStream` rejects a response of any other type.
+    return this.send(request, options) as Promise<Answer<Type>>;
+  }
 }
 
 function versionIn(
   { version = 0n, log_id: logId }: { readonly version?: bigint; readonly log_id?: string },
 ): EntryVersion {
   return logId === undefined ? { version } : { version, logId };
-}
-
-/** Stores a value if `condition` holds; returns the new version, or `null` if it does not hold. */
-export async function putIf(
-  context: LeaderContext,
-  scope: CacheScope,
-  write: { readonly key: string; readonly value: Uint8Array; readonly ttlMs: number | null },
-  condition: CacheCondition,
-  options: VersionOptions,
-): Promise<EntryVersion | null> {
-  const { key, value, ttlMs } = write;
-  const request = {
-    operation: "cache.putIf",
-    answer: "cache_condition_result",
-    effect: "once",
-  } as const;
-  const answer = await ask(context, scope, key, request, (fields) => ({
-    type: "cache_put_if",
-    ...fields,
-    value,
-    condition,
-    ...(ttlMs === null ? {} : { ttl_ms: BigInt(ttlMs) }),
-  }), options);
-  return answer.applied ? versionIn(answer) : null;
-}
-
-/** Removes a key if it has this version; returns whether it did. */
-export async function deleteIf(
-  context: LeaderContext,
-  scope: CacheScope,
-  key: string,
-  version: bigint,
-  options: VersionOptions,
-): Promise<boolean> {
-  const request = {
-    operation: "cache.deleteIf",
-    answer: "cache_condition_result",
-    effect: "once",
-  } as const;
-  const message = (fields: CacheFields): Message => ({
-    type: "cache_delete_if",
-    ...fields,
-    version,
-  });
-  return (await ask(context, scope, key, request, message, options)).applied;
 }

@@ -45,7 +45,7 @@ export class CallGuard {
   readonly #operation: string;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
-  readonly #abort = new AbortController();
+  #abort: AbortController | undefined;
   readonly #cancelled: Promise<never>;
   #stopTimer: (() => void) | undefined;
   #reject!: (reason: unknown) => void;
@@ -69,7 +69,7 @@ export class CallGuard {
 
   /** Aborts when the call is cancelled or times out. */
   get signal(): AbortSignal {
-    return this.#abort.signal;
+    return (this.#abort ??= new AbortController()).signal;
   }
 
   /** When the call times out, on the monotonic clock. */
@@ -103,12 +103,12 @@ export class CallGuard {
 
   /** Throws if the call has been cancelled. */
   check(): void {
-    this.signal.throwIfAborted();
+    this.#abort?.signal.throwIfAborted();
   }
 
   cancel(reason: unknown): void {
     this.#reject(reason);
-    if (!this.#abort.signal.aborted) this.#abort.abort(reason);
+    if (!this.signal.aborted) this.#abort!.abort(reason);
     this.dispose();
   }
 

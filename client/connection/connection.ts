@@ -34,13 +34,6 @@ const MAX_LEASED_STREAMS = 8192;
  */
 const TCP_STALL_MS = 30_000;
 /**
- * How long a stream may wait for another request. Short, because a write on a stream that has died
- * unnoticed has an unknown outcome, while a failed `auth` can be retried.
- */
-const REUSE_MS = 100;
-/** A stream is not reused this close to the expiry of its token, at which the broker ends it. */
-const TOKEN_MARGIN_MS = 5000;
-/**
  * Matches the QUIC and TLS errors for a connection refused before the handshake, when the broker
  * cannot send a reason.
  */
@@ -69,8 +62,6 @@ export class Link {
   readonly #openedAt = new Date();
   readonly #channels = new Set<Channel>();
   readonly #observer: LinkObserver;
-  /** Streams between two requests, oldest first, with the extra features that they offered. */
-  readonly #idle: { channel: Channel; more: number; untilMs: number }[] = [];
   #spare: Channel | null = null;
   #negotiated: Negotiated | null = null;
   #state: ConnectionInfo["state"] = "open";
@@ -135,10 +126,6 @@ export class Link {
       this.#spare = null;
       if (spare?.usable) return spare;
       void spare?.finish();
-    } else if (this.#idle.at(-1)?.more === more) {
-      const { channel, untilMs } = this.#idle.pop()!;
-      if (channel.usable && monotonicMs() < untilMs) return channel;
-      void channel.finish();
     }
     if (this.#core.sharing !== undefined && this.load >= MAX_LEASED_STREAMS) {
       const message = `more than ${MAX_LEASED_STREAMS} requests and subscriptions at one broker`;
@@ -154,14 +141,6 @@ export class Link {
       this.#opening--;
       this.#closeIfIdle();
     }
-  }
-
-  /** Keeps a stream whose request is answered for an `openChannel(more)` that follows soon. */
-  reuse(channel: Channel, more: number): void {
-    const nowMs = monotonicMs();
-    if (nowMs + TOKEN_MARGIN_MS > channel.credential!.renewAtMs) void channel.finish();
-    else this.#idle.push({ channel, more, untilMs: nowMs + REUSE_MS });
-    this.#closeIfIdle();
   }
 
   /** Authenticates the connection's first stream, and holds it for the first `openChannel`. */
@@ -180,7 +159,6 @@ export class Link {
   /** Enforces timeouts and renews expired tokens. */
   sweep(nowMs: number): void {
     this.router.sweep(nowMs);
-    this.#finishIdle(nowMs);
     for (const channel of this.#channels) renewIfExpired(this.#core, channel, nowMs);
   }
 
@@ -259,15 +237,8 @@ export class Link {
     }
   }
 
-  #finishIdle(nowMs: number): void {
-    while (this.#idle[0] !== undefined && this.#idle[0].untilMs <= nowMs) {
-      void this.#idle.shift()!.channel.finish();
-    }
-  }
-
   #closeIfIdle(): void {
     if (this.#state !== "draining") return;
-    this.#finishIdle(Infinity);
     if (this.#spare !== null) this.#spare.abandon(null);
     if (this.#channels.size + this.subscriptions + this.#opening === 0) this.close(0, "retired");
   }

@@ -33,10 +33,6 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly feature: FeatureName;
   /** Further required features; a broker without them would silently ignore some fields. */
   readonly alsoNeeds?: readonly FeatureName[];
-  /** Features to offer on top of the client's; default none. */
-  readonly offers?: number;
-  /** Whether the stream may then serve another request with the same `offers`. */
-  readonly reusesStream?: boolean;
   /** The accepted response types. */
   readonly answers: readonly T[];
   readonly effect: Effect;
@@ -106,7 +102,7 @@ async function askBroker<T extends Message["type"]>(
     });
   }
   checkFiltersServed(link, message, about);
-  const channel = await link.openChannel(request.offers);
+  const channel = await link.openChannel();
   if (call.isDone) {
     void channel.finish();
     throw new ClosedError({ message: "the call has ended", ...context });
@@ -119,8 +115,7 @@ async function askBroker<T extends Message["type"]>(
     throw error;
   });
   if (answer.type === "not_leader" || answer.type === "subscribe_cursor_error") call.notApplied();
-  if (request.reusesStream) link.reuse(channel, request.offers!);
-  else void channel.finish();
+  void channel.finish();
   if (answer.type === "not_leader") return new Redirect(answer);
   if (answer.type === "subscribe_cursor_error") throw cursorError(answer, context);
   const wanted = (message as { request_id?: bigint }).request_id;

@@ -296,18 +296,14 @@ Deno.test("a cache in memory, which evicts entries, has no locks", async () => {
   await assertRejects(() => client.cache("wide").withLock("x", unused), UnsupportedError);
 });
 
-Deno.test("conditional requests in quick succession share a stream, which then ends", async () => {
+Deno.test("conditional requests share one stream, and pass the other requests", async () => {
   await using broker = await DevBroker.start({ durable: true });
-  // Each new stream asks for a token.
-  let tokens = 0;
-  await using client = await connectTo(broker, {
-    token: { token: () => (tokens++, Promise.resolve(broker.token)) },
-  });
-  const streams = () => client.connections().reduce((sum, each) => sum + each.streams, 0);
-  await poll(async () => {
-    const before = tokens;
-    await client.cache("wide").withLock("x", () => {});
-    return tokens === before;
-  }, { what: "a lock without a new stream" });
-  await poll(() => streams() === 0, { what: "the end of the idle stream" });
+  await using client = await connectTo(broker, { limits: { cacheInflight: 1 } });
+  const cache = client.cache("wide");
+  await Promise.all(Array.from({ length: 20 }, (_, at) => cache.withLock(`${at}`, () => {})));
+  assertEquals(client.connections().reduce((sum, each) => sum + each.streams, 0), 1);
+  let puts = 0;
+  const burst = Array.from({ length: 200 }, () => cache.put("k", "v").then(() => puts++));
+  assert(await cache.withLock("x", () => puts) < 100);
+  await Promise.all(burst);
 });

@@ -44,7 +44,7 @@ const FEATURES = {
   features: ~(FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0,
   featuresHigh: 0xffff_ffff,
 };
-const FORWARDED = /^(cache_(get|put|delete)|.*counter_.*|.*_shards|producer_init|extension)$/;
+const FORWARDED = /^(cache_(get|put|delete)(_if)?|.*counter_.*|.*_shards|producer_init|extension)$/;
 
 /** Answers a request that prepares others; false leaves it to the broker's memory. */
 function prepared(stream: BrokerStream, message: Message): boolean {
