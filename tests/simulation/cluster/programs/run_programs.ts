@@ -190,7 +190,7 @@ async function checkTestJob(program: Program, index: number): Promise<string[]> 
 async function check(client: FelixClient, program: Program, index: number, traces: Trace[]) {
   const queue = client.queue(hasDefaults(index) ? RETRIED : PARENTS);
   const job = await whenAccepted(() => queue.add(dataOf(index), CALL));
-  const sends = new Map<string, string>();
+  const [sends, retriesMs] = [new Map<string, string>(), [] as number[]];
   /** Sends the values of the part at `root`, and resolves to the job's result or error. */
   const finish = async (root: string): Promise<unknown> => {
     const sending = walk(program).map(async ([part, path]) => {
@@ -201,6 +201,7 @@ async function check(client: FelixClient, program: Program, index: number, trace
     let result = await job.result(CALL).catch(String);
     for (let deaths = 0; deaths < 50 && mayDie(program, index); deaths++) {
       if (!`${result}`.includes("because the handler then waited for")) break;
+      retriesMs.push(performance.now());
       await job.retry(CALL);
       result = await job.result(CALL).catch(String);
     }
@@ -210,7 +211,8 @@ async function check(client: FelixClient, program: Program, index: number, trace
   let [trace, result] = [traces[index]!, await finish("p")];
   const rerun = rerunOf(program, index);
   if (rerun !== undefined && `${result}`.includes(STUCK)) {
-    trace.problems.push(...differences(program, { ...trace, sends, result: trace.death!.result }));
+    const observed = { ...trace, sends, retriesMs, result: trace.death!.result };
+    trace.problems.push(...differences(program, observed));
     // A stalled worker may still add to the earlier trace.
     const effects = new Map([...trace.effects].filter(([name]) => !isWithin(name, rerun)));
     trace = traces[index] = { effects, runs: trace.runs, problems: trace.problems };
@@ -219,7 +221,10 @@ async function check(client: FelixClient, program: Program, index: number, trace
     await job.retry({ ...CALL, rerun: names });
     result = await finish(rerun);
   }
-  const problems = [...trace.problems, ...differences(program, { ...trace, sends, result })];
+  const problems = [
+    ...trace.problems,
+    ...differences(program, { ...trace, sends, retriesMs, result }),
+  ];
   const { logs = [], steps } = (await job.info({ ...CALL, steps: true }))!;
   // A run that fails or crashes may log its last lines again, as may a step that waits.
   const mayRepeat = rerun !== undefined ||
