@@ -49,11 +49,14 @@ export async function reachLimits(
 
 /** Resolves, once the disks refuse a job, to a function that frees them. */
 async function fillDisks({ brokers }: SimulatedCluster, queue: QueueHandle) {
-  for (const { volume } of brokers) {
-    const usedBytes = volume.disk.paths().reduce((sum, at) => sum + volume.disk.fileSize(at)!, 0);
-    volume.otherBytes = volume.sizeBytes! - usedBytes - FREE_BYTES;
-  }
-  const add = () => queue.add(0, { delayMs: 2 ** 31 }).then(() => false, isLimit);
+  const add = () => {
+    // Each time, because a compaction may have freed space since.
+    for (const { volume } of brokers) {
+      const usedBytes = volume.disk.paths().reduce((sum, at) => sum + volume.disk.fileSize(at)!, 0);
+      volume.otherBytes = volume.sizeBytes! - usedBytes - FREE_BYTES;
+    }
+    return queue.add(0, { delayMs: 2 ** 31 }).then(() => false, isLimit);
+  };
   await poll(add, { everyMs: 500, what: "a full disk" });
   return () => brokers.forEach(({ volume }) => volume.otherBytes = 0);
 }
