@@ -44,8 +44,8 @@ Deno.test("the recipes for Next.js and Lambda", async (context) => {
   const serve = async (...args: string[]) => {
     const port = await freeUdpPort();
     const env = { FELIX_DEV_FILE: `${broker.state}/dev.json`, NEXT_TELEMETRY_DISABLED: "1" };
-    const options = { args: [...args, `${port}`], env, cwd: folder.path, stdout: "null" } as const;
-    const child = new Deno.Command("node", options).spawn();
+    args.push(`${port}`);
+    const child = new Deno.Command("node", { args, env, cwd: folder.path, stdout: "null" }).spawn();
     const url = `http://127.0.0.1:${port}`;
     await poll(async () => ((await Deno.connect({ hostname: "127.0.0.1", port })).close(), true));
     const post = async (path: string, email: string): Promise<string> => {
