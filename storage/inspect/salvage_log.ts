@@ -9,7 +9,7 @@ import { MARK_FILE } from "../log/metadata/mark_file.ts";
 import { PRODUCERS_FILE } from "../log/metadata/producer_state.ts";
 import { SNAPSHOT_FILE } from "../log/metadata/snapshot_file.ts";
 import { writeAll } from "../disk/write_all.ts";
-import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
+import { indexFileName, removeKeys, segmentFileName } from "../recovery/directory_view.ts";
 import { StorageError } from "../storage_error.ts";
 import type { SalvagePlan, SavedPart, SavedSegment } from "./salvage_plan.ts";
 
@@ -52,6 +52,7 @@ async function replace(
   }
   // Remove the index, `durable.mark` and other derived files: they describe the old records.
   const derived = [MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE, SNAPSHOT_FILE];
+  removeKeys(disk, path);
   for (const name of [indexFileName(segment), ...derived]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);
   }

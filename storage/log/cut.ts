@@ -4,6 +4,7 @@
 import type { Segment } from "./segment.ts";
 import { RecordCursor } from "../format/record.ts";
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
+import { removeKeys } from "../recovery/directory_view.ts";
 import { FileWindow } from "../recovery/file_window.ts";
 import { readRecord, scanSegment } from "../recovery/segment_scan.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
@@ -109,6 +110,7 @@ export async function removeSegment(state: LogState, segment: Segment): Promise<
   const { disk, openSegments } = state.environment;
   state.environment.sharedFsync?.noteRemoval(state.directory);
   openSegments.drop(segment.path);
+  removeKeys(disk, segment.path);
   if (disk.fileSize(segment.indexPath) !== null) disk.unlink(segment.indexPath);
   if (disk.fileSize(segment.path) !== null) disk.unlink(segment.path);
   await disk.syncDirectory(state.directory);
@@ -125,6 +127,7 @@ async function reopenCut(
   const wasActive = kept === state.active;
   const file = wasActive ? state.active.file : disk.open(kept.path, "write");
   openSegments.drop(kept.path);
+  removeKeys(disk, kept.path);
   file.truncate(length);
   await file.sync();
   const scan = await scanSegment({

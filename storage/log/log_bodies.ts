@@ -98,6 +98,7 @@ export class BodyCollector {
     const { maxRecords, maxBytes } = this.shape;
     if (
       this.#bytes !== window.bytes || this.#count >= maxRecords ||
+      offset !== this.#first + this.#count ||
       this.#payloadBytes + payloadBytes > maxBytes
     ) this.finish();
     if (this.#count === 0) {

@@ -11,9 +11,12 @@ import { readWhole } from "../disk/whole_file.ts";
 import { type IndexEntry, SparseIndex } from "../format/sparse_index.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
 import { RecordRun } from "../format/record_run.ts";
+import { keyPatterns, MAX_INDEXED_BYTES } from "../format/key_block.ts";
+import { KeyedRead, type PageBudget, type Take } from "./keys/key_index.ts";
 import { BodyCollector, RunCollector } from "./log_bodies.ts";
 import type { BodyShape, LogBody } from "./log_bodies.ts";
 import type { LogState } from "./log_state.ts";
+import type { OpenSegment } from "./open_segments.ts";
 import type { Segment } from "./segment.ts";
 import { StoredCollector } from "./stored_records.ts";
 import type { StoredPage } from "./stored_records.ts";
@@ -26,6 +29,11 @@ export interface ReadLimits {
   readonly maxRecords?: number;
   /** Exclusive end offset of the page. */
   readonly until?: number;
+  /**
+   * Valid subject filters, for `read` and `readBodies`. The page may then omit records whose key
+   * matches none of them, and may be empty although it has advanced.
+   */
+  readonly subjects?: readonly string[] | undefined;
 }
 
 /** One page of records read from a log. */
@@ -56,17 +64,11 @@ export interface RunPage {
   readonly next: number;
 }
 
-interface Budget {
-  bytes: number;
-  records: number;
-  readonly until: number;
+interface Budget extends PageBudget {
   readonly windowBytes: number;
   /** Whether the page ends with the first buffered disk read instead of issuing another. */
   readonly oneWindow: boolean;
 }
-
-/** Callback for each record of a page, which lies entirely in `window` at `position`. */
-type Take = (cursor: RecordCursor, window: FileWindow, position: number) => void;
 
 /** Reads from `start`. Throws `TrimmedError` below the base; returns an empty page at the tail. */
 export function readLog(state: LogState, start: number, limits: ReadLimits): Promise<LogPage> {
@@ -216,16 +218,23 @@ async function readOnce(
     ),
     oneWindow,
   };
+  const patterns = limits.subjects && keyPatterns(limits.subjects);
+  let keyed = patterns && new KeyedRead(state, patterns, budget, take);
   let next = start;
   while (next < budget.until && budget.bytes > 0 && budget.records > 0) {
     // Retention removed the next record: end the page, so that the next read fails instead of
     // skipping records.
     if (next < state.base) break;
     // With `oneWindow`, end the page after a disk read that stopped in the middle of a segment.
-    if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
+    const isWindowOver = oneWindow && next > start && next !== state.segmentOf(next).base;
+    if (keyed ? keyed.isSpent : isWindowOver) break;
     const segment = state.segmentOf(next);
     if (next >= segment.next) await awaitTruncation(state);
-    next = await readSegment(state, segment, next, budget, take);
+    const from = next;
+    if (keyed) next = await readKeyed(state, segment, from, keyed);
+    if (next > from) continue;
+    keyed = null;
+    next = await readSegment(state, segment, from, budget, take);
   }
   counters.readRecords += max - budget.records;
   counters.readBytes += bytes - budget.bytes;
@@ -249,18 +258,43 @@ async function readSegment(
   budget: Budget,
   take: Take,
 ): Promise<number> {
-  const { openSegments } = state.environment;
   const live = segment === state.active ? state.active.index : null;
-  return await openSegments.use(segment.path, async (open) => {
+  return await state.environment.openSegments.use(segment.path, async (open) => {
     const window = new FileWindow(open.file, segment.bytes, budget.windowBytes);
-    const index = live ?? (open.index ??= await loadIndex(state, segment, open.file));
-    let entry = index.find(start);
-    if (!await landsOn(window, segment, entry)) {
-      open.index = await rebuildIndex(state, segment, open.file);
-      entry = open.index.find(start);
-    }
+    const entry = await seek(state, segment, open, live, window, start);
     return await collect(state, segment, window, entry, start, budget, take);
   });
+}
+
+/** Reads through a segment's key index; resolves to `start` if the segment must be scanned. */
+async function readKeyed(state: LogState, segment: Segment, start: number, keyed: KeyedRead) {
+  if (segment.bytes > MAX_INDEXED_BYTES) return start;
+  const live = segment === state.active ? state.active.index : null;
+  return await state.environment.openSegments.use(segment.path, (open) => {
+    const window = new FileWindow(open.file, segment.bytes, MIN_WINDOW_BYTES);
+    const find = (offset: number) => seek(state, segment, open, live, window, offset);
+    // Damage at the start of a block must not fail a read that begins after it.
+    const seekOrNull = (offset: number) =>
+      find(offset).catch((error) => {
+        if (error instanceof CorruptionError) return null;
+        throw error;
+      });
+    return keyed.readBlock({ segment, file: open.file, seek: seekOrNull }, start);
+  });
+}
+
+/** A verified record at or before `offset`. `live` is the index of the active segment. */
+async function seek(
+  state: LogState,
+  segment: Segment,
+  open: OpenSegment,
+  live: SparseIndex | null,
+  window: FileWindow,
+  offset: number,
+): Promise<IndexEntry> {
+  const entry = (live ?? (open.index ??= await loadIndex(state, segment, open.file))).find(offset);
+  if (await landsOn(window, segment, entry)) return entry;
+  return (open.index = await rebuildIndex(state, segment, open.file)).find(offset);
 }
 
 /** An indexed record of a sealed segment that starts at or before the byte `position`. */

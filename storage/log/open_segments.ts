@@ -4,6 +4,7 @@
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import type { SparseIndex } from "../format/sparse_index.ts";
+import { BlockCache } from "./keys/block_cache.ts";
 
 export interface OpenSegment {
   readonly file: DiskFile;
@@ -19,6 +20,8 @@ interface OpenFile extends OpenSegment {
 
 /** An LRU cache of open segment files, by path. */
 export class OpenSegments {
+  /** The parts of key indexes that are in memory. */
+  readonly keyBlocks: BlockCache = new BlockCache();
   readonly #files = new Map<string, OpenFile>();
 
   readonly #limit: number | (() => number);

@@ -6,6 +6,7 @@
 import { writeAll, writeInBackground } from "../disk/write_all.ts";
 import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import type { IndexEntry } from "../format/sparse_index.ts";
+import { removeKeys } from "../recovery/directory_view.ts";
 import { FileWindow } from "../recovery/file_window.ts";
 import { readSegmentHeader, scanSegment } from "../recovery/segment_scan.ts";
 import type { Disk, DiskFile } from "../disk/disk.ts";
@@ -75,6 +76,7 @@ export async function shortenOldest(
       await state.mark.persist();
       if (isAllowed()) await moveRecordedBase(disk, directory, first.offset);
       if (!isAllowed()) return 0;
+      removeKeys(disk, segment.path);
       disk.rename(draft, segment.path);
       // Evict the replaced file from the cache; reads in progress keep it open until they finish.
       openSegments.drop(segment.path);

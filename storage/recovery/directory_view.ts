@@ -21,6 +21,17 @@ export function indexFileName(segment: number): string {
   return `${String(segment).padStart(20, "0")}.index`;
 }
 
+/** The key index of the segment with this path or file name. */
+export function keysPathOf(segmentPath: string): string {
+  return segmentPath.replace(/\.log$/, ".keys");
+}
+
+/** Removes the key index of the segment at `segmentPath`, if it has one. */
+export function removeKeys(disk: Disk, segmentPath: string): void {
+  const path = keysPathOf(segmentPath);
+  if (disk.fileSize(path) !== null) disk.unlink(path);
+}
+
 /** Ids of the segment files among `names`, ascending; anything else in a directory is ignored. */
 export function segmentIds(names: readonly string[]): number[] {
   return names.filter((name) => /^\d{20}\.log$/.test(name))

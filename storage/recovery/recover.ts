@@ -58,6 +58,7 @@ export async function applyPlan(
     disk.unlink(`${directory}/${segmentFileName(segment)}`);
     counters.recoveryAbandonedRolls++;
   }
+  removeOrphanedKeys(disk, directory);
   if (plan.removals.length > 0) await disk.syncDirectory(directory);
   for (const segment of plan.indexes) {
     const path = `${directory}/${indexFileName(segment.id)}`;
@@ -82,6 +83,15 @@ export async function applyPlan(
   }
   // The newest segment is scanned on every open, so its index file could only be stale.
   removeIfThere(disk, `${directory}/${indexFileName(plan.newest.id)}`);
+}
+
+/** Removes the key indexes without a segment, which releases up to 0.4.0 leave behind. */
+function removeOrphanedKeys(disk: Disk, directory: string): void {
+  const names = new Set(disk.list(directory));
+  for (const name of names) {
+    const id = /^(\d{20})\.keys$/.exec(name)?.[1];
+    if (id !== undefined && !names.has(`${id}.log`)) disk.unlink(`${directory}/${name}`);
+  }
 }
 
 function removeIfThere(disk: Disk, path: string): boolean {
