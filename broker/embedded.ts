@@ -151,6 +151,7 @@ export function allGrants(grants: Grants): AllGrants {
     readsGroup: (stream, group) => grants.readsGroup?.(stream, group) ?? false,
     keysOf: (action, cache) => grants.keysOf?.(action, cache) ?? [],
     subjectsOf: (action, stream) => grants.subjectsOf?.(action, stream) ?? [],
+    filtersOf: (action, stream) => grants.filtersOf?.(action, stream) ?? [],
     sees: (kind, name) => grants.sees?.(kind, name) ?? true,
   };
 }

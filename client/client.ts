@@ -382,7 +382,8 @@ export class Client implements CreatingClient {
     return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
       const asked = { ...options, signal: guard.signal };
       const scope = { tenant: this.tenant, namespace: this.#namespace(options) };
-      return await guard.wait(createUserToken(rest, scope, asked));
+      const warn = (message: string) => core.hooks.optionNames.warnOnce(message);
+      return await guard.wait(createUserToken(rest, scope, asked, warn));
     });
   }
 

@@ -14,3 +14,4 @@ export { limitsOf } from "./jobs/queue_settings.ts";
 export * from "./jobs/steps/engine.ts";
 export { type StoredFields, storedFieldsOf } from "./jobs/stored_fields.ts";
 export { blocksOf } from "./publish/record_blocks.ts";
+export { prefixWarning } from "./token/user_token.ts";

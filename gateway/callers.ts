@@ -177,6 +177,8 @@ export class Callers {
       publish: { ackOnCommit: true },
       times: true,
       tracing: false,
+      // Without a logger, warnings about a caller's requests would be printed by the broker.
+      logger: { debug() {}, info() {}, warn() {}, error() {} },
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       reconnect: { deadlineMs: RETRY_MS },
     }, this.#sharing);

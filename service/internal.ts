@@ -6,4 +6,4 @@
 export { checkJson, JsonError, JsonScanner } from "./json_scanner.ts";
 export { CREDENTIAL_DELETED, isReplaced, SECRET_REPLACED, secretClaim } from "./auth/rotation.ts";
 export type { Rotation } from "./auth/rotation.ts";
-export { namesSubjects, notOnData, splitSubjects } from "./auth/permission.ts";
+export { namesSubjects, notOnData, splitFilter, splitSubjects } from "./auth/permission.ts";

@@ -6,4 +6,9 @@
 export { writeRecordBlock } from "./binary/record_block.ts";
 export { decodeRequest } from "./json/json_decode.ts";
 export { WORKER_RESERVE_MS, WORKER_START_MS } from "./messages/worker_times.ts";
-export { DENO_FEATURE_SUBJECTS, filtersProblem, subjectProblem } from "./subjects.ts";
+export {
+  DENO_FEATURE_NEWEST,
+  DENO_FEATURE_SUBJECTS,
+  filtersProblem,
+  subjectProblem,
+} from "./subjects.ts";

@@ -3,6 +3,8 @@
 
 /** Bit of `deno_features`: `subscribe` and `stream_read` may have `subjects`. */
 export const DENO_FEATURE_SUBJECTS = 0x02;
+/** Bit of `deno_features`: `stream_read` may have `newest`. */
+export const DENO_FEATURE_NEWEST = 0x04;
 
 const MAX_FILTERS = 256;
 const MAX_TOKENS = 16;

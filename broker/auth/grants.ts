@@ -97,6 +97,8 @@ export interface Grants {
   keysOf?(action: "cache.read" | "cache.write", cache: string): readonly string[];
   /** The subjects of `stream` (`t1/ns/events`) on which `action` is granted, as in `keysOf`. */
   subjectsOf?(action: "stream.read" | "stream.append", stream: string): readonly string[];
+  /** The subject filters of `stream` within which `action` is granted. */
+  filtersOf?(action: "stream.read" | "stream.append", stream: string): readonly string[];
   /**
    * Whether any action is allowed on a stream (`t1/ns/jobs`) or a cache, or on a part of it. If
    * none is, the client must not learn that the resource exists (spec/auth.md §9.2).

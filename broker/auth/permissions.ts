@@ -10,7 +10,7 @@ import {
   splitPermission,
   VIEW_CLUSTER,
 } from "@felix/service";
-import { splitSubjects } from "@felix/service/internal";
+import { splitFilter, splitSubjects } from "@felix/service/internal";
 import type { Grants } from "./grants.ts";
 import { groupsOf } from "./object_path.ts";
 
@@ -105,10 +105,16 @@ export class TokenGrants implements Grants {
       .flatMap((each) => this.#patterns.get(each)?.keys.get(`stream:${stream}`) ?? []);
   }
 
+  filtersOf(action: "stream.read" | "stream.append", stream: string): readonly string[] {
+    return [action, IMPLIED_ACTIONS[action]]
+      .flatMap((each) => this.#patterns.get(each)?.filters.get(`stream:${stream}`) ?? []);
+  }
+
   sees(kind: "stream" | "cache", name: string): boolean {
     for (const patterns of this.#patterns.values()) {
       if (patterns.matches(`${kind}:${name}`)) return true;
       if (patterns.keys.has(`${kind}:${name}`)) return true;
+      if (patterns.filters.has(`${kind}:${name}`)) return true;
       if (kind === "stream" && patterns.reachesInto(groupsOf(name))) return true;
     }
     return false;
@@ -140,11 +146,18 @@ export class TokenGrants implements Grants {
 class ObjectPatterns {
   /** Granted keys and prefixes by cache or stream, whose name is compared without wildcards. */
   readonly keys = new Map<string, string[]>();
+  /** Granted subject filters by stream. */
+  readonly filters = new Map<string, string[]>();
   readonly #exact = new Set<string>();
   /** Patterns with wildcards, each split at its `*`s into two or more literal pieces. */
   readonly #globs: string[][] = [];
 
   add(action: string, pattern: string): void {
+    const onFilter = splitFilter(`${action}:${pattern}`);
+    if (onFilter !== null) {
+      const [, stream] = splitPermission(onFilter[0]);
+      return void this.filters.set(stream, [...this.filters.get(stream) ?? [], onFilter[1]]);
+    }
     if (pattern.includes("*")) this.#globs.push(pattern.split("*"));
     else this.#exact.add(pattern);
     const subjects = splitSubjects(`${action}:${pattern}`);

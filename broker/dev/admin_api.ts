@@ -3,7 +3,7 @@
 // `dev` needs no control plane process.
 
 import { ALL_BROKER_ACTIONS, STREAM_NAME } from "@felix/service";
-import { notOnData, splitSubjects } from "@felix/service/internal";
+import { notOnData, splitFilter, splitSubjects } from "@felix/service/internal";
 import { checkJson } from "@felix/service/internal";
 import * as z from "zod";
 import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
@@ -117,7 +117,7 @@ function changedStream({ method, url }: Request, body: unknown): [Scope, string]
 async function userToken(body: unknown, mint: MintToken): Promise<Response> {
   const { subject, permissions, ttl_seconds: ttlSeconds } = UserToken.parse(body);
   const wrong = permissions.find((text) => {
-    const whole = splitSubjects(text)?.[0] ?? text;
+    const whole = (splitFilter(text) ?? splitSubjects(text))?.[0] ?? text;
     return !ALL_BROKER_ACTIONS.some((action) => text.startsWith(`${action}:`)) ||
       !ON_DATA.test(whole);
   });

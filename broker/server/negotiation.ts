@@ -4,7 +4,7 @@
 
 import * as wire from "@felix/wire";
 import type { AuthMessage, AuthOkMessage } from "@felix/wire";
-import { DENO_FEATURE_SUBJECTS } from "@felix/wire/internal";
+import { DENO_FEATURE_NEWEST, DENO_FEATURE_SUBJECTS } from "@felix/wire/internal";
 import type { Grants } from "../auth/grants.ts";
 import { principalOf } from "./record_forms.ts";
 import type { FormContext } from "./record_forms.ts";
@@ -174,7 +174,8 @@ export function authOk(
   const takesHeaders = client.readsHeaders &&
     (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
   const deno_features = client.privateFeatures &
-    (DENO_FEATURE_SUBJECTS | (takesHeaders ? wire.DENO_FEATURE_JSON_BLOCKS : 0));
+    (DENO_FEATURE_SUBJECTS | DENO_FEATURE_NEWEST |
+      (takesHeaders ? wire.DENO_FEATURE_JSON_BLOCKS : 0));
   return {
     type: "auth_ok",
     server_flags: takesHeaders ? flags | wire.FLAG_EXTENDED : flags,

@@ -2,7 +2,7 @@
 // §3.5, spec/client.md §2). It offers only bits whose messages it implements.
 
 import * as wire from "@felix/wire";
-import { DENO_FEATURE_SUBJECTS } from "@felix/wire/internal";
+import { DENO_FEATURE_NEWEST, DENO_FEATURE_SUBJECTS } from "@felix/wire/internal";
 
 /** An optional broker feature; see `FelixClient.supports`. */
 export type FeatureName =
@@ -184,6 +184,6 @@ export function offerOf(
     client_features: features >>> 0,
     client_features_hi: OFFERED_FEATURES_HIGH,
     client_flags_ext: wire.EXTENSION_RECORD_HEADERS,
-    deno_features: wire.DENO_FEATURE_JSON_BLOCKS | DENO_FEATURE_SUBJECTS,
+    deno_features: wire.DENO_FEATURE_JSON_BLOCKS | DENO_FEATURE_SUBJECTS | DENO_FEATURE_NEWEST,
   };
 }

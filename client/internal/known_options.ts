@@ -25,6 +25,7 @@ export const TRIM = { ...AT_SHARD, expectedOffset: true, logId: true, headers: t
 export const READ = {
   ...AT_SHARD,
   subjects: true,
+  last: true,
   from: true,
   logId: true,
   end: true,
@@ -49,6 +50,7 @@ const FOLLOW = {
   ...CALL,
   ...READER,
   start: true,
+  last: true,
   subjects: true,
   queueCapacity: true,
   follow: true,
@@ -58,6 +60,7 @@ export const CREATE_TOKEN = {
   namespace: true,
   subject: true,
   allow: true,
+  names: true,
   ttlMs: true,
 } as const;
 export const SUBSCRIBE = { ...FOLLOW, shard: true, end: true } as const;

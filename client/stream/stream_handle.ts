@@ -23,7 +23,7 @@ import { blocksOf, payloadOf, routingKeyOf } from "../publish/record_blocks.ts";
 import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
 import { trim } from "../publish/trim.ts";
 import type { TrimOptions, TrimResult } from "../publish/trim.ts";
-import { offsetAt, readPage } from "./stream_page.ts";
+import { offsetAt, readPage, startOfNewest } from "./stream_page.ts";
 import type { ReadOptions, StreamPage } from "./stream_page.ts";
 import type { Producers } from "../publish/idempotent_producer.ts";
 import type { IdempotentProducer, ProducerOptions } from "../publish/producer_types.ts";
@@ -70,7 +70,7 @@ export interface StreamHandle {
    */
   publish(payload: BytesLike, options?: PublishOptions): Promise<PublishResult>;
   /**
-   * Reads one page of a durable stream's shard, without subscribing.
+   * Reads one page of a durable stream's shard, or with `last` the newest records of all shards.
    * @throws {CursorError} `from` is no longer, or not yet, in the log
    */
   read(options?: ReadOptions): Promise<StreamPage>;
@@ -251,7 +251,11 @@ export class FelixStream implements StreamHandle {
 
   async subscribe(options: SubscribeOptions = {}): Promise<Subscription> {
     this.#parts.core.hooks.optionNames.check("subscribe", options, known.SUBSCRIBE);
-    return await this.#parts.subscriptions.open(this.#scope.route, options);
+    const [{ route }, { last, shard }] = [this.#scope, options];
+    const starts = last === undefined
+      ? undefined
+      : await startOfNewest(this.#parts, route, options, shard === undefined ? shard : [shard]);
+    return await this.#parts.subscriptions.open(route, options, undefined, "", starts);
   }
 
   async subscribeSharded(options: ShardedSubscribeOptions = {}): Promise<ShardedSubscription> {
@@ -261,6 +265,11 @@ export class FelixStream implements StreamHandle {
     const open = (one: SubscribeOptions, onMoved: MoveListener, logId: string) =>
       subscriptions.open(route, one, onMoved, logId);
     const routing = (): Promise<StreamRouting> => askRouting(this.#parts, route, options);
+    if (options.last !== undefined && options.resume === undefined) {
+      const { shards = "all" } = options;
+      const wanted = shards === "all" || shards.length === 0 ? undefined : [...new Set(shards)];
+      options = { ...options, resume: await startOfNewest(this.#parts, route, options, wanted) };
+    }
     return await openSharded({ core, stream: route.name, open, routing }, options);
   }
 

@@ -1,7 +1,7 @@
 // Paged reads of a stream and offset lookup by time. Neither holds anything open; use a
 // subscription to follow new records.
 
-import type { StreamRecord as WireRecord } from "@felix/wire";
+import type { StreamRecord as WireRecord, StreamRecordsMessage } from "@felix/wire";
 import { subjectProblem } from "@felix/wire/internal";
 import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
 import { storedBlock } from "../internal/stored_block.ts";
@@ -11,8 +11,9 @@ import { askShard } from "../routing/ask_shard.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
 import { namedShard } from "../routing/shard_choice.ts";
-import { shardOfKey } from "../routing/stream_routing.ts";
+import { askRouting, shardOfKey } from "../routing/stream_routing.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import type { StreamCheckpoint } from "../subscribe/sharded_types.ts";
 import { checkedFilters } from "../subscribe/subjects.ts";
 import type { CallOptions, Offset } from "../types.ts";
 
@@ -21,8 +22,8 @@ type ReadContext = LeaderContext & { readonly queries: Queries };
 /** Options of `StreamHandle.read`. */
 export interface ReadOptions extends CallOptions {
   /**
-   * The shard to read; default 0. With `subjects`, the default is the shard that they all select,
-   * and a wildcard on a stream with several shards needs this option.
+   * The shard to read; default 0. With `last`, all shards. Otherwise, with `subjects`, the shard
+   * that they all select, and the read is refused if another shard has or may have a match.
    */
   readonly shard?: number;
   /**
@@ -30,6 +31,11 @@ export interface ReadOptions extends CallOptions {
    * until a record matches, the log ends, or half of the call's timeout has passed.
    */
   readonly subjects?: readonly string[] | undefined;
+  /**
+   * Reads the newest records, this many or with `Infinity` all, oldest first. Shards are merged by
+   * append time. Excludes `from` and `maxRecords`.
+   */
+  readonly last?: number | undefined;
   /** First offset to read; default: the oldest record. */
   readonly from?: Offset;
   /**
@@ -51,6 +57,8 @@ export interface ReadOptions extends CallOptions {
 export interface StoredRecord {
   /** The record's position in the shard's log. */
   readonly offset: Offset;
+  /** Only with `last`: the record's shard. */
+  readonly shard?: number;
   /** The record's payload. */
   readonly payload: Uint8Array;
   /** When the record was appended, if the broker knows. */
@@ -81,14 +89,19 @@ export interface StoredRecord {
 export interface StreamPage {
   /** The page's records; empty at the end of the log. */
   readonly records: readonly StoredRecord[];
-  /** Where the next page begins. */
+  /** Where the next page begins; 0 if several shards were read. */
   readonly next: Offset;
   /** Only with `subjects`: the shard that was read. */
   readonly shard?: number;
-  /** Only with `subjects`: whether the scan has reached the end. If not, a page can be empty. */
+  /**
+   * With `subjects`, whether the scan has reached the end; if not, a page can be empty. With
+   * `last`, whether nothing was left out because of `maxBytes`.
+   */
   readonly isEnd?: boolean;
   /** Names the log that the offsets belong to; absent from brokers up to 0.3.0. */
   readonly logId?: string;
+  /** Only with `last`: where the page ends in each shard, as `resume` of `subscribeSharded`. */
+  readonly checkpoint?: StreamCheckpoint;
 }
 
 /**
@@ -101,36 +114,182 @@ export async function readPage(
   options: ReadOptions,
 ): Promise<StreamPage> {
   const subjects = checkedFilters(options.subjects, "read");
+  const leftMs = timeLeft(context, options);
+  if (options.last !== undefined) return await readNewest(context, route, options, leftMs);
   if (subjects === undefined) return await readFirst(context, route, options);
-  const timeoutMs = options.timeoutMs ?? context.core.settings.requestTimeoutMs;
-  const startedMs = monotonicMs();
-  const shard = options.shard ?? await shardOfFilters(context, route, subjects, options);
-  const scan = { ...options, subjects, shard };
-  let page = await readFirst(context, route, scan);
-  while (page.records.length === 0 && !page.isEnd) {
-    const leftMs = timeoutMs - (monotonicMs() - startedMs);
-    if (leftMs < timeoutMs / 2) break;
-    const rest = { ...scan, logId: page.logId, timeoutMs: leftMs };
-    page = await readFrom(context, route, page.next, rest);
-  }
-  return { ...page, shard };
+  const spareMs = leftMs() / 2;
+  const shard = options.shard ??
+    await shardOfFilters(context, route, subjects, callOf(options), leftMs);
+  return { ...await scan(context, route, { ...options, subjects, shard }, leftMs, spareMs), shard };
 }
 
-/** The shard to which `publish` sends every subject that the filters match. */
+/** Returns a function that tells how much of the call's timeout is left. */
+function timeLeft(context: LeaderContext, { timeoutMs }: CallOptions): () => number {
+  const endMs = monotonicMs() + (timeoutMs ?? context.core.settings.requestTimeoutMs);
+  return () => Math.max(1, endMs - monotonicMs());
+}
+
+const callOf = ({ signal }: CallOptions): CallOptions => signal ? { signal } : {};
+
+function refuse(message: string, { resource }: Route): never {
+  throw new InvalidArgumentError({ message, operation: "read", resource });
+}
+
+/** Reads until a record matches, the log ends, or less than `spareMs` are left. */
+async function scan(
+  context: LeaderContext,
+  route: Route,
+  options: ReadOptions,
+  leftMs: () => number,
+  spareMs = 0,
+): Promise<StreamPage> {
+  let page = await readFirst(context, route, { ...options, timeoutMs: leftMs() });
+  while (page.records.length === 0 && !page.isEnd && leftMs() >= spareMs) {
+    const rest = { ...options, logId: page.logId, timeoutMs: leftMs() };
+    page = await readFrom(context, route, page.next, rest);
+  }
+  return page;
+}
+
+/**
+ * The shard to which `publish` sends every subject that the filters match. A routing key, a batch
+ * or a Kafka producer may have chosen another, so the others must have no match.
+ */
 async function shardOfFilters(
   context: ReadContext,
   route: Route,
-  filters: readonly string[],
-  options: CallOptions,
+  subjects: readonly string[],
+  call: CallOptions,
+  leftMs: () => number,
 ): Promise<number> {
-  const operation = "read";
-  const shard = await shardOfKey(context, route, toBytes(filters[0]!, operation), options);
+  const keyOf = (filter: string) => toBytes(filter, "read");
+  const timed = { ...call, timeoutMs: leftMs() };
+  const own = await shardOfKey(context, route, keyOf(subjects[0]!), timed);
   const isThere = (filter: string) =>
-    subjectProblem(filter) === null && route.shardOf(toBytes(filter, operation)) === shard;
-  if (route.shardCount === 1 || filters.every(isThere)) return shard;
-  const message = `the subjects can be in several of the ${route.shardCount} shards: ` +
-    "read each with the option shard, or subscribe";
-  throw new InvalidArgumentError({ message, operation, resource: route.resource });
+    subjectProblem(filter) === null && route.shardOf(keyOf(filter)) === own;
+  const advice = "read all shards with the option last, or one with shard";
+  const length = route.shardCount ?? 1;
+  if (length > 1 && !subjects.every(isThere)) {
+    refuse(`the subjects can be in several of the ${length} shards: ${advice}`, route);
+  }
+  await Promise.all(Array.from({ length }, async (_, shard) => {
+    if (shard === own) return;
+    const page = await scan(context, route, { ...call, subjects, shard, maxRecords: 1 }, leftMs);
+    if (page.isEnd && page.records.length === 0) return;
+    refuse(`the subjects select shard ${own}, but have records in ${shard}: ${advice}`, route);
+  }));
+  return own;
+}
+
+/** One shard's part in the newest records. */
+interface Newest {
+  readonly shard: number;
+  /** The offset after its last record, and the log that has it. */
+  end: Offset;
+  logId: string;
+  /** The offset of its oldest record that was chosen; `end` if none was. */
+  start: Offset;
+  /** Its records that were not chosen, oldest first. */
+  rest: WireRecord[];
+}
+
+const sizeOf = ({ payload, block }: WireRecord) => payload.length + (block?.length ?? 0);
+
+/** Chooses the newest records of `shards`, by default all. `keep` says what to hold of each. */
+async function chooseNewest(
+  context: ReadContext,
+  route: Route,
+  options: ReadOptions,
+  shards: readonly number[] | undefined,
+  leftMs: () => number,
+  keep = (record: WireRecord) => record,
+) {
+  const { last = 0, end } = options;
+  const maxBytes = options.maxBytes || Infinity;
+  if (!(last >= 1 && Math.floor(last) === last)) refuse(`last must not be ${last}`, route);
+  shards ??= [...Array((await askRouting(context, route, options)).shards).keys()];
+  if (shards.length > 1 && (end ?? options.logId) !== undefined) {
+    refuse("end and logId belong to one shard: give shard", route);
+  }
+  const parts = await Promise.all(shards.map(async (shard) => {
+    const pages: WireRecord[][] = [];
+    let part: Newest | undefined;
+    for (let before = end, count = 0, bytes = 0;;) {
+      const answer = await ask(context, route, 0n, {
+        ...options,
+        ...before !== undefined && { end: before },
+        shard,
+        logId: part?.logId ?? options.logId,
+        maxRecords: Math.min(last - count, 2 ** 31),
+        timeoutMs: leftMs(),
+      });
+      part ??= { shard, end: answer.end!, start: answer.end!, logId: answer.log_id!, rest: [] };
+      pages.unshift(answer.records.map(keep));
+      for (const record of answer.records) bytes += sizeOf(record);
+      count += answer.records.length;
+      before = answer.next_offset;
+      if (answer.is_end || count >= last || bytes > maxBytes) {
+        return { ...part, rest: pages.flat() };
+      }
+    }
+  }));
+  const chosen: (readonly [WireRecord, shard: number])[] = [];
+  const timeIn = ({ rest }: Newest) => rest.at(-1)?.timestamp_micros ?? -1n;
+  let isCut = false;
+  for (let bytes = 0; chosen.length < last;) {
+    const part = parts.reduce((newest, each) => timeIn(each) >= timeIn(newest) ? each : newest);
+    const record = part.rest.pop();
+    if (record === undefined) break;
+    isCut = (bytes += sizeOf(record)) > maxBytes && chosen.length > 0;
+    if (isCut) break;
+    chosen.push([record, part.shard]);
+    part.start = record.offset;
+  }
+  const checkpointAt = (side: "start" | "end"): StreamCheckpoint => ({
+    v: 1,
+    stream: route.name,
+    next: Object.fromEntries(parts.map((part) => [part.shard, `${part[side]}`])),
+    logIds: Object.fromEntries(parts.map((part) => [part.shard, part.logId])),
+  });
+  return { parts, chosen: chosen.reverse(), isCut, checkpointAt };
+}
+
+async function readNewest(
+  context: ReadContext,
+  route: Route,
+  options: ReadOptions,
+  leftMs: () => number,
+): Promise<StreamPage> {
+  const { from, maxRecords, shard } = options;
+  if ((from ?? maxRecords) !== undefined) refuse("last excludes from and maxRecords", route);
+  const shards = shard === undefined ? undefined : [shard];
+  const newest = await chooseNewest(context, route, options, shards, leftMs);
+  const [first, second] = newest.parts;
+  return {
+    records: newest.chosen.map(([record, shard]) => ({ ...recordOf(record), shard })),
+    ...second ? { next: 0n } : { next: first!.end, shard: first!.shard, logId: first!.logId },
+    isEnd: !newest.isCut,
+    checkpoint: newest.checkpointAt("end"),
+  };
+}
+
+/** Where a subscription to `shards`, by default all, starts so that it gets the `last` records. */
+export async function startOfNewest(
+  context: ReadContext,
+  route: Route,
+  options: Pick<ReadOptions, "last" | "subjects" | "end" | keyof CallOptions> & { start?: unknown },
+  shards: readonly number[] | undefined,
+): Promise<StreamCheckpoint> {
+  if ((options.start ?? options.end) !== undefined) refuse("last excludes start and end", route);
+  checkedFilters(options.subjects, "subscribe");
+  const payload = new Uint8Array(0);
+  const place = ({ offset, timestamp_micros }: WireRecord) => ({
+    offset,
+    timestamp_micros,
+    payload,
+  });
+  const leftMs = timeLeft(context, options);
+  return (await chooseNewest(context, route, options, shards, leftMs, place)).checkpointAt("start");
 }
 
 async function readFirst(
@@ -154,6 +313,22 @@ async function readFrom(
   from: Offset,
   options: ReadOptions,
 ): Promise<StreamPage> {
+  const answer = await ask(context, route, from, options);
+  const { records, next_offset: next, log_id: logId, is_end: isEnd } = answer;
+  return {
+    records: records.map(recordOf),
+    next,
+    ...isEnd !== undefined && { isEnd },
+    ...logId !== undefined && { logId },
+  };
+}
+
+async function ask(
+  context: LeaderContext,
+  route: Route,
+  from: Offset,
+  options: ReadOptions,
+): Promise<StreamRecordsMessage> {
   const operation = "read";
   const { end, subjects, maxRecords = 0, maxBytes = 0 } = options;
   for (const [name, value] of Object.entries({ maxRecords, maxBytes })) {
@@ -175,15 +350,10 @@ async function readFrom(
       with_blocks: true,
       log_id: options.logId ?? "",
       ...subjects && { subjects },
+      ...options.last !== undefined && { newest: true },
     }),
   }, options);
-  const { records, next_offset: next, log_id: logId, is_end: isEnd } = answer;
-  return {
-    records: records.map(recordOf),
-    next,
-    ...isEnd !== undefined && { isEnd },
-    ...logId !== undefined && { logId },
-  };
+  return answer;
 }
 
 function recordOf(

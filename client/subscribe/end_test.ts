@@ -129,6 +129,8 @@ test("filters are never sent to a broker that would ignore them", async () => {
     const call of [
       () => open(client, { subjects }),
       () => client.stream("a").read({ subjects, shard: 0 }),
+      () => client.stream("a").read({ last: 1, shard: 0 }),
+      () => open(client, { last: 1, shard: 0 }),
     ]
   ) {
     await assertRejects(call, UnsupportedError);

@@ -18,6 +18,7 @@ import type {
   ShardPositions,
   StreamCheckpoint,
 } from "./sharded_types.ts";
+import { checkOneShard } from "./subjects.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import type { EventSubscription } from "./subscription.ts";
 import { isMap } from "../internal/realm.ts";
@@ -90,6 +91,10 @@ export async function openSharded(
         : `${context.stream} has no shard ${wrong}; its shards are 0 to ${shards - 1}`,
       operation: "subscribeSharded",
     });
+  }
+  const { start, subjects } = options;
+  if (typeof start === "bigint" && start > 0n) {
+    checkOneShard(subjects, wanted.length, "subscribeSharded");
   }
   const merged = new MergedSubscription(context, options, wanted);
   await merged.open();

@@ -28,7 +28,7 @@ export interface StreamCheckpoint {
 export interface ShardedSubscribeOptions extends Omit<SubscribeOptions, "shard" | "end"> {
   /** Shards to read; default all. */
   readonly shards?: "all" | readonly number[];
-  /** Positions to resume from; shards without one start at `start`. */
+  /** Positions to resume from; shards without one start at `start`. Overrides `last`. */
   readonly resume?: ShardPositions | StreamCheckpoint;
 }
 

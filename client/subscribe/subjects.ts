@@ -1,7 +1,7 @@
 // Subject filters in requests (spec/client.md §7.7). Rule: they are sent only to a broker that
 // applies them, because another one would ignore them and deliver every record.
 
-import { DENO_FEATURE_SUBJECTS, filtersProblem } from "@felix/wire/internal";
+import { DENO_FEATURE_NEWEST, DENO_FEATURE_SUBJECTS, filtersProblem } from "@felix/wire/internal";
 import type { Negotiated } from "../config/features.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 
@@ -16,15 +16,26 @@ export function checkedFilters(
   return [...subjects];
 }
 
-/** @throws {UnsupportedError} `request` has filters, and the broker does not apply them */
+/** @throws {UnsupportedError} the broker would ignore `subjects` or `newest` in `request` */
 export function checkFiltersServed(
   { broker, negotiated }: { readonly broker: string; readonly negotiated: Negotiated | null },
   request: object,
   about: { readonly operation: string; readonly resource: string },
 ): void {
-  if (!("subjects" in request) || (negotiated?.privateFeatures ?? 0) & DENO_FEATURE_SUBJECTS) {
-    return;
-  }
-  const message = `${broker} cannot filter by subject: that needs Felix on Deno 0.4.0 or later`;
-  throw new UnsupportedError({ message, ...about, broker, feature: "subjects" });
+  const need = (member: string, bit: number, feature: string, what: string, release: string) => {
+    if (!(member in request) || (negotiated?.privateFeatures ?? 0) & bit) return;
+    const message = `${broker} cannot ${what}: that needs Felix on Deno ${release} or later`;
+    throw new UnsupportedError({ message, ...about, broker, feature });
+  };
+  need("subjects", DENO_FEATURE_SUBJECTS, "subjects", "filter by subject", "0.4.0");
+  need("newest", DENO_FEATURE_NEWEST, "last", "find the last records", "0.5.0");
+}
+
+/** @throws {InvalidArgumentError} filters are combined with an offset, for several shards */
+export function checkOneShard(subjects: unknown, shardCount: number, operation: string): void {
+  if (subjects === undefined || shardCount === 1) return;
+  const message =
+    `an offset belongs to one shard, and the subjects can be in any of ${shardCount}` +
+    ": name the shard, use last, or resume subscribeSharded from a checkpoint";
+  throw new InvalidArgumentError({ message, operation });
 }

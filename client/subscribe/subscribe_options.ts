@@ -13,9 +13,17 @@ export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 export interface SubscribeOptions extends CallOptions {
   /** Where to start; default `latest`, or `earliest` if `end` is set. */
   readonly start?: StartPosition;
+  /**
+   * Starts with the newest records, this many over all shards, and continues with new ones. Durable
+   * streams only; excludes `start` and `end`.
+   */
+  readonly last?: number | undefined;
   /** End offset, exclusive: the subscription ends there. Durable streams only. */
   readonly end?: Offset;
-  /** Shard to read; default all, or 0 if `start` or `end` is an offset. */
+  /**
+   * Shard to read; default all. If `start` or `end` is an offset the default is 0, and `subjects`
+   * on a stream with several shards need this option.
+   */
   readonly shard?: number;
   /**
    * Only records whose subject matches one of these filters, such as `orders.*.paid`. `*` stands

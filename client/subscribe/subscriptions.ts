@@ -11,6 +11,8 @@ import type { Route } from "../routing/route.ts";
 import { EventFeed } from "./event_feed.ts";
 import type { MoveListener } from "./event_feed.ts";
 import { EventSource } from "./event_source.ts";
+import type { StreamCheckpoint } from "./sharded_types.ts";
+import { checkOneShard } from "./subjects.ts";
 import { optionsOfShards, resolveSubscribe } from "./subscribe_options.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";
 import { EventSubscription } from "./subscription.ts";
@@ -33,7 +35,8 @@ export class Subscriptions {
   }
 
   /**
-   * Opens a subscription; `logId` names the log that its start offset belongs to.
+   * Opens a subscription; `logId` names the log that its start offset belongs to. `starts`
+   * replaces both, for each shard.
    * @throws {FelixError} one of its shards could not be opened
    */
   async open(
@@ -41,19 +44,24 @@ export class Subscriptions {
     options: SubscribeOptions,
     onMoved?: MoveListener,
     logId = "",
+    starts?: StreamCheckpoint,
   ): Promise<EventSubscription> {
     const { core } = this.#context;
     if (core.closed) throw clientClosed("subscribe");
     const resolved = resolveSubscribe(options, core.settings.subscribe);
     return await guarded("subscribe", options, core.settings.requestTimeoutMs, async (guard) => {
-      const { shard } = resolved;
+      const { shard, subjects } = resolved;
+      if (subjects && shard !== null && options.shard === undefined) {
+        checkOneShard(subjects, (await this.#allShards(route, guard)).length, "subscribe");
+      }
       const shards = shard === null ? await this.#allShards(route, guard) : [shard];
       const feeds = optionsOfShards(resolved, shards).map((one) => {
+        if (starts) one = { ...one, start: BigInt(starts.next[one.shard] ?? 0) };
         const feed = new EventFeed(this.#context, route, one, this.#slab, (ended) => {
           this.#feeds.delete(ended);
         });
         if (onMoved !== undefined) feed.onMoved = onMoved;
-        feed.logId = logId;
+        feed.logId = starts?.logIds?.[one.shard] ?? logId;
         return feed;
       });
       await this.#start(feeds, guard);

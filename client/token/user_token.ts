@@ -1,5 +1,6 @@
 // Tokens that a backend creates for its own users (spec/auth.md §16).
 
+import { filtersProblem } from "@felix/wire/internal";
 import type { Rest } from "../admin/http/rest.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
@@ -10,11 +11,16 @@ export interface CreateTokenOptions extends CallOptions {
   readonly subject: string;
   /**
    * Permissions, each of which the client must have itself: `ACTION:NAME` for a stream or cache of
-   * the client's namespace, `ACTION:CACHE/KEY` for a key, `ACTION:STREAM/SUBJECT` for a subject, or
-   * `ACTION:KIND:TENANT/NAMESPACE/NAME`. A name, key or subject that ends with `*` is a prefix.
-   * Separate several actions with commas.
+   * the client's namespace, `ACTION:CACHE/KEY` for a key, `ACTION:filter:STREAM/FILTER` for the
+   * subjects that a filter matches, or `ACTION:KIND:TENANT/NAMESPACE/NAME`. A name or key that ends
+   * with `*` is a prefix. Separate several actions with commas.
    */
   readonly allow: readonly string[];
+  /**
+   * Values for `{NAME}` in the filters of `allow`. Each is taken literally, so one that is empty,
+   * has a dot or is a wildcard is refused.
+   */
+  readonly names?: Readonly<Record<string, string>> | undefined;
   /** The namespace of the names in `allow`; default the client's. */
   readonly namespace?: string;
   /** The token's lifetime in milliseconds: 15 minutes by default, and at most an hour. */
@@ -33,6 +39,9 @@ export function fullPermission(allow: string, tenant: string, namespace: string)
     }`;
     throw new InvalidArgumentError({ message, operation });
   }
+  if (object.startsWith("filter:")) {
+    return `${action}:filter:${tenant}/${namespace}/${object.slice("filter:".length)}`;
+  }
   if (/^(stream|cache|group):/.test(object)) return allow;
   return `${action}:${
     action.startsWith("cache.") ? "cache" : "stream"
@@ -45,11 +54,37 @@ function fullPermissions(allow: string, tenant: string, namespace: string): stri
   return actions.split(",").map((action) => fullPermission(action + object, tenant, namespace));
 }
 
+/** Puts `names` into the filter of an entry of `allow`. @throws {InvalidArgumentError} */
+function withNames(allow: string, names: CreateTokenOptions["names"]): string {
+  const [, head, template] = /^([^:]+:filter:[^/]*\/)(.*)$/s.exec(allow) ?? [];
+  if (template === undefined) return allow;
+  const refuse = (message: string): never => {
+    throw new InvalidArgumentError({ message, operation });
+  };
+  const filter = template.replace(/\{(\w+)\}/g, (_, name: string) => {
+    const value = names?.[name];
+    if (typeof value === "string" && !/^[*>]?$|\./.test(value)) return value;
+    return refuse(`names.${name} must be one token: text without a dot, and not * or >`);
+  });
+  const problem = filtersProblem([filter]);
+  return problem === null ? head + filter : refuse(problem);
+}
+
+/** A warning if `allow` has a prefix of subjects, which looks like a filter but covers more. */
+export function prefixWarning(allow: readonly string[]): string | undefined {
+  const hasPrefix = allow.flatMap((each) => fullPermissions(each, "", ""))
+    .some((each) => /^[^:]+:stream:([^/]*\/){3}.*\*$/s.test(each));
+  if (!hasPrefix) return;
+  return "in a token, a * after STREAM/ is a prefix, so rooms.* also covers rooms.7.staff: " +
+    "write ACTION:filter:STREAM/FILTER for the subjects that a filter matches";
+}
+
 /** Asks the control plane for the token. */
 export async function createUserToken(
   rest: Rest,
   { tenant, namespace }: { readonly tenant: string; readonly namespace: string },
-  { subject, allow, ttlMs, signal }: CreateTokenOptions,
+  { subject, allow, names, ttlMs, signal }: CreateTokenOptions,
+  warn: (message: string) => void,
 ): Promise<string> {
   if (!Array.isArray(allow)) {
     throw new InvalidArgumentError({ message: "allow is a list of permissions", operation });
@@ -58,9 +93,13 @@ export async function createUserToken(
     const message = `ttlMs must be from 1 to ${MAX_TTL_MS} (an hour), not ${ttlMs}`;
     throw new InvalidArgumentError({ message, operation });
   }
+  const permissions = allow
+    .flatMap((each) => fullPermissions(withNames(each, names), tenant, namespace));
+  const warning = prefixWarning(allow);
+  if (warning !== undefined) warn(warning);
   const body = {
     subject,
-    permissions: allow.flatMap((each) => fullPermissions(each, tenant, namespace)),
+    permissions,
     ...ttlMs !== undefined && { ttlSeconds: Math.ceil(ttlMs / 1000) },
   };
   const path = "/v1/tenants/{tenant}/token/user";

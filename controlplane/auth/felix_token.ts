@@ -21,7 +21,8 @@ export interface TokenContent {
   readonly audience: Audience;
   readonly tenant: string;
   readonly subject: string;
-  readonly permissions: readonly Permission[];
+  /** Text is a permission on a filter, which only brokers interpret. */
+  readonly permissions: readonly (Permission | string)[];
   readonly issuedAtSeconds: number;
   readonly ttlSeconds: number;
   /** The party that acts for the subject. */
@@ -80,17 +81,18 @@ export async function mintToken(key: SigningKey, content: TokenContent): Promise
     ...(actor === undefined ? {} : { act: { sub: actor } }),
     ...(mayAct === undefined ? {} : { may_act: { sub: mayAct } }),
     ...(content.credentialIds?.length ? { cids: content.credentialIds } : {}),
-    perms: [] as string[],
+    perms: content.permissions.filter((each) => typeof each === "string"),
   };
   const encoder = new TextEncoder();
   const budget = MAX_PAYLOAD_BYTES - encoder.encode(JSON.stringify(claims)).length;
-  const fitted = fitPermissions(content.permissions, budget);
+  const parsed = content.permissions.filter((each) => typeof each !== "string");
+  const fitted = budget < 0 ? null : fitPermissions(parsed, budget);
   if (fitted === null) {
     const hint = "ask for fewer with `requested` or `resources`";
     throw new Refused("forbidden", `the permissions do not fit into a token: ${hint}`);
   }
   checkSigningKey(key);
-  claims.perms = fitted.map(formatPermission);
+  claims.perms.push(...fitted.map(formatPermission));
   return await new CompactSign(encoder.encode(JSON.stringify(claims)))
     .setProtectedHeader({ typ: "JWT", alg: "EdDSA", kid: key.kid })
     .sign({ ...publishedJwk(key), d: key.private_key });

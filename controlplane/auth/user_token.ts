@@ -2,7 +2,7 @@
 // Rule: at a broker, the user may do nothing that the caller may not.
 
 import { IMPLIED_ACTIONS } from "@felix/service";
-import { notOnData, splitSubjects } from "@felix/service/internal";
+import { notOnData, splitFilter, splitSubjects } from "@felix/service/internal";
 import { allows, formatPermission, parsePermission } from "./permissions.ts";
 import type { Action, Permission } from "./permissions.ts";
 import { within } from "./rbac_object.ts";
@@ -18,18 +18,20 @@ const GROUP_ACTIONS: readonly (readonly Action[])[] = [
 ];
 
 /**
- * Returns the permissions for a user's token. `held` must cover every one of `wanted`.
+ * Returns the permissions for a user's token, those on filters as text. `held` must cover every
+ * one of `wanted`.
  * @throws {Refused} `bad_request`, `forbidden`
  */
 export function userPermissions(
   tenant: string,
   held: readonly Permission[],
   wanted: readonly string[],
-): Permission[] {
+): (Permission | string)[] {
   const granted: Permission[] = [];
-  const onSubjects: Permission[] = [];
+  const onSubjects: (Permission | string)[] = [];
   for (const text of new Set(wanted)) {
-    const [whole, subjects] = splitSubjects(text) ?? [text, null];
+    const onFilter = splitFilter(text);
+    const [whole, subjects] = onFilter ?? splitSubjects(text) ?? [text, null];
     const permission = parsePermission(tenant, whole);
     const isForData = permission !== null && OBJECT_KINDS.includes(permission.object.kind) &&
       OBJECT_KINDS.includes(permission.action.split(".")[0]!);
@@ -39,6 +41,7 @@ export function userPermissions(
     }
     const { action, object } = permission;
     if (subjects === null) granted.push(permission);
+    else if (onFilter !== null) onSubjects.push(text);
     else onSubjects.push({ action, object: { ...object, path: [...object.path, subjects] } });
   }
   // A permission on subjects covers no consumer group, so it needs none of their restrictions.

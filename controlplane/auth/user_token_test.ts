@@ -8,7 +8,8 @@ import { userPermissions } from "./user_token.ts";
 function pass(held: string[], wanted: string[]): string[] {
   const parsed = held.map((text) => parsePermission("t", text)!);
   assert(!parsed.includes(null!));
-  return userPermissions("t", parsed, wanted).map(formatPermission);
+  return userPermissions("t", parsed, wanted)
+    .map((each) => typeof each === "string" ? each : formatPermission(each));
 }
 
 Deno.test("a user gets the requested permissions if the caller holds them", () => {
@@ -76,5 +77,16 @@ Deno.test("a permission on subjects needs that on the stream, and passes on no g
   const wrong = ["read:stream:t/ns/a/*.paid", "read:stream:t/ns/*/x", "trim:stream:t/ns/a/x"];
   for (const text of wrong) {
     assertThrows(() => pass(held, [`stream.${text}`]), Refused, "no permission on subjects");
+  }
+});
+
+Deno.test("a permission on a filter needs that on the stream, and is passed on as it is", () => {
+  const held = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
+  const wanted = ["*", ">", "*.paid", "a/b.>"].map((each) => `stream.read:filter:t/ns/a/${each}`);
+  assertEquals(pass(held, wanted), wanted);
+  assertThrows(() => pass(held, ["stream.read:filter:t/ns/b/x"]), Refused, "does not have");
+  for (const text of ["t/ns/a/>.x", "t/ns/a/x.", "t/ns/a/x..y", "t/ns/*/x", "t/ns/a", "u/ns/a/x"]) {
+    const permission = `stream.read:filter:${text}`;
+    assertThrows(() => pass(held, [permission]), Refused, "no permission on subjects");
   }
 });

@@ -19,9 +19,10 @@ Deno.serve({ hostname: "127.0.0.1", port: Number(Deno.env.get("PORT") ?? 8000) }
   if (pathname === "/page.js") return file(script, "text/javascript");
   if (pathname !== "/session") return file(PAGE, "text/html");
   // A real backend takes the user from its own session, and checks that they may join the room.
-  const [user, room] = [searchParams.get("user"), `rooms.${searchParams.get("room")}`];
-  if (!user || !/^rooms\.\w+$/.test(room)) return new Response(null, { status: 403 });
-  const allow = [`stream.read,stream.append:chat/${room}`];
-  const token = await client.createToken({ subject: user, allow });
-  return Response.json({ addresses, tenant: client.tenant, room, token });
+  const [user, room] = [searchParams.get("user"), searchParams.get("room")];
+  if (!user || !room) return new Response(null, { status: 403 });
+  // A name such as ">" or "7.staff" is refused.
+  const allow = ["stream.read,stream.append:filter:chat/rooms.{room}"];
+  const token = await client.createToken({ subject: user, allow, names: { room } });
+  return Response.json({ addresses, tenant: client.tenant, room: `rooms.${room}`, token });
 });

@@ -1,4 +1,4 @@
-// Chat page: /?room=7&user=ada shows that room's history and then its new messages.
+// Chat page: /?room=7&user=ada shows that room's last messages and then its new ones.
 
 import { connect } from "@felix/client";
 
@@ -18,6 +18,6 @@ form.onsubmit = (event) => {
   event.preventDefault();
   chat.publish(form.text.value, { subject: room }).then(() => form.reset(), alert);
 };
-for await (const event of await chat.subscribe({ subjects: [room], start: "earliest" })) {
+for await (const event of await chat.subscribe({ subjects: [room], last: 100 })) {
   list.appendChild(document.createElement("li")).textContent = event.text();
 }

@@ -3,6 +3,7 @@
 
 import { AdminError } from "@felix/client/admin";
 import { InvalidArgumentError } from "@felix/client/errors";
+import { prefixWarning } from "@felix/client/internal";
 import { z } from "zod";
 import { invalid, Problem } from "../problem.ts";
 import { json } from "../reply.ts";
@@ -31,11 +32,22 @@ export const TOKEN_ROUTE: Route = route({
     subject: z.string().min(1).describe("The user's id; brokers know the bearer as `user:ID`."),
     allow: z.array(z.string()).min(1).max(256)
       .describe("Permissions that the caller has too, such as `stream.read:room-7`."),
+    names: z.record(z.string(), z.string()).optional()
+      .describe("Values for `{NAME}` in `ACTION:filter:STREAM/FILTER`, each one literal token."),
     ttlMs: z.int().min(1).max(3_600_000).optional().describe("Default: 15 minutes."),
   }).meta({ title: "NewToken" }),
-  responses: { 201: ["A bearer token", z.object({ token: z.string() }).meta({ title: "Token" })] },
+  responses: {
+    201: [
+      "A bearer token",
+      z.object({
+        token: z.string(),
+        warning: z.string().optional().describe("Set if `allow` may cover more than it seems to."),
+      }).meta({ title: "Token" }),
+    ],
+  },
   async handle({ client, felix, body: { ttlMs, ...user } }) {
     const options = { ...user, namespace: felix.name, ...ttlMs !== undefined && { ttlMs } };
-    return json(201, { token: await client.createToken(options).catch(explainRefusal) });
+    const token = await client.createToken(options).catch(explainRefusal);
+    return json(201, { token, warning: prefixWarning(user.allow) });
   },
 });

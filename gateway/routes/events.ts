@@ -9,7 +9,7 @@ import { checkpointOf, EVENT_ID, eventIdOf } from "../event_id.ts";
 import { describe, invalid } from "../problem.ts";
 import { stringify } from "../reply.ts";
 import { FLAG, integer, query, type Route, route, SUBJECTS } from "../route.ts";
-import { recordOf, SHARD } from "./streams.ts";
+import { LAST, recordOf, SHARD } from "./streams.ts";
 
 const POSITION = new RegExp(`^(?:earliest|latest|${EVENT_ID.source})$`);
 /** Limit on events buffered for a slow reader; the rest stay in the log. */
@@ -28,6 +28,9 @@ export const EVENTS_ROUTE: Route = route({
       .describe("`earliest`, `latest`, or the id of the last event that was handled."),
     shard: integer(SHARD.optional()).describe("Default: all shards."),
     subject: SUBJECTS,
+    last: integer(LAST).describe(
+      "With `from=latest`: begins with this many of the newest records.",
+    ),
     encoding: ENCODING,
     position: FLAG.describe("Begins with an event `position`, whose id a script can see."),
     lastEventId: z.string().optional().describe("Replaces `from`; polyfills send it."),
@@ -50,16 +53,18 @@ export const EVENTS_ROUTE: Route = route({
 /** The query parameters that select records. */
 interface Selection {
   readonly shard?: number | undefined;
+  readonly last?: number | undefined;
   readonly subject?: readonly string[] | undefined;
 }
 
 async function subscribe(
   stream: StreamHandle,
-  { shard, subject: subjects }: Selection,
+  { shard, last, subject: subjects }: Selection,
   position: string,
 ): Promise<ShardedSubscription> {
   const wanted = shard === undefined ? "all" as const : [shard];
   const options = { shards: wanted, subjects, buffer: BUFFER };
+  if (position === "latest" && last) return await stream.subscribeSharded({ ...options, last });
   if (position === "earliest" || position === "latest") {
     return await stream.subscribeSharded({ ...options, start: position });
   }

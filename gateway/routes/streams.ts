@@ -17,6 +17,7 @@ import {
   ONE_CONTENT,
   payloadOf,
 } from "../content.ts";
+import { eventIdOf } from "../event_id.ts";
 import { describe, invalid, Problem, problemReply } from "../problem.ts";
 import { json, type Reply } from "../reply.ts";
 import { FLAG, integer, query, type Route, route, SUBJECTS, WHOLE } from "../route.ts";
@@ -29,6 +30,7 @@ const LOG_ID = z.string().regex(/^[\d.]{1,64}$/).optional();
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 export const SHARD: z.ZodInt = WHOLE.max(0xffff);
+export const LAST: z.ZodOptional<z.ZodInt> = z.int().min(1).max(MAX_RECORDS).optional();
 
 export const RECORD = z.object({
   shard: z.int(),
@@ -141,12 +143,15 @@ const read = route({
   id: "readRecords",
   method: "GET",
   path: PATH,
-  summary: "Read a page of one shard of a durable stream",
+  summary: "Read a page of one shard of a durable stream, or its newest records",
   query: query({
-    shard: integer(SHARD.optional()).describe("Default: 0, or the shard of `subject`."),
+    shard: integer(SHARD.optional()).describe(
+      "Default: 0, the shard of `subject`, or with `last` all.",
+    ),
     from: integer(WHOLE.optional()).describe("First offset; default: the oldest record."),
     logId: LOG_ID.describe("Of the page that `from` is from: 409 in another log."),
     subject: SUBJECTS,
+    last: integer(LAST).describe("The newest records, this many, instead of `from` and `limit`."),
     limit: integer(z.int().min(1).max(MAX_RECORDS).default(100)),
     encoding: ENCODING,
   }),
@@ -155,26 +160,32 @@ const read = route({
       "A page of at most 1 MiB or one record; empty at the end",
       z.object({
         records: z.array(RECORD),
-        next: z.int().describe("`from` of the next page."),
+        next: z.int().describe("`from` of the next page; 0 if several shards were read."),
         isEnd: z.boolean().optional()
           .describe(
-            "Only with `subject`: whether the scan has ended. If not, a page can be empty.",
+            "With `subject`, whether the scan has ended; if not, a page can be empty. " +
+              "With `last`, whether all records fitted.",
           ),
         logId: z.string().optional().describe("Names the log that the offsets belong to."),
+        position: z.string().optional().describe("With `last`: `from` for the events that follow."),
       }).meta({ title: "RecordPage" }),
     ],
   },
-  async handle({ felix, params, query: { shard, from, logId, subject, limit, encoding }, signal }) {
+  async handle({ felix, params, query, namesLogs, signal }) {
+    const { shard, from, logId, subject, last, limit, encoding } = query;
     const stream = felix.stream(params["stream"]!);
-    const { records, shard: read = shard ?? 0, ...position } = await stream.read({
-      ...{ logId, maxRecords: limit, maxBytes: PAGE_BYTES },
+    const { records, shard: read = shard ?? 0, checkpoint, ...rest } = await stream.read({
+      ...{ logId, maxBytes: PAGE_BYTES },
+      ...last ? { last, signal: signal() } : { maxRecords: limit },
       ...shard !== undefined && { shard },
       ...from !== undefined && { from: BigInt(from) },
       ...subject && { subjects: subject, signal: signal() },
     });
     return json(200, {
-      records: records.map((each) => recordOf(read, each, encoding)),
-      ...position,
+      records: records.map((each) => recordOf(each.shard ?? read, each, encoding)),
+      ...rest,
+      ...checkpoint &&
+        { position: eventIdOf(checkpoint, Object.keys(checkpoint.next).length, namesLogs) },
     });
   },
 });

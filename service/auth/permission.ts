@@ -73,16 +73,29 @@ export function splitSubjects(text: string): readonly [whole: string, subjects: 
 const ON_SUBJECTS =
   /^(stream\.(?:read|subscribe|append|publish):stream:[^/*]+\/[^/*]+\/[^/*]+)\/([^*]+|[^*]*\*)$/;
 
+/**
+ * Splits a permission on a filter, such as `stream.read:filter:t1/ns/events/users.*.inbox`, into
+ * that on the whole stream and the filter; `null` for any other text, or a malformed filter.
+ */
+export function splitFilter(text: string): readonly [whole: string, filter: string] | null {
+  const [, action, stream, filter] = ON_FILTER.exec(text) ?? [];
+  if (filter === undefined || /(?:^|\.)(?:>?\.|$)/.test(filter)) return null;
+  return [`${action}:stream:${stream}`, filter];
+}
+
+const ON_FILTER =
+  /^(stream\.(?:read|subscribe|append|publish)):filter:([^/*]+\/[^/*]+\/[^/*]+)\/(.+)$/s;
+
 /** The message for a permission that a user's token cannot have. */
 export function notOnData(tenant: string, text: string): string {
   if (!namesSubjects(text)) {
     return `${text} is no permission on data, such as stream.read:stream:${tenant}/default/room-7`;
   }
   return `${text} is no permission on subjects: that is stream.read or stream.append on one ` +
-    "stream and a subject, or a prefix that ends with *";
+    `stream and a filter, such as stream.read:filter:${tenant}/default/chat/rooms.*`;
 }
 
 /** Whether a permission's object has a part after the stream's name, valid or not. */
 export function namesSubjects(text: string): boolean {
-  return /^[^:]*:stream:([^/]*\/){3}/.test(text);
+  return /^[^:]*:(filter:|stream:([^/]*\/){3})/.test(text);
 }

@@ -180,6 +180,43 @@ const permissions: SharedTest = async (broker, namespace) => {
   assertEquals([trimmed.code, trimmed.trimHeaders], ["cursor_too_old", undefined]);
 };
 
+const filterPermissions: SharedTest = async (broker, namespace) => {
+  const object = `filter:t1/${namespace}/events`;
+  const token = await broker.mintToken([
+    ...["rooms.*", "users.*.inbox.>", "eu*", "bad.>.x"].map((it) => `stream.read:${object}/${it}`),
+    `stream.publish:${object}/rooms.*`,
+    `stream.read:filter:t1/${namespace}/*/>`,
+  ]);
+  await using user = await connectTo(broker, { namespace, token });
+  const stream = user.stream("events");
+  const expected = {
+    accepted: ["rooms.7", "rooms.*", "users.*.inbox.>", "users.a.inbox.*.b", "eu*"],
+    forbidden: ["rooms", "rooms.7.staff", "rooms.>", "*.7", "users.a.inbox", "users.>", "eu1"],
+  };
+  for (const [code, filters] of Object.entries(expected)) {
+    for (const filter of filters) {
+      const subjects = ["rooms.1", filter];
+      assertEquals(await codeOf(stream.read({ subjects })), code, filter);
+      assertEquals(
+        await codeOf(stream.subscribe({ subjects, last: 1 }).then((it) => it.close())),
+        code,
+      );
+    }
+  }
+  await stream.publish("x", { subject: "rooms.7" });
+  const others = [
+    () => stream.read({ last: 1 }),
+    () => stream.read({ subjects: ["bad.a.x"] }),
+    () => stream.publish("x"),
+    () => user.queue("events").add(1),
+    () => user.stream("passing").subscribe({ subjects: ["rooms.7"], shard: 0 }),
+    ...["rooms.7.staff", "rooms.", "eu*"].map((recordKey) => () =>
+      stream.publish("x", { recordKey })
+    ),
+  ];
+  for (const call of others) assertEquals(await codeOf(call()), "forbidden", `${call}`);
+};
+
 testsOnOneBroker("subjects", { durable: true }, {
   "a filter skips other records without a gap, and catches up past them": withClient(gaps),
   "a filtered subscription ends at its end offset, even without a match": withClient(bounded),
@@ -188,6 +225,7 @@ testsOnOneBroker("subjects", { durable: true }, {
   "a page is scanned until a record matches or the log ends": withClient(pages),
   "malformed filters and subjects are refused by the client and the broker": invalid,
   "a permission on subjects allows only filters and records within it": permissions,
+  "a permission on a filter covers what the filter matches": filterPermissions,
 });
 
 Deno.test("a subject selects the shard, in every way to publish and in a read", async () => {

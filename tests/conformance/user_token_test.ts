@@ -51,3 +51,38 @@ testWithPermissions("a user token grants only the streams and cache keys it list
     "validation_error",
   ]);
 });
+
+testWithPermissions(
+  "a token's filter takes names literally, and a prefix is warned of",
+  async () => {
+    await using felix = await startFelix();
+    const warnings: string[] = [];
+    const logger = {
+      debug() {},
+      info() {},
+      error() {},
+      warn: (text: string) => warnings.push(text),
+    };
+    await using backend = await connect({ ...felix.options, logger });
+    await backend.stream("chat", { create: true }).publish("a");
+    const allow = ["stream.read,stream.append:filter:chat/rooms.{room}.*"];
+    const tokenFor = (room: string) =>
+      backend.createToken({ subject: "ada", allow, names: { room } });
+    for (const room of ["", "*", ">", "7.staff", undefined as never]) {
+      assertEquals(await codeOf(tokenFor(room)), "invalid_argument");
+    }
+    const { controlPlane: _, ...options } = felix.options;
+    await using user = await connect({ ...options, token: await tokenFor("a/{b}*") });
+    const codes = ["rooms.a/{b}*.x", "rooms.a/{b}c.x", "rooms.a/{b}*.x.y"]
+      .map((subject) => codeOf(user.stream("chat").publish("x", { subject })));
+    assertEquals(await Promise.all(codes), ["accepted", "forbidden", "forbidden"]);
+
+    await backend.createToken({
+      subject: "ada",
+      allow: ["stream.read:chat/a.>", "stream.read:c*"],
+    });
+    assertEquals(warnings, []);
+    await backend.createToken({ subject: "ada", allow: ["stream.read:chat/rooms.*"] });
+    assertEquals(warnings.map((text) => text.includes("ACTION:filter:STREAM/FILTER")), [true]);
+  },
+);

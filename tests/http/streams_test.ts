@@ -249,3 +249,21 @@ Deno.test("records and events can be filtered by subject", async () => {
   await publish("b.2");
   assertMatch(await raw.until(/data: .*\n\n/), /"offset":5,.*"key":"b.2"/);
 });
+
+Deno.test("a subject's newest records in all shards can be read, and followed", async () => {
+  await using broker = await startBroker();
+  const api = apiOf(broker);
+  const publish = (shard: number, text: string) =>
+    api(`POST streams/wide/records?shard=${shard}`, [{ subject: "a", text }, { text: "other" }]);
+  for (const [at, text] of ["one", "two", "three"].entries()) await publish(at % 2, text);
+  assertEquals(codeOf(await api("GET streams/wide/records?subject=a")), "400 invalid_argument");
+  const { json } = await api("GET streams/wide/records?subject=a&last=2");
+  const seen = json.records.map(({ shard, text }: Record<string, unknown>) => `${shard}:${text}`);
+  assertEquals([seen, json.isEnd], [["1:two", "0:three"], true]);
+  await publish(1, "four");
+  for (const start of [`from=${json.position}`, "last=1", `last=3&lastEventId=${json.position}`]) {
+    using raw = await RawHttp.open(broker);
+    await raw.send(headOf(broker, `GET streams/wide/events?subject=a&${start}`));
+    assertMatch((await raw.until(/data: .*\n\n/)).match(/data: .*/)![0], /"four"/);
+  }
+});

@@ -202,6 +202,8 @@ export interface StreamReadMessage extends AboutShard, WithRequestId {
   readonly log_id?: string;
   /** This implementation only: subject filters, one of which a record's key must match. */
   readonly subjects?: readonly string[];
+  /** This implementation only: reads backwards from `end`; `next_offset` is the next `end`. */
+  readonly newest?: boolean;
 }
 
 /** A page of records. */
@@ -216,6 +218,8 @@ export interface StreamRecordsMessage extends WithRequestId {
   readonly log_id?: string;
   /** This implementation only, with `subjects`: whether the scan has reached the end. */
   readonly is_end?: boolean;
+  /** This implementation only, with `newest`: the offset from which the page was read back. */
+  readonly end?: bigint;
 }
 
 /** Asks for the first offset at or after a time. */

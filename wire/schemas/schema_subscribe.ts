@@ -122,6 +122,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     optional("with_blocks", BOOL),
     optional("log_id", TEXT),
     optional("subjects", list(TEXT)),
+    optional("newest", BOOL),
   ),
   message(
     "stream_records",
@@ -130,6 +131,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     optional("log_id", TEXT),
     optional("is_end", BOOL),
+    optional("end", U64),
   ),
   message(
     "offset_for_time",

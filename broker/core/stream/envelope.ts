@@ -172,6 +172,36 @@ export class Envelope implements Delivery {
   }
 }
 
+/**
+ * A reader's matches in one append, as one entry of its queue. Until it is sent, it refers to
+ * records that other queues share.
+ */
+export class Deferred {
+  readonly base: number = Infinity;
+  readonly count: number = 0;
+  readonly payloadBytes: number = 0;
+  /** The size of the records' keys and headers. */
+  readonly blocks = { length: 0 };
+
+  /** `parts` returns envelopes with the same records as `like`, which is only measured. */
+  constructor(like: readonly Envelope[], private readonly parts: () => readonly Envelope[]) {
+    for (const { base, count, payloadBytes, blocks } of like) {
+      this.base = Math.min(this.base, base);
+      this.count += count;
+      this.payloadBytes += payloadBytes;
+      this.blocks.length += blocks!.length;
+    }
+  }
+
+  /** The records, in offset order. */
+  envelopes(): readonly Envelope[] {
+    const parts = this.parts();
+    if (parts.length === 1) return parts;
+    return parts.flatMap((part) => part.offsets ? part.runs() : part)
+      .sort((one, other) => one.base - other.base);
+  }
+}
+
 /** Copies the length-prefixed record at `start` to `at`, and returns the position after it. */
 function copyRecord(from: Uint8Array, start: number, to: Uint8Array, at: number): number {
   const end = skipRecords(from, start, 1);

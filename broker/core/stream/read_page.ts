@@ -1,7 +1,7 @@
 // Paged reads of a durable shard, and the search for an offset by time (spec/semantics.md §4.8,
 // §4.9). Rules: only committed records are read; a read waits only for the disk.
 
-import { TrimmedError } from "@felix/storage";
+import { StorageError, TrimmedError } from "@felix/storage";
 import { invariant } from "../core_error.ts";
 import { blockOf, eventOf, originOf } from "./event_of.ts";
 import type { RecordOrigin } from "./event_of.ts";
@@ -11,6 +11,10 @@ import { blockMatcher } from "./subject_readers.ts";
 
 /** Payload bytes of one page; a single record may be larger. */
 export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
+
+/** A backward read covers this many offsets with its first log read, and ends after so many. */
+const FIRST_SPAN = 256;
+const MAX_BACKWARD_READS = 16;
 
 export interface PageRequest {
   /** Offset of the first record wanted. */
@@ -23,8 +27,10 @@ export interface PageRequest {
   readonly maxBytes: number;
   /** Whether records get their keys and headers, which then count as payload. */
   readonly withBlocks?: boolean;
-  /** Valid subject filters. The page then has the matches within `MAX_PAGE_BYTES` of the log. */
+  /** Valid subject filters. The page then has the matches of one log read. */
   readonly subjects?: readonly string[] | undefined;
+  /** Whether to read backwards from `end`, down to `from` or the oldest record. */
+  readonly isNewest?: boolean | undefined;
 }
 
 export interface ReadRecord extends RecordOrigin {
@@ -38,7 +44,7 @@ export type PageResult =
   | {
     readonly kind: "page";
     readonly records: readonly ReadRecord[];
-    /** Where the next page begins. */
+    /** Where the next page begins; with `isNewest`, where it ends. */
     readonly next: number;
     /** Whether no record is left between `next` and the requested end, or the shard's. */
     readonly isEnd: boolean;
@@ -56,6 +62,7 @@ export async function readPage(shard: StreamShard, request: PageRequest): Promis
   const { from } = request;
   const { end } = shard;
   if (from > end) return { kind: "in_future", requested: from, available: end };
+  if (request.isNewest) return await readNewest(shard, request, Math.min(request.end, end));
   try {
     if (from >= shard.base) return await read(shard, request, Math.min(request.end, end));
   } catch (error) {
@@ -71,7 +78,9 @@ async function read(
 ): Promise<PageResult & { kind: "page" }> {
   invariant(log !== null, "B12: a durable stream has a log");
   const matches = subjects && blockMatcher(subjects);
-  const limits = matches ? { until, maxBytes: MAX_PAGE_BYTES } : { until, maxRecords, maxBytes };
+  const limits = matches
+    ? { until, maxBytes: MAX_PAGE_BYTES, subjects }
+    : { until, maxRecords, maxBytes };
   const records: ReadRecord[] = [];
   const pageTo = (next: number) => ({ kind: "page", records, next, isEnd: next >= until } as const);
   let next = from;
@@ -93,6 +102,40 @@ async function read(
     }
     next = page.next;
     if (matches) break;
+  }
+  return pageTo(next);
+}
+
+/**
+ * Reads the newest records below `until`, oldest first. A log is read only forwards, so this reads
+ * spans of offsets, which grow while one read covers them and shrink when it does not.
+ */
+async function readNewest(shard: StreamShard, request: PageRequest, until: number) {
+  const records: ReadRecord[] = [];
+  const oldest = () => Math.max(request.from, shard.base);
+  const pageTo = (next: number) =>
+    ({ kind: "page", records: records.reverse(), next, isEnd: next <= oldest() }) as const;
+  let [next, span, bytes] = [until, FIRST_SPAN, 0];
+  for (let reads = 0; next > oldest() && (reads < MAX_BACKWARD_READS || next === until); reads++) {
+    const from = Math.max(oldest(), next - span);
+    const all = { ...request, from, maxRecords: Infinity, maxBytes: MAX_PAGE_BYTES };
+    const page = await read(shard, all, next).catch((error) => {
+      if (!(error instanceof TrimmedError)) throw error;
+    });
+    // Retention has removed the span's first records meanwhile.
+    if (page === undefined) continue;
+    if (!page.isEnd) {
+      if (page.next === from) throw new StorageError("busy", "the log was truncated during a read");
+      span = Math.ceil((next - from) / 4);
+      continue;
+    }
+    for (const record of page.records.toReversed()) {
+      bytes += record.payload.length + (record.block?.length ?? 0);
+      if (bytes > request.maxBytes && records.length > 0) return pageTo(record.offset + 1);
+      if (records.push(record) >= request.maxRecords) return pageTo(record.offset);
+    }
+    next = from;
+    span *= 4;
   }
   return pageTo(next);
 }

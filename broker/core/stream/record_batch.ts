@@ -24,7 +24,11 @@ export interface RecordBatch {
 }
 
 /** Size of a batch's payloads, keys and headers; also valid after its body has been released. */
-export function bodyBytes(batch: Pick<RecordBatch, "count" | "payloadBytes" | "blocks">): number {
+export function bodyBytes(
+  batch: Pick<RecordBatch, "count" | "payloadBytes"> & {
+    readonly blocks?: { readonly length: number } | null | undefined;
+  },
+): number {
   return batch.payloadBytes + RECORD_PREFIX_BYTES * batch.count + (batch.blocks?.length ?? 0);
 }
 

@@ -317,16 +317,17 @@ export class ShardLog {
 
   /**
    * Reads history in [from, until), with append times if `isTimed`. Throws `TrimmedError` if
-   * retention has removed it.
+   * retention has removed it. With `subjects`, records that do not match may be left out.
    */
   async read(
     from: number,
     until: number,
     isTimed: boolean,
     maxBytes: number = PAGE_BYTES,
+    subjects?: readonly string[],
   ): Promise<HistoryPage> {
     if (from < this.base) throw new TrimmedError(this.label, from, this.base);
-    const limits = { maxBytes, until };
+    const limits = { maxBytes, until, subjects };
     const shape = isTimed ? TIMED_SHAPE : HISTORY_SHAPE;
     const { bodies, next } = await this.#log.readBodies(from, limits, shape);
     const stats = this.#encodeStats;

@@ -4,7 +4,7 @@
 // §3.4, §4.1).
 
 import { invariant } from "../core_error.ts";
-import { envelopeOf } from "./envelope.ts";
+import { Deferred, envelopeOf } from "./envelope.ts";
 import type { Delivery, EncodeStats, Envelope } from "./envelope.ts";
 import type { StoredForm } from "./stored_records.ts";
 import type { Committer } from "../committer.ts";
@@ -286,16 +286,17 @@ export class StreamShard implements SubscribedShard {
     if (from === null || !subscriber.open || this.log === null) return;
     if (from >= Math.min(this.oldest, subscriber.end)) return this.#join(subscriber);
     const until = Math.min(this.tail, subscriber.end);
-    const { envelopes, next } = await this.log.read(from, until, subscriber.isTimed);
+    const [{ isTimed }, subjects] = [subscriber, subscriber.subjects ?? undefined];
+    const { envelopes, next } = await this.log.read(from, until, isTimed, undefined, subjects);
     if (!subscriber.open) return;
-    addBacklog(subscriber, envelopes);
+    addBacklog(subscriber, envelopes, false);
     subscriber.historyFrom = next;
   }
 
   #join(subscriber: Subscriber): void {
     const { historyFrom, end, subjects } = subscriber;
     const first = historyFrom!;
-    if (first < this.tail) addBacklog(subscriber, this.recentFrom(first, end));
+    if (first < this.tail) addBacklog(subscriber, this.recentFrom(first, end), true);
     subscriber.historyFrom = null;
     if (end !== Infinity && end <= this.end) {
       subscriber.isComplete = true;
@@ -419,14 +420,26 @@ export class StreamShard implements SubscribedShard {
   }
 }
 
-function offerTo(subscriber: Subscriber, envelope: Envelope): void {
-  subscriber.offer(envelope);
+function offerTo(subscriber: Subscriber, selected: Envelope | Deferred): void {
+  subscriber.offer(selected);
 }
 
-/** Queues replayed records, or those of them that match the subscriber's filters. */
-function addBacklog(subscriber: Subscriber, history: readonly Delivery[]): void {
+/**
+ * Queues replayed records, or those of them that match the subscriber's filters. If other readers
+ * share `history`, the matches are copied only when they are sent.
+ */
+function addBacklog(subscriber: Subscriber, history: readonly Delivery[], isShared: boolean): void {
   if (subscriber.subjects === null) return history.forEach((each) => subscriber.addBacklog(each));
   const alone = new SubjectReaders<Subscriber>();
   alone.add(subscriber, subscriber.subjects);
-  for (const each of history) alone.offer(each, (_, selected) => subscriber.addBacklog(selected));
+  const select = (delivery: Delivery): Envelope[] => {
+    const found: Envelope[] = [];
+    alone.offer(delivery, (_, selected) => found.push(selected as Envelope));
+    return found;
+  };
+  for (const each of history) {
+    const found = select(each);
+    if (found.length === 0) continue;
+    subscriber.addBacklog(isShared ? new Deferred(found, select.bind(null, each)) : found[0]!);
+  }
 }

@@ -1,9 +1,12 @@
 // Selects records by subject for the readers of one shard (spec/semantics.md §4.10). Each record is
-// looked up once, however many readers there are, and readers with equal filters share one copy.
+// looked up once, however many readers there are, and copied at most twice for all their queues.
 
-import type { Delivery, Envelope } from "./envelope.ts";
+import { Deferred, type Delivery, type Envelope } from "./envelope.ts";
 import { RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
 import { SubjectTree } from "./subject_tree.ts";
+
+/** A record that more audiences match is shared between them instead of copied for each. */
+const MAX_COPIES = 2;
 
 /** The readers that have the same filters. */
 interface Audience<Reader> {
@@ -24,6 +27,9 @@ export class SubjectReaders<Reader> {
   #offset = 0;
   #bodyAt = 0;
   #blockAt = 0;
+  /** How many audiences match that record, and the most that matched one of the batch. */
+  #copies = 0;
+  #maxCopies = 0;
 
   get size(): number {
     return this.#audienceOf.size;
@@ -52,21 +58,26 @@ export class SubjectReaders<Reader> {
   }
 
   /** Calls `take` for each reader that has matches in `delivery`, with one batch of all of them. */
-  offer(delivery: Delivery, take: (reader: Reader, selected: Envelope) => void): void {
+  offer(delivery: Delivery, take: (reader: Reader, selected: Envelope | Deferred) => void): void {
     const { envelope, blocks, base, count } = delivery;
     if (blocks === null) return;
     this.#bodyAt = delivery.bodyStart;
-    this.#blockAt = 0;
+    this.#blockAt = this.#maxCopies = 0;
     for (this.#offset = base; this.#offset < base + count; this.#offset++) {
       const blockEnd = skipRecords(blocks, this.#blockAt, 1);
+      this.#copies = 0;
       matchBlock(this.#tree, blocks, this.#blockAt + RECORD_PREFIX_BYTES, blockEnd, this.#note);
       this.#bodyAt = skipRecords(envelope.storage, this.#bodyAt, 1);
       this.#blockAt = blockEnd;
     }
     const matched = this.#matched;
     if (matched.length > 0) this.#matched = [];
-    for (const audience of matched) {
-      const selected = envelope.select(audience.matches!, blocks);
+    const shared = this.#maxCopies > MAX_COPIES
+      ? share(delivery, matched.map(({ matches }) => matches!))
+      : null;
+    for (let at = 0; at < matched.length; at++) {
+      const audience = matched[at]!;
+      const selected = shared?.[at] ?? envelope.select(audience.matches!, blocks);
       audience.matches = null;
       for (const reader of audience.readers) take(reader, selected);
     }
@@ -79,8 +90,49 @@ export class SubjectReaders<Reader> {
       this.#matched.push(audience);
     } else if (matches[matches.length - 3] !== this.#offset) {
       matches.push(this.#offset, this.#bodyAt, this.#blockAt);
-    }
+    } else return;
+    this.#maxCopies = Math.max(this.#maxCopies, ++this.#copies);
   };
+}
+
+/**
+ * Selects each audience's matches. Records that the same audiences match are copied once, into one
+ * part, so a queue has neither a copy of its own nor a record that it does not match.
+ */
+function share(
+  { envelope, blocks, base, count }: Delivery,
+  audiences: readonly (readonly number[])[],
+): (Envelope | Deferred)[] {
+  // Each audience splits every part into the records that it matches and the others.
+  const partOf = new Uint32Array(count);
+  const renamed = new Map<number, number>();
+  let names = 0;
+  for (const matches of audiences) {
+    renamed.clear();
+    for (let at = 0; at < matches.length; at += 3) {
+      const part = partOf[matches[at]! - base]!;
+      if (!renamed.has(part)) renamed.set(part, ++names);
+      partOf[matches[at]! - base] = renamed.get(part)!;
+    }
+  }
+  const copies = new Map<number, Envelope>();
+  return audiences.map((matches) => {
+    const own = new Map<number, number[]>();
+    for (let at = 0; at < matches.length; at += 3) {
+      const part = partOf[matches[at]! - base]!;
+      if (!own.has(part)) own.set(part, []);
+      if (!copies.has(part)) own.get(part)!.push(matches[at]!, matches[at + 1]!, matches[at + 2]!);
+    }
+    for (const [part, records] of own) {
+      if (records.length > 0) copies.set(part, envelope.select(records, blocks!));
+    }
+    return together(Array.from(own.keys(), (part) => copies.get(part)!));
+  });
+}
+
+/** A function of its own, so that the closure retains nothing but `parts`. */
+function together(parts: readonly Envelope[]): Envelope | Deferred {
+  return parts.length === 1 ? parts[0]! : new Deferred(parts, () => parts);
 }
 
 /** Returns a test of whether the key in a record's block matches one of `filters`. */

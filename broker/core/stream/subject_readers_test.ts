@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { newShard, subscribed } from "../testing/core_fixture.ts";
-import { HEADROOM_BYTES } from "./envelope.ts";
+import { Deferred, HEADROOM_BYTES } from "./envelope.ts";
 import type { Envelope } from "./envelope.ts";
 import { NO_BLOCK, recordBatchOf, recordsAt } from "./record_batch.ts";
 import type { RecordBatch } from "./record_batch.ts";
@@ -39,7 +39,8 @@ function keyed(...all: (string | null)[]): RecordBatch {
   };
 }
 
-function textsOf(selected: Envelope): string[] {
+function textsOf(selected: Envelope | Deferred): string[] {
+  if (selected instanceof Deferred) return selected.envelopes().flatMap(textsOf);
   return (selected.offsets ? selected.runs() : [selected]).flatMap(({ storage, base, count }) =>
     recordsAt(storage, HEADROOM_BYTES, count)
       .map((payload, at) => `${base + at}:${new TextDecoder().decode(payload)}`)
@@ -99,4 +100,29 @@ Deno.test("a large append that matches whole is not copied for each filter", () 
   );
   const envelope = shard.append([keyed(`a.${"b".repeat(70_000)}`)]);
   for (const reader of readers) assert(reader.take(1, 1)[0] === envelope);
+});
+
+Deno.test("readers with different filters share the records that they all match", () => {
+  const shard = newShard();
+  const story = `news.${"x".repeat(1000)}`;
+  const users = Array.from({ length: 40 }, (_, user) => `users.${user}`);
+  const readers = users.map((own) => subscribed(shard, "latest", { subjects: ["news.>", own] }));
+  shard.append([keyed(story, story, "other", ...users)]);
+  const buffers = new Set<ArrayBufferLike>();
+  for (const [user, reader] of readers.entries()) {
+    assertEquals([reader.queuedEnvelopes, reader.queuedRecords], [1, 3]);
+    const taken = reader.take(64, 1 << 20).map(({ envelope }) => envelope);
+    assertEquals(taken.flatMap(textsOf), [`0:${story}`, `1:${story}`, `${3 + user}:users.${user}`]);
+    assertEquals([reader.queuedEnvelopes, reader.queuedBytes], [0, 0]);
+    for (const { storage } of taken) buffers.add(storage.buffer);
+  }
+  assert([...buffers].reduce((sum, { byteLength }) => sum + byteLength, 0) < 10_000);
+});
+
+Deno.test("recent records are copied for a reader with filters only when they are sent", () => {
+  const shard = newShard();
+  const envelope = shard.append([keyed("a", "b")]);
+  const reader = subscribed(shard, "earliest", { subjects: ["a"] });
+  envelope.storage[HEADROOM_BYTES + 4] = "z".charCodeAt(0);
+  assertEquals(textsOf(reader.take(64, 1000)[0]!.envelope), ["0:z"]);
 });

@@ -4,7 +4,7 @@
 // never dropped.
 
 import { invariant } from "../core_error.ts";
-import type { Delivery, Envelope } from "./envelope.ts";
+import { Deferred, type Delivery, type Envelope } from "./envelope.ts";
 import { bodyBytes } from "./record_batch.ts";
 import { Ring } from "../ring.ts";
 import type { RegisteredStream } from "./stream_definition.ts";
@@ -128,7 +128,7 @@ export class Subscriber {
   /** The subscription's subject filters; `null` if it reads every record. */
   readonly subjects: readonly string[] | null;
   readonly #endsAtDrop: boolean;
-  readonly #queue = new Ring<Delivery>();
+  readonly #queue = new Ring<Delivery | Deferred>();
   readonly #counters: DeliveryCounters;
   /**
    * Number and size of the queued batches that are replayed history; the queue's limits do not
@@ -174,7 +174,7 @@ export class Subscriber {
   }
 
   /** Queues replayed records. The shard calls it only while no live event is queued. */
-  addBacklog(delivery: Delivery): void {
+  addBacklog(delivery: Delivery | Deferred): void {
     invariant(
       this.#queue.length === this.#backlogEnvelopes,
       "B5: backlog comes before live events",
@@ -186,7 +186,7 @@ export class Subscriber {
   }
 
   /** Queues a newly appended batch, or drops it according to the policy. Ignored once closed. */
-  offer(envelope: Envelope): void {
+  offer(envelope: Envelope | Deferred): void {
     if (!this.open || this.isSealed) return;
     this.offered += envelope.count;
     const ended = this.#endsAtDrop && this.dropped > 0;
@@ -209,6 +209,7 @@ export class Subscriber {
    */
   take(maxEvents: number, maxBytes: number): Delivery[] {
     const taken: Delivery[] = [];
+    const queued = this.#queue.length;
     let events = 0;
     let bytes = 0;
     let after = 0;
@@ -219,12 +220,13 @@ export class Subscriber {
         break;
       }
       after = next.base + next.count;
-      taken.push(next);
+      if (next instanceof Deferred) { for (const each of next.envelopes()) taken.push(each); }
+      else taken.push(next);
       this.#dequeue(next);
     }
     if (taken.length > 0) {
-      this.#counters.dequeued += taken.length;
-      this.#counters.queueLength -= taken.length;
+      this.#counters.dequeued += queued - this.#queue.length;
+      this.#counters.queueLength -= queued - this.#queue.length;
       this.#checkAccount();
       if (this.#behind) {
         this.shard.subscriberReads();
@@ -255,14 +257,14 @@ export class Subscriber {
    * queued batches stop counting against its limits; `envelope` and later ones are read from the
    * log.
    */
-  #return(envelope: Envelope): void {
+  #return(envelope: Envelope | Deferred): void {
     this.#returns++;
     this.offered -= envelope.count;
     this.#backlogEnvelopes = this.#queue.length;
     this.#backlogBytes = this.queuedBytes;
   }
 
-  #enqueue(delivery: Delivery): void {
+  #enqueue(delivery: Delivery | Deferred): void {
     this.#queue.push(delivery);
     this.queuedRecords += delivery.count;
     this.queuedBytes += bodyBytes(delivery);
@@ -270,7 +272,7 @@ export class Subscriber {
     this.#counters.queueLength++;
   }
 
-  #dequeue(delivery: Delivery): void {
+  #dequeue(delivery: Delivery | Deferred): void {
     this.#queue.shift();
     this.taken += delivery.count;
     this.queuedRecords -= delivery.count;
@@ -299,7 +301,7 @@ export class Subscriber {
       this.queuedBytes - this.#backlogBytes < this.budgetBytes;
   }
 
-  #drop(envelope: Envelope): void {
+  #drop(envelope: Envelope | Deferred): void {
     if (this.dropped === 0) this.firstDroppedAt = envelope.base;
     this.dropped += envelope.count;
     this.#counters.dropped += envelope.count;

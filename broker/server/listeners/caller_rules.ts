@@ -3,10 +3,13 @@
 
 import type { CallerRules } from "@felix/gateway";
 import { AuthRefused } from "../../auth/grants.ts";
-import { coversKey } from "../caches/cache_permissions.ts";
 import type { BrokerContext } from "../context.ts";
 import { verifyUnrevoked } from "../revocation.ts";
-import { subjectForbidden, subjectPermissions } from "../streams/subject_permissions.ts";
+import {
+  coversSubject,
+  subjectForbidden,
+  subjectPermissions,
+} from "../streams/subject_permissions.ts";
 
 const GATEWAY = { readsCodes: true, readsHeaders: true };
 const UNCOUNTED = (): void => {};
@@ -26,7 +29,7 @@ export async function callerRules(
       const stream = { tenant, namespace, name };
       const subjects = subjectPermissions(context, grants, "stream.append", stream);
       if (subjects === true) return null;
-      const denied = keys.findIndex((key) => !key || !coversKey(subjects, key));
+      const denied = keys.findIndex((key) => !coversSubject(subjects, key ?? ""));
       if (denied < 0) return null;
       return subjectForbidden(GATEWAY, "stream.append", stream, keys[denied] ?? "").message;
     },

@@ -4,12 +4,15 @@
 
 import type { PublishFrame } from "@felix/wire";
 import type { Stream, StreamRegistry } from "../../core/mod.ts";
-import type { KeyPermissions } from "../caches/cache_permissions.ts";
 import type { BrokerContext } from "../context.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
-import { subjectForbidden, subjectPermissions } from "./subject_permissions.ts";
+import {
+  subjectForbidden,
+  type SubjectPermissions,
+  subjectPermissions,
+} from "./subject_permissions.ts";
 
 /** Scopes remembered per client stream. */
 const MAX_SCOPES = 256;
@@ -26,7 +29,7 @@ export class PublishScope {
     /** Why this client may not publish to the stream; `null` if it may. */
     readonly refusal: Refusal | null,
     /** The subjects that this client may publish to. */
-    readonly subjects: KeyPermissions,
+    readonly subjects: SubjectPermissions,
   ) {}
 
   /** The stream, if it exists now. */
@@ -73,7 +76,7 @@ export class PublishScopes {
     const subjects = subjectPermissions(context, client.grants, "stream.append", named);
     const refusal = tenant !== client.tenant
       ? REFUSAL.tenantMismatch
-      : subjects !== true && subjects.length === 0
+      : subjects === false
       ? subjectForbidden(client, "stream.append", named, "")
       : null;
     return new PublishScope(context.catalog.streams, tenant, namespace, name, refusal, subjects);

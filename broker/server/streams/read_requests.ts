@@ -33,7 +33,8 @@ export function readBytes(request: ReadRequest): number {
  */
 export function answerRead(request: ReadRequest, { context, shard, client }: LogCall): Reply {
   const start = () => read(shard, request, client);
-  return confirmed(shard, "subjects" in request ? context.scans.run(start) : start());
+  const isScan = "subjects" in request || "newest" in request;
+  return confirmed(shard, isScan ? context.scans.run(start) : start());
 }
 
 async function read(
@@ -60,23 +61,26 @@ async function read(
       request_id,
     };
   }
-  const { from, end, max_records, log_id, subjects } = request;
+  const { from, end, max_records, log_id, subjects, newest } = request;
   const identity = log_id === undefined ? undefined : LogIdentity.of(shard);
-  const otherLog = identity?.refusal(log_id!, from, client.readsCodes);
+  const otherLog = identity?.refusal(log_id!, newest ? end : from, client.readsCodes);
   if (otherLog) return otherLog;
+  const until = Math.min(end === undefined ? Infinity : Number(end), shard.end);
   const result = await readPage(shard, {
     from: Number(from),
-    end: end === undefined ? Infinity : Number(end),
+    end: until,
     maxRecords: max_records || Infinity,
     maxBytes: maxBytesOf(request),
     withBlocks: request.with_blocks ?? false,
     subjects,
+    isNewest: newest,
   });
   if (result.kind !== "page") return cursorError(result, shard, client);
   return {
     ...pageMessage(result, request_id),
     ...identity && { log_id: identity.id },
-    ...subjects && { is_end: result.isEnd },
+    ...(subjects || newest) && { is_end: result.isEnd },
+    ...newest && { end: BigInt(until) },
   };
 }
 

@@ -47,7 +47,7 @@ export function mayAppendAll(
 ): boolean {
   const allowed = subjectPermissions(context, grants, "stream.append", { tenant, namespace, name });
   if (allowed === true) return true;
-  const batch = allowed.length === 0 ? REFUSAL.forbidden : jsonBatchOf(payloads, blocks);
+  const batch = allowed === false ? REFUSAL.forbidden : jsonBatchOf(payloads, blocks);
   return !("code" in batch) && deniedSubject(allowed, batch) === null;
 }
 

@@ -70,7 +70,7 @@ async function hold(users: number, seconds: number): Promise<void> {
   const sessions: ChatSession[] = [];
   for (let user = 0; user < users; user++) {
     const room = rooms[user % ROOMS]!;
-    const allow = [`stream.read,stream.append:chat/${room}`];
+    const allow = [`stream.read,stream.append:filter:chat/${room}`];
     const token = await backend.createToken({ subject: `user-${user}`, allow, ttlMs: 3_600_000 });
     sessions.push({ addresses, tenant, room, other: rooms[(user + 1) % ROOMS]!, token });
   }
