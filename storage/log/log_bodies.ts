@@ -162,13 +162,12 @@ export class BodyCollector {
     if (this.#blockBytes === 0) return null;
     const bytes = this.#bytes;
     const blocks = new Uint8Array(BODY_PREFIX_BYTES * this.#count + this.#blockBytes);
-    const view = new DataView(blocks.buffer);
     this.#blockBytes = 0;
     for (let index = 0, at = 0; index < this.#count; index++) {
       const start = this.#blockBounds[2 * index]!;
       const length = this.#blockBounds[2 * index + 1]! - start;
-      view.setUint32(at, length);
-      at += BODY_PREFIX_BYTES;
+      // Without a `DataView`, a short array needs no buffer of its own.
+      for (let shift = 24; shift >= 0; shift -= 8) blocks[at++] = length >>> shift;
       if (length > SHORT_BYTES) blocks.set(bytes.subarray(start, start + length), at);
       else for (let byte = 0; byte < length; byte++) blocks[at + byte] = bytes[start + byte]!;
       at += length;
