@@ -160,7 +160,8 @@ Deno.test("a user token names the credential that minted it, and is not stored",
   const { api, create, exchange } = await open();
   const { secret } = (await create("shop", ["stream.publish:stream:t1/shop/room-*"])).body;
   const backend = (await exchange("shop", secret, "felix-controlplane")).body.felix_token;
-  const permissions = ["stream.append:stream:t1/shop/room-7"];
+  const permissions = ["filter:t1/shop/room-8/a.*.b", "stream:t1/shop/room-7"]
+    .map((object) => `stream.append:${object}`);
   const ask = (more: object, token = backend) =>
     api.ask("POST /v1/tenants/t1/token/user", token, { subject: "7", permissions, ...more });
   const stored = () => new Blob([...saveMetadata(api.store.state)] as BlobPart[]).text();

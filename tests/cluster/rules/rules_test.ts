@@ -130,6 +130,14 @@ async function staysWithinSubjects(site: Site, row: Row): Promise<void> {
   await expect(writeTo("ada.1"), row.bySubject ? "done" : "forbidden");
   const stored = ["no subject", "bob.1", "ada.1"].map((value) => timesStored(site, row, value));
   assertEquals(await Promise.all(stored), [0, 0, row.bySubject ? 1 : 0]);
+
+  await using eve = await userOf(site, [
+    `stream.subscribe,stream.publish:filter:${row.name}/eve.*`,
+  ]);
+  const writeAsEve = (subject: string) =>
+    row.write({ user: eve, name: row.name, subject }, subject);
+  await expect(writeAsEve("eve.1.staff"), "forbidden");
+  await expect(writeAsEve("eve.1"), row.bySubject ? "done" : "forbidden");
 }
 
 async function readsOnlySubjects(site: Site): Promise<void> {
