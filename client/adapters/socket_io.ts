@@ -13,18 +13,28 @@
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
-import { CallGuard, guarded } from "../call/call_guard.ts";
-import { ClosedError, CursorError } from "../errors/classes.ts";
+import { guarded } from "../call/call_guard.ts";
+import { ClosedError } from "../errors/classes.ts";
 import { microtask } from "../internal/microtask.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
-import { BUDGET_BYTES, cursorOf, messageIn, MessageLog, OPERATION } from "./socket_io_log.ts";
-import type { Message } from "./socket_io_log.ts";
+import { type Message, MessageLog, OPERATION } from "./socket_io_log.ts";
+import { inOrder, type Socket, Turn, Turns } from "./socket_io_order.ts";
 import { decodeRecord, encodeRecord, newRecordId } from "./socket_io_record.ts";
+import { BROADCAST, EVENT, isReplayed, REPLAY_TIMEOUT_MS, replayer } from "./socket_io_replay.ts";
 
-/** Socket.IO's numbers for two messages between servers, and for an event packet. */
-const [HEARTBEAT, BROADCAST, EVENT] = [2, 3, 2];
+/** Socket.IO's numbers for messages between servers. */
+const [HEARTBEAT, JOIN, LEAVE, DISCONNECT, FETCH, SERVER_EMIT] = [2, 4, 5, 6, 7, 9];
+/** The number of the response to each request. */
+const RESPONSES: Readonly<Record<number, number>> = {
+  [BROADCAST]: 11,
+  [FETCH]: 8,
+  [SERVER_EMIT]: 10,
+};
+/** Begins the id of a server that has one id for all namespaces, and answers for all of them. */
+const WHOLE_SERVER = "@";
 const MAX_REPLAY_RECORDS = 100_000n;
-const REPLAY_TIMEOUT_MS = 10_000;
+/** Socket.IO's default for requests between servers. */
+const REQUEST_TIMEOUT_MS = 5000;
 const CLOSE_TIMEOUT_MS = 5000;
 const CURSOR = /^(\d{1,15}):[\da-f-]{17}$/;
 const SESSION_ID = /^[\w-]{1,64}$/;
@@ -45,17 +55,44 @@ interface Session {
 
 interface Namespace {
   readonly name: string;
-  readonly sockets: ReadonlyMap<string, { readonly conn: { close(): void } }>;
+  readonly sockets: ReadonlyMap<string, Socket>;
   readonly server: {
     readonly opts: { readonly connectionStateRecovery: { maxDisconnectionDuration: number } };
   };
 }
 
+/** The sockets that a call addresses. */
+interface Target {
+  readonly rooms: ReadonlySet<string>;
+  readonly except: ReadonlySet<string>;
+  readonly flags?: { readonly local?: boolean; readonly timeout?: number };
+  /** Replaces `rooms` and `except`. */
+  readonly sockets?: readonly Socket[];
+}
+
+type Ack = (error: unknown, responses?: unknown[]) => void;
+
 /** What the adapter uses of `ClusterAdapterWithHeartbeat`. */
 interface ClusterAdapter {
+  uid: string;
   readonly nsp: Namespace;
+  /** When each other server was last heard from. */
+  readonly nodesMap: Map<string, number>;
+  readonly customRequests: ReadonlyMap<string, unknown>;
+  readonly ackRequests: ReadonlyMap<string, unknown>;
   onMessage(message: Message, cursor: string): void;
-  broadcast(packet: object, options: object): Promise<void>;
+  onResponse(message: Message): void;
+  removeNode(uid: string): void;
+  serverCount(): Promise<number>;
+  apply(target: Target, visit: (socket: Socket) => void): void;
+  addOffsetIfNecessary(packet: object, target: object, cursor: string): void;
+  broadcast(packet: object, target: Target): Promise<void> | undefined;
+  broadcastWithAck(packet: object, target: Target, ...callbacks: unknown[]): void;
+  addSockets(target: Target, rooms: string[]): void;
+  delSockets(target: Target, rooms: string[]): void;
+  disconnectSockets(target: Target, close: boolean): void;
+  fetchSockets(target: Target): Promise<unknown[]>;
+  serverSideEmit(packet: unknown[]): Promise<void>;
   addAll(id: string, rooms: Set<string>): void;
   delAll(id: string): void;
   close(): void | Promise<void>;
@@ -85,15 +122,29 @@ export async function socketIoAdapter<Adapter extends object>(
   const call = storeCalls(sessions ?? {}, OPERATION);
   const adapters = new Map<string, Set<FelixAdapter>>();
   const saving = new Set<Promise<void>>();
+  /** Closed adapters that may await responses: a namespace can close before `disconnect` fires. */
+  const closed = new Set<FelixAdapter>();
+  const forgetIdle = (): void => {
+    for (const adapter of closed) {
+      if (adapter.customRequests.size + adapter.ackRequests.size === 0) closed.delete(adapter);
+    }
+  };
+  const turns = new Turns();
+  const replay = replayer(stream);
   const log = new MessageLog(stream, {
     message(message, cursor) {
-      for (const adapter of adapters.get(message.nsp) ?? []) {
-        try {
+      try {
+        for (const adapter of adapters.get(message.nsp) ?? []) {
           adapter.collect(message, cursor);
           adapter.onMessage(message, cursor);
-        } catch (error) {
-          report(error);
         }
+        if (message.data?.requestId === undefined) return;
+        for (const root of adapters.get("/") ?? []) root.answerIfAbsent(message);
+        const absent = message.nsp.startsWith(WHOLE_SERVER) && adapters.get(message.nsp.slice(1));
+        for (const adapter of [...closed, ...absent || []]) adapter.onResponse(message);
+        forgetIdle();
+      } catch (error) {
+        report(error);
       }
     },
     gap() {
@@ -103,6 +154,16 @@ export async function socketIoAdapter<Adapter extends object>(
     },
     error: report,
   });
+  /** Socket.IO has no caller to throw to, so a message that cannot be encoded is reported. */
+  const publish = (...args: Parameters<MessageLog["publish"]>): boolean => {
+    try {
+      log.publish(...args);
+      return true;
+    } catch (error) {
+      report(error);
+      return false;
+    }
+  };
   const Base = base.ClusterAdapterWithHeartbeat as unknown as new (
     namespace: object,
     options: object,
@@ -111,25 +172,124 @@ export async function socketIoAdapter<Adapter extends object>(
   class FelixAdapter extends Base {
     /** By socket id. */
     readonly recoveries = new Map<string, Recovery>();
+    /** The adapter of this server's main namespace, which knows the other servers. */
+    readonly #root: FelixAdapter;
+    /** Pending while other servers may still be unknown. */
+    #meeting: Promise<void> | null = null;
+    /** Whether the next `serverCount` belongs to a call with the flag `local`. */
+    #isLocalCall = false;
 
     constructor(namespace: object) {
       super(namespace, {});
-      adapters.set(this.nsp.name, (adapters.get(this.nsp.name) ?? new Set()).add(this));
+      const { name, server } = this.nsp;
+      adapters.set(name, (adapters.get(name) ?? new Set()).add(this));
+      const roots = [...adapters.get("/") ?? []];
+      this.#root = roots.reverse().find(({ nsp }) => nsp.server === server) ?? this;
+      if (name === "/") this.uid = WHOLE_SERVER + this.uid;
+      this.uid = this.#root.uid;
+      if (this.#root === this) this.#meeting = log.meet().then(() => void (this.#meeting = null));
     }
 
     doPublish(message: Message): Promise<string> {
+      const isOpen = adapters.get(this.nsp.name)?.has(this);
+      if (!isOpen && message.data?.requestId !== undefined) closed.add(this);
       // In Deno, the library's heartbeat timer can fire once more after it was cleared.
-      const isLate = message.type === HEARTBEAT && !adapters.get(this.nsp.name)?.has(this);
-      return isLate ? Promise.resolve("") : log.publish(message);
-    }
-
-    /** Socket.IO ignores the promise, so an event that cannot be encoded would end the process. */
-    override broadcast(packet: object, options: object): Promise<void> {
-      return super.broadcast(packet, options).catch(report);
+      if (isOpen || message.type !== HEARTBEAT) publish(message);
+      return Promise.resolve("");
     }
 
     doPublishResponse(_requester: string, response: Message): Promise<string> {
-      return log.publish(response);
+      publish(response);
+      return Promise.resolve("");
+    }
+
+    override apply(target: Target, visit: (socket: Socket) => void): void {
+      if (target.sockets === undefined) super.apply(target, visit);
+      else for (const socket of target.sockets) visit(socket);
+    }
+
+    /** Chooses this server's recipients now, and sends them the event when it is read back. */
+    override broadcast(packet: object, target: Target): undefined {
+      if (target.flags?.local) return this.#send(packet, this.#inOrder(target));
+      const sent = this.#message(BROADCAST, target, { packet });
+      const turn = new Turn((name, rooms) => name === sent.nsp && isReplayed(sent, rooms));
+      const isQueued = publish(sent, ({ data }, cursor) => {
+        turn.send = () => {
+          if (turn.sockets.length === 0) return;
+          const own = { ...data!.packet, data: [...data!.packet!.data] };
+          this.addOffsetIfNecessary(own, target, cursor);
+          this.#send(own, { ...locally(target), sockets: turn.sockets });
+        };
+        turns.advance();
+      });
+      if (!isQueued) return;
+      super.apply(target, (socket) => turn.add(socket));
+      turns.push(turn);
+      turns.advance();
+    }
+
+    override broadcastWithAck(packet: object, target: Target, ...callbacks: unknown[]): void {
+      super.broadcastWithAck(packet, this.#inOrder(target), ...callbacks);
+      this.#isLocalCall = target.flags?.local === true;
+    }
+
+    override addSockets(target: Target, rooms: string[]): void {
+      super.addSockets(this.#share(JOIN, target, { rooms }), rooms);
+    }
+
+    override delSockets(target: Target, rooms: string[]): void {
+      super.delSockets(this.#share(LEAVE, target, { rooms }), rooms);
+    }
+
+    override disconnectSockets(target: Target, close: boolean): void {
+      super.disconnectSockets(this.#share(DISCONNECT, target, { close }), close);
+    }
+
+    /** Socket.IO asks right after a broadcast with acks, and awaits that many servers. */
+    override async serverCount(): Promise<number> {
+      const isLocal = this.#isLocalCall;
+      this.#isLocalCall = false;
+      if (isLocal) return 1;
+      if (this.#root.#meeting) await this.#root.#meeting;
+      this.#copyServers();
+      return 1 + this.nodesMap.size;
+    }
+
+    override async fetchSockets(target: Target): Promise<unknown[]> {
+      if (target.flags?.local) this.#isLocalCall = true;
+      else if (this.#root.#meeting) await this.#meet(target.flags?.timeout);
+      return await super.fetchSockets(target);
+    }
+
+    override async serverSideEmit(packet: unknown[]): Promise<void> {
+      const ack = packet.at(-1) as Ack;
+      if (typeof ack !== "function") return await super.serverSideEmit(packet);
+      try {
+        if (this.#root.#meeting) await this.#meet();
+      } catch (error) {
+        return ack(error, []);
+      }
+      this.#copyServers();
+      const filter: Ack = (error, all) => ack(error, all?.filter((each) => each !== this.uid));
+      await super.serverSideEmit([...packet.slice(0, -1), filter]);
+    }
+
+    /** Answers a request for a namespace that this server lacks. The sender's id is no answer. */
+    answerIfAbsent({ uid, nsp, type, data }: Message): void {
+      if (!RESPONSES[type] || uid === this.uid || !uid.startsWith(WHOLE_SERVER)) return;
+      if ([...adapters.get(nsp) ?? []].some((adapter) => adapter.uid === this.uid)) return;
+      const nothing = { requestId: data!.requestId, clientCount: 0, sockets: [], packet: uid };
+      // Under the namespace's own name, a server of release 0.4.0 would take this one for a peer.
+      const response = { uid: this.uid, nsp: WHOLE_SERVER + nsp, type: RESPONSES[type] };
+      publish({ ...response, data: nothing as object });
+    }
+
+    /** Socket.IO drops a silent server, although it may be the log that is silent. */
+    override removeNode(uid: string): void {
+      const silentMs = Date.now() - (this.nodesMap.get(uid) ?? 0);
+      const hasClosed = silentMs < REQUEST_TIMEOUT_MS;
+      const isKnown = this.#root !== this && this.#root.nodesMap.has(uid);
+      if (hasClosed || (!isKnown && log.provesDown(silentMs))) super.removeNode(uid);
     }
 
     persistSession(session: Session): void {
@@ -154,10 +314,10 @@ export async function socketIoAdapter<Adapter extends object>(
         const session = decodeRecord<Session>(stored).value;
         const recovery = { rooms: session.rooms, offset: BigInt(offset), events: [] };
         this.recoveries.set(sid = session.sid, recovery);
-        const missedPackets = await replay(log, stream, this.nsp.name, recovery, cursor);
+        const missedPackets = await this.#missed(recovery, cursor);
         if (missedPackets !== null) return { ...session, missedPackets };
       } catch (error) {
-        if (!(error instanceof CursorError)) report(error);
+        report(error);
       }
       this.recoveries.delete(sid);
       return null;
@@ -169,8 +329,8 @@ export async function socketIoAdapter<Adapter extends object>(
       for (const recovery of this.recoveries.values()) {
         const since = (log.next ?? 0n) - 1n - recovery.offset;
         if (since > 2n * MAX_REPLAY_RECORDS) recovery.events = null;
-        const event = since > 0n && eventFor(recovery.rooms, message, cursor);
-        if (event) recovery.events?.push(event);
+        if (since <= 0n || !isReplayed(message, recovery.rooms)) continue;
+        recovery.events?.push([...message.data!.packet!.data, cursor]);
       }
     }
 
@@ -181,8 +341,9 @@ export async function socketIoAdapter<Adapter extends object>(
       if (recovery === undefined || socket === undefined) return;
       this.recoveries.delete(id);
       if (recovery.events === null) return socket.conn.close();
-      const to = { rooms: new Set([id]), except: new Set(), flags: { local: true } };
+      const to = { rooms: new Set([id]), except: new Set<string>(), flags: { local: true } };
       for (const data of recovery.events) this.broadcast({ type: EVENT, data }, to);
+      for (const turn of turns) if (turn.isFor(this.nsp.name, recovery.rooms)) turn.add(socket);
     }
 
     override delAll(id: string): void {
@@ -195,12 +356,73 @@ export async function socketIoAdapter<Adapter extends object>(
       if (!siblings?.delete(this)) return;
       if (siblings.size === 0) adapters.delete(this.nsp.name);
       super.close();
+      closed.add(this);
+      forgetIdle();
       const isLast = adapters.size === 0;
-      const guard = new CallGuard(OPERATION, {}, CLOSE_TIMEOUT_MS);
-      await guard.wait(Promise.all([log.flush(), ...saving])).catch(report);
-      guard.dispose();
+      // `io.close()` does not await a namespace that it empties, so the main one waits for all.
+      await null;
+      // Socket.IO closes the connections next, and discards what they have not written.
+      const last = this.#root === this || isLast ? [...turns] : [];
+      const conns = new Set(last.flatMap(({ sockets }) => sockets.map(({ conn }) => conn)));
+      await guarded(OPERATION, {}, CLOSE_TIMEOUT_MS, async (guard) => {
+        await guard.wait(Promise.all([log.flush(), ...saving]));
+        while (last.at(-1)?.followers) await guard.delay(5);
+        for (const conn of conns) {
+          while (conn.readyState === "open" && conn.writeBuffer.length > 0) await guard.delay(5);
+        }
+      }).catch(report);
       if (!isLast) return;
       log.close(new ClosedError({ message: "the adapter is closed", operation: OPERATION }));
+    }
+
+    #send(packet: object, target: Target): undefined {
+      super.broadcast(packet, target)?.catch(report);
+    }
+
+    #message(type: number, { rooms, except, flags }: Target, data: object): Message {
+      const opts = { rooms: [...rooms], except: [...except], flags: flags as object };
+      return { uid: this.uid, nsp: this.nsp.name, type, data: { ...data, opts } };
+    }
+
+    /** Passes a call on to the other servers. Returns its target for this one, which acts now. */
+    #share(type: number, target: Target, data: object): Target {
+      if (!target.flags?.local) publish(this.#message(type, target, data));
+      return locally(target);
+    }
+
+    #inOrder(target: Target): Target {
+      const sockets: Socket[] = [];
+      super.apply(target, (socket) => sockets.push(inOrder(socket)));
+      return { ...target, sockets };
+    }
+
+    #meet(timeoutMs?: number): Promise<void> {
+      const meeting = this.#root.#meeting!;
+      return guarded(OPERATION, {}, timeoutMs || REQUEST_TIMEOUT_MS, (it) => it.wait(meeting));
+    }
+
+    /** Makes a request await every server, whether or not it is known to have this namespace. */
+    #copyServers(): void {
+      const known = this.#root.nodesMap;
+      for (const uid of this.nodesMap.keys()) {
+        if (uid.startsWith(WHOLE_SERVER) && !known.has(uid)) super.removeNode(uid);
+      }
+      for (const [uid, heardMs] of known) {
+        if (uid.startsWith(WHOLE_SERVER)) this.nodesMap.set(uid, heardMs);
+      }
+    }
+
+    /** A socket's events between `cursor` and this process's position; `null` unless complete. */
+    async #missed(recovery: Recovery, cursor: string): Promise<unknown[][] | null> {
+      const { rooms, offset } = recovery;
+      if (log.next === null || log.next - offset > MAX_REPLAY_RECORDS + 1n) return null;
+      const end = log.next > offset ? log.next : offset + 1n;
+      const events = await replay({ namespace: this.nsp.name, rooms, cursor, offset, end });
+      // A server that is behind the socket's previous one would repeat events.
+      await guarded(OPERATION, {}, REPLAY_TIMEOUT_MS, async (guard) => {
+        while (events && recovery.events && log.next! < end) await guard.delay(10);
+      });
+      return recovery.events && events;
     }
 
     /** With the namespace, because a recovered socket skips its namespace's middleware. */
@@ -216,56 +438,8 @@ export async function socketIoAdapter<Adapter extends object>(
   };
 }
 
-/**
- * Reads a socket's events between `cursor` and this process's position; `null` unless they are
- * complete. The record at the cursor must be the one that it names, which a forged cursor or one of
- * a deleted stream does not.
- */
-async function replay(
-  log: MessageLog,
-  stream: StreamHandle,
-  namespace: string,
-  recovery: Recovery,
-  cursor: string,
-): Promise<unknown[][] | null> {
-  const { rooms, offset } = recovery;
-  if (log.next === null || log.next - offset > MAX_REPLAY_RECORDS + 1n) return null;
-  const end = log.next > offset ? log.next : offset + 1n;
-  const events: unknown[][] = [];
-  return await guarded(OPERATION, {}, REPLAY_TIMEOUT_MS, async (guard) => {
-    let [from, bytes, isKnown] = [offset, 0, false];
-    while (from < end) {
-      const { records, next } = await stream.read({ shard: 0, from, end, signal: guard.signal });
-      for (const record of records) {
-        const envelope = messageIn(record.payload);
-        const at = cursorOf(record.offset, envelope?.id ?? "");
-        if (!isKnown) {
-          if (at !== cursor) return null;
-          isKnown = true;
-        } else if (envelope?.value.nsp === namespace) {
-          const event = eventFor(rooms, envelope.value, at);
-          if (event === null) continue;
-          if ((bytes += record.payload.length) > BUDGET_BYTES) return null;
-          events.push(event);
-        }
-      }
-      if (!isKnown || next <= from) return null;
-      from = next;
-    }
-    // A server that is behind the socket's previous one would repeat events.
-    while (recovery.events !== null && log.next! < end) await guard.delay(10);
-    return recovery.events === null ? null : events;
-  });
-}
-
-/** The arguments of the event that `message` holds for a recovering socket in `rooms`, if any. */
-function eventFor(rooms: readonly string[], message: Message, cursor: string): unknown[] | null {
-  const { packet, opts, requestId } = message.data ?? {};
-  if (message.type !== BROADCAST || packet?.type !== EVENT || opts === undefined) return null;
-  if ((requestId ?? packet.id ?? opts.flags?.volatile) !== undefined) return null;
-  const isIn = (room: string): boolean => rooms.includes(room);
-  const isFor = (opts.rooms.length === 0 || opts.rooms.some(isIn)) && !opts.except.some(isIn);
-  return isFor ? [...packet.data, cursor] : null;
+function locally(target: Target): Target {
+  return { ...target, flags: { ...target.flags, local: true } };
 }
 
 function warn(error: Error): void {

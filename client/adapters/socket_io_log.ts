@@ -12,8 +12,16 @@ import type { Subscription } from "../subscribe/subscription.ts";
 import { decodeRecord, encodeRecord, type Envelope, newRecordId } from "./socket_io_record.ts";
 
 export const OPERATION = "socketIoAdapter";
-/** Limits the messages that are not yet read back, and those replayed to one socket. */
+/** Limits the messages that wait for a stalled broker, and those replayed to one socket. */
 export const BUDGET_BYTES: number = 64 * 1024 * 1024;
+/** Limits the messages that wait for a working broker. */
+const BURST_BYTES = 8 * BUDGET_BYTES;
+/** A broker that has returned no message for this long has stalled. */
+const STALL_MS = 3000;
+/** The time that other servers get to answer a server's first message. */
+const MEET_MS = 1000;
+/** Socket.IO's interval of heartbeats. */
+const HEARTBEAT_MS = 5000;
 /** What a waiting message costs besides its record. */
 const OVERHEAD_BYTES = 512;
 const BATCH_BYTES = 256 * 1024;
@@ -23,6 +31,7 @@ const FOREIGN = "skipped a record that no adapter wrote: give Socket.IO a stream
 
 /** A message between servers, as far as the adapter looks into it. */
 export interface Message {
+  readonly uid: string;
   readonly nsp: string;
   readonly type: number;
   readonly data?: {
@@ -44,13 +53,14 @@ export interface LogListener {
   error(error: unknown): void;
 }
 
+/** Receives a message as it was read back, or with an empty cursor if it was not. */
+type OnSettled = (message: Message, cursor: string) => void;
+
 interface Outgoing {
   readonly id: string;
   readonly record: Uint8Array;
   readonly queuedMs: number;
-  promise: Promise<string>;
-  resolve(cursor: string): void;
-  reject(error: unknown): void;
+  onSettled: OnSettled | undefined;
 }
 
 /** Decodes a record of the stream; `null` if no adapter wrote it. */
@@ -69,6 +79,12 @@ export function cursorOf(offset: bigint | null, id: string): string {
   return offset === null ? "" : `${offset}:${id}`;
 }
 
+function notify(outgoing: Outgoing, message?: Message, cursor = ""): void {
+  const { onSettled, record } = outgoing;
+  outgoing.onSettled = undefined;
+  onSettled?.(message ?? decodeRecord<Message>(record).value, cursor);
+}
+
 export class MessageLog {
   /** The offset after the last record read; `null` if in memory, or while there is a gap. */
   next: bigint | null = null;
@@ -81,6 +97,15 @@ export class MessageLog {
   /** All messages that are neither read back nor failed, by id. */
   readonly #unread = new Map<string, Outgoing>();
   #unreadBytes = 0;
+  #readCount = 0;
+  #isWatching = false;
+  #isStalled = false;
+  /** Whether no message was queued since the last overflow. */
+  #isShedding = false;
+  /** When the last message that was read back had been queued. */
+  #confirmedMs = -Infinity;
+  /** When a message last failed, or was read back late. */
+  #troubledMs = -Infinity;
   #producer: IdempotentProducer | undefined;
   #subscription: Subscription | undefined;
   #writing: Promise<void> | undefined;
@@ -96,35 +121,42 @@ export class MessageLog {
     void this.#read();
   }
 
-  /** Resolves to the message's cursor when it is read back. A failure is also reported. */
-  publish(message: Message): Promise<string> {
-    try {
-      this.#open.check();
-      const id = newRecordId();
-      const record = encodeRecord(id, message);
-      if (this.#unreadBytes + record.length > BUDGET_BYTES) {
-        const text = "not sent to other servers: 64 MiB of messages would be waiting for a broker";
-        throw new OverloadedError({ message: text, operation: OPERATION });
-      }
-      const outgoing = { id, record, queuedMs: monotonicMs() } as Outgoing;
-      outgoing.promise = new Promise((resolve, reject) => {
-        outgoing.resolve = resolve;
-        outgoing.reject = reject;
-      });
-      this.#unreadBytes += record.length + OVERHEAD_BYTES;
-      this.#unread.set(id, outgoing);
-      this.#unsent.push(outgoing);
-      this.#writing ??= Promise.resolve().then(() => this.#write());
-      return outgoing.promise;
-    } catch (error) {
-      this.#listener.error(error);
-      return Promise.reject(error);
+  /** Queues a message. A failure is reported. @throws {TypeError} it cannot be encoded */
+  publish(message: Message, onSettled?: OnSettled): void {
+    const id = newRecordId();
+    const outgoing = { id, record: encodeRecord(id, message), queuedMs: monotonicMs(), onSettled };
+    this.#unreadBytes += outgoing.record.length + OVERHEAD_BYTES;
+    this.#unread.set(id, outgoing);
+    const { signal } = this.#open;
+    if (signal.aborted) return this.#fail([outgoing], signal.reason);
+    if (this.#unreadBytes > (this.#isStalled ? BUDGET_BYTES : BURST_BYTES)) {
+      return this.#shed([outgoing]);
     }
+    this.#isShedding = false;
+    this.#unsent.push(outgoing);
+    this.#writing ??= Promise.resolve().then(() => this.#write());
+    if (this.#unreadBytes > BUDGET_BYTES && !this.#isWatching) void this.#watch();
   }
 
   /** Resolves when every message so far is written or has failed. */
   async flush(): Promise<void> {
     await this.#writing;
+  }
+
+  /** Resolves when the other servers have had time to answer this one's messages, or at `close`. */
+  async meet(): Promise<void> {
+    const [open, startMs] = [this.#open, monotonicMs()];
+    try {
+      while (this.#confirmedMs < startMs) await open.delay(50);
+      // After an outage they may have missed the first message, and be known only by heartbeats.
+      await open.delay(this.#troubledMs < startMs ? MEET_MS : MEET_MS + HEARTBEAT_MS);
+    } catch { /* closed */ }
+  }
+
+  /** Whether a server that has been silent for `silentMs` let a heartbeat pass on a working log. */
+  provesDown(silentMs: number): boolean {
+    const sinceMs = Math.max(monotonicMs() - silentMs, this.#troubledMs);
+    return this.#confirmedMs - sinceMs > HEARTBEAT_MS + STALL_MS;
   }
 
   /** Stops, and fails the remaining messages with `error`. */
@@ -133,14 +165,48 @@ export class MessageLog {
     void this.#subscription?.close();
     void this.#producer?.close();
     if (this.#unsent.takeAll().length > 0) this.#listener.error(error);
-    for (const outgoing of this.#unread.values()) this.#take(outgoing).reject(error);
+    for (const outgoing of this.#unread.values()) this.#settle(outgoing);
   }
 
-  #take(outgoing: Outgoing): Outgoing {
-    if (this.#unread.delete(outgoing.id)) {
-      this.#unreadBytes -= outgoing.record.length + OVERHEAD_BYTES;
+  #settle(outgoing: Outgoing, message?: Message, cursor?: string): void {
+    if (!this.#unread.delete(outgoing.id)) return;
+    this.#unreadBytes -= outgoing.record.length + OVERHEAD_BYTES;
+    notify(outgoing, message, cursor);
+  }
+
+  #fail(failed: readonly Outgoing[], error: unknown): void {
+    this.#troubledMs = monotonicMs();
+    for (const outgoing of failed) this.#settle(outgoing);
+    this.#listener.error(error);
+  }
+
+  #shed(failed: readonly Outgoing[]): void {
+    const message = "not sent to other servers: too many messages are waiting for a broker";
+    // This server's sockets get the earlier messages now, or the failed ones would pile up.
+    if (!this.#isShedding) { for (const outgoing of this.#unread.values()) notify(outgoing); }
+    this.#isShedding = true;
+    this.#fail(failed, new OverloadedError({ message, operation: OPERATION }));
+  }
+
+  /** Cuts a burst down to the budget if the broker stalls. */
+  async #watch(): Promise<void> {
+    this.#isWatching = true;
+    // Counts pauses, not time: a process that was busy has not given the broker a chance.
+    for (let pauses = 0; this.#unreadBytes > BUDGET_BYTES && !this.#isStalled;) {
+      const next = this.#readCount;
+      await this.#open.delay(STALL_MS / 10).catch(() => {});
+      pauses = next === this.#readCount ? pauses + 1 : 0;
+      this.#isStalled = pauses === 10;
     }
-    return outgoing;
+    this.#isWatching = false;
+    const unsent = this.#unsent.takeAll();
+    let [kept, bytes] = [unsent.length, this.#unreadBytes];
+    while (kept > 0 && bytes > BUDGET_BYTES) {
+      bytes -= unsent[--kept]!.record.length + OVERHEAD_BYTES;
+    }
+    const failed = unsent.splice(kept);
+    for (const outgoing of unsent) this.#unsent.push(outgoing);
+    if (failed.length > 0) this.#shed(failed);
   }
 
   /** Sends one batch at a time, so that the refusal of one fails no other. */
@@ -160,11 +226,10 @@ export class MessageLog {
       } catch (error) {
         const oldMs = monotonicMs() - PUBLISH_TIMEOUT_MS;
         while (unsent.size > 0 && unsent.peek()!.queuedMs <= oldMs) batch.push(unsent.shift()!);
-        for (const outgoing of batch) this.#take(outgoing).reject(error);
+        this.#fail(batch, error);
         for (const sent of this.#sent.takeAll()) {
           if (this.#unread.has(sent.id)) this.#sent.push(sent);
         }
-        this.#listener.error(error);
       }
     }
     this.#writing = undefined;
@@ -206,8 +271,9 @@ export class MessageLog {
           const envelope = messageIn(payload);
           const cursor = cursorOf(offset, envelope?.id ?? "");
           const own = envelope && this.#unread.get(envelope.id);
-          // Socket.IO awaits the same promise, so it delivers the message just before this resumes.
-          if (own) await this.#readBack(own, cursor);
+          this.#readCount++;
+          this.#isStalled = false;
+          if (own) this.#readBack(own, envelope.value, cursor);
           if (offset !== null) this.next = offset + 1n;
           if (envelope !== null) this.#listener.message(envelope.value, cursor);
           else this.#listener.error(new ProtocolError({ message: FOREIGN, operation: OPERATION }));
@@ -218,6 +284,7 @@ export class MessageLog {
         failure = error;
       }
       this.next = null;
+      this.#troubledMs = monotonicMs();
       this.#listener.gap();
       await this.#reopen(failure);
     } while (!this.#open.signal.aborted);
@@ -235,20 +302,22 @@ export class MessageLog {
         if ((error as FelixError).code === "closed") return this.close(error as FelixError);
         this.#listener.error(error);
         // Let local sockets have what this process cannot read back.
-        for (const outgoing of this.#sent.takeAll()) this.#take(outgoing).resolve("");
+        for (const outgoing of this.#sent.takeAll()) this.#settle(outgoing);
         await this.#open.delay(REOPEN_MS).catch(() => {});
       }
     }
   }
 
-  #readBack(own: Outgoing, cursor: string): Promise<string> {
+  #readBack(own: Outgoing, message: Message, cursor: string): void {
+    const nowMs = monotonicMs();
+    if (nowMs - own.queuedMs > STALL_MS) this.#troubledMs = nowMs;
+    this.#confirmedMs = own.queuedMs;
     // Earlier messages that are still unread fell into a gap.
     while (this.#sent.size > 0) {
       const outgoing = this.#sent.shift()!;
       if (outgoing === own) break;
-      this.#take(outgoing).resolve("");
+      this.#settle(outgoing);
     }
-    this.#take(own).resolve(cursor);
-    return own.promise;
+    this.#settle(own, message, cursor);
   }
 }

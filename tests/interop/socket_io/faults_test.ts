@@ -1,7 +1,7 @@
 // The Socket.IO adapter with bad input, a lagging recovery, retention and outages.
 
 import type { FelixClient, FelixError } from "@felix/client";
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../../support/dev_client.ts";
 import { type SharedTest, testsOnOneBroker } from "../../support/one_broker.ts";
 import { poll, within } from "../../support/poll.ts";
@@ -51,6 +51,8 @@ async function away({ world, io, client }: Scene): Promise<Browser> {
 
 const namesOf = ({ events }: Browser) => events.map(([name]) => name);
 
+/** For 64 MiB, which every server reads. */
+const BULK = { deadlineMs: 120_000 };
 const env = { FELIX_MAX_FRAME_BYTES: `${2 * 2 ** 20}` };
 
 testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
@@ -166,6 +168,76 @@ testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
     assertEquals([namesOf(browser), codes()], [["after"], ["limit_exceeded"]]);
   }),
 
+  "a burst above the buffer of a stall arrives in full": scene(async ({ world, io, codes }) => {
+    const browsers = [await world.browser(0), await world.browser(1)];
+    await world.servers[2].close();
+    const megabyte = new Uint8Array(2 ** 20);
+    for (let count = 0; count < 66; count++) io.to("nobody").emit("large", megabyte);
+    io.emit("last");
+    await poll(() => browsers.every(({ events }) => events.length > 0), BULK);
+    assertEquals(codes(), []);
+  }),
+
+  "io.close() delivers all of the last events": scene(async ({ world, io }) => {
+    const browser = await world.browser(0, "/other");
+    for (const name of ["one", "two", "three"]) io.of("/other").emit(name, Uint8Array.of(1));
+    await io.close();
+    await poll(() => !browser.socket.connected);
+    assertEquals(namesOf(browser), ["one", "two", "three"]);
+  }),
+
+  "sockets that return together share their reads": scene(async (scene) => {
+    const { world, io, client, clients } = scene;
+    const browsers: Browser[] = [];
+    for (let at = 0; at < 20; at++) {
+      const browser = await world.browser(0);
+      browsers.push(browser);
+      io.sockets.sockets.get(browser.socket.id).join(["all", `half ${at % 2}`]);
+      io.to(browser.socket.id).emit("first");
+      await browser.receives("first");
+      await browser.drop();
+      io.to(["all", "half 0"]).except("half 1").emit("missed", at);
+    }
+    await sessionsStored(client, browsers.length);
+    const handles = Object.getPrototypeOf(clients[0]!.stream("events"));
+    const { read } = handles;
+    using restore = new DisposableStack();
+    restore.defer(() => handles.read = read);
+    let reads = 0;
+    handles.read = async function (options: object) {
+      reads++;
+      // The others arrive during the first read.
+      await poll(async () => (await client.cache("sessions").keys()).keys.length === 0);
+      await io.fetchSockets();
+      return read.call(this, options);
+    };
+    assert((await Promise.all(browsers.map((browser) => browser.connect(io)))).every(Boolean));
+    io.emit("live");
+    for (const [at, browser] of browsers.entries()) {
+      await browser.receives("live");
+      const missed = browser.events.slice(1, -1).map(([, number]) => number);
+      assertEquals(missed, at % 2 === 0 ? [...browsers.keys()].slice(at) : []);
+    }
+    assert(reads < browsers.length / 2, `${reads} reads`);
+  }),
+
+  "servers without a namespace give no answer for it": scene(async ({ world, io }) => {
+    world.servers[1].of("/doc-1").on("who", (ack: Untyped) => ack("one"));
+    assertEquals(await io.of("/doc-1").serverSideEmitWithAck("who"), ["one"]);
+  }),
+
+  "a server that falls silent fails requests, and is then dropped": scene(async (scene) => {
+    const { world, io, clients } = scene;
+    await world.browser(1);
+    await world.browser(2);
+    await clients[2]!.close();
+    await assertRejects(() => io.of("/doc-1").timeout(200).fetchSockets());
+    // Shortens the wait: Socket.IO looks for servers that have been silent for ten seconds.
+    io.sockets.adapter.nodesMap.set(world.servers[2].sockets.adapter.uid, Date.now() - 10_000);
+    assertEquals((await io.timeout(30_000).fetchSockets()).length, 1);
+    assertEquals(await io.of("/doc-1").fetchSockets(), []);
+  }),
+
   "a stall fills a bounded buffer, which is then delivered": scene(async (scene) => {
     const { world, io, broker, codes } = scene;
     const browser = await world.browser(1);
@@ -175,12 +247,15 @@ testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
     io.emit("during");
     const megabyte = new Uint8Array(2 ** 20);
     for (let count = 0; count < 65; count++) io.to("nobody").emit("large", megabyte);
+    const closed = within(world.servers[2].close(), "io.close()");
+    // Outlasts the ten seconds after which Socket.IO takes a silent server for gone.
+    const asked = assertRejects(() => io.timeout(11_500).fetchSockets());
     await poll(() => codes().includes("overloaded"));
-    await within(world.servers[2].close(), "io.close()");
+    await Promise.all([closed, asked]);
     stall.dispose();
     await browser.receives("during");
     io.emit("after");
-    await browser.receives("after");
+    await poll(() => browser.events.length > 1, BULK);
     assertEquals(namesOf(browser), ["during", "after"]);
   }),
 });

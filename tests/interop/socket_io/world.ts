@@ -89,21 +89,26 @@ export class World implements AsyncDisposable {
   readonly servers: Untyped[] = [];
   readonly #resources = new AsyncDisposableStack();
 
-  /** Starts three servers with the namespaces `/` and `/other`, and waits until they have met. */
-  static async start(adapter: AdapterMaker, options: object = {}): Promise<World> {
+  /**
+   * Starts three servers with the namespaces `/`, `/other` and `/doc-N`, and waits until they have
+   * met. Without an `adapter` it starts one server, with Socket.IO's own.
+   */
+  static async start(adapter: AdapterMaker | null, options: object = {}): Promise<World> {
+    const count = adapter === null ? 1 : 3;
     await using starting = new AsyncDisposableStack();
     const world = starting.use(new World());
-    while (world.servers.length < 3) {
+    while (world.servers.length < count) {
       const http = createServer();
-      const own = { ...options, adapter: await adapter(world.#resources) };
+      const own = { ...options, adapter: await adapter?.(world.#resources) };
       const io = new (require("socket.io").Server)(http, own);
       io.of("/other");
+      io.of(/^\/doc-\d+$/);
       world.#resources.defer(() => io.close());
       await once(http.listen(0, "127.0.0.1"), "listening");
       world.servers.push(io);
     }
     for (const namespace of world.servers.flatMap((io) => [io.of("/"), io.of("/other")])) {
-      await poll(async () => await namespace.adapter.serverCount() === 3, { what: "3 servers" });
+      await poll(async () => await namespace.adapter.serverCount() === count, { what: "servers" });
     }
     starting.move();
     return world;
