@@ -7,6 +7,8 @@ import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 export interface KafkaSettings {
   readonly kafka_max_message_bytes?: number | null | undefined;
   readonly kafka_timestamp_type?: "CreateTime" | "LogAppendTime" | null | undefined;
+  /** The other topic configs that Kafka clients have set, by name. */
+  readonly kafka_configs?: Readonly<Record<string, string>> | null | undefined;
 }
 
 export interface ListedStream extends StreamDefinition {
@@ -55,8 +57,8 @@ export function retentionPolicy(
 
 /** The Kafka settings that a stream's record sets; `undefined` if it sets none. */
 export function kafkaSettingsOf(stream: KafkaSettings): KafkaSettings | undefined {
-  const { kafka_max_message_bytes, kafka_timestamp_type } = stream;
-  const set = Object.entries({ kafka_max_message_bytes, kafka_timestamp_type })
+  const { kafka_max_message_bytes, kafka_timestamp_type, kafka_configs } = stream;
+  const set = Object.entries({ kafka_max_message_bytes, kafka_timestamp_type, kafka_configs })
     .filter(([, value]) => value !== null && value !== undefined);
   return set.length === 0 ? undefined : Object.fromEntries(set);
 }

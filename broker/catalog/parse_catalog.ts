@@ -25,6 +25,7 @@ export const KAFKA_FIELDS = {
     .nullish(),
   kafka_timestamp_type: z
     .enum(["CreateTime", "LogAppendTime"], "must be CreateTime or LogAppendTime").nullish(),
+  kafka_configs: z.record(z.string(), z.string("must be text"), "must be a map").nullish(),
 };
 
 const Stream = mapOf({

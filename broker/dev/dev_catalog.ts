@@ -52,6 +52,8 @@ interface Batch {
 const CREATED_FILE = "created.json";
 /** Holds each entry's `creation` and Kafka settings: 0.3.0 refuses them in `CREATED_FILE`. */
 const ADDITIONS_FILE = "additions.json";
+/** Ends the key of an entry's `kafka_configs` there: 0.4.0 refuses them under the entry's own. */
+const CONFIGS_SUFFIX = "/configs";
 /** Folders of the data directory that hold the logs of each kind (spec/storage.md). */
 const LOG_FOLDERS = { streams: [".", "groups", "dead-letters"], caches: ["caches", "counters"] };
 
@@ -108,7 +110,9 @@ export class DevCatalog {
       this.created = { tenants: JSON.parse(text).tenants ?? [] };
       path = join(this.#directory, ADDITIONS_FILE);
       const additions = JSON.parse(readFileOrNull(path) ?? "{}");
-      for (const [name, entry] of entriesOf(this.created)) Object.assign(entry, additions[name]);
+      for (const [name, entry] of entriesOf(this.created)) {
+        Object.assign(entry, additions[name], additions[name + CONFIGS_SUFFIX]);
+      }
     } catch (cause) {
       throw new CatalogError(`${path} is damaged: repair or remove it`, { cause });
     }
@@ -194,8 +198,11 @@ export class DevCatalog {
     if (!this.isInMemory) {
       const save = (file: string, text: string) =>
         writeWhole(join(this.#directory, file), `${text}\n`, 0o644);
-      const additions = entriesOf(created)
-        .map(([name, entry]) => [name, { creation: entry.creation, ...kafkaSettingsOf(entry) }]);
+      const additions = entriesOf(created).flatMap(([name, entry]) => {
+        const { kafka_configs, ...settings } = kafkaSettingsOf(entry) ?? {};
+        const own = [name, { creation: entry.creation, ...settings }];
+        return kafka_configs ? [own, [name + CONFIGS_SUFFIX, { kafka_configs }]] : [own];
+      });
       await save(ADDITIONS_FILE, JSON.stringify(Object.fromEntries(additions), null, 2));
       const withoutAdditions = (key: string, value: unknown) =>
         key === "creation" || Object.hasOwn(KAFKA_FIELDS, key) ? undefined : value;

@@ -22,6 +22,7 @@ const TOPIC = {
   maxAgeMs: null,
   maxBytes: undefined,
   isCompact: true,
+  configs: { "segment.ms": "5" },
 };
 
 const tokenIn = (path: string) => Deno.readTextFileSync(path).trim();
@@ -46,7 +47,7 @@ async function useTopic(dev: ClusterFile): Promise<void> {
   assertEquals(await adminOf(dev).create(token, TOPIC), { kind: "done", message: "" });
   assertEquals((await adminOf(dev).create(token, TOPIC)).kind, "exists");
   const stream = await read(dev, `/v1/tenants/t1/namespaces/default/streams/${TOPIC.name}`);
-  assertEquals(stream.cleanup_policy, "compact");
+  assertEquals([stream.cleanup_policy, stream.kafka_configs], ["compact", TOPIC.configs]);
   await using client = await connectToCluster(dev);
   await poll(() => client.stream(TOPIC.name).publish("one"), { what: "a leader" });
   await using hidden = await connectToCluster(dev, KAFKA_GROUPS.namespace);
@@ -127,6 +128,7 @@ Deno.test("a cluster restore brings back Kafka topics and the Kafka group store"
   assertEquals(after.topic["original_incarnation"], before.topic["incarnation"]);
   assertEquals(after.topic["cleanup_policy"], "compact");
   assertEquals(after.topic["kafka_max_message_bytes"], 9);
+  assertEquals(after.topic["kafka_configs"], TOPIC.configs);
 });
 
 Deno.test("cluster add --kafka enables Kafka listeners on existing workers", async () => {

@@ -6,7 +6,8 @@ import type { Request, Response } from "@felix/kafka";
 import { isDeepStrictEqual } from "node:util";
 import { kafkaSettingsOf, retentionPolicy } from "../catalog/catalog_file.ts";
 import { type Call, distinct, type Failure, failure, REPEATED } from "./call.ts";
-import { parseConfigs, replicationFactorOf, RESOURCE, STORED } from "./configs.ts";
+import { ownConfigs, parseConfigs, replicationFactorOf, RESOURCE } from "./configs.ts";
+import { DEFAULTS, isList, itemsOf } from "./topic_configs.ts";
 import { failureOf, waitUntil } from "./topic_requests.ts";
 import { policyOf } from "./topic_streams.ts";
 import { findTopic } from "./topics.ts";
@@ -27,7 +28,7 @@ export function alterConfigs(
     const named = new Set(configs.map(({ name }) => name));
     const changes = [
       ...configs.map((each) => ({ ...each, configOperation: OPERATION.set })),
-      ...[...STORED.keys()].filter((name) => !named.has(name))
+      ...Object.keys(DEFAULTS).filter((name) => !named.has(name))
         .map((name) => ({ name, value: null, configOperation: OPERATION.delete })),
     ];
     return { ...resource, configs: changes };
@@ -69,16 +70,17 @@ async function alter(
   const topic = findTopic(call, "stream.manage", name);
   if ("errorCode" in topic) return topic;
   const wasCompact = policyOf(broker, topic).isCompact;
+  const own = ownConfigs(topic, call);
   const values = [];
   for (const change of configs) {
-    const value = valueAfter(change, wasCompact ? "compact" : "delete");
+    const value = valueAfter(change, own[change.name] ?? DEFAULTS[change.name] ?? "");
     if (typeof value === "object" && value !== null) return value;
     values.push({ name: change.name, value });
   }
-  const settings = parseConfigs(values, replicationFactorOf(topic, call), wasCompact);
+  const settings = parseConfigs(values, replicationFactorOf(topic, call), own);
   if ("errorCode" in settings) return settings;
   if (settings.isCompact !== wasCompact) {
-    const message = "cleanup.policy is fixed at creation: create a new topic";
+    const message = "whether cleanup.policy has delete is fixed at creation: create a new topic";
     return failure(ErrorCode.INVALID_CONFIG, message);
   }
   if (validateOnly) return () => true;
@@ -91,20 +93,20 @@ async function alter(
   });
 }
 
-/** A config's value after a change; `null`: its default. The only stored list is `policy`. */
+/** A config's value after a change; `null`: its default. */
 function valueAfter(
   { name, configOperation: operation, value }: Change,
-  policy: string,
+  before: string,
 ): string | null | Failure {
   if (operation === OPERATION.delete) return null;
   if (value === null || operation < OPERATION.set || operation > OPERATION.subtract) {
     return failure(ErrorCode.INVALID_REQUEST, "a change needs a known operation and a value");
   }
-  if (operation === OPERATION.set || name.endsWith(".throttled.replicas")) return value;
-  if (name !== "cleanup.policy") {
+  if (operation === OPERATION.set) return value;
+  if (!isList(name)) {
     return failure(ErrorCode.INVALID_CONFIG, "only a list can be appended to or subtracted from");
   }
-  const given = value.split(",").map((each) => each.trim());
-  if (operation === OPERATION.append) return [...new Set([policy, ...given])].join();
-  return given.includes(policy) ? "" : policy;
+  const [items, given] = [itemsOf(before), itemsOf(value)];
+  if (operation === OPERATION.append) return [...new Set([...items, ...given])].join();
+  return items.filter((item) => !given.includes(item)).join();
 }

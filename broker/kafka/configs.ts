@@ -4,100 +4,61 @@ import { MAX_RECORD_BYTES } from "@felix/wire";
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
 import type { RetentionPolicy } from "@felix/storage";
+import { retentionPolicy } from "../catalog/catalog_file.ts";
 import type { Stream } from "../core/mod.ts";
 import { namesOf } from "../server/redirect.ts";
 import { type Call, type Failure, failure } from "./call.ts";
-import type { TopicSettings } from "./topic_admin.ts";
+import { boundOf, type TopicSettings } from "./topic_admin.ts";
+import { canonical, type Configs, DEFAULTS } from "./topic_configs.ts";
 import { policyOf } from "./topic_streams.ts";
 import { ANY_ACTION, findTopic } from "./topics.ts";
-
-type Configs = Readonly<Record<string, string | number | boolean>>;
 
 /** The types of resource that have a configuration. */
 export const RESOURCE = { topic: 2, broker: 4 } as const;
 const SOURCE = { topic: 1, default: 5 } as const;
-const LIMIT = /^-?\d{1,19}$/;
-
-/** Sets a member of `TopicSettings`; returns whether the value is valid. `null`: the default. */
-type Setter = (settings: TopicSettings & { isCompact?: boolean }, value: string | null) => boolean;
-
-const limit = (member: "maxAgeMs" | "maxBytes"): Setter => (settings, value) => {
-  settings[member] = value === null ? undefined : Number(value) < 0 ? null : Number(value);
-  return value === null || LIMIT.test(value);
-};
-
-/** The configs that a topic stores. */
-export const STORED: ReadonlyMap<string, Setter> = new Map<string, Setter>([
-  ["cleanup.policy", (settings, value) => {
-    settings.isCompact = value !== null && !value.includes("delete");
-    return value === null || /^(compact|delete)( *, *(compact|delete))?$/.test(value);
-  }],
-  ["retention.ms", limit("maxAgeMs")],
-  ["retention.bytes", limit("maxBytes")],
-  ["max.message.bytes", (settings, value) => {
-    settings.maxMessageBytes = value === null ? undefined : Number(value);
-    return value === null || (/^\d+$/.test(value) && Number(value) < 2 ** 31);
-  }],
-  ["message.timestamp.type", (settings, value) => {
-    const isKnown = value === "CreateTime" || value === "LogAppendTime";
-    settings.timestampType = isKnown ? value : undefined;
-    return value === null || isKnown;
-  }],
-]);
-
-/** Kafka topic settings that are accepted but ignored, because Felix has no direct equivalent. */
-const IGNORED = new Set([
-  "compression.gzip.level",
-  "compression.lz4.level",
-  "compression.type",
-  "compression.zstd.level",
-  "delete.retention.ms",
-  "file.delete.delay.ms",
-  "flush.messages",
-  "flush.ms",
-  "follower.replication.throttled.replicas",
-  "index.interval.bytes",
-  "leader.replication.throttled.replicas",
-  "local.retention.bytes",
-  "local.retention.ms",
-  "max.compaction.lag.ms",
-  "message.timestamp.after.max.ms",
-  "message.timestamp.before.max.ms",
-  "min.cleanable.dirty.ratio",
-  "min.compaction.lag.ms",
-  "preallocate",
-  "remote.log.copy.disable",
-  "remote.log.delete.on.disable",
-  "segment.bytes",
-  "segment.index.bytes",
-  "segment.jitter.ms",
-  "segment.ms",
-  "unclean.leader.election.enable",
-]);
 
 /**
- * Converts configs of a topic with this many `replicas` into its settings. A null value stands for
- * the default. A compact topic takes no retention.
+ * Converts changes to the `own` configs of a topic with this many `replicas` into its settings. A
+ * null value stands for the default. A topic whose policy lacks `delete` is compact, and has no
+ * retention.
  */
 export function parseConfigs(
-  configs: readonly { readonly name: string; readonly value: string | null }[],
+  changes: readonly { readonly name: string; readonly value: string | null }[],
   replicas: number,
-  isCompact = false,
+  own: Configs = {},
 ): TopicSettings & { isCompact: boolean } | Failure {
-  const settings: TopicSettings & { isCompact: boolean } = { isCompact };
-  for (const { name, value: given } of configs) {
-    const value = given?.trim() ?? null;
-    if (STORED.get(name)?.(settings, value) || value === null || IGNORED.has(name)) continue;
-    if (name === "remote.storage.enable" && /^false$/i.test(value)) continue;
-    if (name !== "min.insync.replicas") {
-      return failure(ErrorCode.INVALID_CONFIG, `${name}=${value} is not supported`.slice(0, 500));
-    }
-    if (Number(value) <= majorityOf(replicas)) continue;
-    const rule = `a write waits for ${majorityOf(replicas)} of ${replicas} replicas`;
-    return failure(ErrorCode.INVALID_CONFIG, `min.insync.replicas cannot be higher: ${rule}`);
+  const invalid = (message: string) => failure(ErrorCode.INVALID_CONFIG, message.slice(0, 500));
+  const changed = new Map<string, string | null>();
+  for (const { name, value: given } of changes) {
+    const value = given === null ? null : canonical(name, given);
+    if (value === null && given !== null) return invalid(`${name}=${given} is not supported`);
+    changed.set(name, value);
   }
-  const { maxAgeMs: _, maxBytes: __, ...withoutRetention } = settings;
-  return settings.isCompact ? withoutRetention : settings;
+  if (Number(changed.get("min.insync.replicas")) > majorityOf(replicas)) {
+    const rule = `a write waits for ${majorityOf(replicas)} of ${replicas} replicas`;
+    return invalid(`min.insync.replicas cannot be higher: ${rule}`);
+  }
+  const after = (name: string) =>
+    (changed.has(name) ? changed.get(name) : own[name]) ?? DEFAULTS[name]!;
+  if (Number(after("min.compaction.lag.ms")) > Number(after("max.compaction.lag.ms"))) {
+    return invalid("min.compaction.lag.ms cannot be above max.compaction.lag.ms");
+  }
+  const isCompact = !after("cleanup.policy").includes("delete");
+  const { "max.message.bytes": maxBytes, "message.timestamp.type": type, ...configs } = Object
+    .fromEntries(changed);
+  const { "retention.ms": ageMs, "retention.bytes": bytes } = isCompact ? {} as Configs : configs;
+  return {
+    isCompact,
+    configs,
+    ...ageMs !== undefined && { maxAgeMs: limitOf(ageMs) },
+    ...bytes !== undefined && { maxBytes: limitOf(bytes) },
+    ...maxBytes !== undefined && { maxMessageBytes: maxBytes === null ? undefined : +maxBytes },
+    ...type !== undefined && { timestampType: type as TopicSettings["timestampType"] ?? undefined },
+  };
+}
+
+function limitOf(value: string | null | undefined): number | null | undefined {
+  return value === null || value === undefined ? undefined : +value < 0 ? null : +value;
 }
 
 /** Handles DescribeConfigs, for topics and brokers. */
@@ -148,7 +109,7 @@ function majorityOf(replicas: number): number {
 }
 
 function retentionConfigs({ maxAgeMicros, maxBytes }: RetentionPolicy): Configs {
-  const shown = (limit: number) => limit === Infinity ? -1 : Math.ceil(limit);
+  const shown = (limit: number) => `${limit === Infinity ? -1 : Math.ceil(limit)}`;
   return {
     ...maxAgeMicros !== undefined && { "retention.ms": shown(maxAgeMicros / 1000) },
     ...maxBytes !== undefined && { "retention.bytes": shown(maxBytes) },
@@ -156,30 +117,39 @@ function retentionConfigs({ maxAgeMicros, maxBytes }: RetentionPolicy): Configs 
 }
 
 /** The configs that a topic sets itself. */
-function ownConfigs(stream: Stream, call: Call): Configs {
+export function ownConfigs(stream: Stream, call: Call): Configs {
   const { ownRetention = {}, isCompact, kafka } = policyOf(call.kafka.broker, stream);
   const { kafka_max_message_bytes: maxBytes, kafka_timestamp_type: type } = kafka ?? {};
-  return {
-    ...isCompact ? { "cleanup.policy": "compact" } : retentionConfigs(ownRetention),
-    ...typeof maxBytes === "number" && { "max.message.bytes": maxBytes },
+  const own: Record<string, string> = {
+    ...isCompact && { "cleanup.policy": "compact" },
+    ...kafka?.kafka_configs,
+    ...typeof maxBytes === "number" && { "max.message.bytes": `${maxBytes}` },
     ...type && { "message.timestamp.type": type },
   };
+  if (isCompact) return own;
+  // A limit reads back unrounded, unless Felix's own tools have changed it since.
+  const actual = retentionConfigs(ownRetention);
+  const rounded = retentionConfigs(retentionPolicy({
+    max_age_seconds: boundOf(limitOf(own["retention.ms"]), 1000),
+    max_size_bytes: boundOf(limitOf(own["retention.bytes"]), 1),
+  }));
+  for (const name of ["retention.ms", "retention.bytes"]) {
+    if (actual[name] === undefined) delete own[name];
+    else if (actual[name] !== rounded[name]) own[name] = actual[name];
+  }
+  return own;
 }
 
 /** The configs that apply to a topic unless it sets them. */
 function defaultConfigs(stream: Stream, call: Call): Configs {
-  const { retention } = policyOf(call.kafka.broker, stream);
   return {
-    "cleanup.policy": "delete",
-    ...retentionConfigs({ maxAgeMicros: Infinity, maxBytes: Infinity, ...retention }),
-    "compression.type": "uncompressed",
-    "max.message.bytes": MAX_RECORD_BYTES,
-    "message.timestamp.type": "CreateTime",
-    "min.insync.replicas": majorityOf(replicationFactorOf(stream, call)),
+    ...DEFAULTS,
+    ...retentionConfigs(policyOf(call.kafka.broker, stream).retention),
+    "min.insync.replicas": `${majorityOf(replicationFactorOf(stream, call))}`,
   };
 }
 
-function brokerConfigs({ kafka: { broker, brokers }, link }: Call): Configs {
+function brokerConfigs({ kafka: { broker, brokers }, link }: Call): Record<string, unknown> {
   const { kafka, maxFrameBytes } = broker.settings;
   return {
     "auto.create.topics.enable": kafka.autoCreateTopics,

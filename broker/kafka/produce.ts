@@ -19,6 +19,7 @@ import { type Call, Deferred, type Failure, failure, type Item, type Link } from
 import type { SequencedBatch } from "./failed_batches.ts";
 import type { Partition } from "./partition.ts";
 import { addedBytes, toRecordBatch } from "./stored_form.ts";
+import { checkBatch } from "./topic_configs.ts";
 import { policyOf } from "./topic_streams.ts";
 import { findPartition, findTopic, isTopicName, NOT_LEADER } from "./topics.ts";
 
@@ -159,18 +160,25 @@ function prepare(
   if (encoded === null) return missing ?? TOO_LARGE;
   let sequenced: SequencedBatch | null = null;
   let refusal: Failure;
+  const configs = settings?.kafka_configs;
+  const maxBytes = settings?.kafka_max_message_bytes ?? Infinity;
+  // As in Kafka, the size of the batch is refused first.
+  const recordLimit = encoded.length > maxBytes
+    ? null
+    : configs?.["max.decompressed.message.bytes"];
   try {
     const { producerId, producerEpoch: epoch, baseSequence: first, records } = onlyBatch(
-      decodeBatches(encoded, budget),
+      decodeBatches(encoded, budget, Number(recordLimit ?? Infinity)),
     );
     if (producerId >= 0) sequenced = { ...place, producerId, epoch, first, count: records.length };
-    const maxBytes = settings?.kafka_max_message_bytes ?? Infinity;
     if ("errorCode" in partition) refusal = partition;
     else if (encoded.length > maxBytes) {
       const message = `the batch has ${encoded.length} bytes, and max.message.bytes is ${maxBytes}`;
       refusal = failure(ErrorCode.MESSAGE_TOO_LARGE, message);
     } else {
       const isAppendTime = settings?.kafka_timestamp_type === "LogAppendTime";
+      const nowMs = isAppendTime ? null : broker.wallMs();
+      if (configs) checkBatch(configs, records, encoded.length, nowMs);
       const publisher = publisherOn(broker, partition.shard, principalOf(caller.grants));
       const batch = { ...toRecordBatch(records, isAppendTime), publisher };
       const bytes = quotaBytes(batch) - addedBytes(records);

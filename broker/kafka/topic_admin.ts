@@ -3,6 +3,7 @@
 // time.
 
 import { reasonOf } from "@felix/service";
+import { isDeepStrictEqual } from "node:util";
 import { type KafkaSettings, type retentionPolicy, UNLIMITED } from "../catalog/catalog_file.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 
@@ -29,6 +30,8 @@ export interface TopicSettings {
   maxBytes?: number | null | undefined;
   maxMessageBytes?: number | undefined;
   timestampType?: "CreateTime" | "LogAppendTime" | undefined;
+  /** Changes to the stream's `kafka_configs`; `null` removes one. */
+  configs?: Readonly<Record<string, string | null>>;
 }
 
 export interface NewTopic extends TopicName, Readonly<TopicSettings> {
@@ -99,8 +102,11 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
   return {
     async create(token, topic) {
       if (!isAddressable(topic)) return { kind: "invalid", message: "the name is not valid" };
-      const body = JSON.stringify(streamOf(topic));
-      const answer = await send(fetcher, urls, token, streamsOf(topic), { method: "POST", body });
+      const post = (more: object) => {
+        const body = JSON.stringify({ ...streamOf(topic), ...more });
+        return send(fetcher, urls, token, streamsOf(topic), { method: "POST", body });
+      };
+      const answer = await withConfigs(post, topic, undefined);
       const { status, code, message, isRetry } = answer;
       if (status === 201 || (status === 200 && isRetry)) {
         if (isStored(topic, answer.body)) return DONE;
@@ -120,11 +126,12 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
         });
       const { retention, kafka } = fieldsOf(changes);
       const limits = Object.keys(retention).length;
-      // A patch replaces both limits. An empty one reads the other, never from a stale member.
-      let answer = limits === 1 ? await patch({}) : null;
+      // A patch replaces both limits, and all configs. An empty one reads them, never stale.
+      let answer = limits === 1 || changes.configs ? await patch({}) : null;
       if (answer === null || answer.status === 200) {
-        const both = limits > 0 && { retention: { ...answer?.body?.retention, ...retention } };
-        answer = await patch({ ...both, ...kafka });
+        const held = answer?.body;
+        const both = limits > 0 && { retention: { ...held?.retention, ...retention } };
+        answer = await withConfigs((more) => patch({ ...both, ...kafka, ...more }), changes, held);
       }
       const { status, body: stream } = answer;
       if (status !== 200) return status === 404 ? MISSING : failureOf(answer);
@@ -139,6 +146,24 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
       return status === 404 ? { kind: "missing", message } : failureOf(answer);
     },
   };
+}
+
+/**
+ * Sends a request with the `kafka_configs` that result from `changes`, if they differ from those
+ * `held`. A cluster that has not finalized them gets it without, and so behaves as release 0.4.0.
+ */
+async function withConfigs(
+  request: (more: KafkaSettings) => Promise<Answer>,
+  changes: TopicSettings,
+  held: KafkaSettings | undefined,
+): Promise<Answer> {
+  const before = held?.kafka_configs ?? {};
+  const kept = Object.entries({ ...before, ...changes.configs })
+    .filter((entry): entry is [string, string] => entry[1] !== null);
+  const after = Object.fromEntries(kept);
+  if (isDeepStrictEqual(after, before)) return await request({});
+  const answer = await request({ kafka_configs: kept.length > 0 ? after : null });
+  return answer.code === "not_finalized" ? await request({}) : answer;
 }
 
 /** The URLs of the REST API that changes the catalog; none if only a file defines it. */
@@ -162,17 +187,19 @@ function pathOf(topic: TopicName): string {
   return `${streamsOf(topic)}/${encodeURIComponent(topic.name)}`;
 }
 
+/** A retention limit in the REST API, which counts in `unit`s. */
+export function boundOf(limit: number | null | undefined, unit: number): number | null {
+  if (limit === undefined) return null;
+  return limit === null || limit >= UNLIMITED ? UNLIMITED : Math.max(1, Math.ceil(limit / unit));
+}
+
 /** The REST API's fields for the members that `settings` has. There, `null` is the default. */
 function fieldsOf(settings: TopicSettings) {
   const { maxAgeMs, maxBytes, maxMessageBytes = null, timestampType = null } = settings;
-  const bound = (limit: number | null | undefined, unit: number): number | null => {
-    if (limit === undefined) return null;
-    return limit === null || limit >= UNLIMITED ? UNLIMITED : Math.max(1, Math.ceil(limit / unit));
-  };
   return {
     retention: {
-      ..."maxAgeMs" in settings && { max_age_seconds: bound(maxAgeMs, 1000) },
-      ..."maxBytes" in settings && { max_size_bytes: bound(maxBytes, 1) },
+      ..."maxAgeMs" in settings && { max_age_seconds: boundOf(maxAgeMs, 1000) },
+      ..."maxBytes" in settings && { max_size_bytes: boundOf(maxBytes, 1) },
     },
     kafka: {
       ..."maxMessageBytes" in settings && { kafka_max_message_bytes: maxMessageBytes },

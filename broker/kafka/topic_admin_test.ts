@@ -83,6 +83,14 @@ Deno.test("a setting that an earlier control plane drops is not reported as done
   assertEquals((await admin.update("abc", TOPIC, { maxMessageBytes: 5 })).kind, "unsupported");
 });
 
+Deno.test("a cluster that cannot store configs yet creates the topic without them", async () => {
+  const { requests, fetcher } = mock([409, "not_finalized"], 201);
+  const configs = { "segment.ms": "5" };
+  const { kind } = await topicAdminOf(MEMBER, fetcher).create("abc", { ...TOPIC, configs });
+  const sent = await Promise.all(requests.map(async (each) => (await each.json()).kafka_configs));
+  assertEquals([kind, sent], ["done", [configs, undefined]]);
+});
+
 Deno.test("an empty, `.` or `..` topic name is never sent to the control plane", async () => {
   const { requests, fetcher } = mock();
   for (const name of ["", ".", ".."]) {

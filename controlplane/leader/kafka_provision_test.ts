@@ -1,6 +1,6 @@
 // Kafka broker ids, group caches, topic names and cleanup policies in the control plane.
 
-import { KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
+import { KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
 import { assertEquals } from "@std/assert";
 import { TestApi } from "../api/testing/api_fixture.ts";
 import { createSigningKey } from "../auth/signing_keys.ts";
@@ -116,6 +116,20 @@ Deno.test("a topic's Kafka settings change one by one, and survive a repeated cr
     [200, 500, "LogAppendTime"],
   );
   assertEquals((await ask(`PATCH ${STREAMS}/a`, { kafka_max_message_bytes: -1 })).status, 400);
+});
+
+Deno.test("a topic's other configs are stored only once their feature is finalized", async () => {
+  const { api, store, ask } = await open(registration(1, false, []));
+  await ask(`POST ${STREAMS}`, TOPIC);
+  await api.placement.pass();
+  const configs = { kafka_configs: { "segment.ms": "5" } };
+  const created = await ask(`POST ${STREAMS}`, { ...TOPIC, stream: "b", ...configs });
+  const patched = await ask(`PATCH ${STREAMS}/a`, configs);
+  assertEquals([created.body.code, patched.body.code], ["not_finalized", "not_finalized"]);
+  await store.write(registration(1, false, [KAFKA_CONFIGS_FEATURE]));
+  await store.write({ op: "finalize_fleet_feature", feature: KAFKA_CONFIGS_FEATURE });
+  await ask(`PATCH ${STREAMS}/a`, configs);
+  assertEquals((await ask(`POST ${STREAMS}`, TOPIC)).body.kafka_configs, configs.kafka_configs);
 });
 
 Deno.test("no tenant route gives access to the internal Kafka group cache", async () => {

@@ -74,6 +74,9 @@ export const StreamBody = z.object({
     .openapi({ description: "Kafka's max.message.bytes; applies only to Kafka producers" }),
   kafka_timestamp_type: z.enum(["CreateTime", "LogAppendTime"]).nullish()
     .openapi({ description: "Kafka's message.timestamp.type; applies only to Kafka producers" }),
+  kafka_configs: z.record(z.string().max(64), z.string().max(32_767))
+    .refine((configs) => Object.keys(configs).length <= 64, "at most 64 configs").nullish()
+    .openapi({ description: "The other topic configs that Kafka clients have set" }),
   incarnation: Incarnation,
   original_incarnation: z.number().int().min(0).optional().openapi({
     description: "Restored with its tenant's Kafka groups: the incarnation that their offsets name",
@@ -103,6 +106,7 @@ export const StreamPatch = StreamBody.pick({
   replication_factor: true,
   kafka_max_message_bytes: true,
   kafka_timestamp_type: true,
+  kafka_configs: true,
 }).partial();
 
 export const CacheBody = z.object({

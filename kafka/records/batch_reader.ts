@@ -32,16 +32,21 @@ export type FetchedRecord = KafkaRecord & { offset: number; isAppendTime?: true 
 /**
  * Decodes the batches that a producer sent for one partition. Decompressed bytes, and
  * {@linkcode RECORD_COST_BYTES} per record and header, are charged to `budget`. A gzip or zstd
- * batch that fails to decompress exhausts it.
+ * batch that fails to decompress exhausts it. `maxDecompressedBytes` limits each record of a
+ * compressed batch.
  *
  * @throws {KafkaError} `CORRUPT_MESSAGE`, `UNSUPPORTED_FOR_MESSAGE_FORMAT`, `INVALID_RECORD`,
  * `INVALID_TIMESTAMP`, `UNSUPPORTED_COMPRESSION_TYPE` or `MESSAGE_TOO_LARGE`.
  */
-export function decodeBatches(bytes: Uint8Array, budget: DecodeBudget): RecordBatch[] {
+export function decodeBatches(
+  bytes: Uint8Array,
+  budget: DecodeBudget,
+  maxDecompressedBytes: number = Infinity,
+): RecordBatch[] {
   const batches = [];
   for (let at = 0; at < bytes.length;) {
     const view = checkedBatch(bytes, at);
-    batches.push(decodeBatch(view, budget, null));
+    batches.push(decodeBatch(view, budget, null, maxDecompressedBytes));
     at += view.byteLength;
   }
   return batches;
@@ -92,7 +97,12 @@ function checkedBatch(bytes: Uint8Array, at: number): DataView {
  * Decodes one batch, and collects its records' offset deltas in `deltas`. If that is null, the
  * deltas must count up from zero.
  */
-function decodeBatch(view: DataView, budget: DecodeBudget, deltas: number[] | null): RecordBatch {
+function decodeBatch(
+  view: DataView,
+  budget: DecodeBudget,
+  deltas: number[] | null,
+  maxDecompressedBytes = Infinity,
+): RecordBatch {
   const attributes = view.getInt16(AT.attributes);
   const count = view.getInt32(AT.count);
   if (count < 1) throw invalid("the batch has no records");
@@ -107,9 +117,10 @@ function decodeBatch(view: DataView, budget: DecodeBudget, deltas: number[] | nu
 
   const baseTimestampMs = checkedTime(getInt64(view, AT.baseTimestamp));
   const reader = new RecordReader(plain, budget);
+  const maxBytes = attributes & ATTRIBUTE.compression ? maxDecompressedBytes : Infinity;
   const records = [];
   for (let index = 0; index < count; index++) {
-    records.push(reader.record(baseTimestampMs));
+    records.push(reader.record(baseTimestampMs, maxBytes));
     if (deltas !== null) deltas.push(reader.offsetDelta);
     else if (reader.offsetDelta !== index) throw invalid("the offsets are not consecutive");
   }
@@ -153,8 +164,9 @@ class RecordReader {
     return this.#at === this.#bytes.length;
   }
 
-  record(baseTimestampMs: number): KafkaRecord {
+  record(baseTimestampMs: number, maxBytes: number): KafkaRecord {
     const length = this.#varint();
+    if (length > maxBytes) throw invalid("a record is above max.decompressed.message.bytes");
     const end = this.#at + length;
     this.#byte(); // The record's attributes are unused.
     const timestampMs = checkedTime(baseTimestampMs + checkedTime(this.#varint()));

@@ -9,7 +9,7 @@ import {
   startDevCluster,
 } from "../support/clusters/dev_cluster.ts";
 import { askAnywhere, commitAnywhere } from "../kafka/any_broker.ts";
-import { batchOf, KafkaClient } from "../kafka/client.ts";
+import { KafkaClient, keyedBatchOf } from "../kafka/client.ts";
 import { freePortRange } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -93,7 +93,7 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
     const configs = [{ name: "cleanup.policy", value: "compact" }];
     const topics = [{ name: "state", numPartitions: 1, replicationFactor: -1, configs }];
     await kafka.ask("CreateTopics", { topics });
-    await askAnywhere(brokers, (each) => each.produce("state", batchOf(["x".repeat(2e6)])));
+    await askAnywhere(brokers, (each) => each.produce("state", keyedBatchOf("x".repeat(2e6))));
   }
   // A new cluster is still rebalancing, and no broker reports a shard while it moves.
   await poll(async () => {

@@ -6,7 +6,7 @@ import { assert, assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
-import { batchOf, KafkaClient } from "./client.ts";
+import { batchOf, KafkaClient, keyedBatchOf } from "./client.ts";
 
 Deno.test("Kafka's administration requests", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true, kafka: true });
@@ -36,8 +36,38 @@ Deno.test("Kafka's administration requests", async (test) => {
     const { configs } = (await kafka.ask("DescribeConfigs", { resources })).results[0]!;
     assertEquals(
       configs.filter(({ configSource }) => configSource === 1).map(({ value }) => value),
-      ["60000", "1000000"],
+      ["1000000", "60000"],
     );
+  });
+
+  await test.step("what is accepted reads back, and limits a producer's records", async () => {
+    const wanted = {
+      "cleanup.policy": "compact,delete",
+      "max.decompressed.message.bytes": "2147483639",
+      "message.timestamp.before.max.ms": "3600000",
+      "min.insync.replicas": "1",
+      "remote.copy.lag.ms": "0",
+      "retention.ms": "60001",
+    };
+    const configs = Object.entries(wanted).map(([name, value]) => ({ name, value }));
+    const topics = [{ name: "tuned", numPartitions: 1, replicationFactor: 1, configs }];
+    await kafka.ask("CreateTopics", { topics, timeoutMs: 30_000 });
+    const own = async () => {
+      const resources = [{ resourceType: 2, resourceName: "tuned" }];
+      const { configs } = (await kafka.ask("DescribeConfigs", { resources })).results[0]!;
+      const set = configs.filter(({ configSource }) => configSource === 1);
+      return Object.fromEntries(set.map(({ name, value }) => [name, value]));
+    };
+    assertEquals(await own(), wanted);
+    const produce = async (batch: Uint8Array) => (await kafka.produce("tuned", batch)).errorCode;
+    assertEquals(await produce(batchOf(["keyless"])), ErrorCode.INVALID_RECORD);
+    assertEquals(await produce(keyedBatchOf("old")), ErrorCode.INVALID_TIMESTAMP);
+    assertEquals(await alter("tuned", "cleanup.policy", "compact"), ErrorCode.INVALID_CONFIG);
+    assertEquals(await alter("tuned", "segment.bytes", "1"), ErrorCode.INVALID_CONFIG);
+    await alter("tuned", "cleanup.policy", "delete");
+    await alter("tuned", "message.timestamp.before.max.ms", null);
+    assertEquals(await produce(batchOf(["old and keyless"])), ErrorCode.NONE);
+    assertEquals((await own())["retention.ms"], "60001");
   });
 
   await test.step("records keep the timestamp type that they were produced with", async () => {
@@ -78,7 +108,9 @@ Deno.test("Kafka's administration requests", async (test) => {
     const topics = [{ name: "state", numPartitions: 1, replicationFactor: 1, configs }];
     await kafka.ask("CreateTopics", { topics });
     assertEquals(await deleteRecords("state"), [ErrorCode.POLICY_VIOLATION, -1]);
-    for (const name of ["state", "limited"]) await kafka.produce(name, batchOf(["x".repeat(2e6)]));
+    for (const name of ["state", "limited"]) {
+      await kafka.produce(name, keyedBatchOf("x".repeat(2e6)));
+    }
     const sizeOf = (name: string) =>
       broker.metric("felix_compact_stream_bytes", `stream="t1/default/${name}"`);
     assert(await sizeOf("state") > 2e6);

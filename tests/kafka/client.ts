@@ -32,6 +32,13 @@ export function batchOf(values: readonly string[], more: Partial<BatchContent> =
   return encodeBatch({ records, ...more });
 }
 
+/** A batch of one record with a key, as a compact topic needs. */
+export function keyedBatchOf(value: string, timestampMs = 1): Uint8Array {
+  return encodeBatch({
+    records: [{ timestampMs, key: bytes("k"), value: bytes(value), headers: [] }],
+  });
+}
+
 export class KafkaClient implements AsyncDisposable {
   readonly closed: Promise<void>;
   isClosed = false;

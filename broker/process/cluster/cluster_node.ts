@@ -1,7 +1,13 @@
 // A broker's connection to its cluster: created before the catalog, started before serving, and
 // stopped before draining. Exists only if `FELIX_NODE_ID` is set.
 
-import { formatAddress, KAFKA_FEATURE, readFileOrNull, readText } from "@felix/service";
+import {
+  formatAddress,
+  KAFKA_CONFIGS_FEATURE,
+  KAFKA_FEATURE,
+  readFileOrNull,
+  readText,
+} from "@felix/service";
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import { join } from "@std/path";
@@ -290,6 +296,7 @@ export class ClusterNode {
           "jump_hash_routing",
           "group_journal",
           KAFKA_FEATURE,
+          KAFKA_CONFIGS_FEATURE,
           HTTP_LOG_IDS,
           SHARED_FSYNC,
           ...RECORD_FORMS,

@@ -1,6 +1,6 @@
 // Describes a broker's catalog for a backup (spec/backup.md §1).
 
-import { isHiddenNamespace, KAFKA_FEATURE } from "@felix/service";
+import { isHiddenNamespace, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
 import type { BackupCatalogMessage } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
@@ -43,6 +43,7 @@ export function catalogDocument(
   const features = ["group_journal", ...RECORD_FORMS.filter((form) => writes(context, form))];
   const isCompact = streams.some((stream) => "cleanup_policy" in stream);
   if (settings.kafka.listen !== null || isCompact) features.push(KAFKA_FEATURE);
+  if (streams.some((stream) => "kafka_configs" in stream)) features.push(KAFKA_CONFIGS_FEATURE);
   const entries = [...tenants, ...namespaces.values()];
   const document = JSON.stringify({ features, entries, streams, caches });
   return { type: "deno.backup_catalog", document };

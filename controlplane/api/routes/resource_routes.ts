@@ -1,7 +1,7 @@
 // Stream and cache routes, single and batch (spec/controlplane.md §4.2, §4.3). Callers see and
 // create only resources that their permissions cover, and learn nothing about other namespaces.
 
-import { isHiddenNamespace, KAFKA_FEATURE } from "@felix/service";
+import { isHiddenNamespace, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
 import type { Context } from "@hono/hono";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -198,6 +198,7 @@ function addKind(
       const advice = `create a new ${kind}, or delete this one first`;
       throw new ApiError(409, "conflict", `${fixed} is fixed at creation: ${advice}`);
     }
+    await checkConfigs(store, [patch]);
     const command = { op: `patch_${kind}`, key: { tenant_id, ...names }, patch };
     const resource = await store.write(command as CatalogCommand) as Stream | Cache;
     warn(request, [resource], () => settingWarnings(store.state, resource));
@@ -232,6 +233,15 @@ async function checkCompact(store: ApiContext["store"], streams: readonly Stream
   if (hasOrWillHave(store.state, KAFKA_FEATURE)) return;
   const message = `cleanup_policy is not enabled: run felix feature finalize ${KAFKA_FEATURE}`;
   throw new ApiError(409, "not_finalized", message);
+}
+
+/** Refuses `kafka_configs` until all brokers enforce them. */
+async function checkConfigs(store: ApiContext["store"], bodies: readonly object[]): Promise<void> {
+  if (!bodies.some((body) => "kafka_configs" in body)) return;
+  await store.barrier();
+  if (hasOrWillHave(store.state, KAFKA_CONFIGS_FEATURE)) return;
+  const advice = `run felix feature finalize ${KAFKA_CONFIGS_FEATURE}`;
+  throw new ApiError(409, "not_finalized", `kafka_configs is not enabled: ${advice}`);
 }
 
 /** Settings with a replication factor: the requested one, else the cluster's default. */
@@ -289,6 +299,7 @@ async function create(
     caches: placed<Cache>("cache", caches),
   };
   await checkCompact(store, wanted.streams);
+  await checkConfigs(store, streams);
   const made = await store.write({
     op: "create_resources",
     ...wanted,

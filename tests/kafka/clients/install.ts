@@ -96,6 +96,12 @@ export function kafkaServer(): Promise<string> {
   return javaWith(`kafka-server-${KAFKA}`, [`org.apache.kafka:kafka_2.13:${KAFKA}`]);
 }
 
+/** The `java` command with MirrorMaker 2. */
+export function mirrorMaker(): Promise<string> {
+  const parts = ["connect-mirror", "connect-runtime", "connect-json"];
+  return javaWith(`mirror-${CONNECT}`, parts.map((part) => `org.apache.kafka:${part}:${CONNECT}`));
+}
+
 /** The `java` command with Kafka Connect and Debezium's PostgreSQL connector. */
 export function kafkaConnect(): Promise<string> {
   return javaWith(`connect-${CONNECT}-debezium-${DEBEZIUM}`, [

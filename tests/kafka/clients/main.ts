@@ -6,6 +6,7 @@ import { checkConnect } from "./connect.ts";
 import { checkFranzGoTests } from "./franz_go_tests.ts";
 import * as install from "./install.ts";
 import { checkKills } from "./kills.ts";
+import { checkMirror } from "./mirror.ts";
 import { checkRebalance, driverOf, kcatDriver } from "./rebalance.ts";
 import { checkStreams } from "./streams.ts";
 import { checkRefusal, checkTools } from "./tools.ts";
@@ -53,6 +54,10 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     tools: await install.kafkaTools(),
     streams: await install.kafkaStreams(),
   }), checkStreams),
+  "mirror": withClient(async () => ({
+    tools: await install.kafkaTools(),
+    mirror: await install.mirrorMaker(),
+  }), checkMirror),
   "franz-go-tests": withClient(install.franzGoTests, checkFranzGoTests),
   "connect": withClient(async () => ({
     java: await install.kafkaConnect(),

@@ -18,21 +18,27 @@ export const DIFFERENCES: readonly Difference[] = [
     text: "Consumers see a record, and `acks=all` is answered, only once a majority of the " +
       "replicas has it. A topic with two replicas therefore needs both, and a " +
       "`min.insync.replicas` above a majority is refused.",
-    lines: [/\(min.insync.replicas=2\).*Felix 40, Kafka 0$/],
+    lines: [/min.insync.replicas=(?![01]\b) ?\+?\d.*Felix 40, Kafka 0$/],
   },
   {
-    text: "A topic keeps its records unless it has `retention.ms` or `retention.bytes`, and a " +
-      "record can have 8 MiB unless `max.message.bytes` is lower. The settings of Kafka's " +
-      "storage are ignored, whatever their values.",
-    lines: [/\(2 MiB.*Felix 0, Kafka 10$/, /\(segment.bytes=large\).*Felix 0, Kafka 40$/],
+    text: "A topic keeps its records unless it has `retention.ms` or `retention.bytes`. A record " +
+      "can have 8 MiB and any timestamp unless the topic sets a limit. The settings of Kafka's " +
+      "storage, such as `compression.type`, read back but change nothing.",
+    lines: [
+      /\(2 MiB.*Felix 0, Kafka 10$/,
+      /next year's timestamp.*Felix 0, Kafka 32$/,
+      /configs\.(retention.ms|max.message.bytes|compression.type): .* from 5", .* from 5"$/,
+      /configs\.message.timestamp.after.max.ms: .* from 5", .* from 5"$/,
+    ],
   },
   {
     text:
-      "A new topic cannot have replica assignments. A topic's `cleanup.policy` and a broker's " +
-      "configuration cannot be changed.",
+      "A new topic cannot have replica assignments. `delete` cannot be added to or removed from " +
+      "a topic's `cleanup.policy`, and a broker's configuration cannot be changed.",
     lines: [
       /\(assignments\).*Felix 39, Kafka 0$/,
       /^alterConfigs \((other policy\).*Felix 40|broker\).*Felix 42), Kafka 4?0$/,
+      /^configure.*(\w cleanup.policy=|cleanup.policy=.*replace by).* altered.errorCode: Felix 40, Kafka 0$/,
     ],
   },
   {
@@ -86,10 +92,9 @@ export const DIFFERENCES: readonly Difference[] = [
       "if the stream has atomic commits.",
   },
   {
-    text: "Some requests that Kafka refuses are accepted: a timestamp far in the future, a batch " +
-      "with a base offset, a null setting, InitProducerId with an id but no epoch.",
+    text: "Some requests that Kafka refuses are accepted: a batch with a base offset, a null " +
+      "setting, InitProducerId with an id but no epoch.",
     lines: [
-      /next year's timestamp.*Felix 0, Kafka 32$/,
       /\(base offset.*Felix 0, Kafka 87$/,
       /null setting.*Felix 0, Kafka 40$/,
       /producer without an epoch.*Felix 0, Kafka 42$/,

@@ -1,10 +1,11 @@
-// `deno task compare-kafka [--seed N] [--seeds N]`: sends the same seeded sequences of requests to
-// Felix and to Apache Kafka, step by step. Rule: it fails on any difference in what a client sees
-// that `differences.ts` does not list.
+// `deno task compare-kafka [--seed N] [--seeds N] [--only STEP]`: sends the same seeded sequences
+// of requests to Felix and to Apache Kafka, step by step. Rule: it fails on any difference in what
+// a client sees that `differences.ts` does not list.
 
 import { parseArgs } from "node:util";
 import { Random } from "../../simulation/random.ts";
 import { print } from "../../support/print.ts";
+import { configure } from "./config_steps.ts";
 import { type Difference, DIFFERENCES } from "./differences.ts";
 import { GROUP_STEPS } from "./group_steps.ts";
 import { consume, RECORD_STEPS } from "./record_steps.ts";
@@ -21,6 +22,8 @@ const ONE_SIDED_WRITE = [
   /\) (Join|Sync|Leave)Group\S*errorCode: (Felix 0,|.*Kafka 0$)/,
   /^produce.*\) end:|baseOffset|created:|failed at/,
 ];
+const text = { type: "string" } as const;
+const { values } = parseArgs({ options: { seed: text, seeds: text, only: text } });
 const { produce, produceOnce, fetch } = RECORD_STEPS;
 const { rebalance, commit } = GROUP_STEPS;
 /** The steps that build up state are listed repeatedly, so that they are drawn more often. */
@@ -28,10 +31,11 @@ const STEPS = [
   TOPIC_STEPS,
   RECORD_STEPS,
   GROUP_STEPS,
+  { configure },
   ...Array(3).fill({ produce, produceOnce, fetch, rebalance, commit }),
-].flatMap((steps) => Object.entries<Step>(steps));
+].flatMap((steps) => Object.entries<Step>(steps))
+  .filter(([name]) => name === (values.only ?? name));
 
-const { values } = parseArgs({ options: { seed: { type: "string" }, seeds: { type: "string" } } });
 const firstSeed = Number(values.seed ?? Math.floor(Math.random() * 1e9));
 const seeds = Number(values.seeds ?? 1000);
 const listed = new Map<Difference, number>();
@@ -43,6 +47,9 @@ function differingLines(step: string, felix: Session, kafka: Session): string[] 
   const paths = [...new Set([...felix.seen.keys(), ...kafka.seen.keys()])]
     .filter((path) => felix.seen.get(path) !== kafka.seen.get(path));
   const shared = paths.filter((path) => felix.seen.has(path) && kafka.seen.has(path));
+  // What follows a refusal on one side only is no further difference.
+  const refusal = shared.find((path) => step === "configure" && /^(Create|altered)/.test(path));
+  if (refusal !== undefined) shared.splice(0, Infinity, refusal);
   const ends = paths.includes("end") ? ["end"] : paths;
   return (shared.length > 0 ? shared : ends).map((path) =>
     `${step} (${felix.choices.join("; ")}) ${path}: ` +

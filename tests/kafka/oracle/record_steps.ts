@@ -51,7 +51,7 @@ const patched = (patch: (header: DataView) => void) => (batch: Uint8Array): Uint
   return batch;
 };
 const attributed = (bits: number) => patched((view) => view.setInt16(AT.attributes, bits));
-const gzipped = (batch: Uint8Array) =>
+export const gzipped = (batch: Uint8Array): Uint8Array =>
   attributed(1)(
     Uint8Array.of(...batch.subarray(0, AT.records), ...gzipSync(batch.subarray(AT.records))),
   );
