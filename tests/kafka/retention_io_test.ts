@@ -1,7 +1,7 @@
 // What retention does to topics, against `felix dev --kafka`.
 
 import { ErrorCode } from "@felix/kafka";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -37,7 +37,9 @@ Deno.test("retention takes from Kafka clients only what has expired", async (tes
       const queue = felix.queue(policy);
       await queue.configure({ retentionMs: 100 });
       await using _worker = queue.work(() => {});
-      await (await queue.add("first")).result();
+      // On a busy machine the result expires before it is read.
+      await (await queue.add("first")).result()
+        .catch((error) => assertMatch(error.message, /has finished/));
     }
     await poll(async () => await startOf("delete") > 0);
     assertEquals(await startOf("compact"), 0);

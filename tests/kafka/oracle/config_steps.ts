@@ -3,7 +3,7 @@
 // either server reports are compared, so one that Felix lacks is a difference.
 
 import { encodeBatch, ErrorCode, type KafkaRecord } from "@felix/kafka";
-import { DEFAULTS } from "../../../broker/kafka/topic_configs.ts";
+import type { Random } from "../../simulation/random.ts";
 import { bytes } from "../client.ts";
 import { gzipped } from "./record_steps.ts";
 import type { Session } from "./session.ts";
@@ -48,8 +48,12 @@ const PAIRS = [
 /** The comparison's Kafka, or its controller, overrides their defaults. */
 const OVERRIDDEN = ["file.delete.delay.ms", "min.insync.replicas", "segment.index.bytes"];
 
-function drawConfig({ random }: Session, wanted?: string): { name: string; value: string } {
-  const name = wanted ?? random.pick(Object.keys(random.chance(0.5) ? FITTING : DEFAULTS));
+function drawConfig(
+  random: Random,
+  names: readonly string[],
+  wanted?: string,
+): { name: string; value: string } {
+  const name = wanted ?? random.pick(random.chance(0.5) ? Object.keys(FITTING) : names);
   // A tight bound on timestamps makes the result depend on timing, and Kafka cannot open a log
   // with a tiny index.
   const isFitting = name in FITTING &&
@@ -69,10 +73,11 @@ async function describe(s: Session, resourceName: string): Promise<Record<string
 
 export async function configure(s: Session): Promise<void> {
   const { random } = s;
+  const names = Object.keys(await describe(s, s.name)).sort();
   const name = `${s.name}-${random.below(1e9)}`;
   const drawn = random.chance(0.3)
-    ? random.pick(PAIRS).map((name) => drawConfig(s, name))
-    : Array.from({ length: 1 + random.below(3) }, () => drawConfig(s));
+    ? random.pick(PAIRS).map((name) => drawConfig(random, names, name))
+    : Array.from({ length: 1 + random.below(3) }, () => drawConfig(random, names));
   const configs = [...new Map(drawn.map((each) => [each.name, each])).values()];
   s.choices.push(...configs.map(({ name, value }) => `${name}=${value}`));
   const topics = [{ name, numPartitions: 1, replicationFactor: 1, configs }];
@@ -82,7 +87,7 @@ export async function configure(s: Session): Promise<void> {
   await s.until("the topic", async (client) => !(await client.offsetAt(name)).errorCode);
 
   if (random.chance(0.6)) {
-    const change = random.chance(0.3) ? random.pick(configs) : drawConfig(s);
+    const change = random.chance(0.3) ? random.pick(configs) : drawConfig(random, names);
     const isIncremental = random.chance(0.8);
     const operation = isIncremental ? random.pick([SET, SET, DELETE, APPEND, SUBTRACT]) : SET;
     const verb = isIncremental ? ["set", "delete", "append", "subtract"][operation] : "replace by";
@@ -94,7 +99,7 @@ export async function configure(s: Session): Promise<void> {
     s.see("altered", { errorCode: responses[0]!.errorCode });
   }
   // Kafka applies changes in the background, in order. This one marks the end of the earlier ones.
-  const marker = Object.keys(DEFAULTS).find((each) =>
+  const marker = names.find((each) =>
     /^(file|flush|segment\.[jm])/.test(each) && !s.choices.some((choice) => choice.includes(each))
   )!;
   const marked = [{ name: marker, value: "12345", configOperation: SET }];

@@ -38,7 +38,8 @@ export const DIFFERENCES: readonly Difference[] = [
     lines: [
       /\(assignments\).*Felix 39, Kafka 0$/,
       /^alterConfigs \((other policy\).*Felix 40|broker\).*Felix 42), Kafka 4?0$/,
-      /^configure.*(\w cleanup.policy=|cleanup.policy=.*replace by).* altered.errorCode: Felix 40, Kafka 0$/,
+      /^configure.*\w cleanup.policy=.* altered.errorCode: Felix 40, Kafka 0$/,
+      /^configure.*cleanup.policy=.*replace by.* altered.errorCode: Felix 40, Kafka 0$/,
     ],
   },
   {
