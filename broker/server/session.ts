@@ -1,6 +1,6 @@
 // Serves one bidirectional stream: reads frames, checks them in the order of spec/wire.md §10, and
-// responds through one outbox. All frames of one read are handled in one turn, and their responses
-// leave in one write. An error ends the stream, never the connection.
+// responds through one outbox. The frames of one read are handled in one turn or two, whose
+// responses leave in one write each. An error ends the stream, never the connection.
 
 import {
   encodeMessage,
@@ -32,6 +32,11 @@ import type { PublishMessages, SessionControl } from "./session_requests.ts";
 import type { Serve } from "./streams/subscribe.ts";
 import { within } from "./within.ts";
 
+/**
+ * Requests of one read that are served before the others, so that the client and the disk work on
+ * them meanwhile. Otherwise callers that each await one request make the three take turns.
+ */
+const FIRST_TURN = 16;
 /** Answers queued on one stream beyond which its requests are left unread. */
 const MAX_ANSWER_BYTES = 1024 * 1024;
 /** How long a client may leave its answers unread before the stream ends. */
@@ -103,7 +108,8 @@ export class Session implements SessionControl {
         if (view === null) break;
         this.#reader.filled(view);
         this.context.metrics.wire.reads++;
-        for (let pause = this.#turn(); pause !== null; pause = this.#turn()) await pause;
+        const first = this.#connection.isTcp && this.#publisher === null ? FIRST_TURN : Infinity;
+        for (let pause = this.#turn(first); pause !== null; pause = this.#turn()) await pause;
       }
     } catch (error) {
       this.#failed(error);
@@ -113,11 +119,16 @@ export class Session implements SessionControl {
   }
 
   /** Handles the buffered frames. The remaining frames must wait for a returned promise. */
-  #turn(): Promise<void> | null {
+  #turn(maxFrames = Infinity): Promise<void> | null {
     let pause: Promise<void> | null = null;
     if (this.#publisher !== null) this.#publisher.inTurn = true;
     const { answers } = this.#connection;
-    while (!this.#ended && pause === null) {
+    for (let frames = 0; !this.#ended && pause === null; frames++) {
+      if (frames === maxFrames && this.#reader.pendingBytes > 0) {
+        // The first immediate runs before the one that writes the responses.
+        pause = new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+        break;
+      }
       if (answers.full && this.#reader.pendingBytes > 0) {
         pause = this.#unlessSlow(answers.room());
         break;
