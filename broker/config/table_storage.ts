@@ -140,7 +140,7 @@ export const GROUP_SETTINGS = {
   },
   jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "536870912", {
     key: "groups.job_memory_bytes",
-    summary: "Memory for delayed jobs, job ids and schedules; each counts 350 bytes.",
+    summary: "Memory for delayed jobs, job ids and schedules, at 350 bytes each, and for steps.",
   }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {
     key: "groups.ack_fsync",

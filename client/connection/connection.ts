@@ -17,7 +17,6 @@ import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
 import { endpointFor } from "./endpoint.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
 import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
 import type { CarriedStream } from "./shared_connections.ts";
 

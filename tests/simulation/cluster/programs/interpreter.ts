@@ -44,7 +44,7 @@ export function differences(root: Program, observed: Observed): string[] {
         const runs = effects.get(path) ?? [];
         const attempts = program.isRefused ? 1 : program.attempts;
         const decision = program.isRefused ? "refused" : "failed";
-        const decidedMs = effects.get(`${path}=${decision}`)?.[0]!.startMs ?? Infinity;
+        const decidedMs = effects.get(`${path}=${decision}`)?.[0]?.startMs ?? Infinity;
         const rounds = Map.groupBy(
           runs.filter((each) => !wasInterrupted(each)),
           ({ startMs }) => retriesMs.filter((ms) => ms <= Math.min(startMs, decidedMs)).length,
