@@ -20,6 +20,7 @@ import { type KeyPage, type KeysOptions, listKeys } from "./cache_keys.ts";
 import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
+import { MUTEX_SUFFIX } from "./lock.ts";
 import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
 import { Versioned } from "./versioned.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
@@ -53,8 +54,6 @@ export interface CacheLoadOptions extends CallOptions {
 const DEFAULT_LOCK_MS = 10_000;
 const DEFAULT_LEASE_MS = 15_000;
 const MIN_LEASE_MS = 100;
-/** Keeps a lock apart from the key of its name and from that key's `getOrSet` lock. */
-const MUTEX_SUFFIX = "\u001fmutex";
 
 /** A cache. */
 export interface CacheHandle {

@@ -333,3 +333,14 @@ Deno.test("workflows finish although their queues were copied at different momen
     await poll(async () => (await waiting(original)).length === 6);
   });
 });
+
+Deno.test("restoring a cache that has had locks warns that their fences start lower", async () => {
+  await using folder = await temporaryFolder();
+  const [old, next] = [await start(), await start()];
+  await using _old = old.broker, _next = next.broker;
+  await using client = await connectTo(old.broker);
+  await client.cache("profiles").withLock("import", () => {});
+  await done(old.felix, `backup create ${folder.path}`);
+  const { code, err } = await next.felix(`backup restore ${folder.path}`);
+  assertEquals([code, err.match(/\w+ has had locks/g)], [0, ["profiles has had locks"]]);
+});

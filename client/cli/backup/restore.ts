@@ -2,6 +2,8 @@
 // cache is served only once its replicas hold all of its data; rerunning the command resumes an
 // interrupted restore; until nothing is missing, some resource is `restoring`, which stops backups.
 
+import { Buffer } from "node:buffer";
+import { MUTEX_SUFFIX } from "../../cache/lock.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
 import { kindOf, labelOf, nameOf, resourcesOf, shardId, storedShards } from "./manifest.ts";
@@ -31,6 +33,8 @@ export class Restore {
   readonly #progress: Progress;
   /** The entries that the control plane has refused. */
   readonly refused: Missing[] = [];
+  /** The labels of the caches in which a lock was seen. */
+  readonly #locking = new Set<string>();
   /** Whether a transfer has timed out. */
   #isHurried = false;
 
@@ -224,6 +228,7 @@ export class Restore {
           stream.send({ type: "deno.restore_log", log: { log, ...extent, epochs } });
           for (const piece of pieces) {
             for await (const chunk of this.#folder.read(piece)) {
+              if (kindOf(target) === "cache") this.#warnOfLocks(labelOf(target), chunk);
               await stream.sendRecords(chunk);
               sentBytes += chunk.length;
               // Only bytes that no earlier attempt reached count as progress, which restarts the
@@ -238,6 +243,16 @@ export class Restore {
         await stream.message("ok");
       },
     });
+  }
+
+  #warnOfLocks(cache: string, { buffer, byteOffset, length }: Uint8Array): void {
+    if (this.#locking.has(cache)) return;
+    if (!Buffer.from(buffer, byteOffset, length).includes(MUTEX_SUFFIX)) return;
+    this.#locking.add(cache);
+    this.#progress.note(
+      `${cache} has had locks, whose fences start lower again: reset those that your resources ` +
+        "have stored, or they refuse every new holder",
+    );
   }
 
   /** Waits until each shard has a leader, and checks that its logs are complete. */

@@ -1,7 +1,7 @@
 // Adapts what a backup refers to, such as machines, Kafka groups and the time, to the place where
 // it is restored (spec/backup.md §5). Pure. Rule: what cannot be adapted is named in a note.
 
-import { holdsKafkaGroups, labelOf, piecesIn, storedShards } from "./manifest.ts";
+import { holdsKafkaGroups, labelOf, piecesIn } from "./manifest.ts";
 import type { Entry, Manifest, Resource } from "./manifest.ts";
 
 /** A stream or cache of the backup, and the names that it is restored under. */
@@ -46,11 +46,6 @@ export function* notesOn(
   isWhole: boolean,
   nowMs: number,
 ): Generator<string> {
-  // Compaction leaves no trace of a released lock, and one may have been taken after the backup.
-  if (target.stream === undefined && storedShards(source).length > 0 && !holdsKafkaGroups(source)) {
-    yield `if ${labelOf(target)} has had locks, their fences start lower again: ` +
-      "reset those that your resources have stored, or they refuse every new holder";
-  }
   if (target.stream === undefined || piecesIn(manifest, source).length === 0) return;
   const [label, maxAge] = [labelOf(target), maxAgeOf(target)];
   const backupAge = (nowMs - Date.parse(manifest.started_at)) / 1000;

@@ -3,7 +3,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { BackupFolder } from "./folder.ts";
 import { type Manifest, type Resource, shardId } from "./manifest.ts";
-import { notesOn } from "./restore_fit.ts";
 import { planRestore } from "./restore_plan.ts";
 import type { Site } from "./site.ts";
 
@@ -50,12 +49,4 @@ Deno.test("a copy keeps its records for as long as the original had left", async
 Deno.test("a topic that is restored alone says that its groups' offsets are not", async () => {
   assertMatch((await plan(ORDERS, "orders", [GROUPS])).notes.join(), /Kafka .* not restored/);
   assertEquals((await plan(ORDERS, "orders-old", [GROUPS])).notes, []);
-});
-
-Deno.test("a restored cache comes with a warning about the fences of its locks", () => {
-  const locks = { ...GROUPS, namespace: "ns", cache: "locks" };
-  const notes = (source: Resource) =>
-    [...notesOn({ source, target: source }, { shards: {} } as Manifest, true, 0)].join();
-  assertMatch(notes(locks), /ns\/locks has had locks, their fences start lower/);
-  assertEquals(notes(GROUPS), "");
 });
