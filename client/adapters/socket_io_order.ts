@@ -1,7 +1,12 @@
 // Keeps what a server sends to its own sockets in the order of its calls (spec/client.md §20).
-// Rule: an event waits for its place in the log, and whatever follows it to a socket waits for it.
+// Rule: an event waits for its place in the log, and whatever follows it to a socket waits for it,
+// unless the log has stalled.
 
 import { Deque } from "../internal/deque.ts";
+import { backgroundTimeout } from "../runtime/runtime.ts";
+
+/** The log has stalled after this many pauses without progress. A busy process skips none. */
+const STALL = { pauses: 10, pauseMs: 300 };
 
 /** The last event that a socket or its connection has waited for. */
 const LAST = Symbol();
@@ -17,6 +22,7 @@ interface Connection {
 export interface Socket {
   [LAST]?: Turn;
   readonly nsp: { readonly name: string };
+  readonly connected: boolean;
   readonly conn: Connection;
   readonly client: {
     readonly encoder: { encode(packet: object): unknown };
@@ -31,7 +37,7 @@ export class Turn {
   sockets: Socket[] = [];
   /** Sends it; set once it is read back or has failed. */
   send: (() => void) | null = null;
-  /** The writes that wait for it; `null` once it is sent. */
+  /** The writes that wait for it; `null` once it is sent, or they have passed it. */
   followers: (() => void)[] | null = [];
 
   /** `isFor` tells whether a socket that recovers with these rooms has missed the event. */
@@ -44,11 +50,20 @@ export class Turn {
     socket[LAST] = conn[LAST] = this;
     this.sockets.push(socket);
   }
+
+  /** Lets the writes go that wait for it. */
+  release(): void {
+    const { followers } = this;
+    this.followers = null;
+    for (const follow of followers ?? []) follow();
+  }
 }
 
 /** The events that are not yet sent, oldest first. */
 export class Turns extends Deque<Turn> {
   #isAdvancing = false;
+  #pauses = 0;
+  #stopWatching: (() => void) | undefined;
 
   /** Sends the oldest events, as far as they are ready. */
   advance(): void {
@@ -57,14 +72,20 @@ export class Turns extends Deque<Turn> {
     this.#isAdvancing = true;
     while (this.peek()?.send) {
       const turn = this.shift()!;
+      if (!turn.followers) turn.sockets = turn.sockets.filter(({ connected }) => connected);
       turn.send!();
-      const followers = turn.followers!;
-      turn.send = turn.followers = null;
-      turn.sockets = [];
-      for (const follow of followers) follow();
+      [turn.send, turn.sockets, this.#pauses] = [null, [], 0];
+      turn.release();
     }
     this.#isAdvancing = false;
+    if (this.size > 0) this.#stopWatching ??= backgroundTimeout(this.#watch, STALL.pauseMs);
+    else this.#stopWatching = void this.#stopWatching?.();
   }
+
+  readonly #watch = (): void => {
+    this.#stopWatching = backgroundTimeout(this.#watch, STALL.pauseMs);
+    if (++this.#pauses >= STALL.pauses) { for (const turn of this) turn.release(); }
+  };
 }
 
 /** The socket, or a stand-in for it whose writes wait for its earlier events. */

@@ -238,6 +238,22 @@ testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
     assertEquals(await io.of("/doc-1").fetchSockets(), []);
   }),
 
+  "in a stall, acks and disconnects pass the events that wait": scene(async (scene) => {
+    const { world, io, broker } = scene;
+    const [stays, leaves] = [await world.browser(0), await world.browser(0)];
+    const socketOf = ({ socket }: Browser) => io.sockets.sockets.get(socket.id);
+    socketOf(stays).on("ask", (ack: (answer: string) => void) => ack("answer"));
+    broker.signal("SIGSTOP");
+    using stall = new DisposableStack();
+    stall.defer(() => broker.signal("SIGCONT"));
+    io.emit("during");
+    socketOf(leaves).disconnect(true);
+    assertEquals(await within(stays.socket.emitWithAck("ask"), "the ack", 20_000), "answer");
+    await poll(() => !leaves.socket.connected);
+    stall.dispose();
+    await stays.receives("during");
+  }),
+
   "a stall fills a bounded buffer, which is then delivered": scene(async (scene) => {
     const { world, io, broker, codes } = scene;
     const browser = await world.browser(1);
