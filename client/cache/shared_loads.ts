@@ -49,7 +49,8 @@ export class SharedLoads {
   async join(request: LoadRequest, options: CallOptions): Promise<Uint8Array> {
     options.signal?.throwIfAborted();
     const id = idOf(request.cache, request.key);
-    const { promise: ended, reject } = Promise.withResolvers<never>();
+    let reject!: (reason: unknown) => void;
+    const ended = new Promise<never>((_, fail) => reject = fail);
     const { timeoutMs = 0 } = options;
     const message = `the value was not loaded within ${timeoutMs} ms`;
     const expire = () => reject(new TimeoutError(timeoutMs, { message, operation: OPERATION }));

@@ -48,6 +48,12 @@ Deno.test("in the client, only a call decides that an outcome is unknown", () =>
   assertEquals(paths.map((path) => check(lint, `client/${path}`, text).length), [0, 0, 0, 0, 1]);
 });
 
+Deno.test("the client library uses no static method that Node 20 lacks", () => {
+  const paths = ["client/cache/a.ts", "client/cli/a.ts", "client/a_test.ts", "broker/a.ts"];
+  const findings = paths.map((path) => check(lint, path, "Promise.withResolvers();\n").length);
+  assertEquals(findings, [1, 0, 0, 0]);
+});
+
 Deno.test("leftover work markers are found in comments, not in strings or code", () => {
   const marker = ["TO", "DO"].join("");
   assertEquals(check(lint, "a.ts", `const a = "${marker}";\n`), []);

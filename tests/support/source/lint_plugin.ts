@@ -106,6 +106,15 @@ const rules = {
     }),
   ),
 
+  "runs-on-node-20": rule(
+    (path) => /^(?:client\/(?!cli\/)|wire\/|testing\.ts$)/.test(path) && !isForTests(path),
+    (report) =>
+      members(
+        /^(?:Promise\.(?:withResolvers|try)|(?:Map|Object)\.groupBy|Array\.fromAsync)$/,
+        (node, name) => report(node, `${name}: Node 20 lacks it`),
+      ),
+  ),
+
   "only-reexports": rule((path) => /^[a-z]+\/(?:[a-z]+\/)*mod\.ts$/.test(path), (report) => ({
     Program({ body }) {
       for (const node of body) {
