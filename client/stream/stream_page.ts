@@ -206,7 +206,9 @@ async function chooseNewest(
 ) {
   const { last = 0, end } = options;
   const maxBytes = options.maxBytes || Infinity;
-  if (!(last >= 1 && Math.floor(last) === last)) refuse(`last must not be ${last}`, route);
+  if (!(last >= 1 && Math.floor(last) === last)) {
+    refuse("last must be a whole number, at least 1", route);
+  }
   shards ??= [...Array((await askRouting(context, route, options)).shards).keys()];
   if (shards.length > 1 && (end ?? options.logId) !== undefined) {
     refuse("end and logId belong to one shard: give shard", route);
@@ -229,7 +231,7 @@ async function chooseNewest(
       count += answer.records.length;
       before = answer.next_offset;
       if (answer.is_end || count >= last || bytes > maxBytes) {
-        return { ...part, rest: pages.flat() };
+        return { ...part, rest: pages.flat(), hasMore: !answer.is_end };
       }
     }
   }));
@@ -239,9 +241,11 @@ async function chooseNewest(
   for (let bytes = 0; chosen.length < last;) {
     const part = parts.reduce((newest, each) => timeIn(each) >= timeIn(newest) ? each : newest);
     const record = part.rest.pop();
-    if (record === undefined) break;
-    isCut = (bytes += sizeOf(record)) > maxBytes && chosen.length > 0;
-    if (isCut) break;
+    // A record that alone exceeds `maxBytes` ends the reading of its shard.
+    isCut = record === undefined
+      ? parts.some(({ hasMore }) => hasMore)
+      : (bytes += sizeOf(record)) > maxBytes && chosen.length > 0;
+    if (isCut || record === undefined) break;
     chosen.push([record, part.shard]);
     part.start = record.offset;
   }

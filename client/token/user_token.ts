@@ -57,14 +57,16 @@ function fullPermissions(allow: string, tenant: string, namespace: string): stri
 /** Puts `names` into the filter of an entry of `allow`. @throws {InvalidArgumentError} */
 function withNames(allow: string, names: CreateTokenOptions["names"]): string {
   const [, head, template] = /^([^:]+:filter:[^/]*\/)(.*)$/s.exec(allow) ?? [];
-  if (template === undefined) return allow;
   const refuse = (message: string): never => {
     throw new InvalidArgumentError({ message, operation });
   };
+  const stray = Object.keys(names ?? {}).find((name) => (head ?? allow).includes(`{${name}}`));
+  if (stray) refuse(`{${stray}} is filled in only in the FILTER of ACTION:filter:STREAM/FILTER`);
+  if (template === undefined) return allow;
   const filter = template.replace(/\{(\w+)\}/g, (_, name: string) => {
     const value = names?.[name];
     if (typeof value === "string" && !/^[*>]?$|\./.test(value)) return value;
-    return refuse(`names.${name} must be one token: text without a dot, and not * or >`);
+    return refuse(`names.${name} must be a string without a dot, and not empty, * or >`);
   });
   const problem = filtersProblem([filter]);
   return problem === null ? head + filter : refuse(problem);

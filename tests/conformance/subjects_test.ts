@@ -225,6 +225,16 @@ testsOnOneBroker("subjects", { durable: true }, {
   "a page is scanned until a record matches or the log ends": withClient(pages),
   "malformed filters and subjects are refused by the client and the broker": invalid,
   "a permission on subjects allows only filters and records within it": permissions,
+  "the newest records are not complete if one alone exceeds maxBytes": async (
+    broker,
+    namespace,
+  ) => {
+    await using client = await connectTo(broker, { namespace });
+    const stream = client.stream("events");
+    for (const text of ["a", "b"]) await stream.publish(text.repeat(200), { subject: "s" });
+    const { records, isEnd } = await stream.read({ subjects: ["s"], last: 5, maxBytes: 100 });
+    assertEquals([records.map((each) => each.text()[0]), isEnd], [["b"], false]);
+  },
   "a permission on a filter covers what the filter matches": filterPermissions,
 });
 

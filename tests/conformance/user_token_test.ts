@@ -71,6 +71,10 @@ testWithPermissions(
     for (const room of ["", "*", ">", "7.staff", undefined as never]) {
       assertEquals(await codeOf(tokenFor(room)), "invalid_argument");
     }
+    for (const other of ["cache.read:sessions/{room}:*", "stream.read:filter:chat-{room}/>"]) {
+      const token = backend.createToken({ subject: "ada", allow: [other], names: { room: "7" } });
+      assertEquals(await codeOf(token), "invalid_argument");
+    }
     const { controlPlane: _, ...options } = felix.options;
     await using user = await connect({ ...options, token: await tokenFor("a/{b}*") });
     const codes = ["rooms.a/{b}*.x", "rooms.a/{b}c.x", "rooms.a/{b}*.x.y"]
