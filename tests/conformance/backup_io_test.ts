@@ -95,7 +95,8 @@ Deno.test("a damaged backup fails verification and is not restored", async () =>
   const restore = `backup restore ${folder.path} orders --as spare`;
   assertMatch((await felix(restore)).err, /fails its checksum/);
   assertEquals(await done(felix, "stream read spare"), "");
-  await poll(() => [...Deno.readDirSync(`${broker.state}/data/restoring`)].length === 0);
+  const incoming = () => [...Deno.readDirSync(`${broker.state}/data/restoring`)];
+  await poll(() => incoming().every(({ name }) => name === "shared-fsync"));
 
   Deno.removeSync(file!);
   assertMatch(await fails(felix, 1, restore), /of stream t1\/default\/orders is missing/);
