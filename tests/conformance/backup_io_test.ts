@@ -31,6 +31,9 @@ async function start(env = {}) {
   return { broker, felix: felixIn(broker.state, { FELIX_DEV_FILE: `${broker.state}/dev.json` }) };
 }
 
+const restoresOn = ({ state }: DevBroker) =>
+  [...Deno.readDirSync(`${state}/data/restoring`)].filter(({ name }) => name !== "shared-fsync");
+
 const dataFiles = (folder: string) =>
   Array.from(Deno.readDirSync(`${folder}/data`), ({ name }) => `${folder}/data/${name}`);
 
@@ -95,8 +98,7 @@ Deno.test("a damaged backup fails verification and is not restored", async () =>
   const restore = `backup restore ${folder.path} orders --as spare`;
   assertMatch((await felix(restore)).err, /fails its checksum/);
   assertEquals(await done(felix, "stream read spare"), "");
-  const incoming = () => [...Deno.readDirSync(`${broker.state}/data/restoring`)];
-  await poll(() => incoming().every(({ name }) => name === "shared-fsync"));
+  await poll(() => restoresOn(broker).length === 0);
 
   Deno.removeSync(file!);
   assertMatch(await fails(felix, 1, restore), /of stream t1\/default\/orders is missing/);
@@ -238,8 +240,7 @@ Deno.test("another process's backup is not pruned until that process is killed",
   assertEquals(dataFiles(folder.path).length, 1, "the killed command's data is deleted");
 
   await using reader = slowly(`backup restore ${folder.path} orders --backup 1 --as spare`);
-  const incoming = `${broker.state}/data/restoring`;
-  await poll(() => [...Deno.readDirSync(incoming)].length > 0, { deadlineMs: 60_000 });
+  await poll(() => restoresOn(broker).length > 0, { deadlineMs: 60_000 });
   assertMatch(await done(felix, prune), /^Deleted 0 backups.*\nBackup 1 stays: it is in use/);
   assertMatch(await done(felix, `backup create ${folder.path} --keep 1`), /Backup 1 stays/);
   await kill(reader);
