@@ -115,7 +115,8 @@ export interface CacheHandle {
   /**
    * Gets a key's value, or loads and stores it. Of all callers in all processes, one runs `load`
    * and the others wait. If `load` throws, nothing is stored and the callers in this client get its
-   * error; nor is a value stored whose key was written or deleted while it loaded. The signal passed to `load` aborts when the last caller stops waiting.
+   * error; nor is a value stored whose key was written or deleted while it loaded. The signal
+   * passed to `load` aborts when the last caller stops waiting.
    * @throws {ConnectionError} the client is disconnected; the call does not wait for a broker
    * @throws {UnsupportedError} the broker does not support entry versions
    */

@@ -1,5 +1,5 @@
-// The clients that wait for a lock, in order of arrival (spec/client.md §9.1). They are listed in an
-// entry of their own, and a holder reserves the lock for the first instead of deleting it. Rule:
+// The clients that wait for a lock, in order of arrival (spec/client.md §9.1). They are listed in
+// an entry of their own, and a holder reserves the lock for the first instead of deleting it. Rule:
 // the line decides only the order, never exclusion, so a failure to change it is ignored.
 
 import type { CallOptions } from "../types.ts";

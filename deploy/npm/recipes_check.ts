@@ -1,5 +1,5 @@
-// `deno task test-recipes`: runs the code of docs/serverless.md with the packaged client, in Next.js
-// and in a process that is frozen between invocations, as a Lambda is.
+// `deno task test-recipes`: runs the code of docs/serverless.md with the packaged client, in
+// Next.js and in a process that is frozen between invocations, as a Lambda is.
 
 import { assertEquals } from "@std/assert";
 import { dirname } from "@std/path";

@@ -80,7 +80,7 @@ Deno.test("qmux: reads and writes the bytes captured from other implementations"
   assertEquals(textOf(await readAll(stream)), "hi!");
 });
 
-Deno.test("qmux: the reads of many streams complete in equal parts, and all at the end", async () => {
+Deno.test("qmux: the reads of many streams complete in parts, and all at the end", async () => {
   const later: (() => void)[] = [];
   const server = new End("server", {}, later).feed(PARAMETERS);
   const frames = (type: string, data: string) =>

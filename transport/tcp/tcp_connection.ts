@@ -1,6 +1,6 @@
 // A QMux session on a TLS socket. The socket is always read, because pausing it does not stop the
-// sender in Deno; QMux credit bounds the input instead. One write is in flight at most. It waits for
-// the end of the event loop's turn, unless the recent writes have gained nothing from that.
+// sender in Deno; QMux credit bounds the input instead. One write is in flight at most. It waits
+// for the end of the event loop's turn, unless the recent writes have gained nothing from that.
 
 import { clearImmediate, setImmediate } from "node:timers";
 import type { Socket } from "node:net";

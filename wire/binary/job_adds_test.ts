@@ -1,3 +1,5 @@
+// Binary adds and receipts mean the same as their JSON, and damage is refused.
+
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter } from "../byte_writer.ts";

@@ -1,6 +1,7 @@
-// The misses of a cache shard that clients are loading values for (spec/semantics.md §6.1). Deleting
-// an absent key appends nothing, so only this memory can tell a loader that its value is outdated.
-// Rule: a miss's version holds until its key is written or deleted, and in no other `OpenMisses`.
+// The misses of a cache shard that clients are loading values for (spec/semantics.md §6.1).
+// Deleting an absent key appends nothing, so only this memory can tell a loader that its value is
+// outdated. Rule: a miss's version holds until its key is written or deleted, and in no other
+// `OpenMisses`.
 
 /** The versions of misses start here, far above any offset. */
 const FIRST_MISS_VERSION = 2 ** 52;

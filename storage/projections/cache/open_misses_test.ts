@@ -1,3 +1,5 @@
+// When the version of a miss holds, and the bound on their memory.
+
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { OpenMisses } from "./open_misses.ts";
 

@@ -1,8 +1,8 @@
-// `deno task bench everyday [ROW...] [--beside CHECKOUT] [--smoke]`: ordinary code on the settings of
-// a new installation, where each caller awaits one call at a time. Felix uses TLS and fsync. Every
-// row has one Redis with fsync and without TLS. One broker is also compared with Redis with TLS, and
-// three servers with Valkey and JetStream on three. "Bare" does the same writes and fsyncs with
-// `node:tls` alone, one file a queue. `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
+// `deno task bench everyday [ROW...] [--beside CHECKOUT] [--smoke]`: ordinary code on the settings
+// of a new installation, where each caller awaits one call at a time. Felix uses TLS and fsync.
+// Every row has one Redis with fsync and without TLS. One broker is also compared with Redis with
+// TLS, and three servers with Valkey and JetStream on three. "Bare" does the same writes and fsyncs
+// with `node:tls` alone, one file a queue. `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { Kvm } from "@nats-io/kv";

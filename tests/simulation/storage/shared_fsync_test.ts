@@ -174,7 +174,7 @@ Deno.test("shared fsync: no copy of a large batch, or while it is off", async ()
   assertEquals([other.list("/data/shared-fsync"), other.list("/data/restoring")], [null, null]);
 });
 
-Deno.test("shared fsync: a lone log's small writes go into zeros that are no torn write", async () => {
+Deno.test("shared fsync: a lone log writes into zeros, which are no torn write", async () => {
   const { disk, logs } = await sharing();
   const [size, end] = [disk.fileSize(FILE), framesEnd(disk)];
   await logs[0]!.append(recordOf("alone"));
