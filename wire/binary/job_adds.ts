@@ -2,6 +2,7 @@
 // message without the members that change from frame to frame. Both sides remember the last head of
 // a stream, so it is encoded and decoded once. Rule: both forms decode to the same message.
 
+import { read16, read32, read64 } from "../big_endian.ts";
 import { ByteWriter } from "../byte_writer.ts";
 import { beginFrame, endFrame, HEADER_BYTES } from "../frame.ts";
 import { decodeRequest } from "../json/json_decode.ts";
@@ -68,23 +69,23 @@ export class AddReader {
 
   /** The jobs' payloads are views of `payload`. @throws {WireError} `malformed` */
   decode(payload: Uint8Array): Add | Added {
-    const fixed = 3 + (payload[1]! << 8 | payload[2]!);
+    const fixed = 3 + read16(payload, 1);
     let at = fixed + FIXED_BYTES;
     if (at > payload.length || fixed > 3 + MAX_HEAD_BYTES) throw malformed("a truncated add");
     const head = this.#headIn(payload, fixed);
-    const [request_id, number] = [u64At(payload, fixed), u32At(payload, fixed + 16)];
+    const [request_id, number] = [read64(payload, fixed), read32(payload, fixed + 16)];
     if (head.type === "deno.job_added" && at + 8 === payload.length && number <= JOB_LIMITS.batch) {
       const origin = head.jobs[0]?.origin;
       const jobs = [];
-      for (let offset = u64At(payload, at); jobs.length < number; offset++) {
+      for (let offset = read64(payload, at); jobs.length < number; offset++) {
         jobs.push(origin === undefined ? { offset } : { offset, origin });
       }
-      return { ...head, request_id, jobs, clock_ms: u64At(payload, fixed + 8) };
+      return { ...head, request_id, jobs, clock_ms: read64(payload, fixed + 8) };
     }
     if (head.type !== "deno.job_add") throw malformed("neither an add nor its receipts");
     const jobs = [];
     while (at < payload.length) {
-      const end = at + 4 + u32At(payload, at);
+      const end = at + 4 + read32(payload, at);
       if (end > payload.length || jobs.length > JOB_LIMITS.batch) throw malformed("invalid jobs");
       jobs.push({ payload: payload.subarray(at + 4, at = end) });
     }
@@ -134,13 +135,4 @@ function sharesHead(head: Add | Added, next: Add | Added): boolean {
     next.stream === head.stream && next.shard === head.shard && next.group === head.group &&
     next.namespace === head.namespace && next.tenant_id === head.tenant_id &&
     next.shards === head.shards && next.routing === head.routing;
-}
-
-function u32At(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! << 24 | bytes[at + 1]! << 16 | bytes[at + 2]! << 8 | bytes[at + 3]!) >>> 0;
-}
-
-function u64At(bytes: Uint8Array, at: number): bigint {
-  const [high, low] = [u32At(bytes, at), u32At(bytes, at + 4)];
-  return high < 2 ** 21 ? BigInt(high * 2 ** 32 + low) : BigInt(high) << 32n | BigInt(low);
 }
