@@ -15,8 +15,9 @@ export class OpenMisses {
   #bytes = 0;
   #next = FIRST_MISS_VERSION + Math.floor(Math.random() * 2 ** 51);
 
-  /** The version of a miss of `key`; `null` if too many are open. */
+  /** The version of a miss of `key`; `null` if too many are open, or the key is too long. */
   open(key: string, nowMs: number): number | null {
+    if (bytesOf(key) > BUDGET_BYTES) return null;
     const version = this.#misses.get(key)?.version ?? this.#next++;
     this.close(key);
     for (const [oldest, { sinceMs }] of this.#misses) {

@@ -15,6 +15,7 @@ Deno.test("loaders of one key share a version, which a write ends", () => {
 
 Deno.test("open misses are bounded, and only abandoned ones make room", () => {
   const misses = new OpenMisses();
+  assertEquals(misses.open("x".repeat(2 ** 20), 0), null);
   const first = misses.open("first", 0)!;
   let count = 0;
   while (misses.open(`${count}`.padEnd(1000), 1) !== null) assert(++count < 1000);
