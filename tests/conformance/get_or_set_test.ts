@@ -82,7 +82,7 @@ Deno.test("getOrSet", async (test) => {
     }
   });
 
-  await test.step("a caller that comes after another client's delete loads anew", async () => {
+  await test.step("a caller that comes after another client's delete loads again", async () => {
     const { load, started, finish } = heldLoader();
     const early = text(a.getOrSet("late", load));
     await started;

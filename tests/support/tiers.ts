@@ -29,7 +29,9 @@ export function hasSlowName(path: string): boolean {
 /** Whether a test file starts clusters of real processes. Such files run one at a time. */
 export function startsClusters({ path, text }: { path: string; text: string }): boolean {
   return path.startsWith("tests/cluster/") ||
-    /^import .*\/(?:clusters\/machines|dev_cluster|replicated_cluster)\.ts";$/m.test(text) &&
+    /^(?:import|\} from) .*\/(?:clusters\/machines|dev_cluster|replicated_cluster)\.ts";$/m.test(
+        text,
+      ) &&
       !path.startsWith("tests/simulation/");
 }
 

@@ -34,6 +34,8 @@ Deno.test("a file starts clusters if it is in tests/cluster or imports such a fi
     starts("tests/http/a_test.ts", "../support/servers.ts"),
     starts("console/a_test.ts", "./machines.ts"),
   ], [true, true, false, false]);
+  const text = 'import {\n  A,\n} from "../support/clusters/dev_cluster.ts";\n';
+  assertEquals(startsClusters({ path: "tests/deploy/a_test.ts", text }), true);
 });
 
 Deno.test("only the conformance suite skips tests for lack of permissions", async () => {
