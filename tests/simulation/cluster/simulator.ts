@@ -1,16 +1,13 @@
 // Runs simulations in a worker, so that the caller keeps its real clock. A seed that crashes the
 // worker or spins without advancing virtual time fails, and the next seed gets a new worker.
 
-import { within } from "../../support/poll.ts";
+import process from "node:process";
 import type { ScenarioTask } from "./scenario.ts";
 import type { Outcome, Task } from "./simulation.ts";
 import type { SpinWatch } from "./spin_watch.ts";
+import { type Sample, TimeLimits } from "./time_limits.ts";
 
-/**
- * If one simulated event takes this much real time, the seed is replayed to tell an endless loop
- * from a busy machine.
- */
-const SUSPECT_MS = 2000;
+const SAMPLE_MS = 1000;
 
 export class Simulator implements Disposable {
   #worker: Worker | null = null;
@@ -19,23 +16,24 @@ export class Simulator implements Disposable {
   async run(task: Task | ScenarioTask): Promise<Outcome> {
     const progress = newProgress();
     const failure = Promise.withResolvers<never>();
+    const limitMs = 600_000 + ("seconds" in task ? 5000 * task.seconds : 0);
+    const limits = new TimeLimits(sample(progress), limitMs);
     let replay: Simulator | null = null;
-    let lastEvent = 0;
     const timer = setInterval(() => {
-      const event = Atomics.load(progress, 0);
-      if (event !== lastEvent) {
+      const now = sample(progress);
+      const verdict = limits.judge(now);
+      if (verdict === "exceeded") failure.reject(`the seed ran out of time at event ${now.event}`);
+      if (verdict !== "suspect") {
         replay?.[Symbol.dispose]();
-        [replay, lastEvent] = [null, event];
-      } else if (event > 0 && replay === null) {
+        replay = null;
+      } else if (replay === null) {
         replay = new Simulator();
-        replay.#send({ ...task, output: "none" }, { progress: newProgress(), suspect: event })
+        replay.#send({ ...task, output: "none" }, { progress: newProgress(), suspect: now.event })
           .catch(failure.reject);
       }
-    }, SUSPECT_MS);
+    }, SAMPLE_MS);
     try {
-      const limitMs = 600_000 + ("seconds" in task ? 5000 * task.seconds : 0);
-      const outcome = Promise.race([this.#send(task, { progress }), failure.promise]);
-      return await within(outcome, "in real time, the seed", limitMs);
+      return await Promise.race([this.#send(task, { progress }), failure.promise]);
     } catch (error) {
       this[Symbol.dispose]();
       return { timeline: [], violations: [`${error}`], simulatedMs: 0, operations: 0, digest: "" };
@@ -70,4 +68,10 @@ export class Simulator implements Disposable {
 
 function newProgress(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(4));
+}
+
+function sample(progress: Int32Array): Sample {
+  const { user, system } = process.cpuUsage();
+  const event = Atomics.load(progress, 0);
+  return { realMs: performance.now(), cpuMs: (user + system) / 1000, event };
 }
