@@ -16,7 +16,7 @@ import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
 import type { StepContext, StepOptions, WorkflowJob, WorkOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
-import { InvalidArgumentError } from "@felix/client/errors";
+import { type FelixError, InvalidArgumentError } from "@felix/client/errors";
 import { decodeSteps, encode, encodeStep, JobRunner, JSON_CODEC } from "@felix/client/internal";
 import { RunningJob, StoredErrors, WorkerJob } from "@felix/client/internal";
 import type { HandlerRun, QueueLink } from "@felix/client/internal";
@@ -134,7 +134,7 @@ export interface TestJobOptions
   readonly headers?: Readonly<Record<string, string>>;
   /** By name, functions that run in place of steps' own. */
   readonly steps?: Readonly<Record<string, () => unknown>>;
-  /** By name, what `waitFor` returns, also after each restart. Any other wait times out. */
+  /** By name, what `waitFor` returns; each is sent once. Any other wait times out. */
   readonly values?: Readonly<Record<string, unknown>>;
   /** By the name of a `children` call, the handler of one child; by default results are empty. */
   readonly children?: Readonly<Record<string, (data: never, index: number) => unknown>>;
@@ -163,6 +163,7 @@ export interface RunnableJob<Data> extends WorkflowJob<Data>, Pick<TestJob<Data>
   /**
    * Runs `handler` from the top after every wait, restart and failed attempt, with the options of
    * `work`. Resolves to the job's result, or rejects with the error that makes the job dead.
+   * @throws {TestJobError} the job has completed without using one of its steps, values or children
    */
   run<Result>(
     handler: (job: WorkflowJob<Data>) => Result | Promise<Result>,
@@ -199,6 +200,7 @@ interface StoreRequest {
   readonly wakes?: number;
   readonly ids?: string[];
   readonly data?: Uint8Array;
+  readonly awaited?: string[];
 }
 
 function own<Value>(all: Readonly<Record<string, Value>> | undefined, name: string) {
@@ -218,6 +220,8 @@ class MemoryStore {
   #progress: Uint8Array | undefined;
   /** When each `waitFor` without an outcome began. */
   readonly #waits = new Map<string, number>();
+  /** The values that no earlier round of the job has taken. */
+  readonly #values: Map<string, unknown>;
   readonly #children = new Map<string, object>();
   /** Whether a child has ended or a value is ready since the job last waited. */
   #isWoken = false;
@@ -225,6 +229,8 @@ class MemoryStore {
 
   constructor(options: TestJobOptions) {
     this.#options = options;
+    const { values = {} } = options;
+    this.#values = new Map(Object.getOwnPropertyNames(values).map((name) => [name, values[name]]));
     this.attempts = options.attempts ?? 1;
     this.link = this.#linkTo();
   }
@@ -309,6 +315,9 @@ class MemoryStore {
     if (type === "deno.job_park") this.skip(Number(request.delay_ms), request.wakes);
     if (type === "deno.job_restart") {
       this.restarts.push(request.data!);
+      for (const { kind, name } of decodeSteps(this.#steps)) {
+        if (kind === "wait" && !request.awaited!.includes(name)) this.#values.delete(name);
+      }
       [this.#steps.length, this.#progress, this.attempts] = [0, undefined, 1];
       this.#waits.clear();
       this.skip(Number(request.delay_ms));
@@ -320,7 +329,7 @@ class MemoryStore {
     for (const { kind, name, at } of decodeSteps(steps)) {
       if (kind !== "wait") continue;
       this.#waits.set(name, at);
-      this.#isWoken ||= own(this.#options.values, name) !== undefined;
+      this.#isWoken ||= this.#values.get(name) !== undefined;
     }
     this.#steps.push(...steps);
     this.#progress = progress ?? this.#progress;
@@ -332,7 +341,7 @@ class MemoryStore {
 
   /** Ends the wait `name` with its value, or if it has none and `isOver`, with its timeout. */
   #receive(name: string, isOver: boolean): void {
-    const [value, at] = [own(this.#options.values, name), this.#waits.get(name)];
+    const [value, at] = [this.#values.get(name), this.#waits.get(name)];
     if (at === undefined || (value === undefined && !isOver)) return;
     const outcome = value === undefined
       ? { timedOut: true }
@@ -438,6 +447,18 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
   };
 }
 
+/** Refuses the stand-ins of `options` that none of `calls` has used. @throws {TestJobError} */
+function checkUsed(options: TestJobOptions, calls: readonly TestCall[]): void {
+  const kinds = [["steps", "step"], ["values", "waitFor"], ["children", "children"]] as const;
+  const unused = kinds.flatMap(([option, kind]) =>
+    Object.keys(options[option] ?? {})
+      .filter((name) => !calls.some((call) => call.kind === kind && call.name === name))
+      .map((name) => `"${name}" in ${option}`)
+  );
+  if (unused.length === 0) return;
+  throw new TestJobError("invalid_argument", `no call used ${unused.join(", ")}: rename or remove`);
+}
+
 /** Runs `handler` on a worker's engine until the job is completed or dead. */
 async function runToEnd<Data>(
   { data, calls }: { data: Data; calls: TestCall[] },
@@ -449,6 +470,11 @@ async function runToEnd<Data>(
   const { link, link: { codec } } = store;
   const recorded = new Set<string>();
   let failure: unknown;
+  const onError: typeof work.onError = (error, job) => {
+    if ((error as FelixError)?.detail?.reason !== "step_unfinished") failure = error;
+    else if (work.onError === undefined) process.emitWarning(error as Error);
+    return work.onError?.(error, job);
+  };
   const runner = new JobRunner<Data>(link, undefined, (real) => {
     const counts = new Map<string, number>();
     const job = jobWith(real.data, options, store, (call, make) => {
@@ -464,7 +490,7 @@ async function runToEnd<Data>(
     const live = (name: keyof HandlerJob) => [name, { get: () => real[name] }];
     const members = (["attempts", "isLastAttempt", "signal"] as const).map(live);
     return handler(Object.defineProperties(job, Object.fromEntries(members)));
-  }, { ...work, onError: (error, job) => (failure = error, work.onError?.(error, job)) });
+  }, { ...work, onError });
   const payload = encode(codec, data, "testJob");
   const maxAttempts = work.retry?.maxAttempts ?? ATTEMPTS;
   const isLast = () => options.isLastAttempt === true || store.attempts >= maxAttempts;
@@ -475,6 +501,7 @@ async function runToEnd<Data>(
     const { settlement } = await runner.run(held.claim as never, held).finally(stopFollowing) ?? {};
     held.end();
     if (settlement === undefined || settlement.kind === "ack") {
+      checkUsed(options, calls);
       const { result, resultError } = settlement?.outcome ?? {};
       if (resultError === undefined) return result && codec.decode(result);
       throw new TestJobError("invalid_argument", `the result is unusable: ${resultError}`);

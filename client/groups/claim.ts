@@ -253,8 +253,8 @@ export class FelixClaim implements HeldClaim {
   }
 
   async #deadLetter(why: Why | undefined, options: CallOptions): Promise<void> {
-    // Refuse to dead-letter under an expired claim that has no fencing token: the broker would do
-    // it even if another consumer now holds the record.
+    // Refuse to dead-letter under an expired claim that has no fencing token: other brokers would
+    // do it even if another consumer now holds the record.
     if (this.token === undefined && !this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
       throw new StaleClaimError({

@@ -2,7 +2,9 @@
 // talk to each other about jobs, so clients send these.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { AuthError, NotFoundError, UnsupportedError } from "../errors/classes.ts";
+import { outlast } from "../call/call_guard.ts";
+import { NOT_FOUND_RETRY_MS } from "../call/retry_policy.ts";
+import { AuthError, NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { RecordReference } from "../groups/claim_types.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { askShard } from "../routing/ask_shard.ts";
@@ -213,14 +215,16 @@ export class ParentWakes {
 }
 
 /**
- * Cancels children whose parent was removed without a client, as by retention. No broker can do
- * that, so their worker asks before it runs one.
+ * Cancels children whose parent was removed without a client, by retention or with its queue. No
+ * broker can do that, so their worker asks before it runs one.
  */
 export class Orphans {
   readonly #link: QueueLink;
   /** The states of the parents that were asked for since `#askedMs`. */
   readonly #states = new Map<string, Promise<string | undefined>>();
   #askedMs = 0;
+  /** By queue, the first and last time of an unbroken series of `not_found`. */
+  readonly #missing = new Map<string, [firstMs: number, lastMs: number]>();
 
   constructor(link: QueueLink) {
     this.#link = link;
@@ -254,14 +258,36 @@ export class Orphans {
       this.#states.clear();
       this.#askedMs = monotonicMs();
     }
-    const [key, { shard, offset, origin }] = [JSON.stringify(parent), parent];
-    if (!this.#states.has(key)) {
-      const body = { offset: BigInt(offset), ...origin && { origin }, wait_ms: 0 };
-      const asked = linkTo(this.#link.jobs, parent)
-        .ask(shard, "deno.job_get", body, { timeoutMs: PARENT_MS / 4 });
-      this.#states.set(key, asked.then(({ jobs }) => jobs[0]?.state, () => undefined));
-    }
+    const key = JSON.stringify(parent);
+    if (!this.#states.has(key)) this.#states.set(key, this.#ask(parent));
     return this.#states.get(key)!;
+  }
+
+  /** A parent whose queue was deleted or recreated counts as expired. */
+  async #ask(parent: ParentPlace): Promise<string | undefined> {
+    const [link, { shard, offset, origin }] = [linkTo(this.#link.jobs, parent), parent];
+    const body = { offset: BigInt(offset), ...origin && { origin }, wait_ms: 0 };
+    const ask = () => link.ask(shard, "deno.job_get", body, { timeoutMs: PARENT_MS / 4 });
+    const isMissing = (error: unknown) =>
+      error instanceof NotFoundError && error.detail?.reason !== "definition_refused";
+    const { resource } = link.scope.route;
+    try {
+      const { jobs } = await outlast(null, ask, (error) => {
+        if (!isMissing(error)) return null;
+        // A broker may not know a new queue yet, so only a lasting `not_found` means deletion.
+        const [nowMs, [firstMs, lastMs] = [0, -Infinity]] = [
+          monotonicMs(),
+          this.#missing.get(resource),
+        ];
+        const sinceMs = nowMs - lastMs > NOT_FOUND_RETRY_MS ? nowMs : firstMs;
+        this.#missing.set(resource, [sinceMs, nowMs]);
+        return nowMs - sinceMs < NOT_FOUND_RETRY_MS ? PARENT_MS / 4 : null;
+      });
+      this.#missing.delete(resource);
+      return jobs[0]?.state;
+    } catch (error) {
+      return isMissing(error) || error instanceof StaleClaimError ? "expired" : undefined;
+    }
   }
 }
 

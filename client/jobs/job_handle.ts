@@ -263,10 +263,16 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     refuse(isValid ? null : "a value must be defined, and at most 64 KiB", operation);
     // Ask every shard, as a lookup by id does: a sender may not be allowed to read jobs.
     const shards = this.#shard === undefined ? await link.shards(options) : [this.#shard];
-    const body = { ...this.#reference, name, value: bytes };
+    const job = this.#reference;
+    const body = { ...job, name, value: bytes };
     let isDelayed = false;
     for (const shard of shards) {
       const answer = await link.ask(shard, "deno.job_send", body, options).catch(ifGone);
+      if (
+        answer?.outcome === "late" && await this.#followReplacement(job, options).catch(() => {})
+      ) {
+        return await this.send(name, value, options);
+      }
       if (answer?.outcome === "delayed") isDelayed = true;
       else if (answer && answer.outcome !== "unknown") return answer.outcome;
     }

@@ -84,7 +84,16 @@ export class JobRunner<Data> {
     link.core.hooks.optionNames.check(OPERATION, { steps }, { steps: known.STEP });
     checkStepOptions(steps, OPERATION);
     const { maxAttempts } = this.#retry;
-    this.#memory = { link, errors, steps: options.steps, maxAttempts, lingersMs: new Map() };
+    let hasWarned = options.onError !== undefined;
+    const report = (error: Error, job: RunningJob<Data>): void => {
+      const message = `job ${job.id} of ${link.group.stream}: ${error.message}`;
+      if (hasWarned) link.core.hooks.log("warn", message);
+      else link.core.hooks.warn(message);
+      hasWarned = true;
+      void this.#ask(error, job);
+    };
+    const lingersMs = new Map();
+    this.#memory = { link, errors, steps: options.steps, maxAttempts, lingersMs, report };
   }
 
   /** Runs one job. Resolves to `undefined` for a plain ack, which most jobs end with. */

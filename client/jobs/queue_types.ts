@@ -535,7 +535,10 @@ export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "o
    * caught error, which has its class if that is listed here.
    */
   readonly errors?: readonly ErrorClass[];
-  /** Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. */
+  /**
+   * Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. An error with
+   * the reason `step_unfinished` is only a report, and fails no job.
+   */
   readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
 }
 

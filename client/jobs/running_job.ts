@@ -19,7 +19,8 @@ import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
 import { lineOf, type ProgressEntry, progressOf } from "./step_format.ts";
 import type { ChildQueue } from "./steps/children.ts";
-import { type Ending, HandlerRun, type WorkerMemory } from "./steps/handler_run.ts";
+import { type Ending, HandlerRun, isComplete, type WorkerMemory } from "./steps/handler_run.ts";
+import { OpenCalls } from "./steps/open_calls.ts";
 import { runStep } from "./steps/run_step.ts";
 import { delayOf, runChildren, runSleep, runWaitFor } from "./steps/run_waits.ts";
 import { isBrokerFull, stepLimit } from "./steps/step_store.ts";
@@ -46,6 +47,8 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
   readonly #meta: JobMeta;
   #keepsData = false;
   #calls: HandlerRun | undefined;
+  #open: OpenCalls | undefined;
+  #isComplete = false;
   #onEnded: ((ending: Ending) => void) | undefined;
   #addedMs: Promise<bigint | undefined> | undefined;
   #abort: AbortController | undefined;
@@ -110,20 +113,18 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     run: (context: types.StepContext) => Value | Promise<Value>,
     options?: types.StepOptions,
   ): Promise<Value> {
-    return runStep(this.#useCalls(), { name, run, options, job: this });
+    return this.#watch(name, false, runStep(this.#useCalls(), { name, run, options, job: this }));
   }
 
   sleep(name: string, delayMs: number): Promise<void> {
-    return runSleep(this.#useCalls(), name, delayMs);
+    return this.#watch(name, true, runSleep(this.#useCalls(), name, delayMs));
   }
 
-  async waitFor<Value>(
+  waitFor<Value>(
     name: string,
     options?: { readonly timeoutMs?: number | undefined },
   ): Promise<Value> {
-    refuse(typeof (options ?? {}) === "object" ? null : "pass { timeoutMs }", "job.waitFor");
-    this.#link.core.hooks.optionNames.check("job.waitFor", options ?? {}, known.WAIT_FOR);
-    return await runWaitFor(this.#useCalls(), name, options?.timeoutMs) as Value;
+    return this.#watch(name, true, runWaitFor(this.#useCalls(), name, options ?? {}) as never);
   }
 
   async restart(
@@ -154,7 +155,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     options: types.ChildOptions<Input> = {},
   ): Promise<Result[]> {
     const target = queue as unknown as ChildQueue<Input>;
-    return runChildren(this.#useCalls(), name, target, items, options);
+    return this.#watch(name, false, runChildren(this.#useCalls(), name, target, items, options));
   }
 
   async retryAfter(delayMs: number, options: { readonly wholeKey?: boolean } = {}): Promise<never> {
@@ -244,6 +245,8 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
         if (this.#end === undefined) this.#finish(ending.kind === "parked" ? parked : timedOut);
         if (ending.kind === "failed") span?.fail(ending.error, { "felix.job.outcome": "failed" });
         span?.end({ "felix.job.outcome": ending.kind === "parked" ? "parked" : "completed" });
+        this.#isComplete = isComplete(ending);
+        if (this.#isComplete) this.#open?.returned();
         resolve(ending);
       };
       const end = (ending: Ending): void =>
@@ -290,6 +293,15 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     if (reason === undefined || abort === undefined) return;
     if (this.#calls === undefined) abort.abort(reason);
     else this.#calls.whileAborting(() => abort.abort(reason));
+  }
+
+  #watch<Value>(name: string, isWait: boolean, call: Promise<Value>): Promise<Value> {
+    const open = this.#open ??= new OpenCalls((error) =>
+      this.#worker.report?.(error, this as never)
+    );
+    const promise = open.add(name, this.#calls!.step?.name, isWait, call);
+    if (this.#isComplete) open.returned();
+    return promise;
   }
 
   #useCalls(): HandlerRun {

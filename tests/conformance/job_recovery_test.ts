@@ -3,9 +3,10 @@
 
 import type { FelixClient, JobHandle, QueueHandle, StepContext } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
+import { IN_MEMORY } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -60,13 +61,73 @@ test("a restart's delay outlasts the broker and a value", async (queue, _client,
     return job.data === "first" ? job.restart("second", { delayMs: HOUR_MS }) : null;
   }, { concurrency: 1 });
   const job = await queue.add("first", { id: "customer" });
-  await until(job, "parked");
+  await until(job, "delayed");
   await broker.restart();
   assertEquals(await poll(() => job.send("early", 1).catch(() => null)), "stored");
   await (await queue.add("other")).result(SOON);
-  await until(job, "parked");
+  await until(job, "delayed");
   assertEquals([seen, (await job.info())!.data], [["first", "other"], "second"]);
   assert(await queue.job("customer").cancel());
+});
+
+test("a job in a restart's delay is listed, promoted and drained as delayed", async (queue) => {
+  await using _ = queue.work((job) =>
+    job.data === "first" ? job.restart("second", { delayMs: HOUR_MS }) : job.sleep("nap", HOUR_MS)
+  );
+  const [promoted, drained] = [await queue.add("first"), await queue.add("first")];
+  for (const job of [promoted, drained]) await until(job, "delayed");
+  await queue.add("sooner", { delayMs: HOUR_MS / 2 });
+  await queue.add("later", { delayMs: 2 * HOUR_MS });
+  const listed = (state: "delayed" | "parked") =>
+    Array.fromAsync(queue.jobs(state), ({ data }) => data);
+  assertEquals(await listed("delayed"), ["sooner", "second", "second", "later"]);
+  const { delayed, parked = 0, waiting } = await queue.counts();
+  assertEquals([delayed, parked, waiting, await listed("parked")], [4, 0, 0, []]);
+  assert(await promoted.promote());
+  await until(promoted, "parked");
+  assertEquals([await promoted.promote(), await queue.drain()], [false, 0]);
+  assertEquals(await queue.drain({ delayed: true }), 3);
+  assertEquals([(await drained.info())!.state, await listed("parked")], ["cancelled", ["second"]]);
+});
+
+test("a replacement leaves one job, which has the values of those before it", async (queue) => {
+  await using _ = queue.work(async (job) => {
+    if (job.data === "loop") await job.restart("loop", { delayMs: HOUR_MS });
+    return [job.data, ...await Promise.all(["a", "b", "c"].map((name) => job.waitFor(name)))];
+  });
+  const loop = await queue.add("loop", { id: "x" });
+  await until(loop, "delayed");
+  await loop.send("a", 1);
+  const options = { id: "x", replace: true, delayMs: HOUR_MS };
+  const job = await queue.add("second", options);
+  assertEquals([(await loop.info())!.state, await job.send("b", 2)], ["cancelled", "stored"]);
+  await queue.addMany([{ data: "third", ...options }, { data: "last", ...options }]);
+  assertEquals([await job.send("c", 3), await job.send("a", 4)], ["stored", "duplicate"]);
+  assertEquals((await queue.counts()).delayed, 1);
+  await job.promote();
+  assertEquals(await job.result(SOON), ["last", 1, 2, 3]);
+
+  const cancelled = await queue.add("loop", { id: "y" });
+  await until(cancelled, "delayed");
+  await cancelled.send("a", 1);
+  await cancelled.cancel();
+  assertEquals(await (await queue.add(0, { ...options, id: "y" })).send("a", 2), "stored");
+});
+
+test("a worker reports the steps that a completed job has left unfinished", async (queue) => {
+  const [errors, mailed] = [[] as FelixError[], Promise.withResolvers<void>()];
+  await using _ = queue.work(async (job) => {
+    [1, 2].forEach(async (n) => {
+      await job.step(`reserve ${n}`, () => mailed.promise);
+      await job.step(`ship ${n}`, () => {});
+    });
+    await job.step("mail", () => {});
+    mailed.resolve();
+    return "done";
+  }, { onError: (error) => (errors.push(error as FelixError), "deadLetter") });
+  assertEquals(await (await queue.add(null)).result(SOON), "done");
+  assertEquals(errors.map(({ detail }) => detail?.reason), ["step_unfinished"]);
+  assert(errors[0]!.message.includes('"reserve 1", "reserve 2"'));
 });
 
 test("a rerun forgets the named steps, values and children only", async (queue, client) => {
@@ -212,6 +273,19 @@ test("parents that fill the job memory leave room for their children", async (qu
   await first.send("go", true);
   assertEquals(await first.result(SOON), ["done", "done", "done"]);
 }, { FELIX_JOB_MEMORY_BYTES: "40000" });
+
+// It takes ten minutes, so it needs the virtual clock.
+if (IN_MEMORY) {
+  test("children that are nested beyond the job memory die, and say why", async (queue) => {
+    await using _ = queue.work((job) => job.children("deeper", queue, [null]));
+    const top = await queue.add(null);
+    await assertRejects(() => top.result({ timeoutMs: 700_000 }), FelixError, "child 0");
+    const dead = await Array.fromAsync(queue.jobs("dead"));
+    assertMatch(dead.at(-1)!.error!, /no space for nested children.*FELIX_JOB_MEMORY_BYTES/);
+    await top.cancel();
+    assertEquals((await queue.counts()).dead, 0);
+  }, { FELIX_JOB_MEMORY_BYTES: "12000" });
+}
 
 test("waiting for a quota does not count against a job's timeout", async (queue) => {
   let runs = 0;

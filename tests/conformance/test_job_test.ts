@@ -96,9 +96,56 @@ Deno.test("`run` retries a job, and rejects with the error that makes it dead", 
 
 Deno.test("a test job follows a restart, and fails instead of waiting forever", async () => {
   const result = await testJob(0, { values: { tick: 2 } }).run(async (job) =>
-    job.data > 4 ? job.data : job.restart(job.data + await job.waitFor<number>("tick"))
+    job.data > 4
+      ? job.data
+      : job.restart(job.data + (await job.waitFor<number>("tick", { timeoutMs: 1 }) ?? 5))
   );
-  assertEquals(result, 6);
+  assertEquals(result, 7, "the value is delivered once");
+  const kept = await testJob(0, { values: { tick: 2 } }).run(async (job) => {
+    const tick = await job.waitFor("tick");
+    return job.data === 0 ? job.restart(1, { keep: ["tick"] }) : tick;
+  });
+  assertEquals(kept, 2);
   await assertRejects(() => testJob(0).run((job) => job.waitFor("a")), TestJobError, "forever");
   await assertRejects(() => testJob(0).waitFor("a"), TestJobError, "forever");
+});
+
+Deno.test("`run` refuses stand-ins that no call has used", async () => {
+  const steps = { chrage: () => 1, ship: () => 1 };
+  const job = testJob(0, { steps, values: { ship: 1 }, children: { parts: () => 1 } });
+  const unused = '"chrage" in steps, "ship" in values, "parts" in children';
+  await assertRejects(() => job.run((job) => job.step("ship", () => 0)), TestJobError, unused);
+});
+
+Deno.test("`run` reports unfinished calls, except those seen to lose a race", async () => {
+  const pause = () => new Promise((resolve) => setTimeout(resolve, 1));
+  /** The names that are reported for `handler`, whose `slow` steps end after it has returned. */
+  const reported = async (handler: (job: HandlerJob, slow: () => Promise<void>) => unknown) => {
+    const [names, { promise, resolve }] = [[] as string[], Promise.withResolvers<void>()];
+    await testJob(0).run(async (job) => {
+      await handler(job, () => promise);
+      resolve();
+    }, { onError: (error) => void names.push(...`${error}`.match(/(?<=")\w+(?=")/g)!) });
+    await pause();
+    return names.join();
+  };
+  const fast = (job: HandlerJob) => job.step("fast", () => {});
+  const beside = (start: (job: HandlerJob, slow: () => Promise<void>) => unknown) =>
+    reported((job, slow) => (start(job, slow), fast(job)));
+  assertEquals(await beside(async (job, slow) => await job.step("a", slow)), "a");
+  assertEquals(await beside((job, slow) => Promise.all([job.step("a", slow)])), "a");
+  assertEquals(await beside(async (job) => await job.sleep("nap", 1e6)), "nap");
+  assertEquals(await reported((job) => void pause().then(() => fast(job))), "fast");
+  const inner = (job: HandlerJob) => (void job.sleep("nap", 1e6), fast(job));
+  assertEquals(await reported((job) => job.step("outer", () => inner(job))), "outer,nap");
+
+  const failing = (job: HandlerJob) => job.step("no", () => Promise.reject(new Error()));
+  const races: Parameters<typeof reported>[0][] = [
+    (job, slow) => Promise.race([job.step("a", slow), fast(job)]),
+    (job, slow) => Promise.any([job.step("a", slow).then(String), fast(job).finally(() => {})]),
+    (job, slow) => Promise.all([job.step("a", slow), failing(job)]).catch(() => {}),
+    (job) => Promise.race([job.sleep("nap", 1e6), (async () => await fast(job))()]),
+    (job) => Promise.race([job.step("branch", () => job.sleep("nap", 1e6)), fast(job)]),
+  ];
+  for (const race of races) assertEquals(await reported(race), "", `${race}`);
 });

@@ -253,3 +253,12 @@ groupTest("at most 4096 groups with nothing in flight stay in memory", 1, async 
   assert(world.groups.size <= 4096, `${world.groups.size} groups in memory`);
   assertEquals(world.groups.inFlight, 0);
 });
+
+groupTest("a late dead letter does not bury a record that another holds", 1, async (world) => {
+  await world.poll(1);
+  await world.time.pass(30_000);
+  assertEquals(await world.poll(1), "0#2");
+  const bury = (attempts: number) => () => world.group().deadLetter({ offset: 0, attempts });
+  assertEquals([await resultOf(bury(1)), world.group().deadLetters()], ["stale_claim fatal", []]);
+  assertEquals([await resultOf(bury(2)), world.group().deadLetters()], ["ok", [0]]);
+});

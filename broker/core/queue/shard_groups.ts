@@ -72,7 +72,7 @@ export class ShardGroups {
     const expired = (offset: number, block: Uint8Array) => this.actions.expired(offset, block);
     const restartOf = (owner: string, offset: number) => this.jobs.steps.restartOf(owner, offset);
     const on = this.#on = { ...parts, steps: { ended, restartOf }, expired };
-    this.jobs = new ShardJobs(on, async () => {
+    this.jobs = new ShardJobs(on, (name) => this.group(name), async () => {
       await this.#expireDead();
       await this.#findOldest();
     });
@@ -172,9 +172,14 @@ export class ShardGroups {
   readQueues(): QueueReading[] {
     return this.#measured().map((group) => ({
       group,
-      counts: { ...this.group(group).refreshJobs().counts(), delayed: this.jobs.ledger.timerCount },
+      counts: { ...this.group(group).refreshJobs().counts(), delayed: this.delayedCount(group) },
       oldestWaitingMs: this.#waitedMs(group),
     }));
+  }
+
+  /** Number of the delayed jobs that a group sees: timers, and its jobs in a restart's delay. */
+  delayedCount(name: string): number {
+    return this.jobs.ledger.timerCount + this.group(name).refreshJobs().restarting().length;
   }
 
   /** Returns the group with this name, loading or creating it. The name must pass `isGroupName`. */

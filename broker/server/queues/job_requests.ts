@@ -193,7 +193,7 @@ export function describe(
       ...retention_ms !== undefined && { retention_ms: BigInt(retention_ms) },
       ...dead_retention_ms !== undefined && { dead_retention_ms: BigInt(dead_retention_ms) },
     },
-    delayed: BigInt(groups.jobs.ledger.timerCount),
+    delayed: BigInt(groups.delayedCount(group)),
     waiting: BigInt(waiting),
     active: BigInt(active),
     retrying: BigInt(retrying),

@@ -3,8 +3,9 @@
 // reserved until their results are stored, so each child is added once. The ids follow from what
 // every backup of the parent has, so a restored parent finds its children, and adds missing ones.
 
-import { JOB_LIMITS, type JobEntry } from "@felix/wire";
+import { CHILD_ID_PREFIX, JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { JobError, NotFoundError, StaleClaimError } from "../../errors/classes.ts";
+import type { FelixClaim } from "../../groups/claim.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { cancelChildren, childBatches, holdChildren, linkTo } from "../child_requests.ts";
 import { refuse } from "../job_content.ts";
@@ -14,7 +15,7 @@ import type { QueueLink } from "../queue_link.ts";
 import { childId, digestOf, joinResults, ownerOf } from "../step_format.ts";
 import type { ChildFailure, ChildSet } from "../step_format.ts";
 import type { Wait } from "./call_order.ts";
-import { type NewEntry, stepLimit, type StepStore } from "./step_store.ts";
+import { isBrokerFull, type NewEntry, stepLimit, type StepStore } from "./step_store.ts";
 import type { ParentPlace } from "../job_meta.ts";
 import type { ChildOptions } from "../queue_types.ts";
 import { isBytes } from "../../internal/realm.ts";
@@ -33,6 +34,11 @@ const HOLD = { forMs: 30 * DAY_MS, renewAfterMs: 7 * DAY_MS };
 const RECHECK_MS = { min: 15_000, max: 3_600_000 };
 /** Maximum bytes of child jobs added in one batch. */
 const ADD_BYTES = 8 * 1024 * 1024;
+/**
+ * How long a child waits for space for its own children. Its ancestors may hold that space, and
+ * free it only after it has ended. This outlasts the ids of released children.
+ */
+const NESTED_WAIT_MS = 600_000;
 
 /** Maximum children of one call. */
 export const MAX_CHILDREN = 100_000;
@@ -166,11 +172,17 @@ export async function addChildren(
   jobs: readonly RoutedJob[],
   planned: ChildSet | undefined,
 ): Promise<boolean> {
-  const { name, store, link } = call;
+  const { name, store, link, parent } = call;
   const set = planned ?? await store.retrying(() => plan(call, jobs));
   if (planned === undefined) await store.save({ kind: "planned", name, children: set });
   return await cancellingIfLost(call, set, async () => {
-    const areNew = await send(call, set, jobs, [...jobs.keys()]);
+    const areNew = await send(call, set, jobs, [...jobs.keys()]).catch((error) => {
+      const isChild = (parent.job.claim as FelixClaim).record.job_id?.startsWith(CHILD_ID_PREFIX);
+      const waitedMs = store.nowMs - store.first(name, "planned")!.at;
+      if (!isChild || !isBrokerFull(error) || waitedMs < NESTED_WAIT_MS) throw error;
+      const hint = "cancel its top parent and nest less, or make space and retry that";
+      throw stepLimit(`no space for nested children: ${hint} (${error.message})`);
+    });
     // Reserve existing children again: the parent may have released them before it was restored.
     if (!areNew) await store.retrying(() => holdChildren(link, set, HOLD.forMs));
     await store.save({ kind: "added", name });

@@ -52,6 +52,8 @@ export interface WorkerMemory {
   readonly steps?: StepOptions | undefined;
   /** If set, a run that only waits is not parked: this function must make its waits end. */
   readonly skipWait?: (run: HandlerRun, untilMs: number, wakes: number) => void;
+  /** Receives an error that does not fail the job. */
+  readonly report?: (error: Error, job: never) => void;
   /** The worker's own limit of attempts, or `Infinity`. */
   readonly maxAttempts: number;
   /**
@@ -512,7 +514,7 @@ export class HandlerRun {
 }
 
 /** Whether the handler is done with its calls: it has returned, or restarts its job. */
-function isComplete(ending: Ending): boolean {
+export function isComplete(ending: Ending): boolean {
   return ending.kind === "returned" || (ending.kind === "parked" && ending.restarts === true);
 }
 

@@ -5,6 +5,7 @@
 import { JOB_LIMITS } from "@felix/wire";
 import { InvalidArgumentError, JobError } from "../../errors/classes.ts";
 import type { FelixClaim } from "../../groups/claim.ts";
+import * as known from "../../internal/known_options.ts";
 import { milliseconds, refuse } from "../job_content.ts";
 import type { RoutedJob } from "../jobs.ts";
 import type { QueueLink } from "../queue_link.ts";
@@ -30,9 +31,12 @@ export async function runSleep(run: HandlerRun, name: string, delayMs: number): 
 export async function runWaitFor<Value>(
   run: HandlerRun,
   name: string,
-  timeoutMs: number = JOB_LIMITS.timeMs,
+  options: { readonly timeoutMs?: number | undefined },
 ): Promise<Value | undefined> {
   const { store, order, worker: { link } } = run;
+  refuse(typeof options === "object" ? null : "pass { timeoutMs }", "job.waitFor");
+  link.core.hooks.optionNames.check("job.waitFor", options, known.WAIT_FOR);
+  const { timeoutMs = JOB_LIMITS.timeMs } = options;
   const checkedMs = delayOf(timeoutMs, "job.waitFor", "timeoutMs");
   store.awaited.add(name);
   return await run.call<Value | undefined>(name, "wait", async (call) => {

@@ -148,7 +148,8 @@ export class Group {
     if (token !== undefined && (!isOpen || held?.state === "buried")) {
       return this.#operate(() => this.#ackLate(state, delivery, result));
     }
-    this.#checkHolder(tracker, delivery);
+    // A late ack counts, unless it would free the concurrency slot of a newer delivery.
+    if (token !== undefined || this.policy.isDurable) checkHolder(tracker, delivery);
     if (state.needsOutcome(offset, isOpen, result !== undefined)) {
       state.completed(offset, attempts ?? (held?.attempts || 1), held, result);
     }
@@ -212,20 +213,25 @@ export class Group {
   }
 
   /** Like `cancelAll`, but only for the jobs that are `GroupJobs.isDrainable`. */
-  drain(offsets: readonly number[]): Promise<number[]> {
+  drain(offsets: readonly number[], withDelayed = false): Promise<number[]> {
     const jobs = this.refreshJobs();
-    return this.cancelAll(offsets.filter((offset) => jobs.isDrainable(offset)));
+    return this.cancelAll(offsets.filter((offset) => jobs.isDrainable(offset, withDelayed)));
   }
 
   /**
-   * Makes a job in back-off due now. Resolves to false if it was not in back-off.
+   * Makes a job in back-off, or a parked one, due now. Resolves to false if it was not.
    * @throws {StorageError}
    */
-  async promote(offset: number): Promise<boolean> {
+  async promote(offset: number, from?: "parked"): Promise<boolean> {
     const state = this.#current();
-    const wasRetrying = state.tracker.promote(offset);
+    const isPromoted = state.tracker.promote(offset, from);
     await state.commit();
-    return wasRetrying;
+    return isPromoted;
+  }
+
+  /** How much is left of the delay of a job's restart, also if it was cancelled; else 0. */
+  restartDelayMs(offset: number): number {
+    return this.#current().restartDelayMs(offset);
   }
 
   /** Waits out the time in which workers must start or give back the jobs that they prefetched. */
@@ -407,7 +413,7 @@ export class Group {
     const state = this.#current();
     const { tracker } = state;
     if (!this.#isOpen(tracker, offset)) throw invalid(`offset ${offset} is already finished`);
-    this.#checkHolder(tracker, delivery);
+    checkHolder(tracker, delivery);
     const claim = tracker.held.get(offset);
     tracker.bury(offset);
     if (claim?.state !== "buried") state.failed(offset, tracker.attemptsOf(offset), claim, detail);
@@ -610,16 +616,6 @@ export class Group {
     if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
   }
 
-  /**
-   * Refuses an ack or dead-letter request if a newer delivery has claimed the record. Accepting it
-   * would free that delivery's concurrency slot.
-   */
-  #checkHolder(tracker: GroupTracker, delivery: Delivery): void {
-    const { attempts, token } = delivery;
-    if (attempts === undefined || (token === undefined && !this.policy.isDurable)) return;
-    if (tracker.isClaimedByOther(delivery)) throw stale(delivery);
-  }
-
   #hasWork(): boolean {
     const { tracker } = this.#current();
     return this.policy.allowance() > 0 && tracker.hasWork(this.#on.shard.tail);
@@ -816,9 +812,9 @@ export class Group {
   }
 
   /** Ends the claim on a job that has expired or is not due yet; returns whether it did. */
-  #withholds(state: GroupProgress, { offset, attempts, block, dueMs }: ClaimedRecord): boolean {
+  #withholds(state: GroupProgress, { offset, attempts, block }: ClaimedRecord): boolean {
     // A restart's delay holds even if a crash has lost its parking, or a value has woken the job.
-    const delayMs = dueMs === undefined ? 0 : dueMs - this.#on.environment.wallMs();
+    const delayMs = state.restartDelayMs(offset);
     if (delayMs > 0 && state.tracker.stateOf(offset) === "claimed") {
       const parking = { delayMs, wakes: 0, resetsAttempts: true };
       state.tracker.park({ offset, attempts }, parking, this.#on.environment.nowMs());
@@ -908,4 +904,9 @@ export class Group {
       state.commit(),
     ]);
   }
+}
+
+/** Refuses a request that names its delivery, if another delivery has claimed the record. */
+function checkHolder(tracker: GroupTracker, delivery: Delivery): void {
+  if (delivery.attempts !== undefined && tracker.isClaimedByOther(delivery)) throw stale(delivery);
 }

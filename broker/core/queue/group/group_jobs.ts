@@ -83,15 +83,26 @@ export class GroupJobs {
       if (state !== "waiting") counts[state]++;
     }
     counts.waiting = Math.max(0, counts.waiting - counts.active - counts.retrying - counts.parked);
+    counts.parked -= this.restarting().length;
     for (const { state } of this.#on.journal.deadLetters(this.#name).values()) {
       if (state === "dead") counts.dead++;
     }
     return counts;
   }
 
-  /** Whether a drain cancels the job: it is waiting or retrying, and not claimed or resumed. */
-  isDrainable(offset: number): boolean {
+  /** The jobs in the delay of a restart, with their due times. They are reported as `delayed`. */
+  restarting(): [offset: number, dueMs: number][] {
+    const delays = this.#on.journal.jobs.steps.delays.get(this.#progress.stepOwner);
+    return delays?.entries().filter(([at]) => this.#progress.isRestarting(at)).toArray() ?? [];
+  }
+
+  /**
+   * Whether a drain cancels the job: it is waiting or retrying, and not claimed or resumed. With
+   * `withDelayed`, it may also be in the delay of a restart.
+   */
+  isDrainable(offset: number, withDelayed = false): boolean {
     const { tracker } = this.#progress;
+    if (withDelayed && this.#progress.isRestarting(offset)) return true;
     if (tracker.stateOf(offset) === "claimed" || tracker.isResumed(offset)) return false;
     const state = this.stateOf(offset);
     return state === "waiting" || state === "retrying";
@@ -111,7 +122,8 @@ export class GroupJobs {
     if (state === "completed" || state === "cancelled" || state === "expired") {
       return this.#finished(state).members(from, isDescending);
     }
-    const isInState = (offset: number): boolean => this.stateOf(offset) === state;
+    const isInState = (offset: number): boolean =>
+      this.stateOf(offset) === state && !this.#progress.isRestarting(offset);
     if (state === "waiting") {
       return this.#unfinished().members(from, isDescending).filter(isInState);
     }
@@ -139,6 +151,10 @@ export class GroupJobs {
     if (state === "dead") {
       const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
       return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
+    }
+    if (this.#progress.isRestarting(offset)) {
+      const dueMs = journal.jobs.steps.delays.get(this.#progress.stepOwner)!.get(offset)!;
+      return { state: "delayed", attempts: 0, dueMs };
     }
     // Suspending (parking) a job takes one off its attempt count, because the same attempt resumes
     // later. Add it back for display.

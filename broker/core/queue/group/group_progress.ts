@@ -167,6 +167,17 @@ export class GroupProgress implements TrackerObserver {
     return slots > PROGRESS_SLOT + 1;
   }
 
+  /** How much is left of the delay of the job's restart; 0 if nothing is. */
+  restartDelayMs(offset: number): number {
+    const untilMs = this.#on.journal.jobs.steps.delays.get(this.stepOwner)?.get(offset);
+    return untilMs === undefined ? 0 : Math.max(0, untilMs - this.#on.environment.wallMs());
+  }
+
+  /** Whether the job is parked for the delay of its restart, which clients see as `delayed`. */
+  isRestarting(offset: number): boolean {
+    return this.restartDelayMs(offset) > 0 && this.tracker.stateOf(offset) === "parked";
+  }
+
   /** The job's failed attempts that are not committed yet. */
   pendingFailuresOf(offset: number): JobEvent[] {
     return this.#events.filter((each) => each.offset === offset && each.kind === EventKind.failed);
@@ -318,7 +329,8 @@ export class GroupProgress implements TrackerObserver {
     if (job.state === "buried" || job.state === "finished") return;
     const held = job.state === "ready" ? undefined : job;
     this.#setRetry(offset, job.attempts, held, Math.ceil(delayMs), 0);
-    this.#on.changes.add(this.#name, reportedStateOf(held), offset);
+    const state = this.isRestarting(offset) ? "delayed" : reportedStateOf(held);
+    this.#on.changes.add(this.#name, state, offset);
   }
 
   /** Journals the claim on `offset`, unless it has ended or is already journaled unchanged. */

@@ -570,10 +570,10 @@ export class GroupTracker {
     return true;
   }
 
-  /** Makes a record in back-off due now. Returns false if it was not in back-off. */
-  promote(offset: number): boolean {
+  /** Makes a record due now. Returns false if it was not in the state `from`. */
+  promote(offset: number, from: "delayed" | "parked" = "delayed"): boolean {
     const held = this.#held.get(offset);
-    if (held?.state !== "delayed") return false;
+    if (held?.state !== from) return false;
     this.#become(offset, "promote", ready(held.attempts));
     return true;
   }

@@ -104,7 +104,7 @@ const TRANSITIONS = {
   },
   park: { from: ["claimed", "lost"], to: ["parked", "delayed", "ready"] },
   wake: { from: ["parked"], to: ["ready"] },
-  promote: { from: ["delayed"], to: ["ready"] },
+  promote: { from: ["delayed", "parked"], to: ["ready"] },
   due: { from: ["delayed", "parked"], to: ["ready"] },
   bury: { from: OPEN, to: ["buried"] },
   unbury: { from: ["buried"], to: ["ready"] },

@@ -4,7 +4,7 @@
 import { crc32 } from "@felix/storage";
 import { CommitUnknownError, NotReadyError } from "../../committer.ts";
 import type { WriteSource } from "../../publish/publish_job.ts";
-import { invalid } from "../shared/group_refused.ts";
+import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import type { ArchivedId } from "../journal/id_block.ts";
 import type { StampedJob } from "./job_appender.ts";
@@ -17,6 +17,8 @@ import {
 } from "../journal/job_format.ts";
 import { chargeOf, type JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
+import { type EarlyValue, earlyValuesIn, withEarlyValues } from "../journal/job_terms.ts";
+import type { JobSteps } from "./job_steps.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 import { allEnded } from "./key_locks.ts";
 
@@ -27,8 +29,8 @@ export interface NewJob extends JobBody {
   /** Unix time at which the job is due; `null` for no delay. A delayed job must have an id. */
   readonly dueMs: number | null;
   /**
-   * Whether to add the job even if its id is in use. A delayed job with that id is replaced.
-   * Requires `dueMs`.
+   * Whether to add the job even if its id is in use. A delayed job with that id is replaced,
+   * also one in the delay of a restart, and hands on its values. Requires `dueMs`.
    */
   readonly replace: boolean;
   /**
@@ -65,13 +67,20 @@ export interface AddedJob {
 const PRODUCER_SHARE = 0.9;
 /** Children are work that was already accepted: their parents free memory only after them. */
 const CHILDREN_SHARE = 0.85;
+/** Maximum size of a delayed job with its values; `JOB_LIMITS.jobBytes` of `@felix/wire`. */
+const MAX_JOB_BYTES = 8_000_000;
 const encoder = new TextEncoder();
 
 /**
  * Adds the jobs of one request, and resolves when they are committed.
  * @throws {GroupRefused | StorageError | CommitUnknownError | NotReadyError}
  */
-export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Promise<AddedJob[]> {
+export function addJobs(
+  on: GroupShard,
+  ledger: JobLedger,
+  steps: JobSteps,
+  add: AddRequest,
+): Promise<AddedJob[]> {
   const { producer, sequence, jobs } = add;
   const { journal, environment: { wallMs, jobs: { counters } } } = on;
   const { entries } = journal.jobs;
@@ -119,6 +128,8 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const appends: StampedJob[] = [];
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
+    /** The offsets of the jobs that may be replaced in the delay of a restart, by key. */
+    const restarts = new Map<string, number>();
     const replaced: ArchivedId[] = [];
     /**
      * For each job id in this request that is already in use, the hash of the request that first
@@ -156,9 +167,17 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       const own = timers.get(key);
       if (own !== undefined && own.request !== request) replaced.push(cancelled(id, own));
       else if (value !== undefined) replaced.push(cancelled(id, owner as Timer));
+      // A cancel has freed its job's id, and passes nothing on.
+      const mayRestart = body.replace && entry?.type === "placed" &&
+        (entry.takenUntilMs > 0 || journal.isOpen(entry.offset));
+      if (mayRestart && journal.jobs.steps.delays.size > 0) restarts.set(key, entry.offset);
       if (owner === undefined) newBytes += chargeOf();
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
-      else timers.set(key, { dueMs, request: body.nonce ?? request, dedupeMs, addedMs, body });
+      else {
+        const timer = { dueMs, request: body.nonce ?? request, dedupeMs, addedMs, body };
+        const before = own ?? (value && owner as Timer);
+        timers.set(key, before ? withValues(timer, earlyValuesIn(before.body.block)) : timer);
+      }
       return false;
     });
 
@@ -170,6 +189,14 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const areChildren = newBytes > 0 && jobs.every(({ id }) => id?.startsWith(CHILD_ID_PREFIX));
     ledger.admit(newBytes, areChildren ? CHILDREN_SHARE : undefined);
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
+    if (restarts.size > 0) {
+      // Cancel first, so that no crash leaves two jobs under one id.
+      await allEnded(
+        [...restarts].map(([key, offset]) =>
+          steps.supersede(offset, (sent) => timers.set(key, withValues(timers.get(key)!, sent)))
+        ),
+      );
+    }
     const archiving = timers.size > 0 ? ledger.archiveIds(timers.keys()) : null;
     if (archiving !== null) await archiving;
     if (replaced.length > 0 && jobs.some(({ nonce }) => nonce !== undefined)) {
@@ -202,6 +229,17 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       return { offset: null, isDuplicate, request: nonce };
     });
   });
+}
+
+/** A delayed job with `values` in place of those that it had. @throws {GroupRefused} */
+export function withValues(timer: Timer, values: readonly EarlyValue[]): Timer {
+  if (values.length === 0) return timer;
+  const block = withEarlyValues(timer.body.block, values);
+  if (block.length + timer.body.payload.length > MAX_JOB_BYTES) {
+    const message = `a delayed job has at most ${MAX_JOB_BYTES} bytes with its values`;
+    throw new GroupRefused("limit_exceeded", "fatal", message, "value_limit");
+  }
+  return { ...timer, body: { ...timer.body, block } };
 }
 
 function cancelled(id: string, { request }: Timer): ArchivedId {

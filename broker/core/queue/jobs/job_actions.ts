@@ -83,8 +83,8 @@ export class JobActions {
 
   /**
    * Cancels one batch of the waiting and retrying jobs below offset `before`, except those that
-   * resume after parking. If none are left and `withDelayed` is set, cancels one batch of delayed
-   * jobs instead.
+   * resume after parking. With `withDelayed`, the batch includes jobs in the delay of a restart,
+   * and if none are left, it cancels one batch of timers instead.
    */
   async drain(
     group: Group,
@@ -94,15 +94,18 @@ export class JobActions {
   ): Promise<Drained> {
     await this.#jobs.enable();
     const jobs = group.refreshJobs();
+    const restarting = withDelayed
+      ? jobs.restarting().map(([at]) => at).filter((at) => at < before)
+      : [];
     const offsets = (["retrying", "waiting"] as const).flatMap((state) =>
       jobs.candidates(state, 0).filter((at) => jobs.isDrainable(at)).take(DRAIN_JOBS)
         .filter((at) => at < before).toArray()
-    ).sort((one, other) => one - other);
+    ).concat(restarting.slice(0, DRAIN_JOBS)).sort((one, other) => one - other);
     const cancelled = new Set<number>();
     const cancel = async (count: number): Promise<number[]> => {
       const batch = offsets.splice(0, count);
       const ids = await this.#idsOf(batch);
-      for (const offset of await group.drain(batch)) cancelled.add(offset);
+      for (const offset of await group.drain(batch, withDelayed)) cancelled.add(offset);
       await this.#jobs.releaseIds(new Map([...ids].filter(([, offset]) => cancelled.has(offset))));
       return [...cancelled];
     };
@@ -120,7 +123,8 @@ export class JobActions {
   async promote(group: Group, job: JobReference): Promise<boolean> {
     if (typeof job !== "number" && await this.#jobs.promoteTimer(job.id, job.request)) return true;
     const place = await this.#queries.locate(job);
-    return typeof place === "number" && await group.promote(place);
+    if (typeof place !== "number") return false;
+    return await this.#jobs.steps.promote(group, place) || await group.promote(place);
   }
 
   /**

@@ -16,6 +16,7 @@ import {
 import type { JobLedger } from "./job_ledger.ts";
 import { stampIn, StampKind } from "../journal/job_stamp.ts";
 import { clientBlockOf, termsIn } from "../journal/job_terms.ts";
+import { FIRST_SLOT } from "../journal/stored_steps.ts";
 import { compareTimers, type TimerSlot } from "../journal/timer_heap.ts";
 import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 
@@ -63,6 +64,8 @@ const MAX_EXAMINED = 1024;
 const MAX_SKIPPED = 100_000;
 /** The states whose jobs cannot be told, or counted, without reading them. */
 const READ_STATES: readonly JobState[] = ["delayed", "completed", "cancelled", "expired"];
+/** In the list of delayed jobs, a restart's version is this plus its offset: above any timer's. */
+const RESTART_VERSIONS = 2 ** 48;
 const FINAL = ["dead", "finished"];
 
 /** Where a job was found: its offset, or for a job not in the stream, its state and identity. */
@@ -170,7 +173,9 @@ export class JobQueries {
     }
     const start = isDescending ? Infinity : 0;
     const [from = start, version = -1] = after?.split(".").map(Number) ?? [];
-    if (state === "delayed") return await this.#listDelayed({ dueMs: from, version }, isDescending);
+    if (state === "delayed") {
+      return await this.#listDelayed(group, { dueMs: from, version }, isDescending);
+    }
     const items: JobView[] = [];
     let bytes = 0;
     const candidates = group.refreshJobs().candidates(state, from, isDescending);
@@ -269,10 +274,11 @@ export class JobQueries {
   }
 
   async #listDelayed(
+    group: Group,
     after: Omit<TimerSlot, "hash">,
     isDescending: boolean,
   ): Promise<ListPage<JobView>> {
-    const { timers } = this.#on.journal.jobs;
+    const { timers, steps } = this.#on.journal.jobs;
     const compare: typeof compareTimers = isDescending
       ? (one, other) => compareTimers(other, one)
       : compareTimers;
@@ -282,18 +288,32 @@ export class JobQueries {
       const isWanted = compare(timer, after) > 0 && first.wants(timer);
       if (isWanted && this.#ledger.entryOf(timer) !== undefined) first.offer(timer);
     }
+    for (const [offset, dueMs] of group.refreshJobs().restarting()) {
+      const slot = { dueMs, version: RESTART_VERSIONS + offset, hash: 0 };
+      if (compare(slot, after) > 0 && first.wants(slot)) first.offer(slot);
+    }
     const found = first.sorted();
-    const entries = found.map((timer) => this.#ledger.entryOf(timer)!);
+    const entries = found.map((slot) => {
+      const offset = slot.version - RESTART_VERSIONS;
+      if (offset < 0) return this.#ledger.entryOf(slot)!;
+      return { offset, bytes: steps.sizesOf(group.stepOwner, offset)![FIRST_SLOT]! };
+    });
     let count = 0;
     for (let bytes = 0; count < Math.min(found.length, PAGE.items) && bytes < PAGE.bytes;) {
       bytes += entries[count++]!.bytes;
     }
-    const jobs = await this.#delayed(entries.slice(0, count).map(({ key }) => key));
-    const items = jobs.map((job, at) => ({
-      ...job,
-      next: `${found[at]!.dueMs}.${found[at]!.version}`,
-    }));
-    return { items, next: count < found.length ? items.at(-1)!.next : null };
+    const page = entries.slice(0, count);
+    const jobs = (await this.#delayed(page.flatMap((each) => "key" in each ? each.key : [])))
+      .values();
+    const cursorOf = (at: number): string => `${found[at]!.dueMs}.${found[at]!.version}`;
+    const items: JobView[] = [];
+    for (const [at, entry] of page.entries()) {
+      const job = "key" in entry
+        ? jobs.next().value
+        : await this.#inStream(group, entry.offset, "delayed");
+      if (job) items.push({ ...job, next: cursorOf(at) });
+    }
+    return { items, next: count < found.length ? cursorOf(count - 1) : null };
   }
 
   async #delayed(keys: readonly string[]): Promise<JobView[]> {

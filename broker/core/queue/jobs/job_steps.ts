@@ -6,7 +6,7 @@
 import { TrimmedError } from "@felix/storage";
 import type { Group } from "../group/group.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
-import { earlyValuesIn } from "../journal/job_terms.ts";
+import { type EarlyValue, earlyValuesIn } from "../journal/job_terms.ts";
 import { entryOf, headOf, leadingKindOf, receivedEntry } from "../journal/step_entries.ts";
 import { replacementIn, replacingEntry, restartedEntry } from "../journal/step_entries.ts";
 import { dataOf, joinParts, type Restart, restartIn, splitParts } from "../journal/step_entries.ts";
@@ -58,6 +58,7 @@ interface StepJob {
 export class JobSteps {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
+  readonly #groupOf: (name: string) => Group;
   /** Jobs that have ended, oldest first, with the monotonic time of their end. */
   readonly #ended = new Map<string, StepJob & { readonly endedMs: number }>();
   /** The keys of the first entries of the jobs whose restart is being written. */
@@ -65,9 +66,10 @@ export class JobSteps {
   #pass: Iterator<StepJob, undefined> | null = null;
   #chargedBytes = 0;
 
-  constructor(on: GroupShard, ledger: JobLedger) {
+  constructor(on: GroupShard, ledger: JobLedger, groupOf: (name: string) => Group) {
     this.#on = on;
     this.#ledger = ledger;
+    this.#groupOf = groupOf;
   }
 
   /** Whether no job has steps or progress. */
@@ -180,7 +182,50 @@ export class JobSteps {
       } finally {
         this.#restarting.delete(key);
       }
-      await group.park(claim, { delayMs, wakes: 0, resetsAttempts: true });
+      const leftMs = group.restartDelayMs(offset);
+      await group.park(claim, { delayMs: leftMs, wakes: 0, resetsAttempts: true });
+    });
+  }
+
+  /** Ends the delay of a job's restart. Resolves to false if the job is not in one. */
+  promote(group: Group, offset: number): Promise<boolean> {
+    const [owner, { journal, log }] = [group.stepOwner, this.#on];
+    return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+      const isOver = ["finished", "dead"].includes(group.refreshJobs().stateOf(offset));
+      if (isOver || group.restartDelayMs(offset) === 0) return false;
+      await this.#prepare(owner, offset);
+      const restart = restartIn((await this.read(owner, offset, true)).steps[0])!;
+      // The entry decides. After a crash before it is written, a poll parks the job again.
+      await group.promote(offset, "parked");
+      const entry = restartedEntry({ ...restart, untilMs: 0 });
+      await journal.write(stepKey(owner, offset, FIRST_SLOT), entry);
+      // A poll that had read the job earlier may have parked it meanwhile.
+      await group.promote(offset, "parked");
+      if (log.isSynced) await journal.durableAsPublish();
+      return true;
+    });
+  }
+
+  /**
+   * Cancels a job in each group in which it is in the delay of a restart, because a new job
+   * replaces it. `take` first gets its values, and may refuse. It gets them also if the job is
+   * cancelled already, so that a request that is repeated after a crash loses none.
+   */
+  async supersede(offset: number, take: (values: readonly EarlyValue[]) => void): Promise<void> {
+    const owners = [...this.#on.journal.jobs.steps.delays]
+      .flatMap(([owner, delays]) => delays.has(offset) ? owner : []);
+    await this.#ledger.locks.run(owners.map((owner) => stepKey(owner, offset, 0)), async () => {
+      const [groups, values] = [[] as Group[], [] as EarlyValue[]];
+      for (const owner of owners) {
+        const name = parseStepOwner(owner).group;
+        const group = this.#groupOf(name);
+        if (group.stepOwner !== owner || group.restartDelayMs(offset) === 0) continue;
+        groups.push(group);
+        const { steps } = await this.read(owner, offset, true);
+        for (const entry of steps.slice(1)) values.push({ group: name, entry });
+      }
+      take(values);
+      await allEnded(groups.map((group) => group.cancelAll([offset], true)));
     });
   }
 

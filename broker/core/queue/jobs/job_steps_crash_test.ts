@@ -5,7 +5,7 @@ import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals } from "@std/assert";
 import { entryOf, headOf } from "../journal/step_entries.ts";
 import { GroupWorld, type GroupWorldOptions, resultOf } from "../testing/group_fixture.ts";
-import { addNumbered, claim } from "../testing/job_fixture.ts";
+import { add, addNumbered, claim, job } from "../testing/job_fixture.ts";
 
 const CLAIM_MS = 30_000;
 const OPTIONS: GroupWorldOptions = { log: { fsync: "on_commit" } };
@@ -80,6 +80,38 @@ Deno.test("a crash during a restart leaves the old job or the new one", async ()
       assertEquals(payload, expected === NEW ? "0=next" : "0");
     }
     assertEquals(seen.size, 2);
+  }
+});
+
+/** A job with the id `x` and a value, in the delay of a restart. */
+async function restarting() {
+  const world = await GroupWorld.open(0, OPTIONS);
+  await add(world, job("first", { id: "x" }));
+  const held = { offset: 0, attempts: 1, token: (await claim(world, 1)).token };
+  await send(world, "unread");
+  const request = { data: encode("next"), delayMs: 100 * CLAIM_MS, awaited: [] };
+  await world.groups.jobs.steps.restart(world.group(), held, request);
+  await world.flush();
+  return world;
+}
+
+Deno.test("a crash during a promote leaves a restarted job delayed or due", async () => {
+  const world = await restarting();
+  const promote = (on: GroupWorld) => on.groups.actions.promote(on.group(), 0);
+  for await (const { after, isAnswered } of crashesDuring(world, () => promote(world))) {
+    if (!isAnswered) await promote(after);
+    assertEquals((await claim(after, 1)).got, "0=next#1");
+  }
+});
+
+Deno.test("a crash while a restarted job is replaced loses no value", async () => {
+  const world = await restarting();
+  const replace = (on: GroupWorld) =>
+    add(on, job("new", { id: "x", replace: true, dueMs: 2 ** 47 }));
+  for await (const { after, isAnswered } of crashesDuring(world, () => replace(world))) {
+    if (!isAnswered) await replace(after);
+    const sent = await after.groups.jobs.sendEarly("workers", { id: "x" }, "unread", encode("2"));
+    assertEquals([sent, after.groups.delayedCount("workers")], ["duplicate", 1]);
   }
 });
 

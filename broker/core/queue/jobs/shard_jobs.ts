@@ -5,7 +5,7 @@ import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { Delivery } from "../shared/claim.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { NotReadyError } from "../../committer.ts";
-import { type AddedJob, addJobs, type AddRequest } from "./add_jobs.ts";
+import { type AddedJob, addJobs, type AddRequest, withValues } from "./add_jobs.ts";
 import { EntrySweeper } from "./entry_sweeper.ts";
 import { HistorySweeper } from "./history_sweeper.ts";
 import { JobClock } from "./job_clock.ts";
@@ -16,7 +16,7 @@ import { JobMover } from "./job_mover.ts";
 import { allEnded } from "./key_locks.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
 import type { Group } from "../group/group.ts";
-import { earlyValuesIn, withEarlyValues } from "../journal/job_terms.ts";
+import { earlyValuesIn } from "../journal/job_terms.ts";
 import { headOf, receivedEntry } from "../journal/step_entries.ts";
 import { checkValue, JobSteps, type Sent, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
@@ -36,8 +36,6 @@ const MAX_SKIPPED_UPKEEPS = 3;
  */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
-/** Maximum size of a delayed job with its values; `JOB_LIMITS.jobBytes` of `@felix/wire`. */
-const MAX_JOB_BYTES = 8_000_000;
 const MAX_SCHEDULES = 10_000;
 const MAX_CONFIGURED_GROUPS = 256;
 /** Maximum delayed jobs cancelled, and bytes read, by one `cancelTimers` call. */
@@ -63,11 +61,11 @@ export class ShardJobs {
   #lastFailure = "";
 
   /** `onUpkeep` runs after each background cleanup: once a second, or ten if the shard is idle. */
-  constructor(on: GroupShard, onUpkeep: () => Promise<void>) {
+  constructor(on: GroupShard, groupOf: (name: string) => Group, onUpkeep: () => Promise<void>) {
     this.#on = on;
     this.#onUpkeep = onUpkeep;
     this.ledger = new JobLedger(on);
-    this.steps = new JobSteps(on, this.ledger);
+    this.steps = new JobSteps(on, this.ledger, groupOf);
     this.#clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
     this.#sweeper = new EntrySweeper(on, this.ledger);
     this.#history = new HistorySweeper(on, () => this.ledger.writeCheckpoint());
@@ -146,7 +144,7 @@ export class ShardJobs {
   add(request: AddRequest, group: string | null): Promise<AddedJob[]> {
     const bytes = request.jobs.reduce((sum, job) => sum + JOB_BYTES + bodyBytes(job), 0);
     const add = (): Promise<AddedJob[]> => {
-      const added = addJobs(this.#on, this.ledger, request);
+      const added = addJobs(this.#on, this.ledger, this.steps, request);
       const isDelayed = request.jobs.some(({ dueMs }) => dueMs !== null);
       return isDelayed ? added.finally(() => this.#clock.wake()) : added;
     };
@@ -246,13 +244,9 @@ export class ShardJobs {
       if (own.some((entry) => headOf(entry).name === name)) return void (outcome = "duplicate");
       checkValue(values.map(({ entry }) => entry), value);
       const entry = receivedEntry(name, value, Math.floor(this.#on.environment.wallMs()));
-      const block = withEarlyValues(timer.body.block, [...values, { group, entry }]);
-      if (block.length + timer.body.payload.length > MAX_JOB_BYTES) {
-        const message = `a delayed job has at most ${MAX_JOB_BYTES} bytes with its values`;
-        throw new GroupRefused("limit_exceeded", "fatal", message, "value_limit");
-      }
-      this.#on.log.checkSpace(block.length + timer.body.payload.length);
-      await this.ledger.putTimer(key, { ...timer, body: { ...timer.body, block } }, true);
+      const changed = withValues(timer, [...values, { group, entry }]);
+      this.#on.log.checkSpace(changed.body.block.length + timer.body.payload.length);
+      await this.ledger.putTimer(key, changed, true);
       this.#clock.wake();
       outcome = "stored";
     });

@@ -1,10 +1,10 @@
 // Indexes the job steps stored in a journal (spec/jobs.md §5); their contents stay on disk. Each
 // job has numbered slots. Slot 0 holds its progress, and each further slot holds one step and
-// changes only when a restart or a rerun replaces all steps.
+// changes only when a restart or a rerun replaces all steps, or a promote ends a restart's delay.
 
 import { PREFIX } from "./job_format.ts";
 import { SEPARATOR } from "./journal_format.ts";
-import { type LeadingKind, leadingKindOf } from "./step_entries.ts";
+import { type LeadingKind, leadingKindOf, replacementIn, restartIn } from "./step_entries.ts";
 
 /** The slot of a job's progress entry. */
 export const PROGRESS_SLOT = 0;
@@ -46,6 +46,8 @@ export class StoredSteps {
   slotCount = 0;
   /** By journal key, the first entries that the broker has to interpret. */
   readonly leading: Map<string, LeadingKind> = new Map();
+  /** The Unix time at which each restart with a delay is due, by group key prefix and offset. */
+  readonly delays: Map<string, Map<number, number>> = new Map();
   readonly #recent = new Map<string, readonly number[]>();
 
   /** The sizes of a job's progress entry and steps; `undefined` if it has neither. */
@@ -72,12 +74,21 @@ export class StoredSteps {
     const kind = slot === FIRST_SLOT && value !== null ? leadingKindOf(value) : undefined;
     if (kind !== undefined) this.leading.set(key, kind);
     else if (slot === FIRST_SLOT) this.leading.delete(key);
+    if (slot === FIRST_SLOT) this.#setDelay(owner, offset, kind && value!);
     this.jobCount -= jobs.size;
     if (sizes.length > 0) jobs.set(offset, this.#shared(sizes));
     else jobs.delete(offset);
     this.jobCount += jobs.size;
     if (jobs.size > 0) this.owners.set(owner, jobs);
     else this.owners.delete(owner);
+  }
+
+  #setDelay(owner: string, offset: number, leading: Uint8Array | undefined): void {
+    const restart = restartIn(replacementIn(leading)?.[0] ?? leading);
+    const delays = this.delays.get(owner);
+    if (restart !== null && restart.untilMs > restart.atMs) {
+      this.delays.set(owner, (delays ?? new Map()).set(offset, restart.untilMs));
+    } else if (delays?.delete(offset) && delays.size === 0) this.delays.delete(owner);
   }
 
   /** Returns a shared array equal to `sizes`, to save memory: similar jobs have equal steps. */

@@ -12,8 +12,6 @@ export interface ClaimedRecord extends Claim {
   readonly payload: Uint8Array;
   /** The record's key and headers, encoded. */
   readonly block: Uint8Array;
-  /** If the job has restarted, the Unix time from which it is due. */
-  readonly dueMs?: number | undefined;
 }
 
 export interface ReadClaims {
@@ -57,7 +55,7 @@ export async function readClaims(
         return { records, empty, left: claims.slice(at) };
       }
       bytes += payload.length + block.length;
-      records.push({ offset, attempts, payload, block, dueMs: restart?.untilMs });
+      records.push({ offset, attempts, payload, block });
     }
   }
   return { records, empty, left: [] };

@@ -302,6 +302,21 @@ export const SCENARIOS: Scenarios = {
     }
   }),
 
+  "children end with their parent's queue": withQueues(async ({ cluster, queue, parts }) => {
+    const runs: unknown[] = [];
+    {
+      await using _ = queue.work((job) => job.children("parts", parts, [1, 2, 3]));
+      await until(await queue.add(null), "parked");
+    }
+    await cluster.deleteStream("orders");
+    await sleep(5000);
+    parts.work((job) => void runs.push(job.data), { concurrency: 1 });
+    await poll(async () =>
+      (await Array.fromAsync(parts.jobs("cancelled"))).length + runs.length === 3
+    );
+    assertEquals(runs, []);
+  }),
+
   "a failure is stored while other steps still run": withQueues(async ({ queue }) => {
     queue.work((job) =>
       Promise.any([job.step("primary", fail), job.step("backup", () => sleep(DAY_MS))])
