@@ -7,7 +7,12 @@ import type { JobAddMessage } from "@felix/wire";
 import type { Transport } from "@felix/transport";
 import { rateLimitStore } from "./adapters/express_rate_limit.ts";
 import { keyvStore } from "./adapters/keyv.ts";
-import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
+import {
+  ConnectionError,
+  LockLostError,
+  OutcomeUnknownError,
+  TimeoutError,
+} from "./errors/classes.ts";
 import { FelixError } from "./errors/felix_error.ts";
 import type { BrokerStream } from "../tests/scripted/broker_stream.ts";
 import { connectTo, until } from "./testing/fixture.ts";
@@ -16,6 +21,7 @@ import {
   memoryTransport,
   ScriptedBroker,
 } from "../tests/scripted/scripted_broker.ts";
+import { monotonicMs } from "./runtime/runtime.ts";
 import { on } from "./testing/scripts.ts";
 import { test } from "../tests/scripted/virtual_time.ts";
 
@@ -89,6 +95,50 @@ test("an adapter's request ends at its timeout", async () => {
   await using client = await connectTo(broker);
   const store = keyvStore(client.cache("sessions"), { timeoutMs: 50 });
   assertEquals((await assertRejects(() => store.get("k"), TimeoutError)).timeoutMs, 50);
+});
+
+/** An empty cache that accepts every write, and is silent after `answered` requests. */
+function silentAfter(answered: number): Promise<ScriptedBroker> {
+  const entries = new Map<string, Uint8Array>();
+  const script = on(["cache_get", "cache_put_if", "cache_delete_if"], (stream, message) => {
+    if (answered-- <= 0) return;
+    const { tenant_id, namespace, cache, key } = message;
+    const common = { request_id: message.request_id!, version: 1n };
+    if (message.type === "cache_put_if") entries.set(key, message.value.slice());
+    const found = { tenant_id, namespace, cache, key, value: entries.get(key) ?? null };
+    stream.send(
+      message.type === "cache_get"
+        ? { type: "cache_value", ...found, ...common }
+        : { type: "cache_condition_result", applied: true, ...common },
+    );
+  });
+  const features = (DEFAULT_FEATURES | FEATURE_CACHE_CONDITIONAL) >>> 0;
+  return ScriptedBroker.start(script, { features });
+}
+
+test("getOrSet ends within 5 s, whichever of its requests is not answered", async () => {
+  const outcomes = [];
+  for (let answered = 0; answered < 6; answered++) {
+    await using broker = await silentAfter(answered);
+    await using client = await connectTo(broker);
+    const startMs = monotonicMs();
+    const call = client.cache("sessions").getOrSet("k", () => "v");
+    outcomes.push(await call.then(() => "loaded", (error) => error.code));
+    assert(monotonicMs() - startMs < 5100, `request ${answered}: ${monotonicMs() - startMs} ms`);
+  }
+  assertEquals(outcomes, ["timeout", "timeout", "timeout", "loaded", "loaded", "loaded"]);
+});
+
+test("withLock rejects as soon as its lock is lost, before the lease ends", async () => {
+  await using broker = await silentAfter(1);
+  await using client = await connectTo(broker);
+  const startMs = monotonicMs();
+  const call = client.cache("sessions").withLock(
+    "k",
+    ({ signal }) => new Promise((resolve) => signal.onabort = resolve),
+  );
+  await assertRejects(() => call, LockLostError);
+  assert(monotonicMs() - startMs < 13_600, `${monotonicMs() - startMs} ms`);
 });
 
 test("the adapters and getOrSet fail fast while disconnected, and reconnect", async () => {

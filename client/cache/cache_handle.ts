@@ -118,6 +118,7 @@ export interface CacheHandle {
    * error; nor is a value stored whose key was written or deleted while it loaded. The signal
    * passed to `load` aborts when the last caller stops waiting.
    * @throws {ConnectionError} the client is disconnected; the call does not wait for a broker
+   * @throws {TimeoutError} no broker has served the key for 5 s
    * @throws {UnsupportedError} the broker does not support entry versions
    */
   getOrSet(
@@ -310,8 +311,8 @@ export class FelixCache implements VersionedCache {
     return await this.#versioned.deleteIf(key, version, options);
   }
 
-  getOrMiss(key: string): ReturnType<Versioned["getOrMiss"]> {
-    return this.#versioned.getOrMiss(key);
+  getOrMiss(key: string, options: CallOptions = {}): ReturnType<Versioned["getOrMiss"]> {
+    return this.#versioned.getOrMiss(key, options);
   }
 
   async getOrSet(

@@ -104,19 +104,20 @@ export class Lock {
    * Takes the lock if it is free, or still is the `reservation`, and renews it. Call `release` also
    * if this rejects.
    */
-  async acquire(reservation: EntryVersion | null = null): Promise<boolean> {
+  async acquire(reservation: EntryVersion | null, limit: CallOptions = {}): Promise<boolean> {
     for (let attempt = 1;; attempt++) {
       // A new name for each put, so that one which arrives late is not mistaken for this hold.
       this.#holder = uniqueName();
       const sentMs = monotonicMs();
       try {
         this.#written = await this.#put(reservation?.version ?? "absent", {
+          ...limit,
           logId: reservation?.logId,
         });
       } catch (error) {
         if (!isUnknown(error)) this.#holder = "";
         if (this.#holder === "" || attempt === ATTEMPTS) throw error;
-        this.#written = await this.read();
+        this.#written = await this.read(limit);
         if (this.#written === null) continue;
       }
       if (this.#written === null) this.#holder = "";
@@ -129,7 +130,7 @@ export class Lock {
   }
 
   /** The entry's version, or `null` if the entry is not this holder's. */
-  async read(limit: CallOptions = {}): Promise<EntryVersion | null> {
+  async read(limit: CallOptions): Promise<EntryVersion | null> {
     const holder = this.#holder;
     const entry = await this.#cache.entry(this.#key, limit);
     return entry?.text() === holder ? entry : null;

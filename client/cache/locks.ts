@@ -211,7 +211,10 @@ export class Locks {
     this.#held.delete(lock);
     const endsTurn = monotonicMs() - sinceMs > Math.random() * TURN_MS ||
       callers.line?.isJoined && callers.queue.size <= 1;
-    return this.#track(lock.release(endsTurn ? () => lineOf(callers).takeNext() : undefined));
+    const next = endsTurn ? () => lineOf(callers).takeNext() : undefined;
+    const released = this.#track(lock.release(next));
+    // The outage that lost the lock would also hold up its release.
+    return lock.isLost ? Promise.resolve() : released;
   }
 
   #track(work: Promise<unknown>): Promise<void> {

@@ -2,10 +2,11 @@
 // share a load, and clients compete for a lock entry that its holder renews. Rule: a loaded value
 // is stored only while the lock is held, and only if its key was not written or deleted meanwhile.
 
-import { watchCall } from "../call/call_guard.ts";
-import { ConnectionError, TimeoutError } from "../errors/classes.ts";
+import { CallGuard, watchCall } from "../call/call_guard.ts";
+import { ConnectionError, InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { toBytes } from "../internal/bytes.ts";
+import { isArrayBuffer, isBytes } from "../internal/realm.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 import { type FailFast, STORE_TIMEOUT_MS } from "./fail_fast.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
@@ -19,7 +20,7 @@ const MAX_AWAITED_LOADS = 2;
 /** The cache methods that a load uses. */
 interface LoadCache extends LockCache {
   get(key: string, options?: CallOptions): Promise<Uint8Array | null>;
-  getOrMiss(key: string): Promise<Uint8Array | bigint | "absent">;
+  getOrMiss(key: string, options: CallOptions): Promise<Uint8Array | bigint | "absent">;
 }
 
 /** The validated arguments of a `getOrSet` call. */
@@ -101,7 +102,7 @@ function failingFast({ cache, failFast }: LoadRequest): LoadCache {
     namespace: cache.namespace,
     name: cache.name,
     get: (...args) => failFast.run(OPERATION, () => cache.get(...args)),
-    getOrMiss: (key) => failFast.run(OPERATION, () => cache.getOrMiss(key)),
+    getOrMiss: (...args) => failFast.run(OPERATION, () => cache.getOrMiss(...args)),
     entry: (...args) => failFast.run(OPERATION, () => cache.entry(...args)),
     putVersioned: (...args) => failFast.run(OPERATION, () => cache.putVersioned(...args)),
     deleteIf: (...args) => failFast.run(OPERATION, () => cache.deleteIf(...args)),
@@ -117,28 +118,37 @@ async function getOrLoad(
   const cache = failingFast(request);
   const lock = new Lock(cache, key + LOCK_SUFFIX, lockMs, OPERATION);
   const holders = new Set<string>();
+  // The requests of one poll share a deadline, and so do all that follow the loader.
+  let round: CallGuard | undefined;
+  const nextRound = (): CallOptions => {
+    round?.dispose();
+    round = new CallGuard(OPERATION, {}, STORE_TIMEOUT_MS);
+    round.isRead = true;
+    return { signal: round.signal };
+  };
+  let limit = nextRound();
   try {
     for (let polls = 0; holders.size <= MAX_AWAITED_LOADS; polls++) {
       if (polls > 0) {
         const pause = new Promise((resolve) => setTimeout(resolve, pollDelayMs(polls - 1)));
         await unlessAborted(pause, signal);
+        limit = nextRound();
       }
-      const cached = await cache.get(key);
+      const cached = await cache.get(key, limit);
       if (cached !== null) return cached;
       signal.throwIfAborted();
-      if (await lock.acquire()) break;
-      const holder = await cache.entry(key + LOCK_SUFFIX, {});
+      if (await lock.acquire(null, limit)) break;
+      const holder = await cache.entry(key + LOCK_SUFFIX, limit);
       if (holder !== null) holders.add(holder.text());
     }
     // Check the cache again: the lock's previous holder may have stored a value just before it
     // released the lock.
-    const miss = await cache.getOrMiss(key);
+    const miss = await cache.getOrMiss(key, limit);
     if (typeof miss === "object") return miss;
     signal.throwIfAborted();
     load.state = "loading";
-    const value = toBytes(await unlessAborted(request.load(signal), signal), OPERATION);
+    const value = await runLoader(request, signal).finally(() => limit = nextRound());
     try {
-      const limit = { timeoutMs: STORE_TIMEOUT_MS };
       if (await lock.read(limit) === null || !isWanted()) return value;
       const options = ttlMs === null ? limit : { ...limit, ttlMs };
       if (await cache.putVersioned(key, value, miss, options) !== null) return value;
@@ -149,8 +159,19 @@ async function getOrLoad(
       throw error;
     }
   } finally {
-    await lock.release();
+    await round!.wait(lock.release()).catch(() => {});
+    round!.dispose();
   }
+}
+
+async function runLoader({ load }: LoadRequest, signal: AbortSignal): Promise<Uint8Array> {
+  const value = await unlessAborted(load(signal), signal);
+  if (typeof value === "string" || isBytes(value) || isArrayBuffer(value)) {
+    return toBytes(value, OPERATION);
+  }
+  const message = `the loader returned ${value === null ? value : typeof value}: ` +
+    "return a string, such as JSON.stringify(value), a Uint8Array or an ArrayBuffer";
+  throw new InvalidArgumentError({ message, operation: OPERATION });
 }
 
 /** Whether the broker cannot store a value for now, which is no reason to withhold it. */

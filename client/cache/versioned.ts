@@ -51,8 +51,8 @@ export class Versioned {
    * A key's value, or else the condition under which a put fails once the key was written or
    * deleted. That is only `"absent"` if the broker gives a miss no version.
    */
-  async getOrMiss(key: string): Promise<Uint8Array | bigint | "absent"> {
-    const { value, version } = await this.#get(key, true, {});
+  async getOrMiss(key: string, options: CallOptions): Promise<Uint8Array | bigint | "absent"> {
+    const { value, version } = await this.#get(key, true, options);
     return value ?? version ?? "absent";
   }
 

@@ -53,6 +53,18 @@ Deno.test("getOrSet", async (test) => {
     assertEquals((await a.keys({ prefix: "failed" })).keys, []);
   });
 
+  await test.step("a loader that returns no bytes is told what to return", async () => {
+    for (const [value, name] of [[{ id: 7 }, "object"], [null, "null"], [undefined, "undefined"]]) {
+      const message = `the loader returned ${name}: return a string, such as JSON.stringify`;
+      await assertRejects(
+        () => a.getOrSet("odd", () => value as never),
+        InvalidArgumentError,
+        message,
+      );
+    }
+    assertEquals((await a.keys({ prefix: "odd" })).keys, []);
+  });
+
   await test.step("getOrSet takes over the lock of a crashed loader", async () => {
     const crashing = await connectTo(broker);
     const { load, started, finish } = heldLoader();
