@@ -265,12 +265,12 @@ export class FelixStream implements StreamHandle {
     const open = (one: SubscribeOptions, onMoved: MoveListener, logId: string) =>
       subscriptions.open(route, one, onMoved, logId);
     const routing = (): Promise<StreamRouting> => askRouting(this.#parts, route, options);
-    if (options.last !== undefined && options.resume === undefined) {
-      const { shards = "all" } = options;
-      const wanted = shards === "all" || shards.length === 0 ? undefined : [...new Set(shards)];
-      options = { ...options, resume: await startOfNewest(this.#parts, route, options, wanted) };
-    }
-    return await openSharded({ core, stream: route.name, open, routing }, options);
+    const context = { core, stream: route.name, open, routing };
+    const { last, resume, shards = "all" } = options;
+    if (last === undefined || resume !== undefined) return await openSharded(context, options);
+    const wanted = shards === "all" || shards.length === 0 ? undefined : [...new Set(shards)];
+    const { checkpoint, order } = await startOfNewest(this.#parts, route, options, wanted);
+    return await openSharded({ ...context, order }, { ...options, resume: checkpoint });
   }
 
   group(name: string, options: StreamGroupOptions = {}): GroupHandle {

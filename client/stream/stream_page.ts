@@ -13,6 +13,7 @@ import type { Route } from "../routing/route.ts";
 import { namedShard } from "../routing/shard_choice.ts";
 import { askRouting, shardOfKey } from "../routing/stream_routing.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import type { HistoryStart } from "../subscribe/history_order.ts";
 import type { StreamCheckpoint } from "../subscribe/sharded_types.ts";
 import { checkedFilters } from "../subscribe/subjects.ts";
 import type { CallOptions, Offset } from "../types.ts";
@@ -167,8 +168,9 @@ async function shardOfFilters(
   const own = await shardOfKey(context, route, keyOf(subjects[0]!), timed);
   const isThere = (filter: string) =>
     subjectProblem(filter) === null && route.shardOf(keyOf(filter)) === own;
-  const advice = "read all shards with the option last, or one with shard";
   const length = route.shardCount ?? 1;
+  const advice = `page through each of the shards 0 to ${length - 1} with shard and from, ` +
+    "or read the newest of all with last";
   if (length > 1 && !subjects.every(isThere)) {
     refuse(`the subjects can be in several of the ${length} shards: ${advice}`, route);
   }
@@ -283,7 +285,7 @@ export async function startOfNewest(
   route: Route,
   options: Pick<ReadOptions, "last" | "subjects" | "end" | keyof CallOptions> & { start?: unknown },
   shards: readonly number[] | undefined,
-): Promise<StreamCheckpoint> {
+): Promise<HistoryStart> {
   if ((options.start ?? options.end) !== undefined) refuse("last excludes start and end", route);
   checkedFilters(options.subjects, "subscribe");
   const payload = new Uint8Array(0);
@@ -293,7 +295,9 @@ export async function startOfNewest(
     payload,
   });
   const leftMs = timeLeft(context, options);
-  return (await chooseNewest(context, route, options, shards, leftMs, place)).checkpointAt("start");
+  const newest = await chooseNewest(context, route, options, shards, leftMs, place);
+  const order = newest.chosen.map(([{ offset }, shard]) => [shard, offset] as const).reverse();
+  return { checkpoint: newest.checkpointAt("start"), order };
 }
 
 async function readFirst(

@@ -78,6 +78,8 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** The broker's latest position, and the latest one before which no event is buffered. */
   #position = 0n;
   #passed = 0n;
+  /** The offset at which the latest event stream started. */
+  #openedAt = 0n;
 
   /** Creates an unopened feed; `onEnded` is called once when it ends. */
   constructor(
@@ -114,6 +116,12 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** With filters, an offset below which every match has left the buffer; otherwise 0. */
   get passed(): bigint {
     return this.queue.size === 0 ? this.#passed = this.#position : this.#passed;
+  }
+
+  /** The lowest offset that can still leave the buffer. */
+  get nextOffset(): bigint {
+    const next = this.#gaps.next ?? 0n;
+    return this.queue.headOffset ?? (next > this.#openedAt ? next : this.#openedAt);
   }
 
   /** Opens the subscription for the first time. @throws {FelixError} */
@@ -271,9 +279,11 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
 
   // Implements `Follower`: reads one event stream after another.
 
-  read({ source, id, link, logId }: OpenSubscription): Promise<StreamEnd> {
+  read({ source, id, link, logId, startOffset }: OpenSubscription): Promise<StreamEnd> {
     this.logId = logId;
+    this.#openedAt = startOffset ?? 0n;
     this.#reader = new EventReader(source, id, link.broker, this.#slab, this.#options.end);
+    this.onChange();
     return this.#reader.run(this);
   }
 

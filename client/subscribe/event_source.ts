@@ -1,8 +1,9 @@
-// Merges the feeds of a subscription's shards, round robin. If one fails, all stop, and the error
-// is reported after the buffered events (spec/client.md §7.5).
+// Merges the feeds of a subscription's shards: the history of `last` in its order, then round
+// robin. If one fails, all stop, and the error follows the buffered events (spec/client.md §7.5).
 
 import type { ReceivedEvent } from "./event.ts";
 import type { EventFeed, FeedStats } from "./event_feed.ts";
+import { dueShard, type HistoryOrder } from "./history_order.ts";
 
 /** Several shard feeds merged into one source of events. */
 export class EventSource {
@@ -11,11 +12,13 @@ export class EventSource {
   /** The feed of the only shard; `null` if several shards are read. */
   readonly only: EventFeed | null;
   readonly #feeds: readonly EventFeed[];
+  readonly #order: HistoryOrder;
   #turn = 0;
 
   /** Merges one or more started feeds. `end` is the offset at which they stop, if any. */
-  constructor(feeds: readonly EventFeed[], readonly end?: bigint) {
+  constructor(feeds: readonly EventFeed[], readonly end?: bigint, order: HistoryOrder = []) {
     this.#feeds = feeds;
+    this.#order = feeds.length > 1 ? order : [];
     this.only = feeds.length === 1 ? feeds[0]! : null;
     for (const feed of feeds) feed.onChange = () => this.#changed(feed);
     for (const feed of feeds) if (feed.ended) this.#changed(feed);
@@ -29,6 +32,11 @@ export class EventSource {
     let size = 0;
     for (const feed of this.#feeds) size += feed.queue.size;
     return size;
+  }
+
+  /** Whether `take` has an event. */
+  get isReady(): boolean {
+    return (this.#due()?.queue ?? this).size > 0;
   }
 
   /** Whether all feeds have ended, so that no more events will arrive. */
@@ -66,8 +74,9 @@ export class EventSource {
   /** Takes the next event, of the next shard that has one. */
   take(): ReceivedEvent | undefined {
     const { length } = this.#feeds;
+    const due = this.#due();
     for (let step = 0; step < length; step++) {
-      const feed = this.#feeds[this.#turn]!;
+      const feed = due ?? this.#feeds[this.#turn]!;
       this.#turn = (this.#turn + 1) % length;
       const event = feed.queue.take();
       if (event === undefined) continue;
@@ -92,6 +101,15 @@ export class EventSource {
   /** Ends all feeds and discards their buffers. */
   close(): void {
     for (const feed of this.#feeds) feed.close();
+  }
+
+  #due(): EventFeed | undefined {
+    if (this.#order.length === 0) return undefined;
+    const shard = dueShard(this.#order, (shard) => {
+      const { ended, queue, nextOffset } = this.#feeds[shard]!;
+      return ended && queue.size === 0 ? undefined : nextOffset;
+    });
+    return this.#feeds[shard ?? -1];
   }
 
   #changed(feed: EventFeed): void {

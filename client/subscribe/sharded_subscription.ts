@@ -11,6 +11,7 @@ import type { CallOptions, Offset, StartPosition, StreamRouting } from "../types
 import type { FelixEvent } from "./event.ts";
 import type { MoveListener } from "./event_feed.ts";
 import { isOtherLog } from "./feed_failures.ts";
+import { dueShard, type HistoryOrder } from "./history_order.ts";
 import type {
   ShardedSubscribeOptions,
   ShardedSubscription,
@@ -26,6 +27,7 @@ import { isMap } from "../internal/realm.ts";
 export interface ShardedContext {
   readonly core: ClientCore;
   readonly stream: string;
+  readonly order?: HistoryOrder;
   open(options: SubscribeOptions, onMoved: MoveListener, logId: string): Promise<EventSubscription>;
   routing(): Promise<StreamRouting>;
 }
@@ -247,6 +249,9 @@ class MergedSubscription implements ShardedSubscription {
     if (this.#closed) return null;
     const news = this.#news.shift();
     if (news !== undefined) return news;
+    const { order } = this.#context;
+    const due = order?.length ? this.#due(order) : undefined;
+    if (due !== undefined) return this.#pollShard(due);
     const { length } = this.#shards;
     for (let step = 0; step < length; step++) {
       const shard = this.#shards[this.#turn++ % length]!;
@@ -254,6 +259,11 @@ class MergedSubscription implements ShardedSubscription {
       if (item !== undefined) return item;
     }
     return this.#shards.every((shard) => shard.ended) ? null : undefined;
+  }
+
+  #due(order: HistoryOrder): Shard | undefined {
+    const find = (wanted?: number) => this.#shards.find(({ number }) => number === wanted);
+    return find(dueShard(order, (shard) => find(shard)!.subscription?.nextOffset));
   }
 
   #pollShard(shard: Shard): ShardItem | undefined {

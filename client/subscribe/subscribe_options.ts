@@ -14,8 +14,8 @@ export interface SubscribeOptions extends CallOptions {
   /** Where to start; default `latest`, or `earliest` if `end` is set. */
   readonly start?: StartPosition;
   /**
-   * Starts with the newest records, this many over all shards, and continues with new ones. Durable
-   * streams only; excludes `start` and `end`.
+   * Starts with the newest records, this many over all shards and merged by append time, and
+   * continues with new ones. Durable streams only; excludes `start` and `end`.
    */
   readonly last?: number | undefined;
   /** End offset, exclusive: the subscription ends there. Durable streams only. */

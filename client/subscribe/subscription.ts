@@ -143,6 +143,11 @@ export class EventSubscription implements Subscription {
     return this.#source.only?.logId ?? "";
   }
 
+  /** `EventFeed.nextOffset` of its only shard. */
+  get nextOffset(): Offset | undefined {
+    return this.#source.only?.nextOffset;
+  }
+
   get closed(): boolean {
     return this.#source.ended;
   }
@@ -260,7 +265,7 @@ export class EventSubscription implements Subscription {
 
   #serve(): void {
     const source = this.#source;
-    while (this.#waiters.size > 0 && source.size > 0) {
+    while (this.#waiters.size > 0 && source.isReady) {
       const waiter = this.#waiters.shift()!;
       waiter.resolve(this.#takeMany(waiter.max));
     }

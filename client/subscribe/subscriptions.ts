@@ -11,7 +11,7 @@ import type { Route } from "../routing/route.ts";
 import { EventFeed } from "./event_feed.ts";
 import type { MoveListener } from "./event_feed.ts";
 import { EventSource } from "./event_source.ts";
-import type { StreamCheckpoint } from "./sharded_types.ts";
+import type { HistoryStart } from "./history_order.ts";
 import { checkOneShard } from "./subjects.ts";
 import { optionsOfShards, resolveSubscribe } from "./subscribe_options.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";
@@ -44,7 +44,7 @@ export class Subscriptions {
     options: SubscribeOptions,
     onMoved?: MoveListener,
     logId = "",
-    starts?: StreamCheckpoint,
+    starts?: HistoryStart,
   ): Promise<EventSubscription> {
     const { core } = this.#context;
     if (core.closed) throw clientClosed("subscribe");
@@ -56,16 +56,16 @@ export class Subscriptions {
       }
       const shards = shard === null ? await this.#allShards(route, guard) : [shard];
       const feeds = optionsOfShards(resolved, shards).map((one) => {
-        if (starts) one = { ...one, start: BigInt(starts.next[one.shard] ?? 0) };
+        if (starts) one = { ...one, start: BigInt(starts.checkpoint.next[one.shard] ?? 0) };
         const feed = new EventFeed(this.#context, route, one, this.#slab, (ended) => {
           this.#feeds.delete(ended);
         });
         if (onMoved !== undefined) feed.onMoved = onMoved;
-        feed.logId = starts?.logIds?.[one.shard] ?? logId;
+        feed.logId = starts?.checkpoint.logIds?.[one.shard] ?? logId;
         return feed;
       });
       await this.#start(feeds, guard);
-      return new EventSubscription(new EventSource(feeds, resolved.end));
+      return new EventSubscription(new EventSource(feeds, resolved.end, starts?.order));
     });
   }
 

@@ -72,10 +72,13 @@ const readThenFollow: Reader = async (stream, subjects) => {
   return [records, (await stream.subscribeSharded({ subjects, resume: checkpoint! })).events()];
 };
 
+function placesOf(records: readonly Seen[]): string[] {
+  return records.map(({ shard, offset, subject }) => `${shard}:${offset}:${subject}`);
+}
+
 /** The records in each shard, in order. */
 function byShard(records: readonly Seen[]): string[] {
-  return records.toSorted((one, other) => one.shard! - other.shard!)
-    .map(({ shard, offset, subject }) => `${shard}:${offset}:${subject}`);
+  return placesOf(records.toSorted((one, other) => one.shard! - other.shard!));
 }
 
 async function untilEnd(events: AsyncIterable<Seen>, shards: number): Promise<Seen[]> {
@@ -107,6 +110,7 @@ async function compare(stream: StreamHandle, program: Program, reader: Reader): 
     fromNewest,
   ]);
 
+  assertEquals(placesOf(resumed.slice(0, newest.length)), placesOf(newest));
   assertEquals(byShard([...history, ...followed]), byShard(expected));
   assertEquals(byShard(newest), byShard(all.slice(-last)));
   assertEquals(byShard([...all.slice(0, -last), ...resumed]), byShard(expected));
@@ -166,6 +170,43 @@ Deno.test("a call that would miss another shard's records is refused", async () 
     () => stream.subscribe({ last: 1, start: "earliest" }),
   ];
   for (const call of calls) assertEquals(await codeOf(call()), "invalid_argument", `${call}`);
+});
+
+Deno.test("a refused read names the options that page through every match", async () => {
+  await using broker = await start([3]);
+  await using client = await connectTo(broker);
+  const [stream, subjects] = [client.stream("s0"), ["a"]];
+  for (let at = 0; at < 6; at++) await stream.publish(`${at}`, { subject: "a", shard: at % 3 });
+  const advice = "each of the shards 0 to 2 with shard and from";
+  await assertRejects(() => stream.read({ subjects }), Error, advice);
+  let seen = "";
+  for (const shard of [0, 1, 2]) {
+    for (let from = 0n, isEnd = false; !isEnd;) {
+      const page = await stream.read({ subjects, shard, from, maxRecords: 1 });
+      seen += page.records.map((record) => record.text()).join();
+      [from, isEnd] = [page.next, page.isEnd!];
+    }
+  }
+  assertEquals(seen, "031425");
+});
+
+Deno.test("a history that exceeds the buffer comes in order, before new records", async () => {
+  await using broker = await start([4]);
+  await using client = await connectTo(broker);
+  const stream = client.stream("s0");
+  for (let at = 0; at < 20; at++) {
+    await stream.publish(new Uint8Array(100_000), { subject: "a", shard: 3 - Math.floor(at / 5) });
+  }
+  const options = { subjects: ["a"], last: 18 };
+  const { records } = await stream.read(options);
+  const small = { ...options, buffer: { maxEvents: 1 } };
+  const readers = [await stream.subscribe(small), (await stream.subscribeSharded(small)).events()];
+  const { offset } = await stream.publish("", { subject: "a", shard: 3 });
+  for (const reader of readers) {
+    const seen: Seen[] = [];
+    for await (const event of reader) if (seen.push(event) > options.last) break;
+    assertEquals(placesOf(seen), [...placesOf(records), `3:${offset}:a`]);
+  }
 });
 
 Deno.test("the newest records are found far back, within limits, and after a trim", async () => {
