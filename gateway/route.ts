@@ -132,10 +132,14 @@ export function formsOf(schema: z.ZodType): { readonly one: z.ZodType; readonly 
 function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
-  const { code, path, message } = error.issues[0]!;
+  const issue = error.issues[0]!;
+  const { path, message } = issue;
+  const unknown = issue.code === "unrecognized_keys" ? issue.keys : [];
   const shape = schema instanceof z.ZodObject ? schema.shape : {};
-  const hint = code === "unrecognized_keys" && "data" in shape
+  const hint = unknown.length > 0 && "data" in shape
     ? '; the payload goes in "data"'
+    : unknown.includes("key") && shape["subject"] === SUBJECTS
+    ? '; to select records by key, give a filter in "subject"'
     : "";
   throw invalid(`${[part, ...path].join(".")}: ${message}`.slice(0, 500) + hint);
 }

@@ -42,7 +42,9 @@ export const RECORD = z.object({
 
 const NEW_RECORD = z.strictObject({
   ...CONTENT,
-  key: z.string().min(1).optional().describe("Chooses the shard, and is stored with the record."),
+  key: z.string().min(1).optional().describe(
+    "Chooses the shard, and is stored with the record. Any text; `*` is literal.",
+  ),
   subject: z.string().optional().describe("A `key` that is checked to be a valid subject."),
   keyBase64: z.base64().min(1).optional().describe("`key` as bytes."),
   headers: HEADERS.optional(),

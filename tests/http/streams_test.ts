@@ -237,6 +237,12 @@ Deno.test("records and events can be filtered by subject", async () => {
   }
   assertEquals(codeOf(await publish("a.3", "a.*")), "400 invalid_argument");
 
+  assertMatch((await api("GET streams/events/records?key=a.*")).json.detail, /filter in "subject"/);
+  await api("POST streams/wide/records", { key: "k.*", text: "x" });
+  const literal = async (filter: string) =>
+    (await api(`GET streams/wide/records?subject=${filter}&last=1`)).json.records[0]?.key;
+  assertEquals([await literal("k.*"), await literal("k.1")], ["k.*", undefined]);
+
   const { shard } = (await api("POST streams/wide/records", { subject: "a.1", text: "x" })).json;
   assertEquals((await api("GET streams/wide/records?subject=a.1")).json.records[0].shard, shard);
 
@@ -261,6 +267,10 @@ Deno.test("a subject's newest records in all shards can be read, and followed", 
   const seen = json.records.map(({ shard, text }: Record<string, unknown>) => `${shard}:${text}`);
   assertEquals([seen, json.isEnd], [["1:two", "0:three"], true]);
   await publish(1, "four");
+  using history = await RawHttp.open(broker);
+  await history.send(headOf(broker, "GET streams/wide/events?subject=a&last=3"));
+  const events = await history.until(/("text":[^]*){3}\n\n/);
+  assertEquals(events.match(/(?<="text":")\w+/g), ["two", "three", "four"]);
   for (const start of [`from=${json.position}`, "last=1", `last=3&lastEventId=${json.position}`]) {
     using raw = await RawHttp.open(broker);
     await raw.send(headOf(broker, `GET streams/wide/events?subject=a&${start}`));
