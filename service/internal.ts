@@ -7,3 +7,4 @@ export { checkJson, JsonError, JsonScanner } from "./json_scanner.ts";
 export { CREDENTIAL_DELETED, isReplaced, SECRET_REPLACED, secretClaim } from "./auth/rotation.ts";
 export type { Rotation } from "./auth/rotation.ts";
 export { namesSubjects, notOnData, splitFilter, splitSubjects } from "./auth/permission.ts";
+export { mergeStreamChanges, type StreamChanges } from "./stream_patch.ts";

@@ -4,7 +4,7 @@
 
 import { ALL_BROKER_ACTIONS, STREAM_NAME } from "@felix/service";
 import { notOnData, splitFilter, splitSubjects } from "@felix/service/internal";
-import { checkJson } from "@felix/service/internal";
+import { checkJson, mergeStreamChanges } from "@felix/service/internal";
 import * as z from "zod";
 import { CatalogError, kafkaSettingsOf } from "../catalog/catalog_file.ts";
 import { KAFKA_FIELDS } from "../catalog/parse_catalog.ts";
@@ -30,7 +30,8 @@ const Name = z.string().regex(
   "1 to 128 letters, digits, '-', '_' and '.', the first a letter or digit",
 );
 const StreamName = z.string().regex(STREAM_NAME.pattern, STREAM_NAME.rule);
-const Bound = z.int().min(1).nullable().default(null);
+const Limit = z.int().min(1).nullable();
+const Bound = Limit.default(null);
 const Settings = z.object({
   shards: z.int().min(1).max(1024).default(1),
   durable: z.boolean().optional(),
@@ -40,6 +41,10 @@ const Settings = z.object({
   replication_factor: z.int().min(1).max(9).default(1),
 });
 const Kafka = z.object(KAFKA_FIELDS);
+const Changes = Kafka.extend({
+  retention_changes: z.object({ max_age_seconds: Limit, max_size_bytes: Limit }).partial(),
+  kafka_configs: z.record(z.string(), z.string().nullable()).nullable(),
+}).partial();
 
 const UserToken = z.strictObject({
   subject: z.string().min(1).max(200),
@@ -247,9 +252,9 @@ class ResourceList {
       const message = `${fixed} is fixed at creation: create a new ${this.#noun}`;
       throw new Refused(409, "conflict", message);
     }
-    const changes = this.kind === "streams" &&
-      { ...retention && { retention }, ...Kafka.parse(body) };
-    const entry = { ...existing, ...changes };
+    const { retention_changes, kafka_configs, ...plain } = Changes.parse(body);
+    const merged = mergeStreamChanges(existing, { retention, retention_changes, kafka_configs });
+    const entry = { ...existing, ...this.kind === "streams" && { ...plain, ...merged } };
     await this.#replace(name, entry);
     return this.#respond(entry);
   }

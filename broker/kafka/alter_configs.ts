@@ -3,7 +3,6 @@
 
 import { ErrorCode } from "@felix/kafka";
 import type { Request, Response } from "@felix/kafka";
-import { isDeepStrictEqual } from "node:util";
 import { kafkaSettingsOf, retentionPolicy } from "../catalog/catalog_file.ts";
 import { type Call, distinct, type Failure, failure, REPEATED } from "./call.ts";
 import { ownConfigs, parseConfigs, replicationFactorOf, RESOURCE } from "./configs.ts";
@@ -69,8 +68,8 @@ async function alter(
   if (new Set(configs.map((each) => each.name)).size < configs.length) return REPEATED;
   const topic = findTopic(call, "stream.manage", name);
   if ("errorCode" in topic) return topic;
-  const wasCompact = policyOf(broker, topic).isCompact;
-  const own = ownConfigs(topic, call);
+  const policy = policyOf(broker, topic);
+  const own = ownConfigs(policy);
   const values = [];
   for (const change of configs) {
     const value = valueAfter(change, own[change.name] ?? DEFAULTS[change.name] ?? "");
@@ -79,17 +78,19 @@ async function alter(
   }
   const settings = parseConfigs(values, replicationFactorOf(topic, call), own);
   if ("errorCode" in settings) return settings;
-  if (settings.isCompact !== wasCompact) {
+  if (settings.isCompact !== policy.isCompact) {
     const message = "whether cleanup.policy has delete is fixed at creation: create a new topic";
     return failure(ErrorCode.INVALID_CONFIG, message);
   }
   if (validateOnly) return () => true;
   const outcome = await topicAdmin.update(adminToken, { tenant, namespace, name }, settings);
   return failureOf(outcome, call) ?? (() => {
-    const { ownRetention, kafka } = policyOf(broker, topic);
     const stream = outcome.stream!;
-    const wanted = [retentionPolicy(stream.retention), kafkaSettingsOf(stream)];
-    return isDeepStrictEqual([ownRetention, kafka], wanted);
+    const ownRetention = retentionPolicy(stream.retention);
+    const wanted = ownConfigs({ ...policy, ownRetention, kafka: kafkaSettingsOf(stream) ?? {} });
+    const applied = ownConfigs(policyOf(broker, topic));
+    // Another request may have changed the other configs since.
+    return configs.every(({ name }) => applied[name] === wanted[name]);
   });
 }
 

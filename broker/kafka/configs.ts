@@ -84,7 +84,7 @@ export function describeConfigs(
         const message = "only topics and live brokers have a configuration";
         return { ...resource, ...failure(ErrorCode.INVALID_REQUEST, message) };
       }
-      const own = topic ? ownConfigs(topic, call) : {};
+      const own = topic ? ownConfigs(policyOf(call.kafka.broker, topic)) : {};
       const all = topic ? { ...defaultConfigs(topic, call), ...own } : brokerConfigs(call);
       const configs = Object.entries(all)
         .filter(([name]) => !configurationKeys?.length || configurationKeys.includes(name))
@@ -117,8 +117,9 @@ function retentionConfigs({ maxAgeMicros, maxBytes }: RetentionPolicy): Configs 
 }
 
 /** The configs that a topic sets itself. */
-export function ownConfigs(stream: Stream, call: Call): Configs {
-  const { ownRetention = {}, isCompact, kafka } = policyOf(call.kafka.broker, stream);
+export function ownConfigs(
+  { ownRetention = {}, isCompact, kafka }: Omit<ReturnType<typeof policyOf>, "retention">,
+): Configs {
   const { kafka_max_message_bytes: maxBytes, kafka_timestamp_type: type } = kafka ?? {};
   const own: Record<string, string> = {
     ...isCompact && { "cleanup.policy": "compact" },
@@ -127,7 +128,7 @@ export function ownConfigs(stream: Stream, call: Call): Configs {
     ...type && { "message.timestamp.type": type },
   };
   if (isCompact) return own;
-  // A limit reads back unrounded, unless Felix's own tools have changed it since.
+  // A limit reads back unrounded, unless a catalog file or an earlier release has changed it.
   const actual = retentionConfigs(ownRetention);
   const rounded = retentionConfigs(retentionPolicy({
     max_age_seconds: boundOf(limitOf(own["retention.ms"]), 1000),

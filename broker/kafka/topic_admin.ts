@@ -3,7 +3,6 @@
 // time.
 
 import { reasonOf } from "@felix/service";
-import { isDeepStrictEqual } from "node:util";
 import { type KafkaSettings, type retentionPolicy, UNLIMITED } from "../catalog/catalog_file.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 
@@ -106,7 +105,8 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
         const body = JSON.stringify({ ...streamOf(topic), ...more });
         return send(fetcher, urls, token, streamsOf(topic), { method: "POST", body });
       };
-      const answer = await withConfigs(post, topic, undefined);
+      const configs = Object.entries(topic.configs ?? {}).filter(([, value]) => value !== null);
+      const answer = await withConfigs(post, configs);
       const { status, code, message, isRetry } = answer;
       if (status === 201 || (status === 200 && isRetry)) {
         if (isStored(topic, answer.body)) return DONE;
@@ -126,12 +126,17 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
         });
       const { retention, kafka } = fieldsOf(changes);
       const limits = Object.keys(retention).length;
-      // A patch replaces both limits, and all configs. An empty one reads them, never stale.
-      let answer = limits === 1 || changes.configs ? await patch({}) : null;
+      // A control plane up to 0.4.0 ignores `retention_changes`, and replaces both limits. An
+      // empty patch reads them, never stale.
+      let answer = limits === 1 ? await patch({}) : null;
       if (answer === null || answer.status === 200) {
-        const held = answer?.body;
-        const both = limits > 0 && { retention: { ...held?.retention, ...retention } };
-        answer = await withConfigs((more) => patch({ ...both, ...kafka, ...more }), changes, held);
+        const both = { ...answer?.body?.retention, ...retention };
+        const fields = {
+          ...kafka,
+          ...limits > 0 && { retention: both, retention_changes: retention },
+        };
+        const configs = Object.entries(changes.configs ?? {});
+        answer = await withConfigs((more) => patch({ ...fields, ...more }), configs);
       }
       const { status, body: stream } = answer;
       if (status !== 200) return status === 404 ? MISSING : failureOf(answer);
@@ -149,20 +154,15 @@ export function topicAdminOf(settings: AdminSettings, fetcher: typeof fetch): To
 }
 
 /**
- * Sends a request with the `kafka_configs` that result from `changes`, if they differ from those
- * `held`. A cluster that has not finalized them gets it without, and so behaves as release 0.4.0.
+ * Sends a request with these `kafka_configs`. A cluster that has not finalized them gets it
+ * without, and so behaves as release 0.4.0.
  */
 async function withConfigs(
-  request: (more: KafkaSettings) => Promise<Answer>,
-  changes: TopicSettings,
-  held: KafkaSettings | undefined,
+  request: (more: object) => Promise<Answer>,
+  configs: readonly (readonly [string, string | null])[],
 ): Promise<Answer> {
-  const before = held?.kafka_configs ?? {};
-  const kept = Object.entries({ ...before, ...changes.configs })
-    .filter((entry): entry is [string, string] => entry[1] !== null);
-  const after = Object.fromEntries(kept);
-  if (isDeepStrictEqual(after, before)) return await request({});
-  const answer = await request({ kafka_configs: kept.length > 0 ? after : null });
+  if (configs.length === 0) return await request({});
+  const answer = await request({ kafka_configs: Object.fromEntries(configs) });
   return answer.code === "not_finalized" ? await request({}) : answer;
 }
 

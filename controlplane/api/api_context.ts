@@ -8,6 +8,7 @@ import type { TokenEvents } from "../auth/token_state.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { RemoveMember } from "../leader/member_requests.ts";
 import type { OperatorRequests } from "../leader/operator_requests.ts";
+import type { PatchStream } from "../leader/stream_patches.ts";
 import type { PlacementPolicy } from "../placement/input.ts";
 import type { ClusterStatus } from "../status/cluster_status.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
@@ -44,6 +45,7 @@ export interface ApiContext {
   readonly operators: OperatorRequests;
   readonly status: ClusterStatus;
   readonly removeMember: RemoveMember;
+  readonly patchStream: PatchStream;
   readonly audit: (event: AuditEvent) => void;
 }
 

@@ -9,6 +9,7 @@ import { levelOf } from "../state/command_level.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
 import { specOf } from "../state/testing/machine_fixture.ts";
 import { provisionKafka } from "./kafka_provision.ts";
+import { LeaderRequests } from "./leader_requests.ts";
 
 const STREAMS = "/v1/tenants/t1/namespaces/ns/streams";
 const TOPIC = {
@@ -130,6 +131,48 @@ Deno.test("a topic's other configs are stored only once their feature is finaliz
   await store.write({ op: "finalize_fleet_feature", feature: KAFKA_CONFIGS_FEATURE });
   await ask(`PATCH ${STREAMS}/a`, configs);
   assertEquals((await ask(`POST ${STREAMS}`, TOPIC)).body.kafka_configs, configs.kafka_configs);
+});
+
+/** A cluster with the topic `a`, which can store configs. */
+async function withTopic(settings: object = {}) {
+  const opened = await open(registration(1, false, [KAFKA_CONFIGS_FEATURE]));
+  await opened.store.write({ op: "finalize_fleet_feature", feature: KAFKA_CONFIGS_FEATURE });
+  await opened.ask(`POST ${STREAMS}`, { ...TOPIC, ...settings });
+  return { ...opened, patch: (body: object) => opened.ask(`PATCH ${STREAMS}/a`, body) };
+}
+
+Deno.test("simultaneous patches of a topic through two instances are merged", async () => {
+  const { api, store, patch } = await withTopic({ kafka_configs: { gone: "1", kept: "2" } });
+  const write = store.write.bind(store);
+  store.write = (command) =>
+    new Promise((later) => setTimeout(later, 20)).then(() => write(command));
+  const other = new TestApi(store);
+  const token = await api.token("t1", "stream.manage:tenant:t1");
+  const patchOther = (body: object) => other.ask(`PATCH ${STREAMS}/a`, token, body);
+  await Promise.all([
+    patch({ kafka_configs: { one: "3" }, retention_changes: { max_age_seconds: 5 } }),
+    patchOther({ kafka_configs: { gone: null, two: "4" } }),
+    patchOther({ retention: { max_size_bytes: 6 }, retention_changes: { max_size_bytes: 6 } }),
+  ]);
+  const { body } = await patch({});
+  assertEquals(body.kafka_configs, { kept: "2", one: "3", two: "4" });
+  assertEquals(body.retention, { max_age_seconds: 5, max_size_bytes: 6 });
+  assertEquals("retention_changes" in body, false);
+  const many = Object.fromEntries(Array.from({ length: 62 }, (_, at) => [at, ""]));
+  assertEquals((await patch({ kafka_configs: many })).status, 400);
+  assertEquals((await patch({ kafka_configs: null })).body.kafka_configs, null);
+});
+
+Deno.test("a new retention limit removes its config, also under an earlier leader", async () => {
+  const { store, patch } = await withTopic({
+    retention: { max_age_seconds: 2, max_size_bytes: 7 },
+    kafka_configs: { "retention.ms": "1500", "retention.bytes": "7" },
+  });
+  const { body } = await patch({ retention: { max_age_seconds: 600, max_size_bytes: 7 } });
+  assertEquals(body.kafka_configs, { "retention.bytes": "7" });
+  // A leader that knows no requests.
+  new LeaderRequests(store);
+  assertEquals((await patch({ retention: { max_age_seconds: 600 } })).body.kafka_configs, null);
 });
 
 Deno.test("no tenant route gives access to the internal Kafka group cache", async () => {

@@ -53,6 +53,10 @@ export const NewNamespace = z.object({ namespace: Name, display_name: z.string()
 
 export const NamespaceBody = NewNamespace.extend({ tenant_id: Name }).openapi("Namespace");
 
+/** The most `kafka_configs` that a stream has. */
+export const MAX_KAFKA_CONFIGS = 64;
+const [ConfigName, ConfigValue] = [z.string().max(64), z.string().max(32_767)];
+
 export const StreamBody = z.object({
   tenant_id: Name,
   namespace: Name,
@@ -74,8 +78,10 @@ export const StreamBody = z.object({
     .openapi({ description: "Kafka's max.message.bytes; applies only to Kafka producers" }),
   kafka_timestamp_type: z.enum(["CreateTime", "LogAppendTime"]).nullish()
     .openapi({ description: "Kafka's message.timestamp.type; applies only to Kafka producers" }),
-  kafka_configs: z.record(z.string().max(64), z.string().max(32_767))
-    .refine((configs) => Object.keys(configs).length <= 64, "at most 64 configs").nullish()
+  kafka_configs: z.record(ConfigName, ConfigValue).refine(
+    (configs) => Object.keys(configs).length <= MAX_KAFKA_CONFIGS,
+    `at most ${MAX_KAFKA_CONFIGS} configs`,
+  ).nullish()
     .openapi({ description: "The other topic configs that Kafka clients have set" }),
   incarnation: Incarnation,
   original_incarnation: z.number().int().min(0).optional().openapi({
@@ -106,7 +112,11 @@ export const StreamPatch = StreamBody.pick({
   replication_factor: true,
   kafka_max_message_bytes: true,
   kafka_timestamp_type: true,
-  kafka_configs: true,
+}).extend({
+  retention_changes: z.object({ max_age_seconds: Bound, max_size_bytes: Bound }).partial()
+    .openapi({ description: "Changes only the limits that it names; overrides retention" }),
+  kafka_configs: z.record(ConfigName, ConfigValue.nullable()).nullable()
+    .openapi({ description: "Changes only the configs that it names; null removes one, or all" }),
 }).partial();
 
 export const CacheBody = z.object({

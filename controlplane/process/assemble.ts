@@ -22,6 +22,7 @@ import type { LeaderLoopOptions } from "../leader/leader_loops.ts";
 import { answerAdministrators, answerRemovals } from "../leader/member_requests.ts";
 import { OperatorRequests } from "../leader/operator_requests.ts";
 import { ShardPlacement } from "../leader/shard_placement.ts";
+import { answerStreamPatches } from "../leader/stream_patches.ts";
 import type { PlacementPolicy } from "../placement/input.ts";
 import { ClusterStatus } from "../status/cluster_status.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
@@ -107,6 +108,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     operators: new OperatorRequests(desk, placement),
     status,
     removeMember: answerRemovals(desk, store),
+    patchStream: answerStreamPatches(desk, store),
     regionId: settings.regionId,
     policy: placementPolicy(settings),
     defaultReplicationFactor: settings.defaultReplicationFactor,

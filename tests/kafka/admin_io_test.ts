@@ -40,6 +40,21 @@ Deno.test("Kafka's administration requests", async (test) => {
     );
   });
 
+  await test.step("simultaneous changes of one topic are all kept", async () => {
+    await create("shared");
+    await using other = await KafkaClient.connect(broker.kafka);
+    const pairs = [["retention.bytes", "retention.ms"], ["flush.ms", "segment.ms"]] as const;
+    for (const [one, two] of pairs) {
+      await Promise.all([alter("shared", one, "1500"), alter("shared", two, "1500", other)]);
+    }
+    const resources = [{ resourceType: 2, resourceName: "shared" }];
+    const { configs } = (await kafka.ask("DescribeConfigs", { resources })).results[0]!;
+    assertEquals(
+      configs.filter(({ value }) => value === "1500").map(({ name }) => name),
+      pairs.flat().sort(),
+    );
+  });
+
   await test.step("what is accepted reads back, and limits a producer's records", async () => {
     const wanted = {
       "cleanup.policy": "compact,delete",

@@ -200,7 +200,10 @@ function addKind(
     }
     await checkConfigs(store, [patch]);
     const command = { op: `patch_${kind}`, key: { tenant_id, ...names }, patch };
-    const resource = await store.write(command as CatalogCommand) as Stream | Cache;
+    const isMerged = ["retention", "retention_changes", "kafka_configs"].some((it) => it in patch);
+    const resource = isMerged
+      ? await context.patchStream(command as Parameters<ApiContext["patchStream"]>[0])
+      : await store.write(command as CatalogCommand) as Stream | Cache;
     warn(request, [resource], () => settingWarnings(store.state, resource));
     return resource;
   });

@@ -13,6 +13,7 @@ import { LeaderRequests } from "../../leader/leader_requests.ts";
 import { answerRemovals } from "../../leader/member_requests.ts";
 import { OperatorRequests } from "../../leader/operator_requests.ts";
 import { ShardPlacement } from "../../leader/shard_placement.ts";
+import { answerStreamPatches } from "../../leader/stream_patches.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../../placement/input.ts";
 import { ClusterStatus } from "../../status/cluster_status.ts";
 import { MemoryStore } from "../../store/memory_store.ts";
@@ -118,6 +119,7 @@ export class TestApi {
       operators: new OperatorRequests(desk, this.placement),
       status: new ClusterStatus(store, desk, heartbeats, this.placement),
       removeMember: answerRemovals(desk, store),
+      patchStream: answerStreamPatches(desk, store),
       audit: (event) => this.audited.push(event),
       instance: "test",
       version: "0.0.0",

@@ -102,7 +102,8 @@ function missing(what: string): CommandRefused {
   return new CommandRefused("not_found", `there is no ${what}`);
 }
 
-function streamOf(state: Metadata, key: ResourceKey & { readonly stream: string }): Stream {
+/** A stream's record. @throws {CommandRefused} there is none */
+export function streamOf(state: Metadata, key: ResourceKey & { readonly stream: string }): Stream {
   const { tenant_id, namespace, stream } = key;
   const found = state.streams.get(keyOf(tenant_id, namespace, stream));
   if (found === undefined) throw missing(`stream ${tenant_id}/${namespace}/${stream}`);
