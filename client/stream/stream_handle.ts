@@ -37,6 +37,7 @@ import { openSharded } from "../subscribe/sharded_subscription.ts";
 import type { ShardedSubscribeOptions, ShardedSubscription } from "../subscribe/sharded_types.ts";
 import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";
 import type { MoveListener } from "../subscribe/event_feed.ts";
+import type { HistoryStart } from "../subscribe/history_order.ts";
 import type { Subscriptions } from "../subscribe/subscriptions.ts";
 import type { Subscription } from "../subscribe/subscription.ts";
 import type {
@@ -262,15 +263,16 @@ export class FelixStream implements StreamHandle {
     this.#parts.core.hooks.optionNames.check("subscribeSharded", options, known.SHARDED);
     const { core, subscriptions } = this.#parts;
     const { route } = this.#scope;
-    const open = (one: SubscribeOptions, onMoved: MoveListener, logId: string) =>
-      subscriptions.open(route, one, onMoved, logId);
     const routing = (): Promise<StreamRouting> => askRouting(this.#parts, route, options);
-    const context = { core, stream: route.name, open, routing };
     const { last, resume, shards = "all" } = options;
-    if (last === undefined || resume !== undefined) return await openSharded(context, options);
     const wanted = shards === "all" || shards.length === 0 ? undefined : [...new Set(shards)];
-    const { checkpoint, order } = await startOfNewest(this.#parts, route, options, wanted);
-    return await openSharded({ ...context, order }, { ...options, resume: checkpoint });
+    const { checkpoint, order = [] }: Partial<HistoryStart> = last === undefined || resume
+      ? {}
+      : await startOfNewest(this.#parts, route, options, wanted);
+    const open = (one: SubscribeOptions, onMoved: MoveListener, logId: string) =>
+      subscriptions.open(route, one, onMoved, logId, { order });
+    const context = { core, stream: route.name, open, routing, order };
+    return await openSharded(context, checkpoint ? { ...options, resume: checkpoint } : options);
   }
 
   group(name: string, options: StreamGroupOptions = {}): GroupHandle {

@@ -296,7 +296,8 @@ export async function startOfNewest(
   });
   const leftMs = timeLeft(context, options);
   const newest = await chooseNewest(context, route, options, shards, leftMs, place);
-  const order = newest.chosen.map(([{ offset }, shard]) => [shard, offset] as const).reverse();
+  const merged = newest.parts.length > 1 ? newest.chosen : [];
+  const order = merged.map(([{ offset }, shard]) => [shard, offset] as const).reverse();
   return { checkpoint: newest.checkpointAt("start"), order };
 }
 

@@ -6,6 +6,7 @@ import type { ValueSlab } from "../internal/value_slab.ts";
 import type { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, CursorError, TimeoutError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import type { Route } from "../routing/route.ts";
 import type { StartPosition } from "../types.ts";
 import { placeOf } from "./event.ts";
@@ -15,6 +16,7 @@ import { EventReader } from "./event_reader.ts";
 import type { EventSink, IncomingBatch } from "./event_reader.ts";
 import { GapDetector } from "./gap_detector.ts";
 import { isOtherLog, laggedError, lostError } from "./feed_failures.ts";
+import type { HistoryOrder } from "./history_order.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { OpenSubscription } from "./open_subscription.ts";
 import type { StreamEnd } from "./read_event_stream.ts";
@@ -22,6 +24,9 @@ import { resumeStart } from "./resume_start.ts";
 import { startSubscription } from "./start_subscription.ts";
 import type { ShardOptions } from "./subscribe_options.ts";
 import { type Follower, followEventStream, type Opening } from "./follow_event_stream.ts";
+
+/** How long a paused feed keeps its stream while history is being merged. */
+const YIELD_MS = 1000;
 
 export interface FeedStats {
   dropped: bigint;
@@ -53,6 +58,7 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** Whether reading is paused because the buffer is full. */
   paused = false;
   logId = "";
+  order: HistoryOrder | undefined;
   hasProgressed = false;
   resuming: CallGuard | null = null;
   readonly #context: LeaderContext;
@@ -63,6 +69,8 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   readonly #gaps = new GapDetector();
   #reader: EventReader | null = null;
   #resumeReading: (() => void) | null = null;
+  #stopYield: (() => void) | undefined;
+  #hasYielded = false;
   #ended = false;
   #failure: unknown = null;
   #receivedAny = false;
@@ -148,6 +156,7 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** Resumes reading after the buffer has drained. */
   resumeReading(): void {
     this.paused = false;
+    this.#stopYield?.();
     const resume = this.#resumeReading;
     this.#resumeReading = null;
     resume?.();
@@ -224,7 +233,14 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
       this.#inHistory(overflow === "dropNew" ? this.#lastBase : this.queue.headOffset);
     if (!keeps) return null;
     this.paused = true;
+    if (this.order?.length) this.#stopYield = startTimeout(() => this.#yield(), YIELD_MS);
     return new Promise((resolve) => this.#resumeReading = resolve);
+  }
+
+  /** Unread streams can fill a connection's window, and so hold up the shard that is due. */
+  #yield(): void {
+    this.#hasYielded = true;
+    this.#reader!.cancel();
   }
 
   #inHistory(offset: bigint | null): boolean {
@@ -289,6 +305,10 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
 
   resumesAfter(end: StreamEnd): boolean {
     this.#movedFrom = undefined;
+    if (this.#hasYielded) {
+      this.#hasYielded = false;
+      return true;
+    }
     switch (end.kind) {
       case "finished":
       case "deleted":

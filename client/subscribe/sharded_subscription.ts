@@ -27,7 +27,7 @@ import { isMap } from "../internal/realm.ts";
 export interface ShardedContext {
   readonly core: ClientCore;
   readonly stream: string;
-  readonly order?: HistoryOrder;
+  readonly order: HistoryOrder;
   open(options: SubscribeOptions, onMoved: MoveListener, logId: string): Promise<EventSubscription>;
   routing(): Promise<StreamRouting>;
 }
@@ -250,7 +250,7 @@ class MergedSubscription implements ShardedSubscription {
     const news = this.#news.shift();
     if (news !== undefined) return news;
     const { order } = this.#context;
-    const due = order?.length ? this.#due(order) : undefined;
+    const due = order.length > 0 ? this.#due(order) : undefined;
     if (due !== undefined) return this.#pollShard(due);
     const { length } = this.#shards;
     for (let step = 0; step < length; step++) {

@@ -35,8 +35,8 @@ export class Subscriptions {
   }
 
   /**
-   * Opens a subscription; `logId` names the log that its start offset belongs to. `starts`
-   * replaces both, for each shard.
+   * Opens a subscription; `logId` names the log that its start offset belongs to. A
+   * `checkpoint` replaces both, for each shard.
    * @throws {FelixError} one of its shards could not be opened
    */
   async open(
@@ -44,7 +44,7 @@ export class Subscriptions {
     options: SubscribeOptions,
     onMoved?: MoveListener,
     logId = "",
-    starts?: HistoryStart,
+    { checkpoint, order }: Partial<HistoryStart> = {},
   ): Promise<EventSubscription> {
     const { core } = this.#context;
     if (core.closed) throw clientClosed("subscribe");
@@ -56,16 +56,17 @@ export class Subscriptions {
       }
       const shards = shard === null ? await this.#allShards(route, guard) : [shard];
       const feeds = optionsOfShards(resolved, shards).map((one) => {
-        if (starts) one = { ...one, start: BigInt(starts.checkpoint.next[one.shard] ?? 0) };
+        if (checkpoint) one = { ...one, start: BigInt(checkpoint.next[one.shard] ?? 0) };
         const feed = new EventFeed(this.#context, route, one, this.#slab, (ended) => {
           this.#feeds.delete(ended);
         });
         if (onMoved !== undefined) feed.onMoved = onMoved;
-        feed.logId = starts?.checkpoint.logIds?.[one.shard] ?? logId;
+        feed.logId = checkpoint?.logIds?.[one.shard] ?? logId;
+        feed.order = order;
         return feed;
       });
       await this.#start(feeds, guard);
-      return new EventSubscription(new EventSource(feeds, resolved.end, starts?.order));
+      return new EventSubscription(new EventSource(feeds, resolved.end, order));
     });
   }
 

@@ -129,3 +129,20 @@ Deno.test("with FELIX_TLS_CLIENT_CA every listener requires a client certificate
   await using overWebSocket = await connectTo(broker, { transport: "websocket", tls });
   await tour(overWebSocket);
 });
+
+Deno.test("shards that wait for their turn in a history do not hold the window", async () => {
+  const streams = [{ name: "many", shards: 12, durable: true }];
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const windows = { connectionBytes: 256 * 1024 };
+  await using client = await connectTo(broker, { transport: "tcp", windows });
+  const stream = client.stream("many");
+  const shards = Array.from({ length: 48 }, (_, at) => Math.floor(at / 4));
+  for (const shard of shards) await stream.publish(new Uint8Array(100_000), { shard });
+  for (const call of ["subscribe", "subscribeSharded"] as const) {
+    await using reader = await stream[call]({ last: shards.length, buffer: { maxEvents: 1 } });
+    for (const shard of shards) {
+      assertEquals((await reader.next({ timeoutMs: 30_000 }))?.shard, shard);
+    }
+  }
+});
