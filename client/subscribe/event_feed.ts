@@ -6,6 +6,7 @@ import type { ValueSlab } from "../internal/value_slab.ts";
 import type { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, CursorError, TimeoutError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import type { Route } from "../routing/route.ts";
 import type { StartPosition } from "../types.ts";
 import { placeOf } from "./event.ts";
@@ -15,6 +16,7 @@ import { EventReader } from "./event_reader.ts";
 import type { EventSink, IncomingBatch } from "./event_reader.ts";
 import { GapDetector } from "./gap_detector.ts";
 import { isOtherLog, laggedError, lostError } from "./feed_failures.ts";
+import type { HistoryOrder } from "./history_order.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { OpenSubscription } from "./open_subscription.ts";
 import type { StreamEnd } from "./read_event_stream.ts";
@@ -22,6 +24,9 @@ import { resumeStart } from "./resume_start.ts";
 import { startSubscription } from "./start_subscription.ts";
 import type { ShardOptions } from "./subscribe_options.ts";
 import { type Follower, followEventStream, type Opening } from "./follow_event_stream.ts";
+
+/** How long a paused feed keeps its stream while history is being merged. */
+const YIELD_MS = 1000;
 
 export interface FeedStats {
   dropped: bigint;
@@ -53,6 +58,7 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** Whether reading is paused because the buffer is full. */
   paused = false;
   logId = "";
+  order: HistoryOrder | undefined;
   hasProgressed = false;
   resuming: CallGuard | null = null;
   readonly #context: LeaderContext;
@@ -63,6 +69,8 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   readonly #gaps = new GapDetector();
   #reader: EventReader | null = null;
   #resumeReading: (() => void) | null = null;
+  #stopYield: (() => void) | undefined;
+  #hasYielded = false;
   #ended = false;
   #failure: unknown = null;
   #receivedAny = false;
@@ -78,6 +86,8 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** The broker's latest position, and the latest one before which no event is buffered. */
   #position = 0n;
   #passed = 0n;
+  /** The offset at which the latest event stream started. */
+  #openedAt = 0n;
 
   /** Creates an unopened feed; `onEnded` is called once when it ends. */
   constructor(
@@ -116,6 +126,12 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
     return this.queue.size === 0 ? this.#passed = this.#position : this.#passed;
   }
 
+  /** The lowest offset that can still leave the buffer. */
+  get nextOffset(): bigint {
+    const next = this.#gaps.next ?? 0n;
+    return this.queue.headOffset ?? (next > this.#openedAt ? next : this.#openedAt);
+  }
+
   /** Opens the subscription for the first time. @throws {FelixError} */
   async start(guard: CallGuard): Promise<void> {
     const open = await this.#openAt(this.#options.start, { hint: null, guard });
@@ -140,6 +156,7 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
   /** Resumes reading after the buffer has drained. */
   resumeReading(): void {
     this.paused = false;
+    this.#stopYield?.();
     const resume = this.#resumeReading;
     this.#resumeReading = null;
     resume?.();
@@ -216,7 +233,14 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
       this.#inHistory(overflow === "dropNew" ? this.#lastBase : this.queue.headOffset);
     if (!keeps) return null;
     this.paused = true;
+    if (this.order?.length) this.#stopYield = startTimeout(() => this.#yield(), YIELD_MS);
     return new Promise((resolve) => this.#resumeReading = resolve);
+  }
+
+  /** Unread streams can fill a connection's window, and so hold up the shard that is due. */
+  #yield(): void {
+    this.#hasYielded = true;
+    this.#reader!.cancel();
   }
 
   #inHistory(offset: bigint | null): boolean {
@@ -271,14 +295,20 @@ export class EventFeed implements EventSink, Follower<OpenSubscription> {
 
   // Implements `Follower`: reads one event stream after another.
 
-  read({ source, id, link, logId }: OpenSubscription): Promise<StreamEnd> {
+  read({ source, id, link, logId, startOffset }: OpenSubscription): Promise<StreamEnd> {
     this.logId = logId;
+    this.#openedAt = startOffset ?? 0n;
     this.#reader = new EventReader(source, id, link.broker, this.#slab, this.#options.end);
+    this.onChange();
     return this.#reader.run(this);
   }
 
   resumesAfter(end: StreamEnd): boolean {
     this.#movedFrom = undefined;
+    if (this.#hasYielded) {
+      this.#hasYielded = false;
+      return true;
+    }
     switch (end.kind) {
       case "finished":
       case "deleted":
