@@ -65,6 +65,7 @@ export { invariant } from "./core_error.ts";
 export type { NewJob } from "./queue/jobs/add_jobs.ts";
 export { type JobEnvironment, jobEnvironment } from "./queue/shared/job_environment.ts";
 export { NEVER_MS, type TickRule } from "./queue/journal/job_format.ts";
+export type { Selected } from "./queue/jobs/finished_jobs.ts";
 export type { JobReference, JobView } from "./queue/jobs/job_queries.ts";
 export { isNamedIn, stampIn, StampKind } from "./queue/journal/job_stamp.ts";
 export { clientBlockOf, termsIn, withTerms } from "./queue/journal/job_terms.ts";

@@ -4,6 +4,7 @@
 import type { JobContent, Message } from "@felix/wire";
 import { listKeys } from "./caches/cache_keys.ts";
 import * as claims from "./queues/claim_requests.ts";
+import * as finished from "./queues/finished_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
 import { waitBytes, waitForJobs } from "./queues/job_wait.ts";
 import { listKafkaEnds, listKafkaGroups } from "./queues/kafka_groups.ts";
@@ -41,6 +42,7 @@ const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"
 const RUN_STEPS = { ...CONSUME, feature: "deno_job_records" } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
 const REPLACE_STEPS = { feature: "deno_job_terms", bytes: LIST.bytes } as const;
+const REMOVE_JOBS = { ...CHANGE_JOB, feature: "deno_job_records", bytes: LIST.bytes } as const;
 const AWAIT = { waits: true, servesOwner: true } as const;
 const ADD = {
   ...PRODUCE,
@@ -94,6 +96,10 @@ const REQUESTS: RequestTable = {
   "deno.job_promote": { ...CHANGE_JOB, handle: jobs.promote },
   "deno.job_get": { ...LIST, bytes: jobs.getBytes, ...AWAIT, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },
+  "deno.job_finished": { ...LIST, handle: finished.finished },
+  "deno.job_prune": { ...REMOVE_JOBS, handle: finished.prune },
+  "deno.job_remove": { ...REMOVE_JOBS, handle: finished.remove },
+  "deno.job_report": { ...RUN_STEPS, bytes: finished.reportBytes, handle: finished.report },
   "deno.job_wait": { ...INSPECT, bytes: waitBytes, ...AWAIT, handle: waitForJobs },
   "deno.job_save": { ...RUN_STEPS, bytes: steps.saveBytes, handle: steps.save },
   "deno.job_park": { ...RUN_STEPS, handle: steps.park },

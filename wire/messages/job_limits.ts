@@ -10,6 +10,10 @@ export const JOB_LIMITS = {
   batch: 1024,
   /** Maximum number of jobs in one `deno.job_wait`. */
   waitBatch: 128,
+  /** Maximum number of finished jobs that one request selects. */
+  selection: 10_000,
+  /** Maximum number of jobs that one request passes over. */
+  skip: 100_000,
   /** Maximum UTF-16 length of a job id, or of a schedule, producer or configured group's name. */
   nameLength: 128,
   priority: 7,

@@ -122,6 +122,8 @@ export interface GroupRecord {
   readonly is_last?: boolean;
   /** Milliseconds from the poll's arrival until the job expires, if the poll had `tell_jobs`. */
   readonly expires_ms?: bigint;
+  /** Whether the job has a progress entry or was once dead, if the poll had `tell_jobs`. */
+  readonly stored?: boolean;
 }
 
 /** The brokers that a shard is assigned to. */

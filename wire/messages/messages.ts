@@ -122,6 +122,14 @@ import type {
   SchedulePutMessage,
 } from "./messages_job.ts";
 import type {
+  JobFinishedMessage,
+  JobOffsetsMessage,
+  JobPruneMessage,
+  JobRemoveMessage,
+  JobReportedMessage,
+  JobReportMessage,
+} from "./messages_job_finished.ts";
+import type {
   JobCancelManyMessage,
   JobHoldMessage,
   JobParkMessage,
@@ -278,6 +286,12 @@ export type Message =
   | JobRerunMessage
   | JobCancelManyMessage
   | JobsCancelledMessage
+  | JobFinishedMessage
+  | JobOffsetsMessage
+  | JobPruneMessage
+  | JobRemoveMessage
+  | JobReportedMessage
+  | JobReportMessage
   | QueueEventsMessage
   | QueueEventPageMessage
   | ScheduleSetMessage

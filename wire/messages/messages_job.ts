@@ -136,6 +136,8 @@ export interface JobEntry {
   readonly origin?: string;
   /** In a list with `cursors`: the `after` value that continues after this job. */
   readonly next?: string;
+  /** With `cancelled`: the job had completed, and was then removed. It still has its result. */
+  readonly removed?: boolean;
 }
 
 /** When a schedule adds its job: exactly one of `cron` and `every_ms`. */

@@ -95,6 +95,7 @@ export const GROUP_RECORD: JsonShape = object(
   optional("was_lost", BOOL),
   optional("is_last", BOOL),
   optional("expires_ms", U64),
+  optional("stored", BOOL),
 );
 export const ACK_DURABILITY: JsonShape = object(
   required("ack_at", word("enqueue", "write")),
@@ -249,6 +250,7 @@ export const JOB_ENTRY: JsonShape = object(
   optional("truncated", BOOL),
   optional("origin", TEXT),
   optional("next", TEXT),
+  optional("removed", BOOL),
 );
 export const SCHEDULE_RULE: JsonShape = object(
   optional("cron", TEXT),

@@ -1,7 +1,7 @@
 // Steps, waits and state changes of jobs (spec/jobs.md §6), members in the order they are written.
 
 import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
-import { type MessageSchema, word } from "./json_schema.ts";
+import { type JsonMember, type MessageSchema, word } from "./json_schema.ts";
 import { JOB_CHANGE, JOB_CONTENT, SCHEDULE_RULE } from "../messages/value_shapes.ts";
 
 const SHARD = [
@@ -11,7 +11,7 @@ const SHARD = [
   required("shard", U32),
   required("request_id", U64),
 ];
-const GROUP = [...SHARD, required("group", TEXT)];
+export const GROUP: readonly JsonMember[] = [...SHARD, required("group", TEXT)];
 const CLAIM = [
   ...GROUP,
   required("offset", U64),

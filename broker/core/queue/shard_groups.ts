@@ -5,6 +5,7 @@
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import type { RecordOrigin } from "../stream/event_of.ts";
+import { FinishedJobs } from "./jobs/finished_jobs.ts";
 import { JobActions } from "./jobs/job_actions.ts";
 import type { QueueSettings } from "./journal/job_format.ts";
 import { JobHistory } from "./journal/job_history.ts";
@@ -54,6 +55,7 @@ export class ShardGroups {
   readonly jobs: ShardJobs;
   readonly queries: JobQueries;
   readonly actions: JobActions;
+  readonly finished: FinishedJobs;
   readonly #on: GroupShard;
   /** The groups in memory by name, least recently used first. */
   readonly #slots = new Map<string, Slot>();
@@ -78,6 +80,7 @@ export class ShardGroups {
     });
     this.queries = new JobQueries(on, this.jobs.ledger);
     this.actions = new JobActions(on, this.jobs, this.queries);
+    this.finished = new FinishedJobs(on);
     this.#openedWallMs = on.environment.wallMs();
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {

@@ -52,6 +52,7 @@ export function jobMessage(
   if (block.length > 0) Object.assign(message, { block });
   if (record.wasLost) Object.assign(message, { was_lost: true });
   if (record.isLast) Object.assign(message, { is_last: true });
+  if (record.isStored) Object.assign(message, { stored: true });
   if (record.expiresMs < Infinity) {
     const leftMs = Math.max(0, Math.ceil(record.expiresMs - polledMs));
     Object.assign(message, { expires_ms: BigInt(leftMs) });

@@ -194,6 +194,13 @@ export class Group {
     });
   }
 
+  /** Makes completed jobs count as cancelled. Their results stay readable. */
+  removeCompleted(jobs: readonly { offset: number; attempts: number }[]): Promise<void> {
+    const state = this.#current();
+    for (const { offset, attempts } of jobs) state.record(EventKind.cancelled, offset, attempts);
+    return state.commit();
+  }
+
   /** Cancels a waiting or retrying job if it has expired. @throws {StorageError} */
   async cancelIfExpired(offset: number): Promise<void> {
     const { pages, environment } = this.#on;
@@ -790,6 +797,7 @@ export class Group {
     for (const offset of empty) tracker.skip(offset);
     if (empty.length > 0) await state.commit();
     counters.claims += records.length;
+    const letters = this.#letters;
     return records.map(({ offset, attempts, payload, block }) => {
       if (attempts > 1) counters.redeliveries++;
       const limit = attemptsIn(block);
@@ -807,6 +815,7 @@ export class Group {
         wasLost: wasLost(held),
         isLast,
         expiresMs,
+        isStored: state.hasProgress(offset) || letters.has(offset),
       };
     });
   }

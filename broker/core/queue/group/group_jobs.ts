@@ -55,16 +55,17 @@ export class GroupJobs {
     const { history, shard } = this.#on;
     const record = await history.recordOf(progress.owner.key, offset, pending);
     if (open !== null) return { ...failuresOf(record), ...open };
-    const { outcome } = record;
+    const { outcome, removed } = record;
     if (outcome === undefined) {
       return await history.unrecordedEndOf(progress.owner, offset, shard.base);
     }
     const isHeld = this.#on.journal.jobs.children.has(offset);
     if (outcome.endedMs <= this.#horizonMs && !isHeld) return { state: "expired" };
-    const { kind, attempts, startedMs, endedMs: finishedMs, data } = outcome;
+    const { kind, attempts, startedMs, endedMs: finishedMs, data } = removed ?? outcome;
     return {
       ...failuresOf(record),
-      state: kind & EventKind.completed ? "completed" : "cancelled",
+      state: outcome.kind & EventKind.completed ? "completed" : "cancelled",
+      ...removed && { removed: true },
       attempts,
       ...startedMs > 0 && { startedMs },
       finishedMs,

@@ -161,6 +161,10 @@ export class GroupProgress implements TrackerObserver {
     return this.#on.history.needsOutcome(this.owner, offset, isOpen, hasResult, this.#events);
   }
 
+  hasProgress(offset: number): boolean {
+    return !!this.#on.journal.jobs.steps.sizesOf(this.stepOwner, offset)?.[PROGRESS_SLOT];
+  }
+
   /** Whether the job has stored entries other than its progress. */
   hasSteps(offset: number): boolean {
     const slots = this.#on.journal.jobs.steps.sizesOf(this.stepOwner, offset)?.length ?? 0;

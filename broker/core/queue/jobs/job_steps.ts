@@ -50,6 +50,13 @@ export interface RestartRequest {
   readonly awaited: readonly string[];
 }
 
+/** The outcome of a report: the entry's version, and the entry if it is not the reported one. */
+export interface Reported {
+  readonly stored: boolean;
+  readonly version: number;
+  readonly progress?: Uint8Array;
+}
+
 interface StepJob {
   readonly owner: string;
   readonly offset: number;
@@ -135,6 +142,28 @@ export class JobSteps {
         group.wake(offset, 1),
       ]);
       return outcome ?? "stored";
+    });
+  }
+
+  /** Replaces a job's progress entry if that has `version`. @throws {GroupRefused} */
+  async report(
+    group: Group,
+    offset: number,
+    entry: Uint8Array,
+    version: number,
+  ): Promise<Reported> {
+    const owner = await group.storedStepOwner();
+    return await this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+      if (this.progressVersion(owner, offset) === version) {
+        await this.#write(owner, offset, { steps: [], progress: entry });
+        return { stored: true, version: this.progressVersion(owner, offset) };
+      }
+      const { progress } = await this.read(owner, offset, false);
+      const current = { version: this.progressVersion(owner, offset) };
+      // A repeated request finds its own entry.
+      const stored = progress?.length === entry.length &&
+        progress.every((byte, at) => byte === entry[at]);
+      return { stored, ...current, ...!stored && progress && { progress } };
     });
   }
 

@@ -18,7 +18,7 @@ import type { TimerSlot } from "../journal/timer_heap.ts";
 import type { Group } from "../group/group.ts";
 import { earlyValuesIn } from "../journal/job_terms.ts";
 import { headOf, receivedEntry } from "../journal/step_entries.ts";
-import { checkValue, JobSteps, type Sent, type StepEntries } from "./job_steps.ts";
+import { checkValue, JobSteps, type Reported, type Sent, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
@@ -224,6 +224,14 @@ export class ShardJobs {
       // Make the stream durable first: a first entry must not outlive its job, for another to get.
       if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
       return await this.steps.send(group, offset, name, value);
+    });
+  }
+
+  /** Replaces a job's progress entry without a claim; see `JobSteps.report`. */
+  report(group: Group, offset: number, entry: Uint8Array, version: number): Promise<Reported> {
+    return this.#bounded(JOB_BYTES + entry.length, async () => {
+      if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
+      return await this.steps.report(group, offset, entry, version);
     });
   }
 

@@ -35,6 +35,8 @@ interface OpenPart {
 export interface JobRecord {
   /** The job's most recent completion or cancellation, if any. */
   readonly outcome: JobEvent | undefined;
+  /** If `outcome` is the removal of a completed job: that completion. */
+  readonly removed: JobEvent | undefined;
   /** The job's failed attempts, oldest first. */
   readonly failures: readonly JobEvent[];
 }
@@ -194,8 +196,11 @@ export class JobHistory {
         failures.set(`${event.attempts} ${event.endedMs}`, event);
       }
     }
+    const outcome = events.findLast(({ kind }) => kind !== EventKind.failed);
+    const completion = events.findLast(({ kind }) => kind & EventKind.completed);
     return {
-      outcome: events.findLast(({ kind }) => kind !== EventKind.failed),
+      outcome,
+      removed: outcome === completion ? undefined : completion,
       failures: [...failures.values()].slice(-MAX_ERRORS),
     };
   }

@@ -74,6 +74,8 @@ export interface GroupRecord extends ClaimedRecord {
   readonly isLast: boolean;
   /** The Unix time from which the job must not be started; `Infinity` if there is none. */
   readonly expiresMs: number;
+  /** Whether the job has a progress entry, or was once dead. */
+  readonly isStored: boolean;
 }
 
 /** A group's position and counts. */
@@ -120,6 +122,8 @@ export interface JobStatus {
   readonly finishedMs?: number;
   /** The most recent failed attempts, oldest first. */
   readonly errors?: readonly FailedAttempt[];
+  /** Whether the job is cancelled because it was removed after it had completed. */
+  readonly removed?: true;
 }
 
 /** The target of a seek. */
