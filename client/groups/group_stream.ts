@@ -8,6 +8,8 @@ import type {
   GroupExtendedMessage,
   GroupRecordsMessage,
   JobAddedMessage,
+  JobPageMessage,
+  JobReportedMessage,
   JobSavedMessage,
   JobSentMessage,
   Message,
@@ -52,6 +54,8 @@ export type GroupAnswer =
   | GroupExtendedMessage
   | GroupRecordsMessage
   | JobAddedMessage
+  | JobPageMessage
+  | JobReportedMessage
   | JobSavedMessage
   | JobSentMessage;
 
@@ -172,6 +176,8 @@ export class GroupStream implements ChannelUser {
       case "group_extended":
       case "group_records":
       case "deno.job_added":
+      case "deno.job_page":
+      case "deno.job_reported":
       case "deno.job_saved":
       case "deno.job_sent":
         return this.#answer(message);

@@ -14,9 +14,11 @@ import type { GroupAnswer, StreamRequest } from "./group_stream.ts";
 import type { GroupStreams } from "./group_streams.ts";
 
 class SettleWork implements CallWork {
-  readonly effect = "repeatable";
-
   constructor(readonly request: StreamRequest) {}
+
+  get effect(): CallWork["effect"] {
+    return this.request.answer === "deno.job_page" ? "read" : "repeatable";
+  }
 
   get operation(): string {
     return this.request.operation;

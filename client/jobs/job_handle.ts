@@ -199,12 +199,13 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     jobs.groups.context.core.hooks.optionNames.check(operation, options, known.CALL);
     return await guarded(operation, options, Infinity, async (guard) => {
       for (;;) {
-        const { state = "unknown", result, result_error, reason } = await this.#wait(guard) ?? {};
+        const { state = "unknown", result, result_error, reason, removed } =
+          await this.#wait(guard) ?? {};
         if (result_error !== undefined) {
           const message = `job ${this.id} completed with an unusable result: ${result_error}`;
           throw new JobError("result_unusable", { message, operation, resource });
         }
-        if (state === "completed") {
+        if (state === "completed" || removed) {
           return (result?.length ? codec.decode(result) : undefined) as Result;
         }
         if (!(state in NO_RESULT)) continue;

@@ -311,7 +311,7 @@ export class FelixQueue<Data, Result, Input = Data>
     change: Partial<types.QueueSettings>,
     options: CallOptions = {},
   ): Promise<types.QueueSettings> {
-    return await this.#recreating(() => configure(this.#link, change, false, options));
+    return await this.#link.recreating(() => configure(this.#link, change, false, options));
   }
 
   /** Sets the queue's retention, unless it is already set. */
@@ -373,21 +373,10 @@ export class FelixQueue<Data, Result, Input = Data>
       if (checked !== undefined) await checked;
     }
     const add = () => link.jobs.add(link.scope, routed, operation, options);
-    const placed = await this.#recreating(add);
+    const placed = await this.#link.recreating(add);
     return placed.map((place, at) => {
       const { id, replace } = routed[at]!.job;
       return new FelixJob(link, id, place, replace);
-    });
-  }
-
-  /** Runs `call`. If the queue was deleted after this handle created it, creates it again. */
-  #recreating<Answer>(call: () => Promise<Answer>): Promise<Answer> {
-    const { route, creation } = this.#link.scope;
-    return creation === undefined ? call() : call().catch(async (error) => {
-      if (!(error instanceof NotFoundError)) throw error;
-      route.isEnsured = creation.isEnsured = false;
-      await creation.ensure!();
-      return await call();
     });
   }
 

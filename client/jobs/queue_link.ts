@@ -19,6 +19,9 @@ const RETRY_MS = 250;
 const ANSWERS = {
   "deno.job_cancel": ["deno.job_changed", "repeatable"],
   "deno.job_cancel_many": ["deno.jobs_cancelled", "repeatable"],
+  "deno.job_finished": ["deno.job_offsets", "read"],
+  "deno.job_prune": ["deno.job_offsets", "repeatable"],
+  "deno.job_remove": ["deno.job_offsets", "repeatable"],
   "deno.job_get": ["deno.job_page", "read"],
   "deno.job_promote": ["deno.job_changed", "repeatable"],
   "deno.queue_drain": ["deno.queue_drained", "repeatable"],
@@ -96,6 +99,26 @@ export class QueueLink implements WaitLink {
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;
+  }
+
+  /** Runs `call`. If the queue was deleted after its handle created it, creates it again. */
+  recreating<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+    const { route, creation } = this.scope;
+    return creation === undefined ? call() : call().catch(async (error) => {
+      if (!(error instanceof NotFoundError)) throw error;
+      route.isEnsured = creation.isEnsured = false;
+      await creation.ensure!();
+      return await call();
+    });
+  }
+
+  /** Like `ask`, for a queue of one shard. */
+  askFirst<T extends Type>(
+    type: T,
+    body: Body<T>,
+    options: CallOptions = {},
+  ): Promise<ShardAnswer<typeof ANSWERS[T][0]>> {
+    return this.ask(0, type, body, options);
   }
 
   /** Sends a request to every shard; the responses are in shard order. */

@@ -73,7 +73,7 @@ export class AckBatches {
 }
 
 /** Resolves once `acks` stops growing, using only microtasks: a timer would delay a lone ack. */
-async function whileGrowing(acks: readonly JobAck[]): Promise<void> {
+export async function whileGrowing(acks: readonly unknown[]): Promise<void> {
   for (let count = -1; acks.length > count;) {
     count = acks.length;
     for (let turn = 0; turn < QUIET_MICROTASKS; turn++) await undefined;

@@ -1,0 +1,77 @@
+/**
+ * A backend for BullMQ 6, with which an application's queues and workers run on Felix.
+ *
+ * @example
+ * ```ts ignore
+ * setDefaultBackendFactory(bullmqBackend(client, { create: { retentionMs: 7 * DAY } }));
+ * ```
+ * @module
+ */
+
+import type { FelixClient } from "../client_types.ts";
+import { checkTimeout } from "../call/call_guard.ts";
+import { refuse } from "../jobs/job_content.ts";
+import { Backend } from "./bullmq/backend.ts";
+import { SharedQueue } from "./bullmq/shared_queue.ts";
+
+/** Options of `bullmqBackend`. */
+export interface BullmqOptions {
+  /** Creates missing queues, which retain finished and failed jobs for this long. */
+  readonly create?: { readonly retentionMs: number; readonly deadRetentionMs?: number };
+  /**
+   * The queues whose jobs may have a priority. A list of names allows the priorities 1 to 7; an
+   * object gives up to seven other values for each queue. Every process needs the same.
+   */
+  readonly priorities?: readonly string[] | Readonly<Record<string, readonly number[]>>;
+  /** Time limit of a request, such as an add during an outage; default 5000. */
+  readonly timeoutMs?: number;
+}
+
+/** What BullMQ calls for each `Queue`, `Worker` and `QueueEvents`. */
+export type BullmqFactory = <QueueBackend>(
+  name: string,
+  opts: object,
+  role?: { blocking?: boolean; withBlockingConnection?: boolean },
+) => QueueBackend;
+
+const OPERATION = "bullmqBackend";
+const LEVELS = [1, 2, 3, 4, 5, 6, 7];
+
+/**
+ * Creates the argument of BullMQ's `setDefaultBackendFactory`. `client` may also be one of its
+ * namespaces. Closing it is up to the caller, after the queues and workers.
+ */
+export function bullmqBackend(
+  client: Pick<FelixClient, "queue">,
+  options: BullmqOptions = {},
+): BullmqFactory {
+  const { create, priorities = [], timeoutMs = 5000, ...rest } = options;
+  refuse(typeof client?.queue === "function" ? null : "pass a connected client", OPERATION);
+  for (const name in rest) {
+    refuse(`the options are create, priorities and timeoutMs, not ${name}`, OPERATION);
+  }
+  checkTimeout(timeoutMs, OPERATION);
+  const isBounded = create === undefined || create.retentionMs > 0;
+  refuse(isBounded ? null : "create needs retentionMs, or finished jobs fill the disk", OPERATION);
+  const levels = new Map<string, readonly number[]>(
+    Array.isArray(priorities)
+      ? priorities.map((name) => [name, LEVELS])
+      : Object.entries(priorities),
+  );
+  for (const [name, values] of levels) {
+    const isValid = Array.isArray(values) && values.length <= LEVELS.length &&
+      values.every((value) => Number.isInteger(value) && value > 0);
+    refuse(isValid ? null : `priorities.${name} must be up to 7 positive integers`, OPERATION);
+  }
+  const queues = new Map<string, SharedQueue>();
+  return <QueueBackend>(...[name, opts, role]: Parameters<BullmqFactory>) => {
+    const { prefix = "bull" } = opts as { prefix?: string };
+    const key = `${prefix}:${name}`;
+    const priorities = levels.get(name)?.toSorted((one, other) => one - other);
+    const queue = queues.get(key) ??
+      new SharedQueue(client, prefix, name, { create, priorities, timeoutMs });
+    const backend = new Backend(queue, opts, role?.blocking ?? false, () => queues.delete(key));
+    queues.set(key, queue);
+    return backend as QueueBackend;
+  };
+}

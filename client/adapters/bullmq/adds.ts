@@ -1,0 +1,202 @@
+// Adds BullMQ jobs (spec/jobs.md §11). Rules: every job is checked before any is sent, and jobs
+// enter the queue in the order of their calls, although some have to be looked up first.
+
+import { type JobContent, type JobEntry, nameProblem, POSITION_ID } from "@felix/wire";
+import { toBytes } from "../../internal/bytes.ts";
+import { contentOf } from "../../jobs/job_content.ts";
+import { META_HEADER } from "../../jobs/job_meta.ts";
+import type { QueueLink } from "../../jobs/queue_link.ts";
+import type { JobOptions } from "../../jobs/queue_types.ts";
+import { blocksOf } from "../../publish/record_blocks.ts";
+import { type JobOpts, type NewJob, noFlows, unsupported } from "./bullmq_types.ts";
+import * as format from "./job_format.ts";
+import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
+
+const OPERATION = "queue.add";
+/** A `jobId` stays taken at the broker for this long, for adds that looked it up at one time. */
+const TAKEN_MS = 60_000;
+
+export interface JobToAdd {
+  readonly job: NewJob;
+  readonly jobId?: string | undefined;
+}
+
+/** How one job is added. */
+interface Plan {
+  readonly job: NewJob;
+  readonly header: format.Header;
+  readonly options: JobOptions;
+  /** The last job with its `jobId`, which has been removed. */
+  readonly removed?: JobEntry | undefined;
+}
+
+/** Builds a job's content. @throws {InvalidArgumentError | UnsupportedError} */
+export function jobContent(
+  { options: { priorities }, name: queue }: SharedQueue,
+  link: QueueLink,
+  data: string,
+  header: format.Header,
+  options: JobOptions = {},
+): JobContent {
+  const { name, opts: { attempts = 0, priority = 0, lifo, parent } } = header;
+  if (parent) noFlows();
+  if (lifo) unsupported("lifo", "use priorities");
+  const rank = priority === 0 ? 0 : (priorities?.indexOf(priority) ?? -1) + 1;
+  if (priority !== 0 && rank === 0) {
+    const example = `priorities: ${JSON.stringify({ [queue]: [...priorities ?? [], priority] })}`;
+    unsupported(`the priority ${priority} here`, `pass ${example} to bullmqBackend`);
+  }
+  const headers = {
+    [format.HEADER]: JSON.stringify(header),
+    ...nameProblem("", name) === null && { [META_HEADER]: JSON.stringify({ name }) },
+  };
+  const payload = toBytes(data, OPERATION);
+  const block =
+    blocksOf([{ payload, headers }], {}, link.core.settings.tracing, OPERATION)!.each[0];
+  const fields = {
+    ...options,
+    // One delivery more than BullMQ's attempts, which do not count a stall.
+    attempts: Math.min(Math.max(Math.ceil(Number(attempts)) || 1, 1) + 1, 0xffff),
+    ...priorities && { priority: 7 - rank },
+  };
+  return contentOf(payload, block, fields, link.jobs.newId, OPERATION);
+}
+
+export class Adds {
+  readonly #queue: SharedQueue;
+  /** Resolves when the last call that waits for lookups has sent its jobs. */
+  #turn: Promise<unknown> | null = null;
+
+  constructor(queue: SharedQueue) {
+    this.#queue = queue;
+  }
+
+  /** Resolves to the jobs' ids. */
+  async add(jobs: readonly JobToAdd[]): Promise<string[]> {
+    jobs.forEach(check);
+    const before = this.#turn;
+    if (before === null && jobs.every(({ job, jobId }) => !jobId && !job.opts.deduplication)) {
+      return await this.#send(jobs.map(({ job }) => plainPlan(job)));
+    }
+    const planned = mapBounded(jobs, (job) => this.#plan(job));
+    const turn = this.#turn = Promise.allSettled([before, planned]);
+    await turn;
+    // A later call must not overtake this one while it still awaits its plans.
+    const sent = planned.then((plans) => this.#send(plans));
+    const end = (): unknown => this.#turn === turn && (this.#turn = null);
+    planned.then(end, end);
+    return await sent;
+  }
+
+  /** Decides how to add a job; a text is the id of the job that takes its place. */
+  async #plan({ job, jobId }: JobToAdd): Promise<Plan | string> {
+    const plan = plainPlan(job);
+    if (job.opts.deduplication) return await this.#deduplicated(plan, job.opts.deduplication);
+    if (!jobId) return plan;
+    const [id, last] = await Promise.all([format.felixId(jobId), this.#queue.find(jobId)]);
+    if (format.stateOf(last) !== "unknown") return jobId;
+    const header = id === jobId ? plan.header : { ...plan.header, id: jobId };
+    return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS }, removed: last };
+  }
+
+  async #deduplicated(
+    { job, header, options }: Plan,
+    { id: given, ttl = 0, replace, extend }: NonNullable<JobOpts["deduplication"]>,
+  ): Promise<Plan> {
+    const id = await format.deduplicatedId(String(given));
+    const last = ttl > 0 || replace ? await this.#queue.entry({ id }) : undefined;
+    const [nowMs, { delayMs = 0 }] = [Date.now(), options];
+    const { until: lastUntil = Infinity } = format.headerOf(last?.block);
+    const isDelayed = last?.state === "delayed";
+    // The broker holds an id until its job has finished, and BullMQ only until the `ttl` ends.
+    const replaces = isDelayed
+      ? !!replace
+      : lastUntil <= nowMs || !!replace && !last && delayMs > 0;
+    const isKept = isDelayed && !extend && lastUntil > nowMs && lastUntil < Infinity;
+    const until = ttl > 0 ? isKept ? lastUntil : nowMs + ttl : undefined;
+    const dedupeMs = Math.max(0, (until ?? 0) - nowMs - delayMs);
+    // A delayed job has no position yet that could be its id.
+    const own = replaces || delayMs > 0 ? `${id}~${crypto.randomUUID().slice(-12)}` : undefined;
+    return {
+      job,
+      header: { ...header, id: own, until },
+      options: { id, dedupeMs, delayMs, replace: replaces },
+    };
+  }
+
+  async #send(plans: readonly (Plan | string)[]): Promise<string[]> {
+    const [queue, wanted] = [this.#queue, plans.filter((plan) => typeof plan !== "string")];
+    let contents: JobContent[] = [];
+    const placed = await queue.recreating((link) => {
+      contents = wanted.map(({ job, header, options }) =>
+        jobContent(queue, link, job.data, header, options)
+      );
+      return link.jobs.add(
+        link.scope,
+        contents.map((job) => ({ job, to: 0 })),
+        OPERATION,
+        queue.call,
+      );
+    });
+    const ids: string[] = [];
+    let at = 0;
+    for (const plan of plans) {
+      if (typeof plan === "string") ids.push(plan);
+      else {
+        const [{ id }, { receipt }] = [contents[at]!, placed[at++]!];
+        ids.push(
+          receipt.duplicate
+            ? await this.#duplicate(plan, { ...receipt, id: id! })
+            : format.idOf({ ...receipt, id }, plan.header),
+        );
+      }
+    }
+    return ids;
+  }
+
+  /** The id for a job that the broker has refused because of the job `other`. */
+  async #duplicate(plan: Plan, other: Partial<JobEntry>): Promise<string> {
+    const { removed, header, job } = plan;
+    if (job.opts.deduplication) {
+      const entry = await this.#queue.entry(referenceOf(other));
+      return format.idOf({ ...other, block: entry?.block });
+    }
+    if (other.offset === undefined || other.offset !== removed?.offset) {
+      return header.id ?? other.id!;
+    }
+    await discard(this.#queue, removed);
+    return (await this.#send([{ ...plan, removed: undefined }]))[0]!;
+  }
+}
+
+/** Removes a job unless it is running, and frees its id; resolves to whether it is gone. */
+export async function discard(queue: SharedQueue, entry: JobEntry): Promise<boolean> {
+  const cancel = async () => (await queue.ask("deno.job_cancel", referenceOf(entry))).found;
+  if (entry.state !== "completed" && await cancel()) return true;
+  const offset = entry.offset ?? (await queue.entry(referenceOf(entry), true))?.offset;
+  if (offset !== undefined) await queue.ask("deno.job_remove", { offsets: [offset] });
+  return await cancel();
+}
+
+function plainPlan(job: NewJob): Plan {
+  const { name, timestamp, opts: { attempts, delay } } = job;
+  // JSON has no `Infinity`.
+  const opts = attempts === Infinity
+    ? { ...job.opts, attempts: Number.MAX_SAFE_INTEGER }
+    : job.opts;
+  const delayMs = delay! > 0 ? Math.max(1, timestamp + Number(delay) - Date.now()) : 0;
+  return { job, header: { name, opts, timestamp }, options: { delayMs } };
+}
+
+function check({ job: { opts: { deduplication } }, jobId }: JobToAdd): void {
+  if (jobId && (POSITION_ID.test(jobId) || jobId.startsWith(format.DEDUPLICATED))) {
+    unsupported(`the jobId ${jobId}, which looks like a generated one`, "give it a prefix");
+  }
+  if (!deduplication) return;
+  if (jobId) unsupported("deduplication together with jobId", "use one of them");
+  const { keepLastIfActive, reschedule, extend, replace, ttl } = deduplication;
+  if (keepLastIfActive) unsupported("keepLastIfActive", "use a native `key` with `keyConcurrency`");
+  if (reschedule || extend && ttl && !replace) {
+    unsupported("extend without replace, or reschedule", "add `replace: true` and a `delay`");
+  }
+}

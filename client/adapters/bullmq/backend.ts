@@ -1,0 +1,539 @@
+// BullMQ's interface `IQueueBackend`, for one `Queue`, `Worker` or `QueueEvents`. Rule: a call does
+// what it does on Redis, or differs as docs/bullmq.md lists, or is refused before it has any effect.
+
+import type { GroupLimits } from "@felix/wire";
+import { refuse } from "../../jobs/job_content.ts";
+import { lineOf } from "../../jobs/step_format.ts";
+import { Adds, discard, type JobToAdd } from "./adds.ts";
+import { noFlows, rangeOf, unsupported } from "./bullmq_types.ts";
+import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
+import { Claims } from "./claims.ts";
+import { Events } from "./events.ts";
+import { JobChanges } from "./job_changes.ts";
+import { deduplicatedId, headerOf, idOf, jsonOf, notesOf, stateOf } from "./job_format.ts";
+import { Lists } from "./lists.ts";
+import { Outcomes } from "./outcomes.ts";
+import { type RepeatOpts, Schedulers } from "./schedulers.ts";
+import { mapBounded, type SharedQueue } from "./shared_queue.ts";
+
+/** BullMQ's fields of a queue that are settings of the native one. */
+const SETTINGS = { concurrency: "concurrency", max: "rate_max", duration: "rate_per_ms" } as const;
+/** At most one error is emitted in this time. */
+const ERROR_MS = 1000;
+
+type Listener = (...values: unknown[]) => void;
+type Job = { readonly id: string };
+interface MoveOpts {
+  readonly skipAttempt?: boolean;
+  readonly fetchNext?: boolean;
+  readonly fieldsToUpdate?: FailedFields;
+}
+
+export class Backend {
+  readonly minimumBlockTimeout = 0.001;
+  readonly keys = {};
+  readonly qualifiedName: string;
+  closing: Promise<void> | undefined;
+  readonly #queue: SharedQueue;
+  readonly #opts: OwnerOpts;
+  readonly #adds: Adds;
+  readonly #claims: Claims;
+  readonly #changes: JobChanges;
+  readonly #outcomes: Outcomes;
+  readonly #lists: Lists;
+  readonly #schedulers: Schedulers;
+  readonly #events: Events | null;
+  readonly #unused: () => void;
+  readonly #errorListeners = new Set<Listener>();
+  #erredMs = 0;
+
+  /** `unused` is called when the queue's last backend closes. */
+  constructor(queue: SharedQueue, opts: OwnerOpts, readsEvents: boolean, unused: () => void) {
+    if (readsEvents && (opts.lastEventId ?? "$") !== "$") {
+      unsupported("lastEventId", "events are not stored, so read the jobs' states");
+    }
+    [this.#queue, this.#opts, this.#unused] = [queue, opts, unused];
+    this.qualifiedName = `${queue.prefix}:${queue.name}`;
+    this.#adds = new Adds(queue);
+    this.#claims = new Claims(queue, opts);
+    this.#changes = new JobChanges(queue);
+    this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#failed);
+    this.#lists = new Lists(queue);
+    this.#schedulers = new Schedulers(queue);
+    this.#events = readsEvents ? new Events(queue) : null;
+    queue.users++;
+  }
+
+  readonly #failed = (error: unknown): void => {
+    if (Math.abs(Date.now() - this.#erredMs) < ERROR_MS) return;
+    this.#erredMs = Date.now();
+    for (const listener of this.#errorListeners) listener(error);
+  };
+
+  // Lifecycle and names.
+
+  async waitUntilReady(): Promise<void> {
+    await (this.#events?.start() ?? this.#queue.link());
+  }
+
+  close(): Promise<void> {
+    return this.closing ??= (async () => {
+      await this.disconnect();
+      await this.#queue.removals.flush();
+      if (--this.#queue.users === 0) this.#unused();
+    })();
+  }
+
+  disconnect(): Promise<void> {
+    this.#events?.stop();
+    return this.#claims.interrupt();
+  }
+
+  disconnectBlocking(): Promise<void> {
+    return this.#claims.interrupt();
+  }
+
+  reconnectBlocking(): Promise<void> {
+    return Promise.resolve(this.#claims.resume());
+  }
+
+  on(event: string, listener: Listener): this {
+    if (event === "error") this.#errorListeners.add(listener);
+    return this;
+  }
+
+  once(event: string, listener: Listener): this {
+    const first: Listener = (...values) => {
+      this.removeListener(event, first);
+      listener(...values);
+    };
+    return this.on(event, first);
+  }
+
+  removeListener(_event: string, listener: Listener): this {
+    this.#errorListeners.delete(listener);
+    return this;
+  }
+
+  toKey(type: string): string {
+    return `${this.qualifiedName}:${type}`;
+  }
+
+  clientName(suffix = ""): string {
+    return this.qualifiedName + suffix;
+  }
+
+  // Adding.
+
+  async addJob(job: NewJob, jobId: string | undefined): Promise<string> {
+    return (await this.#adds.add([{ job, jobId }]))[0]!;
+  }
+
+  addJobs(jobs: readonly JobToAdd[]): Promise<string[]> {
+    return this.#adds.add(jobs);
+  }
+
+  async getDeduplicationJobId(id: string): Promise<string | null> {
+    const entry = await this.#queue.entry({ id: await deduplicatedId(String(id)) });
+    const { until } = headerOf(entry?.block);
+    const isOpen = !["completed", "failed", "unknown"].includes(stateOf(entry));
+    const isTaken = until === undefined || entry!.state === "delayed"
+      ? isOpen
+      : until > Date.now() && (entry!.state !== "cancelled" || entry!.removed);
+    return isTaken ? idOf(entry!) : null;
+  }
+
+  // Working.
+
+  async waitForJob(seconds: number): Promise<{ member: string; score: number } | null> {
+    return await this.#claims.wait(1000 * seconds) ? { member: "0", score: 0 } : null;
+  }
+
+  moveToActive(token: string): Promise<unknown> {
+    if (!this.closing) this.#claims.resume();
+    return this.#claims.next(token);
+  }
+
+  async moveToCompleted(
+    { id }: Job,
+    value: unknown,
+    rule: KeepRule | undefined,
+    token: string,
+    fetchNext: boolean,
+  ): Promise<object> {
+    const call = { id, token, fetchNext, command: "moveToFinished" };
+    const result = await this.#outcomes.complete(
+      call,
+      value,
+      rule ?? this.#opts.removeOnComplete ?? false,
+    );
+    return { result, finishedOn: Date.now() };
+  }
+
+  async moveToFailed(
+    { id }: Job,
+    failedReason: string,
+    given: KeepRule | undefined,
+    token: string,
+    fetchNext: boolean,
+    fields?: FailedFields,
+  ): Promise<object> {
+    const call = { id, token, fetchNext, command: "moveToFinished" };
+    const rule = given ?? this.#opts.removeOnFail ?? false;
+    const result = await this.#outcomes.fail(call, { ...fields, failedReason }, { rule });
+    return { result, finishedOn: Date.now() };
+  }
+
+  async moveToDelayed(
+    id: string,
+    _nowMs: number,
+    delayMs: number,
+    token?: string,
+    { skipAttempt, fetchNext, fieldsToUpdate }: MoveOpts = {},
+  ): Promise<unknown> {
+    const call = { id, token, fetchNext, command: "moveToDelayed" };
+    const next = skipAttempt
+      ? await this.#outcomes.park(call, delayMs)
+      : await this.#outcomes.fail(call, fieldsToUpdate, { delayMs });
+    return next?.[0] ? next : [];
+  }
+
+  async retryJob(id: string, _lifo: boolean, token?: string, opts: MoveOpts = {}): Promise<void> {
+    const call = { id, token, command: "retryJob" };
+    await this.#outcomes.fail(call, opts.fieldsToUpdate, { delayMs: 0 });
+  }
+
+  async moveJobFromActiveToWait(id: string, token?: string): Promise<number> {
+    await this.#outcomes.park({ id, token, command: "moveJobFromActiveToWait" }, 0);
+    return Math.max(0, this.#queue.limitedUntilMs - Date.now());
+  }
+
+  async extendLock(id: string, token: string, durationMs: number): Promise<number> {
+    return Number(await this.#outcomes.extend(id, token, durationMs));
+  }
+
+  async extendLocks(ids: string[], tokens: string[], durationMs: number): Promise<string[]> {
+    const kept = await Promise.all(
+      ids.map((id, at) => this.extendLock(id, tokens[at]!, durationMs)),
+    );
+    return ids.filter((_, at) => !kept[at]);
+  }
+
+  /** The broker recovers stalled jobs; these are the ones that this worker has got since. */
+  moveStalledJobsToWait(): Promise<string[]> {
+    return Promise.resolve(this.#claims.stalled.splice(0));
+  }
+
+  // One job.
+
+  async getJobData(id: string): Promise<object | undefined> {
+    const entry = await this.#queue.existing(id);
+    return entry && jsonOf(entry);
+  }
+
+  async getState(id: string): Promise<string> {
+    return stateOf(await this.#queue.find(id));
+  }
+
+  async isJobInState(state: string, id: string): Promise<boolean> {
+    return await this.getState(id) === (state === "wait" ? "waiting" : state);
+  }
+
+  async isFinished(id: string, withValue = false): Promise<number | [number, string]> {
+    // Before the lookup, so that the job's last event cannot come between the two.
+    if (withValue) this.#queue.awaited.add(id);
+    const entry = await this.#queue.find(id);
+    const { returnvalue = "null", failedReason } = jsonOf({ id, ...entry });
+    // Unlike Redis, the broker still knows how a job ended that a rule has just removed.
+    const status: [number, string] = entry?.state === "completed" || entry?.removed
+      ? [1, returnvalue]
+      : stateOf(entry) !== "unknown" && entry!.state !== "dead"
+      ? [0, ""]
+      : failedReason !== undefined
+      ? [2, failedReason]
+      : [-1, `Missing key for job ${this.toKey(id)}. isFinished`];
+    if (status[0] !== 0) this.#queue.awaited.delete(id);
+    return withValue ? status : status[0];
+  }
+
+  updateData({ id }: Job, data: unknown): Promise<void> {
+    return this.#changes.updateData(id, JSON.stringify(data) ?? "{}");
+  }
+
+  async updateProgress(id: string, value: unknown): Promise<void> {
+    const progress = JSON.parse(JSON.stringify(value) ?? "0");
+    await this.#changes.note(id, "updateProgress", (notes) => notes.progress = progress);
+  }
+
+  async addLog(id: string, line: string, keep = 0): Promise<number> {
+    const attempt = (this.#queue.held.get(id)?.at(-1)?.attemptsMade ?? 0) + 1;
+    const notes = await this.#changes.note(id, "addLog", (notes) => {
+      notes.logs.push([Date.now(), attempt, lineOf(line)]);
+      if (keep > 0) notes.logs = notes.logs.slice(-keep);
+    });
+    return notes.logs.length;
+  }
+
+  async clearLogs(id: string, keep = 0): Promise<void> {
+    if ((await this.getJobLogs(id, 0, 0, true)).count <= keep) return;
+    await this.#changes.note(id, "clearLogs", (notes) => {
+      notes.logs = keep > 0 ? notes.logs.slice(-keep) : [];
+    });
+  }
+
+  async getJobLogs(
+    id: string,
+    start: number,
+    end: number,
+    isAscending: boolean,
+  ): Promise<{ logs: string[]; count: number }> {
+    const { logs } = notesOf((await this.#queue.existing(id))?.progress);
+    const lines = logs.map(([, , line]) => String(line));
+    return {
+      logs: rangeOf(isAscending ? lines : lines.reverse(), start, end),
+      count: lines.length,
+    };
+  }
+
+  changeDelay(id: string, delayMs: number): Promise<void> {
+    return this.#changes.changeDelay(id, delayMs);
+  }
+
+  promote(id: string): Promise<void> {
+    return this.#changes.promote(id);
+  }
+
+  async retryFinishedJob(
+    { id }: Job,
+    state: string,
+    opts: { resetAttemptsMade?: boolean; resetAttemptsStarted?: boolean } = {},
+  ): Promise<void> {
+    if (state !== "failed") noSecondRun();
+    const { resetAttemptsMade: made = false, resetAttemptsStarted: started = false } = opts;
+    await this.#changes.retry(id, { made, started });
+  }
+
+  async remove(id: string): Promise<number> {
+    const entry = await this.#queue.existing(id);
+    return Number(entry === undefined || await discard(this.#queue, entry));
+  }
+
+  // Many jobs.
+
+  getCounts(types: string[], beforeMs?: number): Promise<number[]> {
+    return this.#lists.counts(types, beforeMs);
+  }
+
+  async getCountsPerPriority(priorities: number[]): Promise<number[]> {
+    const waiting = await this.#lists.list({ state: "waiting" });
+    const own = waiting.map(({ block }) => headerOf(block).opts.priority ?? 0);
+    return priorities.map((priority) => own.filter((each) => each === priority).length);
+  }
+
+  getRanges(types: string[], start = 0, end = 1, isAscending = false): Promise<string[][]> {
+    return Promise.all(types.map((type) => this.#lists.range(type, start, end, isAscending)));
+  }
+
+  async retryFinishedJobs(state = "failed", _count?: number, beforeMs = Date.now()): Promise<0> {
+    if (state !== "failed") noSecondRun();
+    const offsets = await this.#lists.finished("dead", true, 0, Infinity, Date.now() - beforeMs);
+    await mapBounded(offsets, (offset) => this.#changes.redrive(offset));
+    return 0;
+  }
+
+  async promoteJobs(): Promise<0> {
+    await mapBounded(await this.#lists.delayed(), (entry) => this.#changes.promoteEntry(entry));
+    return 0;
+  }
+
+  drain(delayed: boolean): Promise<void> {
+    return this.#lists.drain(delayed);
+  }
+
+  cleanJobsByState(state: string, timestamp: number, limit = 0): Promise<string[]> {
+    return this.#lists.clean(state, timestamp, limit || Number.MAX_SAFE_INTEGER);
+  }
+
+  async obliterate({ force }: { force: boolean }): Promise<0> {
+    const active = await this.#lists.list({ state: "active" });
+    const isBusy = active.length > 0 && !force;
+    refuse(isBusy ? "Cannot obliterate queue with active jobs" : null, "queue.obliterate");
+    await mapBounded(await this.#schedulers.all(), ({ id }) => this.#schedulers.remove(id));
+    await this.#lists.cancel(active, true);
+    await this.#lists.drain(true);
+    await this.#lists.cancel(await this.#lists.delayed());
+    await this.#queue.removals.prune("completed", 0, 0);
+    await this.#queue.removals.prune("dead", 0, 0);
+    await this.#configure({ paused: false, concurrency: 0, rate_max: 0, rate_per_ms: 0 });
+    return 0;
+  }
+
+  // The queue's settings.
+
+  async pause(paused: boolean): Promise<void> {
+    await this.#configure({ paused });
+  }
+
+  async getQueueMeta(): Promise<Record<string, string>> {
+    const { settings } = await this.#queue.ask("deno.queue_describe", {});
+    const set = Object.entries(SETTINGS).filter(([, name]) => settings[name]);
+    return Object.fromEntries([
+      ...this.#queue.meta,
+      ...set.map(([field, name]) => [field, `${settings[name]}`]),
+      ...settings.paused ? [["paused", "1"]] : [],
+    ]);
+  }
+
+  async getQueueMetaFields(fields: string[]): Promise<(string | null)[]> {
+    const meta = await this.getQueueMeta();
+    return fields.map((field) => meta[field] ?? null);
+  }
+
+  async getQueueMetaField(field: string): Promise<string | null> {
+    return (await this.getQueueMeta())[field] ?? null;
+  }
+
+  async hasQueueMetaField(field: string): Promise<boolean> {
+    return await this.getQueueMetaField(field) !== null;
+  }
+
+  async setQueueMeta(values: Record<string, string | number>): Promise<number> {
+    const settings: Record<string, number> = {};
+    for (const [field, value] of Object.entries(values)) {
+      if (!Object.hasOwn(SETTINGS, field)) this.#queue.meta.set(field, `${value}`);
+      else if (Number(value) >= 1) settings[SETTINGS[field as "max"]] = Math.floor(Number(value));
+      else unsupported(`a global ${field} of ${value}`, "pause the queue");
+    }
+    if (Object.keys(settings).length > 0) await this.#configure(settings);
+    return Object.keys(values).length;
+  }
+
+  async removeQueueMetaFields(fields: (keyof typeof SETTINGS)[]): Promise<number> {
+    await this.#configure(Object.fromEntries(fields.map((field) => [SETTINGS[field], 0])));
+    return fields.length;
+  }
+
+  async isMaxed(): Promise<boolean> {
+    const { settings, active } = await this.#queue.ask("deno.queue_describe", {});
+    return active >= (settings.concurrency ?? Infinity);
+  }
+
+  setRateLimit(durationMs: number): Promise<void> {
+    this.#queue.limitedUntilMs = Date.now() + durationMs;
+    return Promise.resolve();
+  }
+
+  getRateLimitTtl(): Promise<number> {
+    const leftMs = this.#queue.limitedUntilMs - Date.now();
+    return Promise.resolve(leftMs > 0 ? leftMs : -2);
+  }
+
+  removeRateLimitKey(): Promise<number> {
+    const wasLimited = this.#queue.limitedUntilMs > Date.now();
+    this.#queue.limitedUntilMs = 0;
+    return Promise.resolve(Number(wasLimited));
+  }
+
+  #configure(settings: GroupLimits): Promise<unknown> {
+    return this.#queue.ask("deno.queue_configure", { settings });
+  }
+
+  // Job schedulers.
+
+  async addJobScheduler(
+    id: string,
+    nextMs: number | undefined,
+    data: string,
+    opts: JobOpts,
+    repeat: RepeatOpts,
+    first: JobOpts,
+  ): Promise<[string, number]> {
+    if (this.#opts.settings?.repeatStrategy) unsupported("repeatStrategy", "use a `pattern`");
+    // BullMQ shows `immediately` only by a first time that is not one of the pattern's seconds.
+    const isDue = first.delay === 0 && nextMs !== undefined && nextMs % 1000 !== 0;
+    return await this.#schedulers.put(id, repeat, data, opts, isDue);
+  }
+
+  async removeJobScheduler(id: string): Promise<number> {
+    return await this.#schedulers.remove(id) ? 0 : 1;
+  }
+
+  async getJobScheduler(id: string): Promise<[string[] | null, string | null]> {
+    const found = await this.#schedulers.get(id);
+    return found ? [Object.entries(found.fields).flat(), `${found.nextMs}`] : [null, null];
+  }
+
+  async isJobScheduler(id: string): Promise<boolean> {
+    return await this.#schedulers.get(id) !== undefined;
+  }
+
+  async getJobSchedulerData(id: string): Promise<Record<string, string>> {
+    return (await this.#schedulers.get(id))?.fields ?? {};
+  }
+
+  getJobSchedulersRange(start: number, end: number, isAscending: boolean): Promise<string[]> {
+    return this.#schedulers.range(start, end, isAscending);
+  }
+
+  async getJobSchedulersCount(): Promise<number> {
+    return (await this.#schedulers.all()).length;
+  }
+
+  // Events.
+
+  async readEvents(_id: string, waitMs: number): Promise<unknown> {
+    const events = await this.#events!.read(waitMs);
+    return events.length === 0 ? null : [[this.toKey("events"), events]];
+  }
+
+  // Calls for which there is nothing to do or to tell: the broker advances schedules, stores no
+  // events, and has no children, metrics or names of connections.
+
+  readonly setName = answer(() => undefined);
+  readonly updateJobSchedulerNextMillis = answer(() => null);
+  readonly trimEvents = answer(() => 0);
+  readonly removeOrphanedJobs = answer(() => 0);
+  readonly removeDeprecatedPriorityKey = answer(() => 0);
+  readonly removeUnprocessedChildren = answer(() => undefined);
+  readonly getClientList = answer(() => []);
+  readonly getMetrics = answer(() => [[], [], 0]);
+  readonly getProcessedChildrenValues = answer(() => ({}));
+  readonly getIgnoredChildrenFailures = answer(() => ({}));
+  readonly getDependencies = answer(() => ({
+    processed: {},
+    unprocessed: [],
+    ignored: {},
+    failed: [],
+  }));
+  readonly getDependencyCounts = answer((_id: string, types: string[]) => types.map(() => 0));
+  readonly paginate = answer(() => ({ cursor: "0", items: [], total: 0, jobs: [] }));
+
+  // Calls that are refused.
+
+  readonly forQueue = noFlows;
+  readonly parseNodeKey = noFlows;
+  readonly addFlow = answer(noFlows);
+  readonly moveToWaitingChildren = answer(noFlows);
+  readonly removeChildDependency = answer(noFlows);
+  readonly changePriority = answer(() =>
+    unsupported("changePriority", "remove the job and add it again")
+  );
+  readonly publishEvent = answer(() => unsupported("custom events", "publish to a Felix stream"));
+  readonly removeDeduplicationKey = answer(noFreedKey);
+  readonly deleteDeduplicationKey = answer(noFreedKey);
+}
+
+/** An asynchronous method that needs no request. */
+function answer<Values extends unknown[]>(
+  compute: (...values: Values) => unknown,
+): (...values: Values) => Promise<unknown> {
+  return (...values) => new Promise((resolve) => resolve(compute(...values)));
+}
+
+function noSecondRun(): never {
+  unsupported("retrying completed jobs", "add them again");
+}
+
+function noFreedKey(): never {
+  unsupported("removing a deduplication key", "remove its job, or give it a `ttl`");
+}

@@ -1,0 +1,102 @@
+// The parts of BullMQ's types and errors that the backend uses, which does not import BullMQ.
+
+import { UnsupportedError } from "../../errors/classes.ts";
+
+/** `removeOnComplete` or `removeOnFail`; an `age` is in seconds. */
+export type KeepRule = boolean | number | { readonly count?: number; readonly age?: number };
+
+/** A job's options. */
+export interface JobOpts {
+  readonly attempts?: number;
+  readonly backoff?: unknown;
+  readonly delay?: number;
+  readonly priority?: number;
+  readonly lifo?: boolean;
+  readonly parent?: unknown;
+  readonly removeOnComplete?: KeepRule;
+  readonly removeOnFail?: KeepRule;
+  readonly stackTraceLimit?: number;
+  readonly repeat?: object;
+  readonly deduplication?: {
+    readonly id: string;
+    readonly ttl?: number;
+    readonly extend?: boolean;
+    readonly replace?: boolean;
+    readonly keepLastIfActive?: boolean;
+    readonly reschedule?: boolean;
+  };
+}
+
+/** A job as BullMQ passes it to a backend. `data` is JSON. */
+export interface NewJob {
+  readonly name: string;
+  readonly data: string;
+  readonly opts: JobOpts;
+  readonly timestamp: number;
+}
+
+/** A job as a backend returns it. `stacktrace` and `returnvalue` are JSON. */
+export interface JobJson extends NewJob {
+  readonly id: string;
+  readonly delay: number;
+  readonly priority: number;
+  readonly progress: unknown;
+  readonly attemptsMade: number;
+  readonly attemptsStarted: number;
+  readonly stalledCounter: number;
+  readonly stacktrace: string;
+  readonly failedReason: string | undefined;
+  readonly returnvalue: string | undefined;
+  readonly processedOn: number | undefined;
+  readonly finishedOn: number | undefined;
+  readonly repeatJobKey: string | undefined;
+  readonly deduplicationId: string | undefined;
+}
+
+/** What BullMQ reports of a failed attempt. `stacktrace` is a JSON array. */
+export interface FailedFields {
+  readonly failedReason?: string;
+  readonly stacktrace?: string;
+}
+
+/** The options of a `Queue`, `Worker` or `QueueEvents`. */
+export interface OwnerOpts {
+  readonly name?: string;
+  readonly concurrency?: number;
+  readonly lockDuration?: number;
+  readonly maxStalledCount?: number;
+  readonly limiter?: { readonly max: number; readonly duration: number };
+  readonly removeOnComplete?: KeepRule;
+  readonly removeOnFail?: KeepRule;
+  readonly lastEventId?: string;
+  readonly settings?: { readonly repeatStrategy?: unknown };
+}
+
+/** BullMQ's error codes. */
+export const ErrorCode = { noJob: -1, noLock: -2, notInState: -3, otherLock: -6 } as const;
+
+/** The error that Redis gives for `code`, whose text applications and dashboards match. */
+export function jobError(code: number, id: string, command: string, state = "active"): Error {
+  const message = code === ErrorCode.otherLock
+    ? `Lock mismatch for job ${id}. Cmd ${command} from ${state}`
+    : code === ErrorCode.notInState
+    ? `Job ${id} is not in the ${state} state. ${command}`
+    : `Missing ${code === ErrorCode.noJob ? "key" : "lock"} for job ${id}. ${command}`;
+  return Object.assign(new Error(message), { code });
+}
+
+/** Refuses a feature of BullMQ, and says what to do `instead`. */
+export function unsupported(feature: string, instead: string): never {
+  const message = `BullMQ on Felix does not support ${feature}: ${instead}`;
+  throw new UnsupportedError({ message, operation: "bullmq", feature });
+}
+
+/** Refuses a flow, or one of its parts. */
+export function noFlows(): never {
+  unsupported("flows", "use `job.children` in a native worker");
+}
+
+/** The elements from `start` to `end`, both included; a negative index counts from the end. */
+export function rangeOf<Item>(items: readonly Item[], start: number, end: number): Item[] {
+  return items.slice(start, end === -1 ? undefined : end + 1);
+}

@@ -1,0 +1,225 @@
+// Claims the jobs of one BullMQ worker. BullMQ asks for one job at a time, and each claim waits for
+// a commit, so a poll claims for all free slots. Rule: a claim that BullMQ does not take at once is
+// given back without using an attempt.
+
+import type { FelixClaim } from "../../groups/claim.ts";
+import { whileGrowing } from "../../groups/worker/ack_batches.ts";
+import type { QueueLink } from "../../jobs/queue_link.ts";
+import type { JobJson, OwnerOpts } from "./bullmq_types.ts";
+import { headerOf, jsonOf, STALLED } from "./job_format.ts";
+import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
+
+/** BullMQ asks again at once after an error, so each is reported only after this pause. */
+const PAUSE_MS = 1000;
+const UNTAKEN_MS = 200;
+const MAX_POLLED = 1000;
+
+/** The job or `null`, its id, the time that a rate limit has left, and that of the next job. */
+export type NextJob = readonly [JobJson | null, string | null, number, number];
+
+interface Claimed extends Pick<Held, "claim" | "notes"> {
+  readonly json: JobJson;
+}
+
+/** A call of `next` that waits for a poll. */
+interface Caller {
+  readonly resolve: (claimed: Claimed | undefined) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+const NONE: NextJob = [null, null, 0, 0];
+
+export class Claims {
+  /** The jobs that another worker had lost, since BullMQ last asked. */
+  readonly stalled: string[] = [];
+  readonly #queue: SharedQueue;
+  readonly #opts: OwnerOpts;
+  #workerId = newWorkerId();
+  #limited: Promise<unknown> | undefined;
+  /** Claimed jobs that BullMQ has not taken yet. */
+  readonly #ready: Claimed[] = [];
+  #untaken: ReturnType<typeof setTimeout> | undefined;
+  /** The callers that the next poll serves. */
+  #waiting: Caller[] = [];
+  readonly #unserved = new Set<Caller>();
+  /** Slots that have a job, or for which a poll is in flight. */
+  #used = 0;
+  #stop = new AbortController();
+
+  constructor(queue: SharedQueue, opts: OwnerOpts) {
+    this.#queue = queue;
+    this.#opts = opts;
+  }
+
+  /** Aborted when the worker pauses or closes. */
+  get stopping(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** Hands a job to BullMQ, if one is waiting. */
+  async next(token: string): Promise<NextJob> {
+    const limitedMs = this.#queue.limitedUntilMs - Date.now();
+    if (limitedMs > 0) return [null, null, limitedMs, 0];
+    const claimed = this.#ready.shift() ?? await this.#ask();
+    if (claimed === undefined) return NONE;
+    const [{ claim, notes, json, json: { id, attemptsMade } }, { held }] = [claimed, this.#queue];
+    const job = { id, claim, notes, attemptsMade, token, ended: this.#ended };
+    held.set(id, [...held.get(id) ?? [], job]);
+    if (claim.wasLost && this.stalled.length < MAX_POLLED) this.stalled.push(id);
+    return [json, id, 0, 0];
+  }
+
+  /** Waits until `next` has a job; resolves to whether it has. */
+  async wait(waitMs: number): Promise<boolean> {
+    const { signal } = this.#stop;
+    try {
+      if (this.#ready.length === 0) this.#hold(await this.#poll(1, { waitMs, signal }));
+    } catch (error) {
+      if (await this.#pause()) throw error;
+    }
+    return this.#ready.length > 0;
+  }
+
+  /** Ends the waits of BullMQ, and gives back what it has not taken. */
+  async interrupt(): Promise<void> {
+    this.#stop.abort();
+    for (const { resolve } of this.#unserved) resolve(undefined);
+    this.#unserved.clear();
+    await this.#giveBack();
+  }
+
+  resume(): void {
+    if (this.#stop.signal.aborted) this.#stop = new AbortController();
+  }
+
+  readonly #ended = (): void => void this.#used--;
+
+  #ask(): Promise<Claimed | undefined> {
+    return new Promise((resolve, reject) => {
+      const caller = { resolve, reject };
+      this.#unserved.add(caller);
+      if (this.#waiting.push(caller) > 1) return;
+      // The poll follows the acks of this turn, with which it shares a commit.
+      void whileGrowing(this.#waiting).then(() => this.#serve());
+    });
+  }
+
+  async #serve(): Promise<void> {
+    const callers = this.#waiting;
+    this.#waiting = [];
+    try {
+      const claimed = await this.#poll(callers.length, { waitMs: 0 });
+      for (const caller of callers) {
+        if (this.#unserved.delete(caller)) caller.resolve(claimed.shift());
+      }
+      this.#hold(claimed);
+    } catch (error) {
+      await this.#pause();
+      for (const caller of callers) if (this.#unserved.delete(caller)) caller.reject(error);
+    }
+  }
+
+  /** Claims for all free slots, and at least for `wanted`. The claimed jobs use their slots. */
+  async #poll(wanted: number, wait: { waitMs: number; signal?: AbortSignal }): Promise<Claimed[]> {
+    const { concurrency = 1, lockDuration: visibilityMs = 30_000 } = this.#opts;
+    const free = Math.min(Math.max(wanted, Math.floor(concurrency) - this.#used), MAX_POLLED);
+    const options = { ...wait, maxRecords: free, visibilityMs };
+    let claims: FelixClaim[] = [];
+    this.#used += free;
+    try {
+      claims = await this.#queue.recreating(async (link) => {
+        if (this.#opts.limiter) await this.#limit(link, this.#opts.limiter);
+        const worker = { id: this.#workerId, free, isQueue: true };
+        return await link.group.pollAs(worker, options) as FelixClaim[];
+      });
+      const claimed = await Promise.all(claims.map((claim) => this.#load(claim, visibilityMs)));
+      this.#used += claimed.length;
+      return claimed;
+    } catch (error) {
+      for (const claim of claims) claim.release().catch(() => {});
+      // A broker refuses the workers of a deleted group for good.
+      this.#workerId = newWorkerId();
+      throw error;
+    } finally {
+      this.#used -= free;
+    }
+  }
+
+  /** Makes the worker's `limiter` the queue's rate, once. */
+  #limit(link: QueueLink, { max, duration }: NonNullable<OwnerOpts["limiter"]>): Promise<unknown> {
+    return this.#limited ??= (async () => {
+      const { settings } = await this.#queue.ask("deno.queue_describe", {});
+      if (settings.rate_max === max && settings.rate_per_ms === duration) return;
+      await link.askFirst("deno.queue_configure", {
+        settings: { rate_max: Math.floor(max), rate_per_ms: Math.ceil(duration) },
+      }, this.#queue.call);
+    })().catch((error) => {
+      this.#limited = undefined;
+      throw error;
+    });
+  }
+
+  /** Builds BullMQ's job, with what has happened to it before. */
+  async #load(claim: FelixClaim, visibilityMs: number): Promise<Claimed> {
+    const { record, record: { job_id: id, block, stored, is_last }, attempts, wasLost } = claim;
+    // The job may have killed its last worker, so this attempt has to count before it starts.
+    if (wasLost) await claim.extend(visibilityMs, this.#queue.call);
+    const hasPast = attempts > 1 || stored || wasLost;
+    const past = hasPast ? await this.#queue.entry(referenceOf(record), true) : undefined;
+    const header = headerOf(block);
+    const added_ms = record.tick_ms ?? (record.timestamp_micros ?? 0n) / 1000n;
+    const json = jsonOf({
+      ...record,
+      ...past,
+      id,
+      state: "active",
+      attempts,
+      added_ms: added_ms || undefined,
+    }, header);
+    const stalledCounter = Math.max(json.stalledCounter, Number(wasLost));
+    const { maxStalledCount = 1, name: processedBy } = this.#opts;
+    const own = { processedOn: Date.now(), processedBy, delay: 0, stalledCounter };
+    if (wasLost && stalledCounter > maxStalledCount) {
+      Object.assign(own, { deferredFailure: STALLED });
+    }
+    if (header.isNative) {
+      // The broker knows a native job's attempts.
+      const backoff = { type: "exponential", delay: 1000, jitter: 0.5 };
+      Object.assign(own, { opts: { attempts: json.attemptsMade + (is_last ? 1 : 2), backoff } });
+    }
+    return { claim, notes: past ?? {}, json: Object.assign(json, own) };
+  }
+
+  #hold(claimed: readonly Claimed[]): void {
+    if (claimed.length === 0) return;
+    this.#ready.push(...claimed);
+    if (this.#stop.signal.aborted) return void this.#giveBack();
+    this.#untaken ??= setTimeout(() => void this.#giveBack(), UNTAKEN_MS);
+  }
+
+  async #giveBack(): Promise<void> {
+    clearTimeout(this.#untaken);
+    this.#untaken = undefined;
+    this.#used -= this.#ready.length;
+    // A claim that cannot be given back expires.
+    await Promise.allSettled(this.#ready.splice(0).map(({ claim }) => claim.release()));
+  }
+
+  /** Resolves to false if the worker is interrupted first. */
+  #pause(): Promise<boolean> {
+    const { signal } = this.#stop;
+    return new Promise((resolve) => {
+      const end = (): void => {
+        clearTimeout(timer);
+        signal.removeEventListener("abort", end);
+        resolve(!signal.aborted);
+      };
+      const timer = setTimeout(end, signal.aborted ? 0 : PAUSE_MS);
+      signal.addEventListener("abort", end);
+    });
+  }
+}
+
+function newWorkerId(): number {
+  return crypto.getRandomValues(new Uint32Array(1))[0]!;
+}

@@ -1,0 +1,183 @@
+// Turns a queue's state changes into the events of BullMQ's `QueueEvents`. The broker reports only
+// states, so names, results and errors are looked up. Rule: after a gap in the changes, the jobs
+// that are awaited or were seen unfinished are looked up, so that no `waitUntilFinished` hangs.
+
+import type { JobChange, JobEntry } from "@felix/wire";
+import { guarded, outlast } from "../../call/call_guard.ts";
+import { pauseAfter } from "../../jobs/queue_link.ts";
+import type { JobJson } from "./bullmq_types.ts";
+import { jsonOf } from "./job_format.ts";
+import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
+
+/** Maximum unfinished jobs whose last state is remembered. */
+const MAX_SEEN = 100_000;
+const ANSWER_MS = 10_000;
+
+/** An event's name and members. */
+type Event = readonly [name: string, members?: Record<string, unknown>];
+/** An event as Redis returns it: its id, and names and values in turn. */
+export type RawEvent = [id: string, fields: string[]];
+
+interface Seen {
+  readonly state: string;
+  /** Its last progress, as JSON. */
+  readonly progress?: string | undefined;
+}
+
+export class Events {
+  readonly #queue: SharedQueue;
+  readonly #stop = new AbortController();
+  readonly #seen = new Map<string, Seen>();
+  #cursor: Promise<string> | undefined;
+  #count = 0;
+
+  constructor(queue: SharedQueue) {
+    this.#queue = queue;
+  }
+
+  /** Resolves once no later change can be missed. */
+  start(): Promise<string> {
+    return this.#cursor ??= this.#queue.ask("deno.queue_events", { wait_ms: 0 })
+      .then(({ next }) => next, (error) => {
+        this.#cursor = undefined;
+        throw error;
+      });
+  }
+
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  /** The next events; none after `waitMs`, or once it has stopped. */
+  async read(waitMs: number): Promise<RawEvent[]> {
+    const { signal } = this.#stop;
+    try {
+      const read = () => this.#read(Math.min(Math.ceil(waitMs) || ANSWER_MS, ANSWER_MS), signal);
+      const events = await guarded(
+        "queue.events",
+        { signal },
+        Infinity,
+        (guard) => outlast(guard, read, pauseAfter),
+      );
+      return events.map(([event, members]) => [
+        `${Date.now()}-${this.#count++}`,
+        Object.entries({ event, ...members }).flatMap(([name, value]) =>
+          value === undefined ? [] : [name, `${value}`]
+        ),
+      ]);
+    } catch (error) {
+      if (signal.aborted) return [];
+      throw error;
+    }
+  }
+
+  async #read(wait_ms: number, signal: AbortSignal): Promise<Event[]> {
+    const [queue, after] = [this.#queue, await this.start()];
+    const options = { signal, timeoutMs: wait_ms + ANSWER_MS };
+    const page = await queue.ask("deno.queue_events", { after, wait_ms }, options);
+    const keyOf = ({ offset, id }: JobChange) => offset ?? id;
+    const jobs = [...new Map(page.events.map((change) => [keyOf(change), change])).values()];
+    const entries = new Map(
+      await mapBounded(jobs, async (job) => [keyOf(job), await this.#lookUp(job)] as const),
+    );
+    const missed = page.gap ? await this.#missed() : [];
+    const hasEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
+    const counts = hasEnded ? await queue.ask("deno.queue_describe", {}) : null;
+    // Nothing changes before here, so a read that fails can be repeated.
+    this.#cursor = Promise.resolve(page.next);
+    const events = [
+      ...missed,
+      ...page.events.map((change) => [change, entries.get(keyOf(change))] as const),
+    ]
+      .flatMap(([change, job]) => job === undefined ? [] : this.#eventsOf(change, job));
+    return counts?.waiting === 0n && counts.active === 0n ? [...events, ["drained"]] : events;
+  }
+
+  async #lookUp(job: Partial<JobEntry> | JobChange): Promise<Job | undefined> {
+    const { offset, id, origin } = job;
+    const entry = await this.#queue.entry(referenceOf({ offset, id, origin } as JobEntry));
+    return entry && jobOf({ ...id !== undefined && { id }, ...entry });
+  }
+
+  /** The ends of the jobs that may have finished in a gap. */
+  async #missed(): Promise<(readonly [Pick<JobChange, "state" | "at_ms">, Job])[]> {
+    const active = [...this.#seen].filter(([, { state }]) => state === "active").map(([id]) => id);
+    const ids = [...new Set([...this.#queue.awaited, ...active])];
+    const entries = await mapBounded(ids, (id) => this.#queue.find(id));
+    return entries.flatMap((entry) => {
+      const state = entry?.removed ? "completed" : entry?.state;
+      const hasFailed = state === "dead" || state === "cancelled" && entry!.errors !== undefined;
+      if (state !== "completed" && !hasFailed) return [];
+      return [[{ state: hasFailed ? "dead" : "completed", at_ms: 0n }, jobOf(entry!)] as const];
+    });
+  }
+
+  #eventsOf({ state, at_ms }: Pick<JobChange, "state" | "at_ms">, job: Job): Event[] {
+    const { id: jobId, name, attemptsMade, failedReason = "", returnvalue = "null" } = job.json;
+    const seen = this.#seen.get(jobId);
+    const prev = seen?.state;
+    const see = (state: string, progress = seen?.progress): void => {
+      if (this.#seen.size === MAX_SEEN) this.#seen.clear();
+      this.#seen.set(jobId, { state, progress });
+    };
+    const isNew = seen === undefined && !(job.firstFailedMs <= at_ms);
+    const added: Event[] = isNew ? [["added", { jobId, name }]] : [];
+    switch (state) {
+      case "waiting":
+        see(state);
+        if (isNew && !job.json.opts.delay) return [...added, [state, { jobId }]];
+        return [[state, { jobId, prev: prev ?? (isNew ? "delayed" : "failed") }]];
+      case "delayed":
+      case "retrying":
+      case "parked":
+        see("delayed");
+        return [...state === "delayed" ? added : [], ["delayed", {
+          jobId,
+          delay: job.dueMs ?? at_ms,
+        }]];
+      case "active":
+        see(state);
+        // The broker does not report the end of a back-off.
+        return [
+          ...prev === "delayed" ? [["waiting", { jobId, prev }] as const] : [],
+          [state, { jobId, prev: "waiting" }],
+        ];
+      case "progress": {
+        const data = JSON.stringify(job.json.progress);
+        see(prev ?? "active", data);
+        return data === (seen?.progress ?? "0") ? [] : [[state, { jobId, data }]];
+      }
+    }
+    this.#seen.delete(jobId);
+    this.#queue.awaited.delete(jobId);
+    if (state === "completed") return [[state, { jobId, returnvalue, prev: "active" }]];
+    if (state !== "dead") return job.hasEnded ? [] : [["removed", { jobId, prev }]];
+    const isExhausted = attemptsMade >= (job.json.opts.attempts ?? 0);
+    return [
+      ["failed", { jobId, failedReason, prev: "active" }],
+      ...isExhausted ? [["retries-exhausted", { jobId, attemptsMade }] as const] : [],
+    ];
+  }
+}
+
+/** What events say of a job. */
+interface Job {
+  readonly json: JobJson;
+  readonly dueMs: bigint | undefined;
+  readonly firstFailedMs: number;
+  /** Whether a rule may have removed it, which BullMQ does not report. */
+  readonly hasEnded: boolean;
+}
+
+function jobOf(entry: JobEntry): Job {
+  // An id that a newer job has since taken was this job's when the event happened.
+  const json = jsonOf({ ...entry, payload: undefined, superseded: false });
+  const { removeOnFail, attempts = 0 } = json.opts;
+  const hasFailed = json.attemptsMade > 0 && (!!removeOnFail || json.attemptsMade >= attempts);
+  return {
+    json,
+    dueMs: entry.due_ms,
+    firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),
+    hasEnded: entry.removed === true || hasFailed,
+  };
+}

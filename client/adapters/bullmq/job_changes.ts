@@ -1,0 +1,173 @@
+// Changes one job from any process: its data, progress and log, or when it runs. A job in the stream
+// has such changes in its progress entry, and a delayed one is replaced (spec/jobs.md §11).
+
+import { JOB_LIMITS, type JobEntry } from "@felix/wire";
+import { fromUtf8 } from "../../internal/bytes.ts";
+import { refuse } from "../../jobs/job_content.ts";
+import { encodeProgress } from "../../jobs/step_format.ts";
+import { jobContent } from "./adds.ts";
+import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
+import { headerOf, jsonOf, type Notes, notesOf } from "./job_format.ts";
+import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
+
+/** A job that is due this soon is not replaced, since it might then run twice. */
+const DUE_MS = 250;
+const POLL_MS = 10;
+
+type Change = (notes: Notes) => void;
+
+export class JobChanges {
+  readonly #queue: SharedQueue;
+  /** By id, the last change that is in flight. */
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  constructor(queue: SharedQueue) {
+    this.#queue = queue;
+  }
+
+  /** Changes a job's progress entry, after the changes that were asked for earlier. */
+  note(id: string, command: string, change: Change): Promise<Notes> {
+    const held = this.#queue.held.get(id)?.at(-1);
+    return this.#inTurn(id, async () => {
+      if (held !== undefined) return await this.#writeHeld(held, change);
+      const entry = await this.#existing(id, command);
+      if (entry.state === "delayed") {
+        unsupported(`${command} on a delayed job`, "wait until it is due");
+      }
+      return await this.#write(entry, { notes: entry }, change);
+    });
+  }
+
+  /** Like `note`, for a job that is about to be given back. */
+  noteHeld(held: Held, change: Change): Promise<Notes> {
+    return this.#inTurn(held.id, () => this.#writeHeld(held, change));
+  }
+
+  /** Resolves when the changes of a job have ended; `undefined` if none is in flight. */
+  pending(id: string): Promise<unknown> | undefined {
+    return this.#last.get(id);
+  }
+
+  async updateData(id: string, data: string): Promise<void> {
+    if (!this.#queue.held.has(id)) {
+      const entry = await this.#settled(await this.#existing(id, "updateData"));
+      if (entry.state === "delayed") return await this.#replace(entry, data);
+    }
+    await this.note(id, "updateData", (notes) => notes.data = data);
+  }
+
+  async changeDelay(id: string, delay: number): Promise<void> {
+    const entry = await this.#settled(await this.#existing(id, "changeDelay"));
+    if (entry.state === "retrying") unsupported("changeDelay on a job that has run", "promote it");
+    if (entry.state !== "delayed") {
+      throw jobError(ErrorCode.notInState, id, "changeDelay", "delayed");
+    }
+    await this.#replace(entry, fromUtf8(entry.payload!), delay);
+  }
+
+  async promote(id: string): Promise<void> {
+    const entry = await this.#existing(id, "promote");
+    if (!await this.promoteEntry(entry)) {
+      throw jobError(ErrorCode.notInState, id, "promote", "delayed");
+    }
+  }
+
+  /** Makes a job due, and waits until it shows that; resolves to whether it was delayed. */
+  async promoteEntry(entry: JobEntry): Promise<boolean> {
+    const { found } = await this.#queue.ask("deno.job_promote", referenceOf(entry));
+    if (found) await this.#settled({ ...entry, due_ms: 0n });
+    return found;
+  }
+
+  async retry(id: string, reset: { made?: boolean; started?: boolean }): Promise<void> {
+    const entry = await this.#existing(id, "reprocessJob");
+    if (entry.state !== "dead") throw jobError(ErrorCode.notInState, id, "reprocessJob", "failed");
+    const { attemptsMade, attemptsStarted } = jsonOf(entry);
+    if (reset.made || reset.started) {
+      await this.note(id, "reprocessJob", (notes) => {
+        notes.starts = (notes.starts ?? 0) + (reset.made ? attemptsMade : 0) -
+          (reset.started ? attemptsStarted : 0);
+        if (reset.made) notes.resetMs = Number(entry.errors?.at(-1)?.at_ms ?? 0);
+      });
+    }
+    if (!await this.redrive(entry.offset!)) {
+      throw jobError(ErrorCode.notInState, id, "reprocessJob", "failed");
+    }
+  }
+
+  /** Retries a dead job; resolves to whether it still was one. */
+  async redrive(offset: bigint): Promise<boolean> {
+    const { group } = await this.#queue.link();
+    return await group.redrive({ shard: 0, offset }, this.#queue.call).then(() => true, (error) => {
+      if (error.code !== "invalid_request") throw error;
+      return false;
+    });
+  }
+
+  async #existing(id: string, command: string): Promise<JobEntry> {
+    const entry = await this.#queue.existing(id);
+    if (entry === undefined) throw jobError(ErrorCode.noJob, id, command);
+    return entry;
+  }
+
+  /** Waits until a delayed job that is about to be due has entered the stream. */
+  async #settled(entry: JobEntry): Promise<JobEntry> {
+    const endMs = Date.now() + 4 * DUE_MS;
+    const isDue = entry.state === "delayed" && entry.due_ms! < Date.now() + DUE_MS;
+    while (isDue && entry.state === "delayed" && Date.now() < endMs) {
+      entry = await this.#queue.entry(referenceOf(entry)) ?? entry;
+      if (entry.state === "delayed") await new Promise((end) => setTimeout(end, POLL_MS));
+    }
+    return entry;
+  }
+
+  async #replace(entry: JobEntry, data: string, delay?: number): Promise<void> {
+    const [queue, link, old] = [this.#queue, await this.#queue.link(), headerOf(entry.block)];
+    if (old.isNative) unsupported("changing a delayed native job", "add it again with `replace`");
+    const header = delay === undefined ? old : { ...old, opts: { ...old.opts, delay } };
+    const due = delay === undefined ? { at: Number(entry.due_ms) } : { delayMs: delay };
+    const dedupeMs = Math.max(0, (old.until ?? 0) - (due.at ?? Date.now() + due.delayMs));
+    const job = jobContent(queue, link, data, header, {
+      id: entry.id!,
+      replace: true,
+      dedupeMs,
+      ...due,
+    });
+    await link.jobs.add(link.scope, [{ job, to: 0 }], "queue.add", queue.call);
+  }
+
+  #writeHeld(held: Held, change: Change): Promise<Notes> {
+    return this.#write(held.claim.record, held, change);
+  }
+
+  /** Applies `change` to the entry in `seen`, or to a newer one that another process has stored. */
+  async #write(
+    job: Pick<JobEntry, "offset" | "origin">,
+    seen: Pick<Held, "notes">,
+    change: Change,
+  ): Promise<Notes> {
+    for (;;) {
+      const notes = notesOf(seen.notes.progress);
+      change(notes);
+      const progress = encodeProgress(notes);
+      const isTooLarge = progress.length > JOB_LIMITS.progressBytes;
+      refuse(
+        isTooLarge ? "a job's changed data and progress take over 64 KiB" : null,
+        "job.report",
+      );
+      const { progress_version = 0n } = seen.notes;
+      const body = { ...referenceOf(job), progress, progress_version };
+      const answer = await this.#queue.send("deno.job_report", "deno.job_reported", body);
+      seen.notes = answer.stored ? { ...answer, progress } : answer;
+      if (answer.stored) return notes;
+    }
+  }
+
+  #inTurn<Result>(id: string, change: () => Promise<Result>): Promise<Result> {
+    const result = this.#last.get(id)?.then(change) ?? change();
+    const end = (): unknown => this.#last.get(id) === ended && this.#last.delete(id);
+    const ended: Promise<unknown> = result.then(end, end);
+    this.#last.set(id, ended);
+    return result;
+  }
+}

@@ -1,0 +1,178 @@
+// How a BullMQ job is stored as a Felix job, and read back (spec/jobs.md §11). Any producer can
+// write a header and any worker an error, so what is malformed counts as absent.
+
+import { JOB_LIMITS, type JobEntry, POSITION_ID } from "@felix/wire";
+import { fromUtf8 } from "../../internal/bytes.ts";
+import { storedBlock } from "../../internal/stored_block.ts";
+import { positionId } from "../../jobs/job_handle.ts";
+import { META_HEADER, parseMeta } from "../../jobs/job_meta.ts";
+import { decodeProgress, type ProgressEntry } from "../../jobs/step_format.ts";
+import type { FailedFields, JobJson, JobOpts } from "./bullmq_types.ts";
+
+export const HEADER = "felix-bullmq";
+/** Starts the Felix id of a job with `deduplication`. */
+export const DEDUPLICATED = "bullmq.de.";
+/** Ids that the broker or the native client gives a meaning to. */
+const RESERVED = /^(?:bullmq\.|felix\.child\.|\d{1,4}@~)/;
+/** The last line of a failed attempt's text. */
+const FAILED_LINE = /\n?\[BullMQ attempt (\d+): (".*")\]$/;
+const MAX_REASON_LENGTH = 2000;
+
+/** The value of `HEADER`. */
+export interface Header {
+  readonly name: string;
+  readonly opts: JobOpts;
+  readonly timestamp?: number | undefined;
+  /** BullMQ's id, unless it is the Felix id or the job's position. */
+  readonly id?: string | undefined;
+  /** Unix time at which the `ttl` of its deduplication ends. */
+  readonly until?: number | undefined;
+  /** The id of the job scheduler that adds it. */
+  readonly scheduler?: string | undefined;
+}
+
+/** A progress entry, with what else may change about a job. */
+export interface Notes extends ProgressEntry {
+  /** The data of the last `updateData`, as JSON. */
+  data?: string;
+  /** Starts that no failed attempt, stall or outcome accounts for. */
+  starts?: number;
+  /** Attempts that failed up to this Unix time no longer count. */
+  resetMs?: number;
+}
+
+/** What a poll or a lookup tells of a job. */
+export type Entry = { readonly [Name in keyof JobEntry]?: JobEntry[Name] | undefined };
+
+/** `name` if `isValid`, or else a name of at most 128 characters that no other gets. */
+async function validName(name: string, isValid: boolean, start: string): Promise<string> {
+  if (isValid) return name;
+  // JSON escapes unpaired surrogates, which UTF-8 would make all alike.
+  const bytes = new TextEncoder().encode(JSON.stringify(name));
+  const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes), 0, 12);
+  const digits = Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return `${start}${name.replace(/[^\w.-]/g, "_").slice(0, 64)}.${digits}`;
+}
+
+/** The stream of a BullMQ queue. */
+export function streamName(prefix: string, name: string): Promise<string> {
+  const isValid = prefix === "bull" && /^[a-z\d][\w.-]{0,127}$/i.test(name);
+  return validName(isValid ? name : `${prefix}:${name}`, isValid, "bullmq.");
+}
+
+/** The Felix id of a `jobId`, or the schedule of a job scheduler. */
+export function felixId(id: string): Promise<string> {
+  const isValid = id.length <= JOB_LIMITS.nameLength && id.isWellFormed() && id !== "";
+  return validName(id, isValid && !RESERVED.test(id) && !POSITION_ID.test(id), "bullmq.id.");
+}
+
+/** The Felix id that the jobs with one deduplication id share. */
+export function deduplicatedId(id: string): Promise<string> {
+  return validName(DEDUPLICATED + id, id.length <= 100 && id.isWellFormed(), DEDUPLICATED);
+}
+
+/** A job's header. A native job gets one with its name, and without a timestamp. */
+export function headerOf(block: Uint8Array | undefined): Header & { readonly isNative?: true } {
+  const { headers } = storedBlock(block);
+  const textOf = (wanted: string): string | undefined => {
+    const found = headers.findLast(({ name }) => name === wanted);
+    return found && fromUtf8(found.value);
+  };
+  try {
+    const header = JSON.parse(textOf(HEADER) ?? "{}");
+    const isValid = Object(header.opts) === header.opts && typeof (header.id ?? "") === "string";
+    if (isValid) return header;
+  } catch {
+    // The job counts as a native one.
+  }
+  return { name: parseMeta(textOf(META_HEADER)).name ?? "", opts: {}, isNative: true };
+}
+
+/** BullMQ's id of a job. One whose Felix id names a newer job is known by its position. */
+export function idOf(entry: Entry, header: Header = headerOf(entry.block)): string {
+  const { id, offset, origin, superseded } = entry;
+  const own = header.id ?? (id?.startsWith(DEDUPLICATED) ? undefined : id);
+  if (offset === undefined) return own ?? id!;
+  return own === undefined || superseded ? positionId(0, offset, origin) : own;
+}
+
+/** BullMQ's state of a job; `unknown` if it was removed. */
+export function stateOf(entry: Entry | undefined): string {
+  const state = entry?.state ?? "expired";
+  if (state === "completed" || state === "dead") {
+    // The worker may have stopped before it could remove the job.
+    const { removeOnComplete, removeOnFail } = headerOf(entry!.block).opts;
+    if ((state === "dead" ? removeOnFail : removeOnComplete) === true) return "unknown";
+  }
+  if (state === "cancelled" || state === "expired") return "unknown";
+  return state === "dead" ? "failed" : state === "retrying" ? "delayed" : state;
+}
+
+/** The stored text of a job's `attempt`th failure: its stack, and a line with the rest. */
+export function failureText(attempt: number, { failedReason, stacktrace }: FailedFields): string {
+  let reason = String(failedReason ?? "").slice(0, MAX_REASON_LENGTH);
+  while (JSON.stringify(reason).length > 1.5 * MAX_REASON_LENGTH) reason = reason.slice(0, -200);
+  const quoted = JSON.stringify(reason).replace(/[\u2028\u2029]/g, " ");
+  const line = `[BullMQ attempt ${attempt}: ${quoted}]`;
+  const stack = String(JSON.parse(stacktrace ?? "[]").at(-1) ?? "");
+  const head = stack.slice(0, JOB_LIMITS.errorLength - line.length - 1).toWellFormed();
+  return head === "" ? line : `${head}\n${line}`;
+}
+
+function failureOf({ attempt, at_ms, text }: NonNullable<JobEntry["errors"]>[number]) {
+  const [line, number, quoted] = FAILED_LINE.exec(text) ?? [];
+  const atMs = Number(at_ms);
+  try {
+    const reason: string = JSON.parse(quoted!);
+    return { attempt: Number(number), atMs, reason, stack: text.slice(0, -line!.length) };
+  } catch {
+    return { attempt, atMs, reason: text.split("\n", 1)[0]!, stack: text };
+  }
+}
+
+export const STALLED = "job stalled more than allowable limit";
+
+export function notesOf(progress: Uint8Array | undefined): Notes {
+  return decodeProgress(progress);
+}
+
+/** A job for BullMQ. */
+export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): JobJson {
+  const { state, errors = [], attempts = 0, result, started_ms, finished_ms, due_ms } = entry;
+  const { name, opts, scheduler, timestamp = Number(entry.added_ms ?? Date.now()) } = header;
+  const { data, progress = 0, starts = 0, resetMs = 0 } = notesOf(entry.progress);
+  const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
+  const [last, isDead] = [failures.at(-1), state === "dead"];
+  const isDone = state === "completed" || entry.removed === true;
+  const hasStalledOut = isDead && errors.at(-1)?.lapsed === true;
+  const failed = last !== undefined && last.atMs > resetMs ? last.attempt : 0;
+  const attemptsMade = failed + Number(isDone || hasStalledOut);
+  const stalledCounter = errors.length - failures.length;
+  const isRunning = state === "active";
+  // A job that was retried after it had failed for good counts its deliveries anew.
+  const hasFailed = attempts > Number(isRunning || isDone) || state === "cancelled" && !isDone;
+  const stacks = failures.map(({ stack }) => stack).filter((stack) => stack !== "");
+  const since = state === "delayed" ? timestamp : last?.atMs ?? Date.now();
+  return {
+    id: idOf(entry, header),
+    name,
+    data: typeof data === "string" ? data : fromUtf8(entry.payload ?? new Uint8Array(0)),
+    opts,
+    timestamp,
+    delay: state === "delayed"
+      ? opts.delay ?? Number(due_ms) - since
+      : Number(due_ms ?? since) - since,
+    priority: opts.priority ?? 0,
+    progress,
+    attemptsMade,
+    attemptsStarted: Math.max(0, failed + stalledCounter + starts + Number(isRunning || isDone)),
+    stalledCounter,
+    stacktrace: JSON.stringify(opts.stackTraceLimit ? stacks.slice(-opts.stackTraceLimit) : stacks),
+    failedReason: hasStalledOut ? STALLED : hasFailed ? last?.reason ?? entry.reason : undefined,
+    returnvalue: result?.length ? fromUtf8(result) : undefined,
+    processedOn: attempts > 0 ? Number(started_ms) || undefined : undefined,
+    finishedOn: Number(finished_ms) || undefined,
+    repeatJobKey: scheduler,
+    deduplicationId: opts.deduplication?.id,
+  };
+}

@@ -1,0 +1,167 @@
+// Settles the jobs that BullMQ has claimed in this process. Rule: an outcome is sent again through
+// an outage until the worker closes, because BullMQ takes an error for a failure of the job.
+
+import { JOB_LIMITS } from "@felix/wire";
+import { outlast } from "../../call/call_guard.ts";
+import { StaleClaimError } from "../../errors/classes.ts";
+import { wasDoneBefore } from "../../groups/claim.ts";
+import { logField } from "../../groups/settle_request.ts";
+import { JSON_CODEC } from "../../jobs/job_content.ts";
+import { resultOf } from "../../jobs/job_outcomes.ts";
+import { pauseAfter } from "../../jobs/queue_link.ts";
+import {
+  ErrorCode,
+  type FailedFields,
+  jobError,
+  type KeepRule,
+  unsupported,
+} from "./bullmq_types.ts";
+import type { Claims, NextJob } from "./claims.ts";
+import type { JobChanges } from "./job_changes.ts";
+import { failureText, stateOf } from "./job_format.ts";
+import type { Finished } from "./removals.ts";
+import type { Held, SharedQueue } from "./shared_queue.ts";
+
+/** BullMQ's token for a call that ignores the job's lock. */
+const ANY_TOKEN = "0";
+
+/** One call of BullMQ that ends a claim. */
+export interface Settling {
+  readonly id: string;
+  readonly token: string | undefined;
+  readonly command: string;
+  /** Whether to claim the worker's next job with it. */
+  readonly fetchNext?: boolean | undefined;
+}
+
+export class Outcomes {
+  constructor(
+    readonly queue: SharedQueue,
+    readonly claims: Claims,
+    readonly changes: JobChanges,
+    readonly failed: (error: unknown) => void,
+  ) {}
+
+  complete(call: Settling, value: unknown, rule: KeepRule): Promise<NextJob | undefined> {
+    const outcome = resultOf(JSON_CODEC, value, "job.complete");
+    return this.#settle(call, async (held) => {
+      const { claim } = held;
+      await this.#persist(async () =>
+        await claim.ackInBatch(outcome) || await claim.complete(outcome)
+      );
+      if (outcome.resultError !== undefined) {
+        const { core } = await this.queue.link();
+        core.hooks.warn(`the result of job ${call.id} is not stored: ${outcome.resultError}`);
+      }
+      await this.#finished(held, "completed", rule);
+    });
+  }
+
+  /** Records a failed attempt. `next` is the delay of the retry, or the rule if there is none. */
+  fail(
+    call: Settling,
+    fields: FailedFields = {},
+    next: { readonly delayMs: number } | { readonly rule: KeepRule },
+  ): Promise<NextJob | undefined> {
+    return this.#settle(call, async (held) => {
+      const detail = failureText(held.attemptsMade + 1, fields);
+      const failure = { reason: String(fields.failedReason ?? "") || "failed", detail };
+      const delayMs = "rule" in next ? null : delayOf(next.delayMs);
+      await this.#persist(() => held.claim.fail(delayMs, failure));
+      if ("rule" in next) await this.#finished(held, "dead", next.rule);
+    });
+  }
+
+  /** Gives a job back without using an attempt. */
+  park(call: Settling, delayMs: number): Promise<NextJob | undefined> {
+    return this.#settle(call, async (held) => {
+      const { offset, attempts, token, logId } = held.claim;
+      // The count of starts is not worth a failure.
+      await this.changes.noteHeld(held, (notes) => notes.starts = (notes.starts ?? 0) + 1)
+        .catch(this.failed);
+      const body = {
+        offset,
+        attempts,
+        token,
+        ...logField(logId),
+        delay_ms: BigInt(delayOf(delayMs)),
+      };
+      await this.#persist(() => this.queue.send("deno.job_park", "cache_ok", body));
+    });
+  }
+
+  /** Resolves to whether the job is still locked by `token`. */
+  async extend(id: string, token: string, durationMs: number): Promise<boolean> {
+    const held = this.queue.held.get(id)?.find((each) => each.token === token);
+    try {
+      return held !== undefined && await held.claim.extend(durationMs, this.queue.call) > 0;
+    } catch (error) {
+      // A job that has just been settled has not lost its lock.
+      if (error instanceof StaleClaimError) return !this.queue.held.get(id)?.includes(held!);
+      throw error;
+    }
+  }
+
+  async #settle(call: Settling, send: (held: Held) => Promise<void>): Promise<NextJob | undefined> {
+    const { id, token = ANY_TOKEN, command, fetchNext } = call;
+    const all = this.queue.held.get(id) ?? [];
+    const held = all.findLast((each) => token === ANY_TOKEN || each.token === token);
+    if (held === undefined) throw await this.#notHeld(call, all.length > 0);
+    if (all.length === 1) this.queue.held.delete(id);
+    else this.queue.held.set(id, all.filter((each) => each !== held));
+    // A progress report that the handler did not await still comes before the outcome.
+    const sent = this.changes.pending(id)?.then(() => send(held)) ?? send(held);
+    held.ended();
+    const next = fetchNext ? this.claims.next(token).catch(() => undefined) : undefined;
+    try {
+      await sent;
+    } catch (error) {
+      const [, nextId] = await next ?? [];
+      if (nextId) await this.#release({ id: nextId, token, command });
+      const { code } = error as { code?: string };
+      if (code === "stale_claim") throw jobError(ErrorCode.otherLock, id, command);
+      throw code === "invalid_request" ? jobError(ErrorCode.noLock, id, command) : error;
+    }
+    return await next;
+  }
+
+  async #release(call: Settling): Promise<void> {
+    await this.#settle(call, ({ claim }) => claim.release()).catch(() => {});
+  }
+
+  async #notHeld({ id, token = ANY_TOKEN, command }: Settling, isHeld: boolean): Promise<Error> {
+    const state = isHeld ? "active" : stateOf(await this.queue.find(id));
+    if (state === "unknown") return jobError(ErrorCode.noJob, id, command);
+    if (state !== "active") {
+      return jobError(token === ANY_TOKEN ? ErrorCode.notInState : ErrorCode.noLock, id, command);
+    }
+    if (token === ANY_TOKEN) unsupported("moving a job that another process runs", "move it there");
+    return jobError(ErrorCode.otherLock, id, command);
+  }
+
+  async #finished({ claim }: Held, state: Finished, rule: KeepRule): Promise<void> {
+    const { removals } = this.queue;
+    const isRemoved = removals.finished(claim, state, rule, this.failed);
+    // Its id may be added again as soon as another process sees the job finish, and only the job's
+    // own `true` shows there without the removal.
+    if (isRemoved && rule !== true && claim.record.job_id !== undefined) await removals.flush();
+  }
+
+  async #persist(send: () => Promise<unknown>): Promise<void> {
+    let isInDoubt = false;
+    await outlast(null, send, (error) => {
+      const pauseMs = this.claims.stopping.aborted ? null : pauseAfter(error);
+      isInDoubt ||= pauseMs !== null;
+      if (pauseMs !== null) this.failed(error);
+      return pauseMs;
+    }).catch((error) => {
+      // An earlier attempt may have ended the claim.
+      const isOver = error.code === "stale_claim" || error.code === "invalid_request";
+      if (!(isInDoubt && isOver) && !wasDoneBefore(error, "stale_claim")) throw error;
+    });
+  }
+}
+
+function delayOf(delayMs: number): number {
+  return Math.min(Math.max(0, Math.ceil(delayMs) || 0), JOB_LIMITS.timeMs);
+}

@@ -1,0 +1,172 @@
+// One BullMQ queue, as all its `Queue`, `Worker` and `QueueEvents` objects in a process share it.
+
+import { type JobEntry, type Message, POSITION_ID } from "@felix/wire";
+import type { FelixClient } from "../../client_types.ts";
+import { guarded } from "../../call/call_guard.ts";
+import { NotFoundError, StaleClaimError } from "../../errors/classes.ts";
+import type { FelixClaim } from "../../groups/claim.ts";
+import { groupFields } from "../../groups/group_scope.ts";
+import type { GroupAnswer } from "../../groups/group_stream.ts";
+import type { FelixQueue } from "../../jobs/queue_handle.ts";
+import type { QueueLink } from "../../jobs/queue_link.ts";
+import type { QueueOptions } from "../../jobs/queue_types.ts";
+import { unsupported } from "./bullmq_types.ts";
+import { DEDUPLICATED, felixId, headerOf, stateOf, streamName } from "./job_format.ts";
+import { Removals } from "./removals.ts";
+
+export interface SharedOptions {
+  readonly create: QueueOptions["create"] | undefined;
+  /** The priorities that its jobs may have, lowest first; `undefined`: none. */
+  readonly priorities: readonly number[] | undefined;
+  readonly timeoutMs: number;
+}
+
+/** Names a job in a request. */
+export type Reference = { readonly id: string } | { readonly offset: bigint; origin?: string };
+
+/** A job that a worker of this process has claimed. */
+export interface Held {
+  readonly id: string;
+  readonly claim: FelixClaim;
+  readonly attemptsMade: number;
+  /** The token under which BullMQ got the job. */
+  token: string;
+  /** Its progress entry, as last seen. */
+  notes: Pick<JobEntry, "progress" | "progress_version">;
+  /** Frees the slot of its worker. */
+  readonly ended: () => void;
+}
+
+/** Maximum jobs that one call works on at a time. */
+const AT_ONCE = 64;
+
+/** Maps `items` with a bounded number of calls in flight. */
+export async function mapBounded<Item, Result>(
+  items: readonly Item[],
+  call: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let at = 0; at < items.length; at += AT_ONCE) {
+    results.push(...await Promise.all(items.slice(at, at + AT_ONCE).map(call)));
+  }
+  return results;
+}
+
+export function referenceOf({ id, offset, origin }: Partial<JobEntry>): Reference {
+  return offset === undefined ? { id: id! } : { offset, ...origin && { origin } };
+}
+
+export class SharedQueue {
+  readonly removals: Removals = new Removals(this);
+  /** By id. An id has two entries if its job has stalled and was claimed again. */
+  readonly held = new Map<string, Held[]>();
+  /** The ids of the unfinished jobs that `waitUntilFinished` was called for. */
+  readonly awaited = new Set<string>();
+  /** The fields that BullMQ sets to describe itself. */
+  readonly meta = new Map<string, string>();
+  /** Unix time until which `rateLimit` has stopped this process's workers. */
+  limitedUntilMs = 0;
+  users = 0;
+  readonly call: { readonly timeoutMs: number };
+  readonly #client: Pick<FelixClient, "queue">;
+  #link: Promise<QueueLink> | undefined;
+
+  constructor(
+    client: Pick<FelixClient, "queue">,
+    readonly prefix: string,
+    readonly name: string,
+    readonly options: SharedOptions,
+  ) {
+    this.#client = client;
+    this.call = { timeoutMs: options.timeoutMs };
+  }
+
+  /** The native queue, created if that is wanted. Callers resume in the order of their calls. */
+  link(): Promise<QueueLink> {
+    return this.#link ??= this.#open().catch((error) => {
+      this.#link = undefined;
+      throw error;
+    });
+  }
+
+  /** Runs `call`; if the queue has been deleted, creates it again first. */
+  async recreating<Result>(call: (link: QueueLink) => Promise<Result>): Promise<Result> {
+    const link = await this.link();
+    return await link.recreating(() => call(link));
+  }
+
+  readonly ask: QueueLink["askFirst"] = (type, body, options = this.call) =>
+    this.recreating((link) => link.askFirst(type, body, options));
+
+  /** Sends a frequent request on the stream that carries the queue's acks. */
+  async send<Type extends GroupAnswer["type"]>(
+    type: Message["type"],
+    answer: Type,
+    body: object,
+  ): Promise<Extract<GroupAnswer, { type: Type }>> {
+    return await this.recreating(({ jobs, scope }) =>
+      jobs.groups.settles.settle({
+        ...{ operation: type.slice("deno.".length).replace("_", "."), scope, shard: 0, answer },
+        feature: "consumerGroup",
+        message: (request_id) =>
+          ({ type, ...groupFields(scope, 0), request_id, ...body }) as Message,
+      }, this.call)
+    ) as Extract<GroupAnswer, { type: Type }>;
+  }
+
+  /** Looks a job up, also a removed one. With `isBrief`, its payload and headers are left out. */
+  async entry(job: Reference, isBrief = false): Promise<JobEntry | undefined> {
+    const body = isBrief ? { ...job, wait_ms: 0, progress_version: 0n } : job;
+    try {
+      return (await this.send("deno.job_get", "deno.job_page", body)).jobs[0];
+    } catch (error) {
+      if (error instanceof StaleClaimError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Looks a job up by BullMQ's id, also a removed one. */
+  async find(jobId: string): Promise<JobEntry | undefined> {
+    const id = String(jobId);
+    const [, shard, offset, origin] = POSITION_ID.exec(id) ?? [];
+    const isShared = id.startsWith(DEDUPLICATED) && id.includes("~");
+    const job = shard === "0"
+      ? { offset: BigInt(offset!), ...origin && { origin } }
+      : { id: isShared ? id.slice(0, id.lastIndexOf("~")) : await felixId(id) };
+    const entry = await this.entry(job);
+    if (isShared && headerOf(entry?.block).id !== id) return undefined;
+    const isFinished = entry?.state === "completed" || entry?.state === "dead";
+    return isFinished && await this.removals.flush() ? await this.entry(referenceOf(entry)) : entry;
+  }
+
+  /** Like `find`, for a job that has not been removed. */
+  async existing(id: string): Promise<JobEntry | undefined> {
+    const entry = await this.find(id);
+    return stateOf(entry) === "unknown" ? undefined : entry;
+  }
+
+  async #open(): Promise<QueueLink> {
+    const { create = false } = this.options;
+    const stream = await streamName(this.prefix, this.name);
+    const queue = this.#client.queue(stream, { create }) as FelixQueue<unknown, unknown>;
+    const { timeoutMs } = this.call;
+    const link = await guarded("queue.create", {}, timeoutMs, (guard) => guard.wait(queue.link()));
+    const shards = await link.shards(this.call).catch((error) => {
+      if (!(error instanceof NotFoundError)) throw error;
+      const { operation, resource } = error;
+      const message = `the queue ${stream} does not exist: pass create to bullmqBackend`;
+      throw new NotFoundError({ message, operation, resource, retryable: false, cause: error });
+    });
+    if (shards.length > 1) unsupported(`${stream}, a queue of several shards`, "give it one");
+    // A broker without this request would also hide the earlier attempts of a retried job.
+    await link.askFirst("deno.job_finished", { state: "dead", limit: 0 }, this.call).catch(
+      (error) => {
+        if (error.code === "unsupported") {
+          unsupported("this broker", "upgrade it to 0.5.0 or later");
+        }
+        if (error.code !== "forbidden") throw error;
+      },
+    );
+    return link;
+  }
+}
