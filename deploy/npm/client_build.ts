@@ -22,6 +22,8 @@ const UNCHECKED = "// @ts-nocheck\n";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
+const INTERNAL = /^client\/(?:adapters\/bullmq|call|config|connection|internal|routing|token)\//;
+
 /** What `@felix/felix/testing` imports besides the public entry points. */
 export const ENGINE = "client/jobs/steps/engine";
 
@@ -150,11 +152,11 @@ function indentWithTabs(text: string): string {
 
 /**
  * Minifies the scripts that an application's stack traces rarely pass through: the CLI, which
- * becomes one file, and each file of `wire` and `transport`.
+ * becomes one file, and each file of `wire`, `transport` and the client's `INTERNAL` folders.
  */
 async function minifyInternals(folder: string, scripts: readonly string[]): Promise<void> {
   const isCli = (file: string) => file.startsWith("client/cli/");
-  const libraries = scripts.filter((file) => !file.startsWith("client/"));
+  const libraries = scripts.filter((file) => !file.startsWith("client/") || INTERNAL.test(file));
   const own = [...libraries, ...scripts.filter(isCli)];
   const entries = [...libraries, "client/cli/main.js"];
   // The bundler leaves the imports with this prefix alone.

@@ -9,6 +9,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
     .concat("everyday", "http", "kafka")
     .map((name) => [name, `${name}/main.ts`] as const),
   ["backup", "backup.ts"],
+  ["bullmq", "bullmq.ts"],
   ["chat", "chat/main.ts"],
   ["subjects", "subjects/main.ts"],
   ["console", "console.ts"],
