@@ -15,6 +15,8 @@ export interface JobChange {
   readonly id?: string;
   /** With `offset`: names the stream that the offset belongs to. */
   readonly origin?: string;
+  /** Whether the job came back because its claim expired. */
+  readonly lapsed?: boolean;
 }
 
 /** Stores steps or progress under a worker's claim; answered by `deno.job_saved`. */

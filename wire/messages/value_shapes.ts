@@ -328,6 +328,7 @@ export const JOB_CHANGE: JsonShape = object(
   optional("offset", U64),
   optional("id", TEXT),
   optional("origin", TEXT),
+  optional("lapsed", BOOL),
 );
 export const POLLED_GROUP: JsonShape = object(
   required("namespace", TEXT),

@@ -132,11 +132,12 @@ export async function events(request: wire.QueueEventsMessage, call: JournalCall
   return {
     type: "deno.queue_event_page",
     request_id,
-    events: page.changes.map(({ state, atMs, job, id }) => ({
+    events: page.changes.map(({ state, atMs, job, id, hasLapsed }) => ({
       state,
       at_ms: BigInt(Math.floor(atMs)),
       ...typeof job === "number" ? { offset: BigInt(job), ...originOf(call, job) } : { id: job },
       ...id !== undefined && { id },
+      ...hasLapsed && { lapsed: true },
     })),
     next: page.next,
     ...page.hasGap && { gap: true },

@@ -55,8 +55,8 @@ export class Backend {
     [this.#queue, this.#opts, this.#unused] = [queue, opts, unused];
     this.qualifiedName = `${queue.prefix}:${queue.name}`;
     this.#adds = new Adds(queue);
-    this.#claims = new Claims(queue, opts);
     this.#changes = new JobChanges(queue);
+    this.#claims = new Claims(queue, opts, this.#changes);
     this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#failed);
     this.#lists = new Lists(queue);
     this.#schedulers = new Schedulers(queue);

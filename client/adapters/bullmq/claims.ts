@@ -6,6 +6,7 @@ import type { FelixClaim } from "../../groups/claim.ts";
 import { whileGrowing } from "../../groups/worker/ack_batches.ts";
 import type { QueueLink } from "../../jobs/queue_link.ts";
 import type { JobJson, OwnerOpts } from "./bullmq_types.ts";
+import type { JobChanges } from "./job_changes.ts";
 import { headerOf, jsonOf, STALLED } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
@@ -34,6 +35,7 @@ export class Claims {
   readonly stalled: string[] = [];
   readonly #queue: SharedQueue;
   readonly #opts: OwnerOpts;
+  readonly #changes: JobChanges;
   #workerId = newWorkerId();
   #limited: Promise<unknown> | undefined;
   /** Claimed jobs that BullMQ has not taken yet. */
@@ -46,8 +48,9 @@ export class Claims {
   #used = 0;
   #stop = new AbortController();
 
-  constructor(queue: SharedQueue, opts: OwnerOpts) {
+  constructor(queue: SharedQueue, opts: OwnerOpts, changes: JobChanges) {
     this.#queue = queue;
+    this.#changes = changes;
     this.#opts = opts;
   }
 
@@ -166,20 +169,16 @@ export class Claims {
     if (wasLost) await claim.extend(visibilityMs, this.#queue.call);
     const hasPast = attempts > 1 || stored || wasLost;
     const past = hasPast ? await this.#queue.entry(referenceOf(record), true) : undefined;
+    const seen = { claim, notes: past ?? {} };
+    // The broker stores no stall of a job whose lock was never renewed.
+    if (wasLost) await this.#changes.write(seen, (notes) => notes.stalls = (notes.stalls ?? 0) + 1);
     const header = headerOf(block);
-    const added_ms = record.tick_ms ?? (record.timestamp_micros ?? 0n) / 1000n;
-    const json = jsonOf({
-      ...record,
-      ...past,
-      id,
-      state: "active",
-      attempts,
-      added_ms: added_ms || undefined,
-    }, header);
-    const stalledCounter = Math.max(json.stalledCounter, Number(wasLost));
+    const added_ms = record.tick_ms ?? (record.timestamp_micros && record.timestamp_micros / 1000n);
+    const entry = { ...record, ...past, ...seen.notes, id, attempts, added_ms };
+    const json = jsonOf({ ...entry, state: "active" }, header);
     const { maxStalledCount = 1, name: processedBy } = this.#opts;
-    const own = { processedOn: Date.now(), processedBy, delay: 0, stalledCounter };
-    if (wasLost && stalledCounter > maxStalledCount) {
+    const own = { processedOn: Date.now(), processedBy };
+    if (wasLost && json.stalledCounter > maxStalledCount) {
       Object.assign(own, { deferredFailure: STALLED });
     }
     if (header.isNative) {
@@ -187,7 +186,7 @@ export class Claims {
       const backoff = { type: "exponential", delay: 1000, jitter: 0.5 };
       Object.assign(own, { opts: { attempts: json.attemptsMade + (is_last ? 1 : 2), backoff } });
     }
-    return { claim, notes: past ?? {}, json: Object.assign(json, own) };
+    return { ...seen, json: Object.assign(json, own) };
   }
 
   #hold(claimed: readonly Claimed[]): void {

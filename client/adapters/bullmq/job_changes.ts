@@ -29,7 +29,7 @@ export class JobChanges {
   note(id: string, command: string, change: Change): Promise<Notes> {
     const held = this.#queue.held.get(id)?.at(-1);
     return this.#inTurn(id, async () => {
-      if (held !== undefined) return await this.#writeHeld(held, change);
+      if (held !== undefined) return await this.write(held, change);
       const entry = await this.#existing(id, command);
       if (entry.state === "delayed") {
         unsupported(`${command} on a delayed job`, "wait until it is due");
@@ -40,7 +40,7 @@ export class JobChanges {
 
   /** Like `note`, for a job that is about to be given back. */
   noteHeld(held: Held, change: Change): Promise<Notes> {
-    return this.#inTurn(held.id, () => this.#writeHeld(held, change));
+    return this.#inTurn(held.id, () => this.write(held, change));
   }
 
   /** Resolves when the changes of a job have ended; `undefined` if none is in flight. */
@@ -136,7 +136,8 @@ export class JobChanges {
     await link.jobs.add(link.scope, [{ job, to: 0 }], "queue.add", queue.call);
   }
 
-  #writeHeld(held: Held, change: Change): Promise<Notes> {
+  /** Changes the progress entry of a claimed job at once. */
+  write(held: Pick<Held, "claim" | "notes">, change: Change): Promise<Notes> {
     return this.#write(held.claim.record, held, change);
   }
 

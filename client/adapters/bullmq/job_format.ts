@@ -37,6 +37,7 @@ export interface Notes extends ProgressEntry {
   data?: string;
   /** Starts that no failed attempt, stall or outcome accounts for. */
   starts?: number;
+  stalls?: number;
   /** Attempts that failed up to this Unix time no longer count. */
   resetMs?: number;
 }
@@ -140,14 +141,14 @@ export function notesOf(progress: Uint8Array | undefined): Notes {
 export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): JobJson {
   const { state, errors = [], attempts = 0, result, started_ms, finished_ms, due_ms } = entry;
   const { name, opts, scheduler, timestamp = Number(entry.added_ms ?? Date.now()) } = header;
-  const { data, progress = 0, starts = 0, resetMs = 0 } = notesOf(entry.progress);
+  const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesOf(entry.progress);
   const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
   const [last, isDead] = [failures.at(-1), state === "dead"];
   const isDone = state === "completed" || entry.removed === true;
   const hasStalledOut = isDead && errors.at(-1)?.lapsed === true;
   const failed = last !== undefined && last.atMs > resetMs ? last.attempt : 0;
   const attemptsMade = failed + Number(isDone || hasStalledOut);
-  const stalledCounter = errors.length - failures.length;
+  const stalledCounter = Math.max(stalls + Number(hasStalledOut), errors.length - failures.length);
   const isRunning = state === "active";
   // A job that was retried after it had failed for good counts its deliveries anew.
   const hasFailed = attempts > Number(isRunning || isDone) || state === "cancelled" && !isDone;

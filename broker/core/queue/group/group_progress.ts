@@ -263,7 +263,7 @@ export class GroupProgress implements TrackerObserver {
           const hasTimedOut = before.timeoutBackoffMs !== undefined;
           this.failed(offset, before.attempts, before, hasTimedOut ? TIMED_OUT : text);
         }
-        this.#returned(offset, after, forMs);
+        this.#returned(offset, after, forMs, true);
         break;
       case "refund":
         // If the claim had already expired, it was journaled as an attempt.
@@ -329,12 +329,12 @@ export class GroupProgress implements TrackerObserver {
   }
 
   /** Journals that a record awaits redelivery after `delayMs`, unless it is a dead letter now. */
-  #returned(offset: number, job: Readonly<TrackedJob>, delayMs: number): void {
+  #returned(offset: number, job: Readonly<TrackedJob>, delayMs: number, hasLapsed = false): void {
     if (job.state === "buried" || job.state === "finished") return;
     const held = job.state === "ready" ? undefined : job;
     this.#setRetry(offset, job.attempts, held, Math.ceil(delayMs), 0);
     const state = this.isRestarting(offset) ? "delayed" : reportedStateOf(held);
-    this.#on.changes.add(this.#name, state, offset);
+    this.#on.changes.add(this.#name, state, offset, hasLapsed);
   }
 
   /** Journals the claim on `offset`, unless it has ended or is already journaled unchanged. */

@@ -28,6 +28,8 @@ export interface JobChange {
   readonly job: number | string;
   /** Unix time of the change. */
   readonly atMs: number;
+  /** Whether the job came back because its claim expired. */
+  readonly hasLapsed?: boolean;
 }
 
 /** One page of job changes, oldest first, with the cursor for the next page. */
@@ -65,10 +67,15 @@ export class JobChanges {
   }
 
   /** Records a change, if a client is reading. */
-  add(group: string | null, state: JobChange["state"], job: number | string): void {
+  add(
+    group: string | null,
+    state: JobChange["state"],
+    job: number | string,
+    hasLapsed = false,
+  ): void {
     if (this.#recording === null) return;
     this.appended();
-    this.#push({ group, state, job, atMs: this.#environment.wallMs() });
+    this.#push({ group, state, job, atMs: this.#environment.wallMs(), hasLapsed });
   }
 
   /** Records a change to the state `waiting` for each job that was appended to the stream. */
