@@ -22,7 +22,9 @@ const UNCHECKED = "// @ts-nocheck\n";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
-const INTERNAL = /^client\/(?:adapters\/bullmq|call|config|connection|internal|routing|token)\//;
+/** The client's folders that call none of an application's handlers. */
+const INTERNAL =
+  /^client\/(?:adapters\/bullmq|admin|call|config|connection|internal|publish|routing|token)\//;
 
 /** What `@felix/felix/testing` imports besides the public entry points. */
 export const ENGINE = "client/jobs/steps/engine";
