@@ -442,16 +442,15 @@ export class Backend {
 
   async addJobScheduler(
     id: string,
-    nextMs: number | undefined,
+    _nextMs: number | undefined,
     data: string,
     opts: JobOpts,
     repeat: RepeatOpts,
     first: JobOpts,
   ): Promise<[string, number]> {
     if (this.#opts.settings?.repeatStrategy) unsupported("repeatStrategy", "use a `pattern`");
-    // BullMQ shows `immediately` only by a first time that is not one of the pattern's seconds.
-    const isDue = first.delay === 0 && nextMs !== undefined && nextMs % 1000 !== 0;
-    return await this.#schedulers.put(id, repeat, data, opts, isDue);
+    // BullMQ shows `immediately` only by the first job's delay.
+    return await this.#schedulers.put(id, repeat, data, opts, first.delay === 0);
   }
 
   async removeJobScheduler(id: string): Promise<number> {
