@@ -495,7 +495,8 @@ export class Backend {
   readonly removeOrphanedJobs = answer(() => 0);
   readonly removeDeprecatedPriorityKey = answer(() => 0);
   readonly removeUnprocessedChildren = answer(() => undefined);
-  readonly getClientList = answer(() => []);
+  /** BullMQ takes this error for "unknown". With an empty list, Bull Board warns "No workers". */
+  readonly getClientList = answer(() => Promise.reject(new Error("ERR unknown command 'client'")));
   readonly getMetrics = answer(() => [[], [], 0]);
   readonly getProcessedChildrenValues = answer(() => ({}));
   readonly getIgnoredChildrenFailures = answer(() => ({}));
