@@ -20,6 +20,9 @@ import { mapBounded, type SharedQueue } from "./shared_queue.ts";
 const SETTINGS = { concurrency: "concurrency", max: "rate_max", duration: "rate_per_ms" } as const;
 /** At most one error is emitted in this time. */
 const ERROR_MS = 1000;
+/** For Bull Board's statistics, whose button blanks the page unless it gets these numbers. */
+const INFO = "redis_version:Felix, whose console has the statistics\nused_memory_peak:0\n" +
+  "uptime_in_seconds:0";
 
 type Listener = (...values: unknown[]) => void;
 type Job = { readonly id: string };
@@ -32,6 +35,7 @@ interface MoveOpts {
 export class Backend {
   readonly minimumBlockTimeout = 0.001;
   readonly keys = {};
+  readonly client = { info: answer(() => INFO) };
   readonly qualifiedName: string;
   closing: Promise<void> | undefined;
   readonly #queue: SharedQueue;
