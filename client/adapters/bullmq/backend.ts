@@ -1,5 +1,5 @@
 // BullMQ's interface `IQueueBackend`, for one `Queue`, `Worker` or `QueueEvents`. Rule: a call does
-// what it does on Redis, or differs as docs/bullmq.md lists, or is refused before it has any effect.
+// what it does on Redis, or differs as docs/bullmq.md lists, or is refused before any effect.
 
 import type { GroupLimits } from "@felix/wire";
 import { refuse } from "../../jobs/job_content.ts";
