@@ -22,9 +22,9 @@ const UNCHECKED = "// @ts-nocheck\n";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
-/** The client's folders that call none of an application's handlers. */
+/** The client's folders that run no handler of a job, group or cache. */
 const INTERNAL =
-  /^client\/(?:adapters\/bullmq|admin|call|config|connection|internal|publish|routing|token)\//;
+  /^client\/(?:adapters\/bullmq|admin|call|config|connection|internal|publish|routing|subscribe|token)\//;
 
 /** What `@felix/felix/testing` imports besides the public entry points. */
 export const ENGINE = "client/jobs/steps/engine";

@@ -70,6 +70,8 @@ export class SharedQueue {
   readonly call: { readonly timeoutMs: number };
   readonly #client: Pick<FelixClient, "queue">;
   #link: Promise<QueueLink> | undefined;
+  /** Set once the callers that waited for `#link` have resumed, so that none is overtaken. */
+  #opened: QueueLink | undefined;
 
   constructor(
     client: Pick<FelixClient, "queue">,
@@ -83,15 +85,19 @@ export class SharedQueue {
 
   /** The native queue, created if that is wanted. Callers resume in the order of their calls. */
   link(): Promise<QueueLink> {
-    return this.#link ??= this.#open().catch((error) => {
-      this.#link = undefined;
-      throw error;
-    });
+    if (this.#link !== undefined) return this.#link;
+    this.#link = this.#open();
+    this.#link.then(
+      (link) => queueMicrotask(() => this.#opened = link),
+      () => this.#link = undefined,
+    );
+    return this.#link;
   }
 
   /** Runs `call`; if the queue has been deleted, creates it again first. */
   async recreating<Result>(call: (link: QueueLink) => Promise<Result>): Promise<Result> {
-    const link = await this.link();
+    // Without an await, a poll still gets into the write of the acks before it.
+    const link = this.#opened ?? await this.link();
     return await link.recreating(() => call(link));
   }
 
