@@ -74,6 +74,8 @@ export class Adds {
   /** Resolves to the jobs' ids. */
   async add(jobs: readonly JobToAdd[]): Promise<string[]> {
     jobs.forEach(check);
+    const at = jobs.length > 1 ? firstReplacing(jobs) : -1;
+    if (at > 0) return [...await this.add(jobs.slice(0, at)), ...await this.add(jobs.slice(at))];
     const before = this.#turn;
     if (before === null && jobs.every(({ job, jobId }) => !jobId && !job.opts.deduplication)) {
       return await this.#send(jobs.map(({ job }) => plainPlan(job)));
@@ -176,6 +178,14 @@ export async function discard(queue: SharedQueue, entry: JobEntry): Promise<bool
   const offset = entry.offset ?? (await queue.entry(referenceOf(entry), true))?.offset;
   if (offset !== undefined) await queue.ask("deno.job_remove", { offsets: [offset] });
   return await cancel();
+}
+
+/** The index of the first job that may replace an earlier one, which has to be stored by then. */
+function firstReplacing(jobs: readonly JobToAdd[]): number {
+  const ids = new Set<string>();
+  return jobs.findIndex(({ job: { opts: { deduplication: rule } } }) =>
+    rule && ids.size === ids.add(rule.id).size && rule.replace
+  );
 }
 
 function plainPlan(job: NewJob): Plan {

@@ -11,6 +11,8 @@ import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** Maximum unfinished jobs whose last state is remembered. */
 const MAX_SEEN = 100_000;
+/** Maximum finished jobs whose last state is remembered. */
+const MAX_ENDED = 1000;
 const ANSWER_MS = 10_000;
 
 /** An event's name and members. */
@@ -22,12 +24,18 @@ interface Seen {
   readonly state: string;
   /** Its last progress, as JSON. */
   readonly progress?: string | undefined;
+  readonly dueMs: bigint | undefined;
+  /** Tells the job from a later one with its id. */
+  readonly timestamp: number;
 }
 
 export class Events {
   readonly #queue: SharedQueue;
   readonly #stop = new AbortController();
   readonly #seen = new Map<string, Seen>();
+  readonly #ended = new Map<string, Seen>();
+  /** By Felix id, BullMQ's id of a delayed job if they differ. Its cancel deletes its header. */
+  readonly #timers = new Map<string, string>();
   #cursor: Promise<string> | undefined;
   #count = 0;
 
@@ -81,8 +89,8 @@ export class Events {
       await mapBounded(jobs, async (job) => [keyOf(job), await this.#lookUp(job)] as const),
     );
     const missed = page.gap ? await this.#missed() : [];
-    const hasEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
-    const counts = hasEnded ? await queue.ask("deno.queue_describe", {}) : null;
+    const someEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
+    const counts = someEnded ? await queue.ask("deno.queue_describe", {}) : null;
     // Nothing changes before here, so a read that fails can be repeated.
     this.#cursor = Promise.resolve(page.next);
     const events = [
@@ -113,28 +121,46 @@ export class Events {
   }
 
   #eventsOf({ state, at_ms }: Pick<JobChange, "state" | "at_ms">, job: Job): Event[] {
-    const { id: jobId, name, attemptsMade, failedReason = "", returnvalue = "null" } = job.json;
-    const seen = this.#seen.get(jobId);
+    const { name, attemptsMade, failedReason = "", returnvalue = "null" } = job.json;
+    const { dueMs, felixId, json: { id, timestamp, opts } } = job;
+    const timer = this.#timers.get(felixId);
+    const jobId = id === felixId ? timer ?? id : id;
+    const ended = this.#ended.get(jobId);
+    const seen = this.#seen.get(jobId) ?? (ended?.timestamp === timestamp ? ended : undefined);
     const prev = seen?.state;
     const see = (state: string, progress = seen?.progress): void => {
-      if (this.#seen.size === MAX_SEEN) this.#seen.clear();
-      this.#seen.set(jobId, { state, progress });
+      if (this.#seen.size === MAX_SEEN) {
+ this.#seen.clear();
+ this.#timers.clear();
+}
+      const jobs = hasEnded(state) ? this.#ended : this.#seen;
+      jobs.set(jobId, { state, progress, dueMs, timestamp });
+      if (this.#ended.size > MAX_ENDED) this.#ended.delete(this.#ended.keys().next().value!);
     };
     const isNew = seen === undefined && !(job.firstFailedMs <= at_ms);
     const added: Event[] = isNew ? [["added", { jobId, name }]] : [];
+    if (timer === jobId && state !== "delayed") this.#timers.delete(felixId);
     switch (state) {
       case "waiting":
         see(state);
-        if (isNew && !job.json.opts.delay) return [...added, [state, { jobId }]];
+        if (isNew && !opts.delay) return [...added, [state, { jobId }]];
         return [[state, { jobId, prev: prev ?? (isNew ? "delayed" : "failed") }]];
-      case "delayed":
+      case "delayed": {
+        if (jobId !== felixId) this.#timers.set(felixId, jobId);
+        const removed: Event[] = timer !== jobId && this.#seen.delete(timer!)
+          ? [["removed", { jobId: timer, prev: state }]]
+          : [];
+        // A job without a delay is a timer for a moment if it replaces another.
+        if (opts.deduplication && isNew && !opts.delay) return removed;
+        see(state);
+        // The broker also reports a promotion, and the replacement that changes a job's data.
+        if (prev === state && (!(dueMs! > at_ms) || dueMs === seen!.dueMs)) return [];
+        return [...removed, ...added, [state, { jobId, delay: dueMs ?? at_ms }]];
+      }
       case "retrying":
       case "parked":
         see("delayed");
-        return [...state === "delayed" ? added : [], ["delayed", {
-          jobId,
-          delay: job.dueMs ?? at_ms,
-        }]];
+        return [["delayed", { jobId, delay: dueMs ?? at_ms }]];
       case "active":
         see(state);
         // The broker does not report the end of a back-off.
@@ -150,9 +176,14 @@ export class Events {
     }
     this.#seen.delete(jobId);
     this.#queue.awaited.delete(jobId);
+    if (state !== "completed" && state !== "dead") {
+      this.#ended.delete(jobId);
+      if (prev === undefined ? job.hasEnded : hasEnded(prev)) return [];
+      return [["removed", { jobId, prev: prev === "waiting" ? "wait" : prev }]];
+    }
+    see(state === "dead" ? "failed" : state);
     if (state === "completed") return [[state, { jobId, returnvalue, prev: "active" }]];
-    if (state !== "dead") return job.hasEnded ? [] : [["removed", { jobId, prev }]];
-    const isExhausted = attemptsMade >= (job.json.opts.attempts ?? 0);
+    const isExhausted = attemptsMade >= (opts.attempts ?? 0);
     return [
       ["failed", { jobId, failedReason, prev: "active" }],
       ...isExhausted ? [["retries-exhausted", { jobId, attemptsMade }] as const] : [],
@@ -160,10 +191,15 @@ export class Events {
   }
 }
 
+function hasEnded(state: string): boolean {
+  return state === "completed" || state === "failed";
+}
+
 /** What events say of a job. */
 interface Job {
   readonly json: JobJson;
   readonly dueMs: bigint | undefined;
+  readonly felixId: string;
   readonly firstFailedMs: number;
   /** Whether a rule may have removed it, which BullMQ does not report. */
   readonly hasEnded: boolean;
@@ -177,6 +213,7 @@ function jobOf(entry: JobEntry): Job {
   return {
     json,
     dueMs: entry.due_ms,
+    felixId: entry.id ?? json.id,
     firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),
     hasEnded: entry.removed === true || hasFailed,
   };

@@ -66,8 +66,8 @@ export class JobChanges {
   }
 
   async promote(id: string): Promise<void> {
-    const entry = await this.#existing(id, "promote");
-    if (!await this.promoteEntry(entry)) {
+    const entry = await this.#queue.existing(id);
+    if (entry === undefined || !await this.promoteEntry(entry)) {
       throw jobError(ErrorCode.notInState, id, "promote", "delayed");
     }
   }

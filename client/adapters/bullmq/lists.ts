@@ -8,11 +8,7 @@ import type { Finished } from "./removals.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const FINISHED: Readonly<Record<string, Finished>> = { completed: "completed", failed: "dead" };
-const UNFINISHED: Readonly<Record<string, "waiting" | "active">> = {
-  wait: "waiting",
-  waiting: "waiting",
-  active: "active",
-};
+const UNFINISHED = ["wait", "waiting", "active"];
 
 export class Lists {
   readonly #queue: SharedQueue;
@@ -53,14 +49,16 @@ export class Lists {
       ? await this.#entriesAt(await this.finished(FINISHED[type]!, isAscending, skip, max))
       : type === "delayed"
       ? (await this.delayed(isAscending, skip + max)).slice(skip)
-      : Object.hasOwn(UNFINISHED, type)
-      ? await this.list({ state: UNFINISHED[type]! }, isAscending, skip, max)
+      : type === "active"
+      ? (await this.#active(isAscending)).slice(skip, skip + max)
+      : UNFINISHED.includes(type)
+      ? await this.list({ state: "waiting" }, isAscending, skip, max)
       : [];
     const ids = (start < 0 || end < -1 ? rangeOf(entries, start, end) : entries).map((at) =>
       idOf(at)
     );
     // BullMQ reverses the states that Redis keeps in lists.
-    return isAscending && Object.hasOwn(UNFINISHED, type) ? ids.reverse() : ids;
+    return isAscending && UNFINISHED.includes(type) ? ids.reverse() : ids;
   }
 
   /** The offsets of finished jobs, by the time at which they ended. */
@@ -158,6 +156,13 @@ export class Lists {
   async cancel(entries: readonly JobEntry[], force = false): Promise<void> {
     const { ask } = this.#queue;
     await mapBounded(entries, (entry) => ask("deno.job_cancel", { ...referenceOf(entry), force }));
+  }
+
+  /** The active jobs, by the time at which they started. */
+  async #active(isAscending: boolean): Promise<JobEntry[]> {
+    const entries = await this.list({ state: "active" });
+    entries.sort((one, other) => Number(one.started_ms ?? 0) - Number(other.started_ms ?? 0));
+    return isAscending ? entries : entries.reverse();
   }
 
   async #entriesAt(offsets: readonly bigint[]): Promise<JobEntry[]> {

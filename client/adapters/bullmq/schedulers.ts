@@ -115,7 +115,8 @@ export class Schedulers {
 function schedulerOf({ name: schedule, rule, payload, block, next_ms }: ScheduleEntry): Scheduler {
   const { name, scheduler: id = schedule, opts: { repeat, ...opts } } = headerOf(block);
   const native = { pattern: rule.cron, tz: rule.time_zone, every: rule.every_ms };
-  const all = { name, ...repeat ?? native, data: fromUtf8(payload), opts: JSON.stringify(opts) };
+  const job = { name, data: fromUtf8(payload), opts: JSON.stringify(opts) };
+  const all = { ...job, ...repeat ?? native, offset: 0 };
   const fields = Object.entries(all).filter(([, value]) =>
     ![undefined, "{}", ""].includes(value as string)
   );

@@ -1,0 +1,69 @@
+// The differences that docs/bullmq.md lists, by their numbers there. Rule: the comparison allows
+// no other, and each is allowed in one place: most here, and the others cite their numbers.
+
+import type { Untyped } from "./library.ts";
+import type { JobEvent, Side } from "./side.ts";
+
+/** Redis scores a job with its priority times this, plus a counter. */
+const PRIORITY_SCORE = 2 ** 32;
+
+/** Difference 2: a job with a priority is `waiting`. */
+export function plainState(state: string): string {
+  return state === "prioritized" ? "waiting" : state;
+}
+
+/** Difference 2, in the result of `getJobCounts`. */
+export function plainCounts({ waiting, prioritized, ...others }: Untyped): object {
+  return { waiting: waiting + prioritized, ...others };
+}
+
+/** Difference 2, in the event of a removal. */
+export function plainEvent(event: JobEvent): JobEvent {
+  return event["prev"] === "prioritized" ? { ...event, prev: "wait" } : event;
+}
+
+/** Difference 2: all waiting jobs, in the order in which they will run. */
+export async function waitingJobs({ queue }: Side): Promise<Untyped[]> {
+  const jobs = await queue.getJobs(["waiting", "prioritized"], 0, -1, true);
+  return jobs.sort((one: Untyped, other: Untyped) => one.priority - other.priority);
+}
+
+/**
+ * Difference 2: a job that has run comes before the others of its priority, and keeps that priority
+ * through `retryJobs` and `promoteJobs`. Rearranges Redis so; `ran` has names by their first runs.
+ */
+export async function reorder(side: Side, redis: Untyped, ran: readonly string[]): Promise<void> {
+  const rank = ({ name }: Untyped) => ran.includes(name) ? ran.indexOf(name) : ran.length;
+  const [wait, prioritized] = [side.queue.toKey("wait"), side.queue.toKey("prioritized")];
+  const jobs = await side.queue.getJobs(["prioritized", "waiting"], 0, -1, true);
+  jobs.sort((one: Untyped, other: Untyped) => rank(one) - rank(other));
+  const change = redis.multi().del(wait, prioritized).set(side.queue.toKey("pc"), jobs.length);
+  for (const [at, { id, priority }] of jobs.entries()) {
+    if (priority === 0) change.lpush(wait, id);
+    else change.zadd(prioritized, priority * PRIORITY_SCORE + at, id);
+  }
+  await change.exec();
+}
+
+/** Difference 7: a scheduler has no `iterationCount`. */
+export function plainScheduler(scheduler: Untyped): object | undefined {
+  return scheduler && { ...scheduler, iterationCount: undefined };
+}
+
+/** Difference 9: the events that Felix adds for a job that the call `step` took out of `state`. */
+export function removalEvents(step: string, state: string): JobEvent[] {
+  if (!/^(drain|clean|obliterate)/.test(step) || isFinished(state)) return [];
+  return [{ event: "removed", prev: state === "waiting" ? "wait" : state }];
+}
+
+/**
+ * Difference 9: there is no `removed` for a finished job, and a job that is replaced at once may
+ * have no events. `isKnown`: the job was there before the call `step`, or is there after it.
+ */
+export function isCompared({ event, prev }: JobEvent, step: string, isKnown: boolean): boolean {
+  return !(event === "removed" && isFinished(prev)) && (isKnown || !step.startsWith("addBulk"));
+}
+
+function isFinished(state: unknown): boolean {
+  return state === "completed" || state === "failed";
+}
