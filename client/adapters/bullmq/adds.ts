@@ -15,6 +15,9 @@ import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 const OPERATION = "queue.add";
 /** A `jobId` stays taken at the broker for this long, for adds that looked it up at one time. */
 const TAKEN_MS = 60_000;
+/** A job that is due this soon is not replaced, since it might then run twice. */
+const DUE_MS = 250;
+const POLL_MS = 10;
 
 export interface JobToAdd {
   readonly job: NewJob;
@@ -146,6 +149,10 @@ export class Adds {
       if (typeof plan === "string") ids.push(plan);
       else {
         const [{ id }, { receipt }] = [contents[at]!, placed[at++]!];
+        if (plan.options.replace && !plan.options.delayMs) {
+          // Only a timer can replace a job, so this one is delayed for a moment.
+          await settled(queue, { id: id!, state: "delayed", due_ms: 0n, priority: 0, attempts: 0 });
+        }
         ids.push(
           receipt.duplicate
             ? await this.#duplicate(plan, { ...receipt, id: id! })
@@ -169,6 +176,17 @@ export class Adds {
     await discard(this.#queue, removed);
     return (await this.#send([{ ...plan, removed: undefined }]))[0]!;
   }
+}
+
+/** Waits until a delayed job that is about to be due has entered the stream. */
+export async function settled(queue: SharedQueue, entry: JobEntry): Promise<JobEntry> {
+  const endMs = Date.now() + 4 * DUE_MS;
+  const isDue = entry.state === "delayed" && entry.due_ms! < Date.now() + DUE_MS;
+  while (isDue && entry.state === "delayed" && Date.now() < endMs) {
+    entry = await queue.entry(referenceOf(entry)) ?? entry;
+    if (entry.state === "delayed") await new Promise((end) => setTimeout(end, POLL_MS));
+  }
+  return entry;
 }
 
 /** Removes a job unless it is running, and frees its id; resolves to whether it is gone. */

@@ -362,8 +362,7 @@ export class Backend {
     await this.#lists.cancel(active, true);
     await this.#lists.drain(true);
     await this.#lists.cancel(await this.#lists.delayed());
-    await this.#queue.removals.prune("completed", 0, 0);
-    await this.#queue.removals.prune("dead", 0, 0);
+    for (const state of ["completed", "failed"]) await this.cleanJobsByState(state, Infinity);
     await this.#configure({ paused: false, concurrency: 0, rate_max: 0, rate_per_ms: 0 });
     return 0;
   }

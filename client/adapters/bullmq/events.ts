@@ -13,6 +13,8 @@ import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 const MAX_SEEN = 100_000;
 /** Maximum finished jobs whose last state is remembered. */
 const MAX_ENDED = 1000;
+/** How long to wait for the result of a job that is reported as completed. */
+const RESULT_MS = 1000;
 const ANSWER_MS = 10_000;
 
 /** An event's name and members. */
@@ -85,9 +87,10 @@ export class Events {
     const page = await queue.ask("deno.queue_events", { after, wait_ms }, options);
     const keyOf = ({ offset, id }: JobChange) => offset ?? id;
     const jobs = [...new Map(page.events.map((change) => [keyOf(change), change])).values()];
-    const entries = new Map(
-      await mapBounded(jobs, async (job) => [keyOf(job), await this.#lookUp(job)] as const),
-    );
+    const done = new Set(page.events.filter(({ state }) => state === "completed").map(keyOf));
+    const lookUp = async (job: JobChange) =>
+      [keyOf(job), await this.#lookUp(job, done.has(keyOf(job)))] as const;
+    const entries = new Map(await mapBounded(jobs, lookUp));
     const missed = page.gap ? await this.#missed() : [];
     const someEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
     const counts = someEnded ? await queue.ask("deno.queue_describe", {}) : null;
@@ -101,9 +104,15 @@ export class Events {
     return counts?.waiting === 0n && counts.active === 0n ? [...events, ["drained"]] : events;
   }
 
-  async #lookUp(job: Partial<JobEntry> | JobChange): Promise<Job | undefined> {
+  async #lookUp(job: JobChange, isCompleted: boolean): Promise<Job | undefined> {
     const { offset, id, origin } = job;
-    const entry = await this.#queue.entry(referenceOf({ offset, id, origin } as JobEntry));
+    const reference = referenceOf({ offset, id, origin } as JobEntry);
+    let entry = await this.#queue.entry(reference);
+    if (isCompleted && entry?.state === "active") {
+      // A retried job shows its result only once its dead letter has been deleted.
+      await this.#queue.ask("deno.job_get", { ...reference, wait_ms: RESULT_MS });
+      entry = await this.#queue.entry(reference);
+    }
     return entry && jobOf({ ...id !== undefined && { id }, ...entry });
   }
 
@@ -130,9 +139,9 @@ export class Events {
     const prev = seen?.state;
     const see = (state: string, progress = seen?.progress): void => {
       if (this.#seen.size === MAX_SEEN) {
- this.#seen.clear();
- this.#timers.clear();
-}
+        this.#seen.clear();
+        this.#timers.clear();
+      }
       const jobs = hasEnded(state) ? this.#ended : this.#seen;
       jobs.set(jobId, { state, progress, dueMs, timestamp });
       if (this.#ended.size > MAX_ENDED) this.#ended.delete(this.#ended.keys().next().value!);

@@ -5,14 +5,10 @@ import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
-import { jobContent } from "./adds.ts";
+import { jobContent, settled } from "./adds.ts";
 import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
 import { headerOf, jsonOf, type Notes, notesOf } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
-
-/** A job that is due this soon is not replaced, since it might then run twice. */
-const DUE_MS = 250;
-const POLL_MS = 10;
 
 type Change = (notes: Notes) => void;
 
@@ -50,14 +46,14 @@ export class JobChanges {
 
   async updateData(id: string, data: string): Promise<void> {
     if (!this.#queue.held.has(id)) {
-      const entry = await this.#settled(await this.#existing(id, "updateData"));
+      const entry = await settled(this.#queue, await this.#existing(id, "updateData"));
       if (entry.state === "delayed") return await this.#replace(entry, data);
     }
     await this.note(id, "updateData", (notes) => notes.data = data);
   }
 
   async changeDelay(id: string, delay: number): Promise<void> {
-    const entry = await this.#settled(await this.#existing(id, "changeDelay"));
+    const entry = await settled(this.#queue, await this.#existing(id, "changeDelay"));
     if (entry.state === "retrying") unsupported("changeDelay on a job that has run", "promote it");
     if (entry.state !== "delayed") {
       throw jobError(ErrorCode.notInState, id, "changeDelay", "delayed");
@@ -75,7 +71,7 @@ export class JobChanges {
   /** Makes a job due, and waits until it shows that; resolves to whether it was delayed. */
   async promoteEntry(entry: JobEntry): Promise<boolean> {
     const { found } = await this.#queue.ask("deno.job_promote", referenceOf(entry));
-    if (found) await this.#settled({ ...entry, due_ms: 0n });
+    if (found) await settled(this.#queue, { ...entry, due_ms: 0n });
     return found;
   }
 
@@ -107,17 +103,6 @@ export class JobChanges {
   async #existing(id: string, command: string): Promise<JobEntry> {
     const entry = await this.#queue.existing(id);
     if (entry === undefined) throw jobError(ErrorCode.noJob, id, command);
-    return entry;
-  }
-
-  /** Waits until a delayed job that is about to be due has entered the stream. */
-  async #settled(entry: JobEntry): Promise<JobEntry> {
-    const endMs = Date.now() + 4 * DUE_MS;
-    const isDue = entry.state === "delayed" && entry.due_ms! < Date.now() + DUE_MS;
-    while (isDue && entry.state === "delayed" && Date.now() < endMs) {
-      entry = await this.#queue.entry(referenceOf(entry)) ?? entry;
-      if (entry.state === "delayed") await new Promise((end) => setTimeout(end, POLL_MS));
-    }
     return entry;
   }
 

@@ -3,7 +3,7 @@
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { discard } from "./adds.ts";
 import { rangeOf } from "./bullmq_types.ts";
-import { idOf, jsonOf } from "./job_format.ts";
+import { headerOf, idOf, jsonOf } from "./job_format.ts";
 import type { Finished } from "./removals.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
@@ -124,7 +124,10 @@ export class Lists {
     if (Object.hasOwn(FINISHED, type)) {
       await removals.flush();
       const offsets = await removals.prune(FINISHED[type]!, 0, Date.now() - timestamp, max);
-      return (await this.#entriesAt(offsets)).map((entry) => idOf(entry));
+      const entries = await this.#entriesAt(offsets);
+      // Unlike a rule, this ends the `ttl` of a job's deduplication.
+      await this.cancel(entries.filter(({ block }) => headerOf(block).until! > Date.now()));
+      return entries.map((entry) => idOf(entry));
     }
     const entries = type === "delayed"
       ? await this.delayed()

@@ -45,6 +45,24 @@ export async function reorder(side: Side, redis: Untyped, ran: readonly string[]
   await change.exec();
 }
 
+/** Difference 6: a retried job takes its deduplication id again, unless a later job has had it. */
+export async function retake(
+  side: Side,
+  redis: Untyped,
+  newest: ReadonlyMap<string, number>,
+): Promise<void> {
+  for (const { id, name, opts: { deduplication } } of await waitingJobs(side)) {
+    if (deduplication && !deduplication.ttl && newest.get(deduplication.id) === numberOf(name)) {
+      await redis.set(side.queue.toKey(`de:${deduplication.id}`), id, "NX");
+    }
+  }
+}
+
+/** The position of a job among all that were added. */
+export function numberOf(name: string): number {
+  return Number(name.slice("job-".length));
+}
+
 /** Difference 7: a scheduler has no `iterationCount`. */
 export function plainScheduler(scheduler: Untyped): object | undefined {
   return scheduler && { ...scheduler, iterationCount: undefined };

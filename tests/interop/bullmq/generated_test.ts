@@ -21,7 +21,7 @@ const ADAPTERS = new URL("client/adapters/", REPOSITORY_ROOT);
 /** A fault, a text in `adds.ts`, its replacement, and a seed that shows the fault. */
 const MUTANTS = [
   ["priorities are inverted", "priority: 7 - rank", "priority: rank", 1],
-  ["a jobId is not looked up", "this.#queue.find(jobId)", "undefined", 2],
+  ["a jobId is not looked up", "this.#queue.find(jobId)", "undefined", 4],
 ] as const;
 
 async function compare(

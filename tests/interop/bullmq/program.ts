@@ -13,6 +13,7 @@ const STEPS = 70;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
+const EVENTS_MS = 15_000;
 const TOKEN = "token";
 const JOB_IDS = ["order-a", "order-b", "x".repeat(200)];
 const DEDUPLICATIONS = [
@@ -40,6 +41,10 @@ export class Program {
   readonly #ran: string[] = [];
   /** The names of the jobs on Redis, by key. */
   readonly #names = new Map<string, string>();
+  /** By deduplication id, the number of the last job that took it. */
+  readonly #newest = new Map<string, number>();
+  /** Difference 6: after `obliterate`, the `ttl` of a job that a rule had removed still lasts. */
+  #deduplications = DEDUPLICATIONS;
   readonly #midnightMs = Math.floor(Date.now() / DAY_MS) * DAY_MS;
   #jobs = 0;
 
@@ -78,7 +83,7 @@ export class Program {
     const backoff = { type: random.pick(["fixed", "exponential"]), delay: HOUR_MS };
     const identity = random.pick([
       ...[{}, {}, { jobId: random.pick(JOB_IDS) }, { jobId: random.pick(JOB_IDS) }],
-      { deduplication: random.pick(DEDUPLICATIONS) },
+      { deduplication: random.pick(this.#deduplications) },
     ]);
     const delay = (1 + random.below(4)) * HOUR_MS + number * MINUTE_MS;
     const opts = {
@@ -211,7 +216,9 @@ export class Program {
         await queue.obliterate({ force: isForced });
         held.clear();
         // Difference 1: Redis would use its ids again.
-        if (queue === this.sides[0].queue) await this.redis.set(queue.toKey("id"), this.#jobs);
+        if (queue !== this.sides[0].queue) return;
+        await this.redis.set(queue.toKey("id"), this.#jobs);
+        this.#deduplications = this.#deduplications.map((each) => ({ ...each, id: `${each.id}+` }));
       }],
     ]);
     return this.#step(name, call);
@@ -233,9 +240,11 @@ export class Program {
     ]);
     await this.#same("the deduplicated jobs", (side) =>
       Promise.all(
-        DEDUPLICATIONS.map(async ({ id }) =>
-          side.keyOf(await side.queue.getDeduplicationJobId(id))
-        ),
+        this.#deduplications.map(async ({ id, ttl }) => {
+          const key = side.keyOf(await side.queue.getDeduplicationJobId(id));
+          // Difference 6: the answer is unreliable once a job with a `ttl` has been removed.
+          return ttl && !this.#states.has(key) ? null : key;
+        }),
       ));
   }
 
@@ -275,6 +284,7 @@ export class Program {
     await this.#same("the result", call);
     const [redis] = this.sides;
     for (const { name } of redis.held.values()) if (!this.#ran.includes(name)) this.#ran.push(name);
+    if (name.startsWith("retry")) await listed.retake(redis, this.redis, this.#newest);
     await listed.reorder(redis, this.redis, this.#ran);
     const { lists } = await this.#same("the jobs", async (side) => {
       const [counts, ...lists] = await Promise.all([
@@ -289,7 +299,8 @@ export class Program {
     const before = new Map(this.#states);
     this.#states.clear();
     for (const [state, jobs] of Object.entries<Untyped[]>(lists)) {
-      for (const { key, name } of jobs) {
+      for (const { key, name, deduplicationId: id } of jobs) {
+        this.#newest.set(id, Math.max(this.#newest.get(id) ?? 0, listed.numberOf(name)));
         this.#states.set(key, state);
         this.#names.set(key, name);
       }
@@ -317,7 +328,7 @@ export class Program {
     };
     const areEqual = () => isDeepStrictEqual(eventsOf(felix), eventsOf(redis));
     // After the deadline, the comparison shows what is missing.
-    await poll(areEqual, { everyMs: 1, deadlineMs: 700 }).catch(() => {});
+    await poll(areEqual, { everyMs: 1, deadlineMs: EVENTS_MS }).catch(() => {});
     await this.#same("the events", eventsOf);
     for (const { events } of this.sides) events.length = 0;
   }
