@@ -29,8 +29,6 @@ interface Plan {
   readonly job: NewJob;
   readonly header: format.Header;
   readonly options: JobOptions;
-  /** The last job with its `jobId`, which has been removed. */
-  readonly removed?: JobEntry | undefined;
 }
 
 /** Builds a job's content. @throws {InvalidArgumentError | UnsupportedError} */
@@ -100,8 +98,10 @@ export class Adds {
     if (!jobId) return plan;
     const [id, last] = await Promise.all([format.felixId(jobId), this.#queue.find(jobId)]);
     if (format.stateOf(last) !== "unknown") return jobId;
+    // The broker may still hold the id for a job that a rule has removed.
+    if (last?.offset !== undefined) await discard(this.#queue, last);
     const header = id === jobId ? plan.header : { ...plan.header, id: jobId };
-    return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS }, removed: last };
+    return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS } };
   }
 
   async #deduplicated(
@@ -164,17 +164,10 @@ export class Adds {
   }
 
   /** The id for a job that the broker has refused because of the job `other`. */
-  async #duplicate(plan: Plan, other: Partial<JobEntry>): Promise<string> {
-    const { removed, header, job } = plan;
-    if (job.opts.deduplication) {
-      const entry = await this.#queue.entry(referenceOf(other));
-      return format.idOf({ ...other, block: entry?.block });
-    }
-    if (other.offset === undefined || other.offset !== removed?.offset) {
-      return header.id ?? other.id!;
-    }
-    await discard(this.#queue, removed);
-    return (await this.#send([{ ...plan, removed: undefined }]))[0]!;
+  async #duplicate({ header, job }: Plan, other: Partial<JobEntry>): Promise<string> {
+    if (!job.opts.deduplication) return header.id ?? other.id!;
+    const entry = await this.#queue.entry(referenceOf(other));
+    return format.idOf({ ...other, block: entry?.block });
   }
 }
 
