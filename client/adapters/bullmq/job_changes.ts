@@ -1,5 +1,6 @@
-// Changes one job from any process: its data, progress and log, or when it runs. A job in the stream
-// has such changes in its progress entry, and a delayed one is replaced (spec/jobs.md §11).
+// Changes one job from any process: its data, progress and log, or when it runs. A job in the
+// stream has such changes in its progress entry, and a delayed one is replaced
+// (spec/jobs.md §11).
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { fromUtf8 } from "../../internal/bytes.ts";
