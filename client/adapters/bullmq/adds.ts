@@ -29,6 +29,8 @@ interface Plan {
   readonly job: NewJob;
   readonly header: format.Header;
   readonly options: JobOptions;
+  /** A job that it replaces, and that the broker would keep because it has run. */
+  readonly replaced?: JobEntry | undefined;
 }
 
 /** Builds a job's content. @throws {InvalidArgumentError | UnsupportedError} */
@@ -112,7 +114,8 @@ export class Adds {
     const last = ttl > 0 || replace ? await this.#queue.entry({ id }) : undefined;
     const [nowMs, { delayMs = 0 }] = [Date.now(), options];
     const { until: lastUntil = Infinity } = format.headerOf(last?.block);
-    const isDelayed = last?.state === "delayed";
+    const replaced = replace && last?.state === "retrying" && lastUntil > nowMs ? last : undefined;
+    const isDelayed = last?.state === "delayed" || replaced !== undefined;
     // The broker holds an id until its job has finished, and BullMQ only until the `ttl` ends.
     const replaces = isDelayed
       ? !!replace
@@ -126,6 +129,7 @@ export class Adds {
       job,
       header: { ...header, id: own, until },
       options: { id, dedupeMs, delayMs, replace: replaces },
+      replaced,
     };
   }
 
@@ -149,6 +153,7 @@ export class Adds {
       if (typeof plan === "string") ids.push(plan);
       else {
         const [{ id }, { receipt }] = [contents[at]!, placed[at++]!];
+        if (plan.replaced) await queue.ask("deno.job_cancel", referenceOf(plan.replaced));
         if (plan.options.replace && !plan.options.delayMs) {
           // Only a timer can replace a job, so this one is delayed for a moment.
           await settled(queue, { id: id!, state: "delayed", due_ms: 0n, priority: 0, attempts: 0 });
