@@ -15,6 +15,11 @@ import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 const OPERATION = "queue.add";
 /** A `jobId` stays taken at the broker for this long, for adds that looked it up at one time. */
 const TAKEN_MS = 60_000;
+/** A job that is due this soon is not replaced, since it might then run twice. */
+const DUE_MS = 250;
+const POLL_MS = 10;
+
+const OPEN = ["waiting", "active", "retrying"];
 
 export interface JobToAdd {
   readonly job: NewJob;
@@ -26,8 +31,8 @@ interface Plan {
   readonly job: NewJob;
   readonly header: format.Header;
   readonly options: JobOptions;
-  /** The last job with its `jobId`, which has been removed. */
-  readonly removed?: JobEntry | undefined;
+  /** A job that it replaces, and that the broker would keep because it has run. */
+  readonly replaced?: JobEntry | undefined;
 }
 
 /** Builds a job's content. @throws {InvalidArgumentError | UnsupportedError} */
@@ -74,6 +79,8 @@ export class Adds {
   /** Resolves to the jobs' ids. */
   async add(jobs: readonly JobToAdd[]): Promise<string[]> {
     jobs.forEach(check);
+    const at = jobs.length > 1 ? firstReplacing(jobs) : -1;
+    if (at > 0) return [...await this.add(jobs.slice(0, at)), ...await this.add(jobs.slice(at))];
     const before = this.#turn;
     if (before === null && jobs.every(({ job, jobId }) => !jobId && !job.opts.deduplication)) {
       return await this.#send(jobs.map(({ job }) => plainPlan(job)));
@@ -95,8 +102,10 @@ export class Adds {
     if (!jobId) return plan;
     const [id, last] = await Promise.all([format.felixId(jobId), this.#queue.find(jobId)]);
     if (format.stateOf(last) !== "unknown") return jobId;
+    // The broker may still hold the id for a job that a rule has removed.
+    if (last?.offset !== undefined) await discard(this.#queue, last);
     const header = id === jobId ? plan.header : { ...plan.header, id: jobId };
-    return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS }, removed: last };
+    return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS } };
   }
 
   async #deduplicated(
@@ -107,11 +116,12 @@ export class Adds {
     const last = ttl > 0 || replace ? await this.#queue.entry({ id }) : undefined;
     const [nowMs, { delayMs = 0 }] = [Date.now(), options];
     const { until: lastUntil = Infinity } = format.headerOf(last?.block);
-    const isDelayed = last?.state === "delayed";
+    const replaced = replace && last?.state === "retrying" && lastUntil > nowMs ? last : undefined;
+    const isDelayed = last?.state === "delayed" || replaced !== undefined;
     // The broker holds an id until its job has finished, and BullMQ only until the `ttl` ends.
     const replaces = isDelayed
       ? !!replace
-      : lastUntil <= nowMs || !!replace && !last && delayMs > 0;
+      : lastUntil <= nowMs && OPEN.includes(last!.state) || !!replace && !last && delayMs > 0;
     const isKept = isDelayed && !extend && lastUntil > nowMs && lastUntil < Infinity;
     const until = ttl > 0 ? isKept ? lastUntil : nowMs + ttl : undefined;
     const dedupeMs = Math.max(0, (until ?? 0) - nowMs - delayMs);
@@ -121,6 +131,7 @@ export class Adds {
       job,
       header: { ...header, id: own, until },
       options: { id, dedupeMs, delayMs, replace: replaces },
+      replaced,
     };
   }
 
@@ -144,6 +155,11 @@ export class Adds {
       if (typeof plan === "string") ids.push(plan);
       else {
         const [{ id }, { receipt }] = [contents[at]!, placed[at++]!];
+        if (plan.replaced) await queue.ask("deno.job_cancel", referenceOf(plan.replaced));
+        if (plan.options.replace && !plan.options.delayMs) {
+          // Only a timer can replace a job, so this one is delayed for a moment.
+          await settled(queue, { id: id!, state: "delayed", due_ms: 0n, priority: 0, attempts: 0 });
+        }
         ids.push(
           receipt.duplicate
             ? await this.#duplicate(plan, { ...receipt, id: id! })
@@ -155,18 +171,22 @@ export class Adds {
   }
 
   /** The id for a job that the broker has refused because of the job `other`. */
-  async #duplicate(plan: Plan, other: Partial<JobEntry>): Promise<string> {
-    const { removed, header, job } = plan;
-    if (job.opts.deduplication) {
-      const entry = await this.#queue.entry(referenceOf(other));
-      return format.idOf({ ...other, block: entry?.block });
-    }
-    if (other.offset === undefined || other.offset !== removed?.offset) {
-      return header.id ?? other.id!;
-    }
-    await discard(this.#queue, removed);
-    return (await this.#send([{ ...plan, removed: undefined }]))[0]!;
+  async #duplicate({ header, job }: Plan, other: Partial<JobEntry>): Promise<string> {
+    if (!job.opts.deduplication) return header.id ?? other.id!;
+    const entry = await this.#queue.entry(referenceOf(other));
+    return format.idOf({ ...other, block: entry?.block });
   }
+}
+
+/** Waits until a delayed job that is about to be due has entered the stream. */
+export async function settled(queue: SharedQueue, entry: JobEntry): Promise<JobEntry> {
+  const endMs = Date.now() + 4 * DUE_MS;
+  const isDue = entry.state === "delayed" && entry.due_ms! < Date.now() + DUE_MS;
+  while (isDue && entry.state === "delayed" && Date.now() < endMs) {
+    entry = await queue.entry(referenceOf(entry)) ?? entry;
+    if (entry.state === "delayed") await new Promise((end) => setTimeout(end, POLL_MS));
+  }
+  return entry;
 }
 
 /** Removes a job unless it is running, and frees its id; resolves to whether it is gone. */
@@ -178,14 +198,26 @@ export async function discard(queue: SharedQueue, entry: JobEntry): Promise<bool
   return await cancel();
 }
 
+/** The index of the first job that may replace an earlier one, which has to be stored by then. */
+function firstReplacing(jobs: readonly JobToAdd[]): number {
+  const ids = new Set<string>();
+  return jobs.findIndex(({ job: { opts: { deduplication: rule } } }) =>
+    rule && ids.size === ids.add(rule.id).size && rule.replace
+  );
+}
+
 function plainPlan(job: NewJob): Plan {
   const { name, timestamp, opts: { attempts, delay } } = job;
   // JSON has no `Infinity`.
   const opts = attempts === Infinity
     ? { ...job.opts, attempts: Number.MAX_SAFE_INTEGER }
     : job.opts;
-  const delayMs = delay! > 0 ? Math.max(1, timestamp + Number(delay) - Date.now()) : 0;
-  return { job, header: { name, opts, timestamp }, options: { delayMs } };
+  const header = { name, opts, timestamp };
+  if (!(delay! > 0)) return { job, header, options: {} };
+  // A delay counts from the broker's clock, unless the application has named its start.
+  const isAbsolute = opts.timestamp !== undefined && !opts.deduplication;
+  const options = isAbsolute ? { at: timestamp + Number(delay) } : { delayMs: Number(delay) };
+  return { job, header, options };
 }
 
 function check({ job: { opts: { deduplication } }, jobId }: JobToAdd): void {

@@ -10,6 +10,7 @@ export interface JobOpts {
   readonly attempts?: number;
   readonly backoff?: unknown;
   readonly delay?: number;
+  readonly timestamp?: number;
   readonly priority?: number;
   readonly lifo?: boolean;
   readonly parent?: unknown;

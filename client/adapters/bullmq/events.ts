@@ -6,11 +6,15 @@ import type { JobChange, JobEntry } from "@felix/wire";
 import { guarded, outlast } from "../../call/call_guard.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import type { JobJson } from "./bullmq_types.ts";
-import { jsonOf } from "./job_format.ts";
+import { jsonOf, notesOf, stateOf } from "./job_format.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** Maximum unfinished jobs whose last state is remembered. */
 const MAX_SEEN = 100_000;
+/** Maximum finished jobs whose last state is remembered. */
+const MAX_ENDED = 1000;
+/** How long to wait for the result of a job that is reported as completed. */
+const RESULT_MS = 1000;
 const ANSWER_MS = 10_000;
 
 /** An event's name and members. */
@@ -18,16 +22,24 @@ type Event = readonly [name: string, members?: Record<string, unknown>];
 /** An event as Redis returns it: its id, and names and values in turn. */
 export type RawEvent = [id: string, fields: string[]];
 
+type Change = Pick<JobChange, "state" | "at_ms" | "lapsed">;
+
 interface Seen {
   readonly state: string;
   /** Its last progress, as JSON. */
   readonly progress?: string | undefined;
+  readonly dueMs: bigint | undefined;
+  /** Tells the job from a later one with its id. */
+  readonly timestamp: number;
 }
 
 export class Events {
   readonly #queue: SharedQueue;
   readonly #stop = new AbortController();
   readonly #seen = new Map<string, Seen>();
+  readonly #ended = new Map<string, Seen>();
+  /** By Felix id, BullMQ's id of a delayed job if they differ. Its cancel deletes its header. */
+  readonly #timers = new Map<string, string>();
   #cursor: Promise<string> | undefined;
   #count = 0;
 
@@ -77,30 +89,41 @@ export class Events {
     const page = await queue.ask("deno.queue_events", { after, wait_ms }, options);
     const keyOf = ({ offset, id }: JobChange) => offset ?? id;
     const jobs = [...new Map(page.events.map((change) => [keyOf(change), change])).values()];
-    const entries = new Map(
-      await mapBounded(jobs, async (job) => [keyOf(job), await this.#lookUp(job)] as const),
-    );
+    const done = new Set(page.events.filter(({ state }) => state === "completed").map(keyOf));
+    const lookUp = async (job: JobChange) =>
+      [keyOf(job), await this.#lookUp(job, done.has(keyOf(job)))] as const;
+    const entries = new Map(await mapBounded(jobs, lookUp));
     const missed = page.gap ? await this.#missed() : [];
-    const hasEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
-    const counts = hasEnded ? await queue.ask("deno.queue_describe", {}) : null;
+    const someEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
+    const counts = someEnded ? await queue.ask("deno.queue_describe", {}) : null;
     // Nothing changes before here, so a read that fails can be repeated.
     this.#cursor = Promise.resolve(page.next);
+    if (page.gap) this.#seen.clear();
     const events = [
       ...missed,
       ...page.events.map((change) => [change, entries.get(keyOf(change))] as const),
     ]
       .flatMap(([change, job]) => job === undefined ? [] : this.#eventsOf(change, job));
-    return counts?.waiting === 0n && counts.active === 0n ? [...events, ["drained"]] : events;
+    // The counts may be ahead of the events, whose last one then brings its own `drained`.
+    const isDrained = counts?.waiting === 0n && counts.active === 0n &&
+      [...this.#seen.values()].every(({ state }) => state === "delayed");
+    return isDrained ? [...events, ["drained"]] : events;
   }
 
-  async #lookUp(job: Partial<JobEntry> | JobChange): Promise<Job | undefined> {
+  async #lookUp(job: JobChange, isCompleted: boolean): Promise<Job | undefined> {
     const { offset, id, origin } = job;
-    const entry = await this.#queue.entry(referenceOf({ offset, id, origin } as JobEntry));
+    const reference = referenceOf({ offset, id, origin } as JobEntry);
+    let entry = await this.#queue.entry(reference);
+    if (isCompleted && entry?.state === "active") {
+      // A retried job shows its result only once its dead letter has been deleted.
+      await this.#queue.ask("deno.job_get", { ...reference, wait_ms: RESULT_MS });
+      entry = await this.#queue.entry(reference);
+    }
     return entry && jobOf({ ...id !== undefined && { id }, ...entry });
   }
 
   /** The ends of the jobs that may have finished in a gap. */
-  async #missed(): Promise<(readonly [Pick<JobChange, "state" | "at_ms">, Job])[]> {
+  async #missed(): Promise<(readonly [Change, Job])[]> {
     const active = [...this.#seen].filter(([, { state }]) => state === "active").map(([id]) => id);
     const ids = [...new Set([...this.#queue.awaited, ...active])];
     const entries = await mapBounded(ids, (id) => this.#queue.find(id));
@@ -112,29 +135,48 @@ export class Events {
     });
   }
 
-  #eventsOf({ state, at_ms }: Pick<JobChange, "state" | "at_ms">, job: Job): Event[] {
-    const { id: jobId, name, attemptsMade, failedReason = "", returnvalue = "null" } = job.json;
-    const seen = this.#seen.get(jobId);
+  #eventsOf({ state, at_ms, lapsed }: Change, job: Job): Event[] {
+    const { name, attemptsMade, failedReason = "", returnvalue = "null" } = job.json;
+    const { dueMs, felixId, json: { id, timestamp, opts } } = job;
+    const timer = this.#timers.get(felixId);
+    const jobId = id === felixId ? timer ?? id : id;
+    const ended = this.#ended.get(jobId);
+    const seen = this.#seen.get(jobId) ?? (ended?.timestamp === timestamp ? ended : undefined);
     const prev = seen?.state;
     const see = (state: string, progress = seen?.progress): void => {
-      if (this.#seen.size === MAX_SEEN) this.#seen.clear();
-      this.#seen.set(jobId, { state, progress });
+      if (this.#seen.size === MAX_SEEN) {
+        this.#seen.clear();
+        this.#timers.clear();
+      }
+      const jobs = hasEnded(state) ? this.#ended : this.#seen;
+      jobs.set(jobId, { state, progress, dueMs, timestamp });
+      if (this.#ended.size > MAX_ENDED) this.#ended.delete(this.#ended.keys().next().value!);
     };
     const isNew = seen === undefined && !(job.firstFailedMs <= at_ms);
     const added: Event[] = isNew ? [["added", { jobId, name }]] : [];
+    if (timer === jobId && state !== "delayed") this.#timers.delete(felixId);
     switch (state) {
       case "waiting":
         see(state);
-        if (isNew && !job.json.opts.delay) return [...added, [state, { jobId }]];
+        if (lapsed) return [[state, { jobId, prev: "active" }], ["stalled", { jobId }]];
+        if (isNew && !opts.delay) return [...added, [state, { jobId }]];
         return [[state, { jobId, prev: prev ?? (isNew ? "delayed" : "failed") }]];
-      case "delayed":
+      case "delayed": {
+        if (jobId !== felixId) this.#timers.set(felixId, jobId);
+        const removed: Event[] = timer !== jobId && this.#seen.delete(timer!)
+          ? [["removed", { jobId: timer, prev: state }]]
+          : [];
+        // A job without a delay is a timer for a moment if it replaces another.
+        if (opts.deduplication && isNew && !opts.delay) return removed;
+        see(state);
+        // The broker also reports a promotion, and the replacement that changes a job's data.
+        if (prev === state && (!(dueMs! > at_ms) || dueMs === seen!.dueMs)) return [];
+        return [...removed, ...added, [state, { jobId, delay: dueMs ?? at_ms }]];
+      }
       case "retrying":
       case "parked":
         see("delayed");
-        return [...state === "delayed" ? added : [], ["delayed", {
-          jobId,
-          delay: job.dueMs ?? at_ms,
-        }]];
+        return [["delayed", { jobId, delay: dueMs ?? at_ms }]];
       case "active":
         see(state);
         // The broker does not report the end of a back-off.
@@ -143,16 +185,21 @@ export class Events {
           [state, { jobId, prev: "waiting" }],
         ];
       case "progress": {
-        const data = JSON.stringify(job.json.progress);
-        see(prev ?? "active", data);
-        return data === (seen?.progress ?? "0") ? [] : [[state, { jobId, data }]];
+        const data = job.progress;
+        see(prev ?? job.state, data);
+        return data === seen?.progress ? [] : [[state, { jobId, data }]];
       }
     }
     this.#seen.delete(jobId);
     this.#queue.awaited.delete(jobId);
+    if (state !== "completed" && state !== "dead") {
+      this.#ended.delete(jobId);
+      if (prev === undefined ? job.hasEnded : hasEnded(prev)) return [];
+      return [["removed", { jobId, prev: prev === "waiting" ? "wait" : prev }]];
+    }
+    see(state === "dead" ? "failed" : state);
     if (state === "completed") return [[state, { jobId, returnvalue, prev: "active" }]];
-    if (state !== "dead") return job.hasEnded ? [] : [["removed", { jobId, prev }]];
-    const isExhausted = attemptsMade >= (job.json.opts.attempts ?? 0);
+    const isExhausted = attemptsMade >= (opts.attempts ?? 0);
     return [
       ["failed", { jobId, failedReason, prev: "active" }],
       ...isExhausted ? [["retries-exhausted", { jobId, attemptsMade }] as const] : [],
@@ -160,10 +207,19 @@ export class Events {
   }
 }
 
+function hasEnded(state: string): boolean {
+  return state === "completed" || state === "failed" || state === "unknown";
+}
+
 /** What events say of a job. */
 interface Job {
   readonly json: JobJson;
+  /** BullMQ's state of it when it was looked up. */
+  readonly state: string;
   readonly dueMs: bigint | undefined;
+  readonly felixId: string;
+  /** Its progress as JSON, if it has reported any. */
+  readonly progress: string | undefined;
   readonly firstFailedMs: number;
   /** Whether a rule may have removed it, which BullMQ does not report. */
   readonly hasEnded: boolean;
@@ -176,7 +232,10 @@ function jobOf(entry: JobEntry): Job {
   const hasFailed = json.attemptsMade > 0 && (!!removeOnFail || json.attemptsMade >= attempts);
   return {
     json,
+    state: entry.removed ? "completed" : stateOf(entry),
     dueMs: entry.due_ms,
+    felixId: entry.id ?? json.id,
+    progress: JSON.stringify(notesOf(entry.progress).progress),
     firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),
     hasEnded: entry.removed === true || hasFailed,
   };

@@ -15,7 +15,7 @@ export const DEDUPLICATED = "bullmq.de.";
 /** Ids that the broker or the native client gives a meaning to. */
 const RESERVED = /^(?:bullmq\.|felix\.child\.|\d{1,4}@~)/;
 /** The last line of a failed attempt's text. */
-const FAILED_LINE = /\n?\[BullMQ attempt (\d+): (".*")\]$/;
+const FAILED_LINE = /\n?\[BullMQ attempt (\d+)(?:, retry in (\d+) ms)?: (".*")\]$/;
 const MAX_REASON_LENGTH = 2000;
 
 /** The value of `HEADER`. */
@@ -110,24 +110,34 @@ export function stateOf(entry: Entry | undefined): string {
 }
 
 /** The stored text of a job's `attempt`th failure: its stack, and a line with the rest. */
-export function failureText(attempt: number, { failedReason, stacktrace }: FailedFields): string {
+export function failureText(
+  attempt: number,
+  { failedReason, stacktrace }: FailedFields,
+  delayMs: number | null,
+): string {
   let reason = String(failedReason ?? "").slice(0, MAX_REASON_LENGTH);
   while (JSON.stringify(reason).length > 1.5 * MAX_REASON_LENGTH) reason = reason.slice(0, -200);
   const quoted = JSON.stringify(reason).replace(/[\u2028\u2029]/g, " ");
-  const line = `[BullMQ attempt ${attempt}: ${quoted}]`;
+  const line = `[BullMQ attempt ${attempt}${delayMs ? `, retry in ${delayMs} ms` : ""}: ${quoted}]`;
   const stack = String(JSON.parse(stacktrace ?? "[]").at(-1) ?? "");
   const head = stack.slice(0, JOB_LIMITS.errorLength - line.length - 1).toWellFormed();
   return head === "" ? line : `${head}\n${line}`;
 }
 
 function failureOf({ attempt, at_ms, text }: NonNullable<JobEntry["errors"]>[number]) {
-  const [line, number, quoted] = FAILED_LINE.exec(text) ?? [];
+  const [line, number, delay = "0", quoted] = FAILED_LINE.exec(text) ?? [];
   const atMs = Number(at_ms);
   try {
     const reason: string = JSON.parse(quoted!);
-    return { attempt: Number(number), atMs, reason, stack: text.slice(0, -line!.length) };
+    return {
+      attempt: Number(number),
+      atMs,
+      delayMs: Number(delay),
+      reason,
+      stack: text.slice(0, -line!.length),
+    };
   } catch {
-    return { attempt, atMs, reason: text.split("\n", 1)[0]!, stack: text };
+    return { attempt, atMs, delayMs: 0, reason: text.split("\n", 1)[0]!, stack: text };
   }
 }
 
@@ -137,9 +147,20 @@ export function notesOf(progress: Uint8Array | undefined): Notes {
   return decodeProgress(progress);
 }
 
+/** The delay of a job that waits: as it was asked for if that is known, or else what is left. */
+function delayOf(
+  { state, due_ms }: Entry,
+  { opts }: Header,
+  last?: { atMs: number; delayMs: number },
+): number {
+  const isBackoff = last !== undefined && Math.abs(Number(due_ms) - last.atMs - last.delayMs) < 100;
+  const asked = state === "delayed" ? opts.delay : isBackoff ? last.delayMs : undefined;
+  return asked ?? Math.max(0, Number(due_ms) - Date.now());
+}
+
 /** A job for BullMQ. */
 export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): JobJson {
-  const { state, errors = [], attempts = 0, result, started_ms, finished_ms, due_ms } = entry;
+  const { state, errors = [], attempts = 0, result, started_ms, finished_ms } = entry;
   const { name, opts, scheduler, timestamp = Number(entry.added_ms ?? Date.now()) } = header;
   const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesOf(entry.progress);
   const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
@@ -153,16 +174,13 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   // A job that was retried after it had failed for good counts its deliveries anew.
   const hasFailed = attempts > Number(isRunning || isDone) || state === "cancelled" && !isDone;
   const stacks = failures.map(({ stack }) => stack).filter((stack) => stack !== "");
-  const since = state === "delayed" ? timestamp : last?.atMs ?? Date.now();
   return {
     id: idOf(entry, header),
     name,
     data: typeof data === "string" ? data : fromUtf8(entry.payload ?? new Uint8Array(0)),
     opts,
     timestamp,
-    delay: state === "delayed"
-      ? opts.delay ?? Number(due_ms) - since
-      : Number(due_ms ?? since) - since,
+    delay: state === "delayed" || state === "retrying" ? delayOf(entry, header, last) : 0,
     priority: opts.priority ?? 0,
     progress,
     attemptsMade,

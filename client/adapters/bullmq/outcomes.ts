@@ -64,9 +64,9 @@ export class Outcomes {
     next: { readonly delayMs: number } | { readonly rule: KeepRule },
   ): Promise<NextJob | undefined> {
     return this.#settle(call, async (held) => {
-      const detail = failureText(held.attemptsMade + 1, fields);
-      const failure = { reason: String(fields.failedReason ?? "") || "failed", detail };
       const delayMs = "rule" in next ? null : delayOf(next.delayMs);
+      const detail = failureText(held.attemptsMade + 1, fields, delayMs);
+      const failure = { reason: String(fields.failedReason ?? "") || "failed", detail };
       await this.#persist(() => held.claim.fail(delayMs, failure));
       if ("rule" in next) await this.#finished(held, "dead", next.rule);
     });
