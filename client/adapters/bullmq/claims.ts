@@ -101,9 +101,9 @@ export class Claims {
     return new Promise((resolve, reject) => {
       const caller = { resolve, reject };
       this.#unserved.add(caller);
-      if (this.#waiting.push(caller) > 1) return;
-      // The poll follows the acks of this turn, with which it shares a commit.
-      void whileGrowing(this.#waiting).then(() => this.#serve());
+      // Wait as a batch of acks does, so that the poll follows this turn's and shares its commit.
+      if (this.#waiting.length === 0) void whileGrowing(this.#waiting).then(() => this.#serve());
+      this.#waiting.push(caller);
     });
   }
 

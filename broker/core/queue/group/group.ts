@@ -732,6 +732,7 @@ export class Group {
       try {
         if (claimed.exhausted.length > 0) await this.#writeDeadLetters(state, claimed.exhausted);
         const committed = state.commit();
+        if (worker?.isDurable && claimed.claims.length > 0) state.expectClaims();
         const records = await this.#read(state, claimed);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
         // Commit the attempt counts before a redelivery, so that a crash cannot lower a count that

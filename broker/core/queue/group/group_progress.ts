@@ -18,6 +18,8 @@ import { OffsetSet } from "../journal/offset_set.ts";
 import { PROGRESS_SLOT, stepOwner } from "../journal/stored_steps.ts";
 
 const COMMITTED = Promise.resolve();
+/** More microtasks than a poll needs to read records from memory and store their claims. */
+const CLAIM_MICROTASKS = 8;
 const RESUMED: RetryDetail = {
   token: 0,
   sinceMs: 0,
@@ -95,6 +97,8 @@ export class GroupProgress implements TrackerObserver {
   #hasPosition: boolean;
   /** The batched write that is scheduled for the end of this event-loop turn. */
   #gathering: PromiseWithResolvers<void> | null = null;
+  /** Microtasks for which the gathering commit still waits. */
+  #waitsLeft = 0;
   /** Settles when all writes in flight have settled. */
   #writing: Promise<void> | null = null;
   #isReplaced = false;
@@ -420,9 +424,22 @@ export class GroupProgress implements TrackerObserver {
     if (this.#isReplaced || !this.#isDirty) return this.#writing ?? COMMITTED;
     const { promise } = this.#gathering = Promise.withResolvers();
     promise.catch(() => {});
-    void (this.#writingOutcomes ?? COMMITTED).then(() => this.#flush());
+    void (this.#writingOutcomes ?? COMMITTED).then(this.#flushOrWait);
     return promise;
   }
+
+  /**
+   * Lets a commit that has not begun wait for claims whose records are in memory, so that an ack
+   * and the poll behind it share one fsync.
+   */
+  expectClaims(): void {
+    if (this.#gathering !== null) this.#waitsLeft = CLAIM_MICROTASKS;
+  }
+
+  readonly #flushOrWait = (): void => {
+    if (this.#waitsLeft-- > 0) void COMMITTED.then(this.#flushOrWait);
+    else this.#flush();
+  };
 
   /** Journals the group's position, if it has none yet. @throws {StorageError} */
   async storePosition(): Promise<void> {

@@ -1,0 +1,142 @@
+// BullMQ on Felix where Redis is no oracle: beside native workers, with names that Felix does not
+// allow, with refused calls, and when a worker or the broker goes away.
+
+import { UnsupportedError } from "@felix/client";
+import { bullmqBackend } from "@felix/client/bullmq";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { once } from "node:events";
+import { connectTo } from "../../support/dev_client.ts";
+import { freePortRange } from "../../support/free_ports.ts";
+import { poll } from "../../support/poll.ts";
+import { DevBroker } from "../../support/servers.ts";
+import { bullmq, type Untyped } from "./library.ts";
+
+/** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
+const QUEUES = [
+  ...["shared", "attempts", "refused", "stalls", "order", "outage", "a_b"],
+  ...["bullmq.bull_a_b.ed63dc9932fdbc751a14a26f", "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a"],
+];
+
+// BullMQ leaves short timers running.
+Deno.test.sanitizer({ ops: false, resources: false });
+
+Deno.test("BullMQ on Felix", async (test) => {
+  const port = await freePortRange(1);
+  const streams = QUEUES.map((name) => ({ name, durable: true }));
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+  await using broker = await DevBroker.start({ durable: true, catalog, port });
+  await using client = await connectTo(broker);
+  const backend = bullmqBackend(client, { timeoutMs: 30_000 });
+  const step = (name: string, run: (open: Opener) => Promise<void>) =>
+    test.step(name, async () => {
+      await using resources = new AsyncDisposableStack();
+      const own = (made: Untyped) => resources.adopt(made, () => made.close(true));
+      await run({
+        queue: (name, opts) => own(new bullmq.Queue(name, { connection: {}, ...opts }, backend)),
+        events: (name) => own(new bullmq.QueueEvents(name, { connection: {} }, backend)),
+        worker: (name, handler, opts) =>
+          own(new bullmq.Worker(name, handler, { connection: {}, ...opts }, backend)),
+      });
+    });
+
+  await step("a native worker and a BullMQ worker share one queue", async (open) => {
+    const [queue, events] = [open.queue("shared"), open.events("shared")];
+    await events.waitUntilReady();
+    const native = client.queue<{ n: number }, string>("shared");
+    const ours = await Promise.all([0, 1, 2].map((n) => native.add({ n }, { name: "native" })));
+    const theirs = await queue.addBulk([3, 4, 5].map((n) => ({ name: "bull", data: { n } })));
+    // Each worker holds its first job until the other has one too.
+    const ran: Record<string, number[]> = { native: [], bull: [] };
+    const handlerOf = (who: string) => async ({ name, data }: Untyped) => {
+      ran[who]!.push(data.n);
+      await poll(() => ran["native"]!.length > 0 && ran["bull"]!.length > 0);
+      return `${name} ${data.n}`;
+    };
+    await using _worker = native.work(handlerOf("native"), { concurrency: 1 });
+    open.worker("shared", handlerOf("bull"));
+    const results = await Promise.all([
+      ...ours.map((job) => job.result()),
+      ...theirs.map((job: Untyped) => job.waitUntilFinished(events)),
+    ]);
+    assertEquals(results, ["native 0", "native 1", "native 2", "bull 3", "bull 4", "bull 5"]);
+    assertEquals(Object.values(ran).flat().sort(), [0, 1, 2, 3, 4, 5]);
+  });
+
+  await step("a native job gets its native attempts from a BullMQ worker", async (open) => {
+    const queue = open.queue("attempts");
+    await queue.waitUntilReady();
+    const job = await client.queue("attempts").add({}, { attempts: 2 });
+    open.worker("attempts", () => Promise.reject(new Error("no")));
+    await poll(async () => (await job.info())!.state === "dead");
+    assertEquals((await queue.getJob(job.id)).attemptsMade, 2);
+  });
+
+  await step("names and ids that Felix does not allow stay apart", async (open) => {
+    const queues = [open.queue("a b"), open.queue("a_b"), open.queue("a b", { prefix: "{x}" })];
+    const ids = ["x".repeat(200), "x".repeat(201), "felix.child.1", "é/\ud800", "é/\ud801"];
+    for (const jobId of ids) await queues[0].add("", { jobId }, { jobId });
+    for (const jobId of ids) assertEquals((await queues[0].getJob(jobId)).data, { jobId });
+    assertEquals((await queues[0].getWaiting()).map(({ id }: Untyped) => id), ids);
+    assertEquals(await Promise.all(queues.map((queue) => queue.count())), [5, 0, 0]);
+  });
+
+  await step("a refused call has no effect", async (open) => {
+    const queue = open.queue("refused");
+    const refused = [{ lifo: true }, { priority: 1 }, { jobId: "0@1" }, {
+      jobId: "a",
+      deduplication: { id: "a" },
+    }];
+    for (const opts of refused) {
+      const jobs = [{ name: "fine", data: {} }, { name: "not", data: {}, opts }];
+      await assertRejects(() => queue.addBulk(jobs), UnsupportedError);
+    }
+    const every = { every: 60_000, offset: 1000 };
+    await assertRejects(() => queue.upsertJobScheduler("s", every), UnsupportedError, "pattern");
+    assertEquals([await queue.count(), await queue.getJobSchedulersCount()], [0, 0]);
+    assertThrows(() => bullmqBackend(client, { create: {} as never }), Error, "retentionMs");
+  });
+
+  await step("a job that stalls twice fails, and both stalls are reported", async (open) => {
+    const [queue, events] = [open.queue("stalls"), open.events("stalls")];
+    await events.waitUntilReady();
+    let stalls = 0;
+    events.on("stalled", () => stalls++);
+    await queue.add("stall", {});
+    const manual = open.worker("stalls", null, { lockDuration: 2000 });
+    for (const _ of [1, 2]) await poll(() => manual.getNextJob("token"));
+    const [job, error] = await once(open.worker("stalls", () => {}), "failed");
+    assertEquals([job.stalledCounter, error.message], [2, "job stalled more than allowable limit"]);
+    await poll(() => stalls === 2);
+  });
+
+  await step("jobs with one due time run in the order of their adds", async (open) => {
+    const [queue, order] = [open.queue("order"), [] as number[]];
+    const opts = { delay: 5000, timestamp: Date.now() };
+    for (let n = 0; n < 10; n++) await queue.add("due", n, opts);
+    open.worker("order", ({ data }: Untyped) => void order.push(data));
+    await poll(() => order.length === 10);
+    assertEquals(order, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  });
+
+  await step("a job that ends in an outage completes once, and is awaited", async (open) => {
+    const [queue, events] = [open.queue("outage"), open.events("outage")];
+    await events.waitUntilReady();
+    const [job, mayEnd] = [await queue.add("long", {}), Promise.withResolvers<string>()];
+    const result = job.waitUntilFinished(events);
+    let runs = 0;
+    const worker = open.worker("outage", () => (runs++, mayEnd.promise), { lockDuration: 120_000 });
+    worker.on("error", () => {});
+    await poll(() => runs > 0);
+    await broker.stop();
+    mayEnd.resolve("done");
+    await broker.restart();
+    assertEquals([await result, runs], ["done", 1]);
+    assert(await job.isCompleted());
+  });
+});
+
+interface Opener {
+  queue(name: string, opts?: object): Untyped;
+  events(name: string): Untyped;
+  worker(name: string, handler: unknown, opts?: object): Untyped;
+}
