@@ -23,8 +23,10 @@ const UNCHECKED = "// @ts-nocheck\n";
 const CLI = "./cli";
 
 /** The client's folders that run no handler of a job, group or cache. */
-const INTERNAL =
-  /^client\/(?:adapters\/bullmq|admin|call|config|connection|internal|publish|routing|subscribe|token)\//;
+const INTERNAL = [
+  ...["adapters/bullmq", "admin", "call", "config", "connection", "internal", "publish", "routing"],
+  ...["subscribe", "token"],
+].map((name) => `client/${name}/`);
 
 /** What `@felix/felix/testing` imports besides the public entry points. */
 export const ENGINE = "client/jobs/steps/engine";
@@ -158,7 +160,9 @@ function indentWithTabs(text: string): string {
  */
 async function minifyInternals(folder: string, scripts: readonly string[]): Promise<void> {
   const isCli = (file: string) => file.startsWith("client/cli/");
-  const libraries = scripts.filter((file) => !file.startsWith("client/") || INTERNAL.test(file));
+  const libraries = scripts.filter((file) =>
+    !file.startsWith("client/") || INTERNAL.some((folder) => file.startsWith(folder))
+  );
   const own = [...libraries, ...scripts.filter(isCli)];
   const entries = [...libraries, "client/cli/main.js"];
   // The bundler leaves the imports with this prefix alone.

@@ -150,11 +150,12 @@ export class Backend {
   // Working.
 
   async waitForJob(seconds: number): Promise<{ member: string; score: number } | null> {
+    // A worker that is resumed before its pause has ended does not reconnect.
+    if (!this.closing) this.#claims.resume();
     return await this.#claims.wait(1000 * seconds) ? { member: "0", score: 0 } : null;
   }
 
   moveToActive(token: string): Promise<unknown> {
-    if (!this.closing) this.#claims.resume();
     return this.#claims.next(token);
   }
 

@@ -61,6 +61,7 @@ export class Claims {
 
   /** Hands a job to BullMQ, if one is waiting. */
   async next(token: string): Promise<NextJob> {
+    if (this.#stop.signal.aborted) return NONE;
     const limitedMs = this.#queue.limitedUntilMs - Date.now();
     if (limitedMs > 0) return [null, null, limitedMs, 0];
     const claimed = this.#ready.shift() ?? await this.#ask();

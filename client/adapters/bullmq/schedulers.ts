@@ -69,7 +69,13 @@ export class Schedulers {
       ...count === 0 ? { end_ms: 1n } : count !== undefined && { count: Math.min(count, 2 ** 31) },
       skip_overlap: true,
     };
-    const { found } = await queue.ask("deno.schedule_set", { name: schedule, rule, job });
+    const { found } = await queue.ask("deno.schedule_set", { name: schedule, rule, job }).catch(
+      (error) => {
+        if (error.code !== "invalid_request") throw error;
+        const reason = error.message.replace(/^.*not served: /, "");
+        return unsupported(`this schedule (${reason})`, "see the native queues' cron patterns");
+      },
+    );
     // Of several processes that create one scheduler at a time, only the first runs its job.
     if (startsNow && !isSame && (!found || before !== undefined)) {
       const run = [{ job: { ...job, schedule }, to: 0 }];

@@ -37,6 +37,8 @@ export interface Held {
   readonly ended: () => void;
 }
 
+/** Time for creating a queue: a first deploy creates all of an application's at once. */
+const CREATE_MS = 60_000;
 /** Maximum jobs that one call works on at a time. */
 const AT_ONCE = 64;
 
@@ -155,7 +157,7 @@ export class SharedQueue {
     const { create = false } = this.options;
     const stream = await streamName(this.prefix, this.name);
     const queue = this.#client.queue(stream, { create }) as FelixQueue<unknown, unknown>;
-    const { timeoutMs } = this.call;
+    const timeoutMs = Math.max(this.call.timeoutMs, CREATE_MS);
     const link = await guarded("queue.create", {}, timeoutMs, (guard) => guard.wait(queue.link()));
     const shards = await link.shards(this.call).catch((error) => {
       if (!(error instanceof NotFoundError)) throw error;

@@ -1,19 +1,19 @@
 // BullMQ on Felix where Redis is no oracle: beside native workers, with names that Felix does not
 // allow, with refused calls, and when a worker or the broker goes away.
 
-import { UnsupportedError } from "@felix/client";
 import { bullmqBackend } from "@felix/client/bullmq";
+import { UnsupportedError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
 import { connectTo } from "../../support/dev_client.ts";
 import { freePortRange } from "../../support/free_ports.ts";
-import { poll } from "../../support/poll.ts";
+import { poll, within } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { bullmq, type Untyped } from "./library.ts";
 
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
 const QUEUES = [
-  ...["shared", "attempts", "refused", "stalls", "order", "outage", "a_b"],
+  ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "a_b"],
   ...["bullmq.bull_a_b.ed63dc9932fdbc751a14a26f", "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a"],
 ];
 
@@ -92,6 +92,10 @@ Deno.test("BullMQ on Felix", async (test) => {
     }
     const every = { every: 60_000, offset: 1000 };
     await assertRejects(() => queue.upsertJobScheduler("s", every), UnsupportedError, "pattern");
+    await assertRejects(
+      () => queue.upsertJobScheduler("s", { pattern: "H * * * *" }),
+      UnsupportedError,
+    );
     assertEquals([await queue.count(), await queue.getJobSchedulersCount()], [0, 0]);
     assertThrows(() => bullmqBackend(client, { create: {} as never }), Error, "retentionMs");
   });
@@ -118,6 +122,17 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals(order, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
+  await step("a worker that is resumed during its pause goes on", async (open) => {
+    const [queue, mayEnd] = [open.queue("resumed"), Promise.withResolvers<void>()];
+    const worker = open.worker("resumed", () => mayEnd.promise, { concurrency: 2 });
+    await Promise.all([once(worker, "active"), queue.add("first", {})]);
+    void worker.pause();
+    await worker.resume();
+    await queue.add("second", {});
+    mayEnd.resolve();
+    await poll(async () => await queue.getCompletedCount() === 2);
+  });
+
   await step("a job that ends in an outage completes once, and is awaited", async (open) => {
     const [queue, events] = [open.queue("outage"), open.events("outage")];
     await events.waitUntilReady();
@@ -127,8 +142,11 @@ Deno.test("BullMQ on Felix", async (test) => {
     const worker = open.worker("outage", () => (runs++, mayEnd.promise), { lockDuration: 120_000 });
     worker.on("error", () => {});
     await poll(() => runs > 0);
+    const idle = open.worker("order", () => {}).on("error", () => {});
+    await once(idle, "drained");
     await broker.stop();
     mayEnd.resolve("done");
+    await within(idle.close(), "the close of an idle worker", 5000);
     await broker.restart();
     assertEquals([await result, runs], ["done", 1]);
     assert(await job.isCompleted());

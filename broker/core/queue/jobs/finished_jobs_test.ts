@@ -1,5 +1,5 @@
-// Finished jobs are counted, selected and removed by the time of their end, and a progress entry can
-// be replaced without a claim (spec/jobs.md §10).
+// Finished jobs are counted, selected and removed by the time of their end, and a progress entry
+// can be replaced without a claim (spec/jobs.md §10).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
