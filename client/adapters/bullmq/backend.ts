@@ -2,7 +2,9 @@
 // what it does on Redis, or differs as docs/bullmq.md lists, or is refused before any effect.
 
 import type { GroupLimits } from "@felix/wire";
+import { outlast } from "../../call/call_guard.ts";
 import { refuse } from "../../jobs/job_content.ts";
+import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
 import { Adds, discard, type JobToAdd } from "./adds.ts";
 import { noFlows, rangeOf, unsupported } from "./bullmq_types.ts";
@@ -59,7 +61,7 @@ export class Backend {
     [this.#queue, this.#opts, this.#unused] = [queue, opts, unused];
     this.qualifiedName = `${queue.prefix}:${queue.name}`;
     this.#adds = new Adds(queue);
-    this.#changes = new JobChanges(queue);
+    this.#changes = new JobChanges(queue, this.#outlast);
     this.#claims = new Claims(queue, opts, this.#changes);
     this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#failed);
     this.#lists = new Lists(queue);
@@ -74,10 +76,15 @@ export class Backend {
     for (const listener of this.#errorListeners) listener(error);
   };
 
+  /** Repeats a call through an outage, as Redis's client would hold it, until the owner closes. */
+  readonly #outlast = <Result>(call: () => Promise<Result>): Promise<Result> =>
+    outlast(null, call, (error) => this.#claims.stopping.aborted ? null : pauseAfter(error));
+
   // Lifecycle and names.
 
   async waitUntilReady(): Promise<void> {
-    await (this.#events?.start() ?? this.#queue.link());
+    const events = this.#events;
+    await (events === null ? this.#queue.link() : this.#outlast(() => events.start()));
   }
 
   close(): Promise<void> {
@@ -247,7 +254,11 @@ export class Backend {
   async isFinished(id: string, withValue = false): Promise<number | [number, string]> {
     // Before the lookup, so that the job's last event cannot come between the two.
     if (withValue) this.#queue.awaited.add(id);
-    const entry = await this.#queue.find(id);
+    // BullMQ leaves a rejection unhandled, which would end the process.
+    const entry = await this.#outlast(() => this.#queue.find(id)).catch((error) => {
+      if (!this.closing) throw error;
+      return undefined;
+    });
     const { returnvalue = "null", failedReason } = jsonOf({ id, ...entry });
     // Unlike Redis, the broker still knows how a job ended that a rule has just removed.
     const status: [number, string] = entry?.state === "completed" || entry?.removed

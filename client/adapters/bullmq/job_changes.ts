@@ -12,14 +12,19 @@ import { headerOf, jsonOf, type Notes, notesOf } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 type Change = (notes: Notes) => void;
+type Outlast = <Result>(call: () => Promise<Result>) => Promise<Result>;
 
 export class JobChanges {
   readonly #queue: SharedQueue;
   /** By id, the last change that is in flight. */
   readonly #last = new Map<string, Promise<unknown>>();
 
-  constructor(queue: SharedQueue) {
+  readonly #outlast: Outlast;
+
+  /** `outlast` repeats the writes of a running job through an outage. */
+  constructor(queue: SharedQueue, outlast: Outlast) {
     this.#queue = queue;
+    this.#outlast = outlast;
   }
 
   /** Changes a job's progress entry, after the changes that were asked for earlier. */
@@ -124,7 +129,7 @@ export class JobChanges {
 
   /** Changes the progress entry of a claimed job at once. */
   write(held: Pick<Held, "claim" | "notes">, change: Change): Promise<Notes> {
-    return this.#write(held.claim.record, held, change);
+    return this.#write(held.claim.record, held, change, this.#outlast);
   }
 
   /** Applies `change` to the entry in `seen`, or to a newer one that another process has stored. */
@@ -132,6 +137,7 @@ export class JobChanges {
     job: Pick<JobEntry, "offset" | "origin">,
     seen: Pick<Held, "notes">,
     change: Change,
+    outlast: Outlast = (call) => call(),
   ): Promise<Notes> {
     for (;;) {
       const notes = notesOf(seen.notes.progress);
@@ -144,7 +150,9 @@ export class JobChanges {
       );
       const { progress_version = 0n } = seen.notes;
       const body = { ...referenceOf(job), progress, progress_version };
-      const answer = await this.#queue.send("deno.job_report", "deno.job_reported", body);
+      const answer = await outlast(() =>
+        this.#queue.send("deno.job_report", "deno.job_reported", body)
+      );
       seen.notes = answer.stored ? { ...answer, progress } : answer;
       if (answer.stored) return notes;
     }

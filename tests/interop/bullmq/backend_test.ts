@@ -7,13 +7,13 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
 import { connectTo } from "../../support/dev_client.ts";
 import { freePortRange } from "../../support/free_ports.ts";
-import { poll, within } from "../../support/poll.ts";
+import { poll, sleep, within } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { bullmq, type Untyped } from "./library.ts";
 
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
 const QUEUES = [
-  ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "a_b"],
+  ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
   ...["bullmq.bull_a_b.ed63dc9932fdbc751a14a26f", "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a"],
 ];
 
@@ -150,6 +150,24 @@ Deno.test("BullMQ on Felix", async (test) => {
     await broker.restart();
     assertEquals([await result, runs], ["done", 1]);
     assert(await job.isCompleted());
+  });
+
+  await test.step("progress and a wait for a job outlast the time limit in an outage", async () => {
+    const [hasty, opts] = [bullmqBackend(client, { timeoutMs: 1000 }), { connection: {} }];
+    await using resources = new AsyncDisposableStack();
+    const own = (made: Untyped) => resources.adopt(made.on("error", () => {}), () => made.close());
+    const queue = own(new bullmq.Queue("hasty", opts, hasty));
+    const events = own(new bullmq.QueueEvents("hasty", opts, hasty));
+    const worker = own(new bullmq.Worker("hasty", null, { ...opts, lockDuration: 120_000 }, hasty));
+    const added = await poll(() => queue.add("job", {}, { jobId: "only" }));
+    const job = await poll(() => worker.getNextJob("token"));
+    await broker.stop();
+    const [reported, result] = [job.updateProgress(50), added.waitUntilFinished(events)];
+    await sleep(2500);
+    await broker.restart();
+    await reported;
+    await job.moveToCompleted("done", "token", false);
+    assertEquals([await result, (await poll(() => queue.getJob("only"))).progress], ["done", 50]);
   });
 });
 
