@@ -33,6 +33,19 @@ Deno.test("a test job runs a handler to its end, and records its calls", async (
   ]);
 });
 
+Deno.test("a test job's wait that is over before it can be skipped still ends", async () => {
+  // Each reading of the clock takes a millisecond, as on a busy machine.
+  let nowMs = performance.now();
+  Object.defineProperty(performance, "now", { value: () => nowMs++, configurable: true });
+  try {
+    for (let timeoutMs = 1; timeoutMs < 20; timeoutMs++) {
+      assertEquals(await testJob(null).waitFor("value", { timeoutMs }), undefined);
+    }
+  } finally {
+    Reflect.deleteProperty(performance, "now");
+  }
+});
+
 Deno.test("a test job refuses a name twice, and ends at `retryAfter`", async () => {
   const job = testJob(null);
   await assertRejects(() => job.step("a", () => Promise.reject(new RangeError())), RangeError);

@@ -3,6 +3,7 @@
 // response happens before the next one, so a replay takes the same branches as the first run.
 
 import { backgroundTimeout, nextTurn } from "../../runtime/runtime.ts";
+import { startTimeout } from "../../internal/timeout.ts";
 
 /** While steps run, a call that waits for children or a value checks this often, at first. */
 const FIRST_CHECK_MS = 1000;
@@ -62,7 +63,7 @@ export class CallOrder {
   /** The requests of `aside` from the last turn, such as `job.log`. They settle before calls. */
   #asides: { pending: number; readonly resumes: (() => void)[] } | undefined;
   #firstWaitMs: number | undefined;
-  #timer: { readonly atMs: number; cancel(): void } | undefined;
+  #timer: { readonly atMs: number; readonly isDue: boolean; cancel(): void } | undefined;
 
   /**
    * `onIdle` is called, maybe repeatedly, while no call can settle until a wait ends. It returns
@@ -251,11 +252,15 @@ export class CallOrder {
   }
 
   #checkAt(atMs: number): void {
-    if (atMs === (this.#timer?.atMs ?? Infinity)) return;
+    const delayMs = atMs === Infinity ? atMs : Math.max(0, atMs - this.#nowMs());
+    const isDue = delayMs === 0;
+    if (atMs === (this.#timer?.atMs ?? Infinity) && isDue === (this.#timer?.isDue ?? false)) return;
     this.#timer?.cancel();
+    // A check that is due keeps the process alive: for a test's job, nothing else does.
+    const start = isDue ? startTimeout : backgroundTimeout;
     this.#timer = atMs === Infinity
       ? undefined
-      : { atMs, cancel: backgroundTimeout(() => this.check(), Math.max(0, atMs - this.#nowMs())) };
+      : { atMs, isDue, cancel: start(() => this.check(), delayMs) };
   }
 
   /** Checks all waits at once, so that those that have ended settle in the order of their ends. */
