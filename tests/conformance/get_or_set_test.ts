@@ -53,7 +53,7 @@ Deno.test("getOrSet", async (test) => {
     assertEquals((await a.keys({ prefix: "failed" })).keys, []);
   });
 
-  await test.step("a loader that returns no bytes is told what to return", async () => {
+  await test.step("the error for an invalid loader result names the valid types", async () => {
     for (const [value, name] of [[{ id: 7 }, "object"], [null, "null"], [undefined, "undefined"]]) {
       const message = `the loader returned ${name}: return a string, such as JSON.stringify`;
       await assertRejects(

@@ -141,7 +141,7 @@ export class Claims {
       return claimed;
     } catch (error) {
       for (const claim of claims) claim.release().catch(() => {});
-      // A broker refuses the workers of a deleted group for good.
+      // A broker permanently refuses the workers of a deleted group.
       this.#workerId = newWorkerId();
       throw error;
     } finally {

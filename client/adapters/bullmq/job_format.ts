@@ -171,7 +171,7 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   const attemptsMade = failed + Number(isDone || hasStalledOut);
   const stalledCounter = Math.max(stalls + Number(hasStalledOut), errors.length - failures.length);
   const isRunning = state === "active";
-  // A job that was retried after it had failed for good counts its deliveries anew.
+  // Retrying a dead job resets its delivery count.
   const hasFailed = attempts > Number(isRunning || isDone) || state === "cancelled" && !isDone;
   const stacks = failures.map(({ stack }) => stack).filter((stack) => stack !== "");
   return {

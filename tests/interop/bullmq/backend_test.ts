@@ -122,7 +122,7 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals(order, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
-  await step("a worker that is resumed during its pause goes on", async (open) => {
+  await step("a worker that is resumed during its pause continues", async (open) => {
     const [queue, mayEnd] = [open.queue("resumed"), Promise.withResolvers<void>()];
     const worker = open.worker("resumed", () => mayEnd.promise, { concurrency: 2 });
     await Promise.all([once(worker, "active"), queue.add("first", {})]);
