@@ -103,11 +103,15 @@ export class JobLedger {
       }
       from = next;
     }
-    if (checkpoint.applied <= log.tail) return;
-    // The stream was truncated or restored, so delete the job id, producer and schedule entries
-    // that refer to offsets past its end. New jobs will reuse those offsets.
-    const lost = [...entries].filter(([, entry]) => endOf(entry) > log.tail);
-    await allEnded(lost.map(([key]) => this.put(key, null)));
+    // Entries are journaled before their checkpoint, and a cancel counts uncommitted records, so
+    // any entry may refer to offsets that the stream has lost. New jobs will reuse those offsets.
+    const lost = entries.entries().filter(([, entry]) => endOf(entry) > log.tail).toArray();
+    if (lost.length === 0 && checkpoint.applied <= log.tail) return;
+    await allEnded(
+      lost.map(([key, entry]) =>
+        this.put(key, entry.type === "cancelled" ? { ...entry, offset: log.tail } : null)
+      ),
+    );
     await this.writeCheckpoint();
     await journal.fsyncedOnMajority();
   }
