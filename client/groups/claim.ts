@@ -2,7 +2,7 @@
 // first attempt was applied counts as a success.
 
 import { decodeRecordBlock, type GroupExtendedMessage, type GroupRecord } from "@felix/wire";
-import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
+import { fromJson, fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
 import { InvalidArgumentError, StaleClaimError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import * as known from "../internal/known_options.ts";
@@ -154,7 +154,7 @@ export class FelixClaim implements HeldClaim {
   }
 
   json<T = unknown>(): T {
-    return JSON.parse(this.text()) as T;
+    return fromJson(this.payload) as T;
   }
 
   async ack(

@@ -1,6 +1,6 @@
 // The dead letters of one shard with their records, a page at a time (spec/client.md §11.1).
 
-import { fromUtf8 } from "../internal/bytes.ts";
+import { fromJson, fromUtf8 } from "../internal/bytes.ts";
 import { UnsupportedError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
 import type { DeadLetter } from "./claim_types.ts";
@@ -36,13 +36,12 @@ export async function* readDeadLetters(
     }
     if (records.length === 0) return;
     for (const record of records) {
-      const text = (): string => fromUtf8(record.payload);
       yield {
         shard,
         ...record,
         reason: record.reason || null,
-        text,
-        json: () => JSON.parse(text()),
+        text: () => fromUtf8(record.payload),
+        json: <T>() => fromJson(record.payload) as T,
       };
       from = record.offset + 1n;
     }

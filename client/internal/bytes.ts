@@ -7,7 +7,8 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import { isArrayBuffer, isBytes } from "./realm.ts";
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+const jsonDecoder = new TextDecoder();
 
 /** The bytes of `value`; a view for binary input, UTF-8 for a string. */
 export function toBytes(value: BytesLike, operation: string): Uint8Array {
@@ -20,8 +21,14 @@ export function toBytes(value: BytesLike, operation: string): Uint8Array {
   });
 }
 
+/** The text as it was written, with a leading U+FEFF if it had one. */
 export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
+}
+
+/** Parses JSON, which may start with a byte order mark. @throws {SyntaxError} */
+export function fromJson(bytes: Uint8Array): unknown {
+  return JSON.parse(jsonDecoder.decode(bytes));
 }
 
 /** Maximum length of a name in binary frames. */

@@ -2,7 +2,7 @@
 // is rejected here first, because the jobs of several calls share one request.
 
 import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
-import { fromUtf8, requireKey, requireText, toBytes } from "../internal/bytes.ts";
+import { fromJson, requireKey, requireText, toBytes } from "../internal/bytes.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { checkNumber } from "../groups/worker/worker_options.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
@@ -15,7 +15,7 @@ const slab = new ValueSlab();
 /** The default codec; `undefined` is the empty payload. */
 export const JSON_CODEC: JobCodec = {
   encode: (value) => JSON.stringify(value) ?? "",
-  decode: (bytes) => bytes.length === 0 ? undefined : JSON.parse(fromUtf8(bytes)),
+  decode: (bytes) => bytes.length === 0 ? undefined : fromJson(bytes),
 };
 
 /** Throws `problem` as an `InvalidArgumentError`, unless it is `null`. */
@@ -66,16 +66,22 @@ export function encode(codec: JobCodec, value: unknown, operation: string): Uint
       const bytes = slab.take(encoded.length);
       if (encoder.encodeInto(encoded, bytes).read === encoded.length) return bytes;
     }
-    return toBytes(encoded, operation);
+    const bytes = toBytes(encoded, operation);
+    // The job is sent later, and the codec or the caller may reuse its buffer by then.
+    return typeof encoded === "string" ? bytes : new Uint8Array(bytes);
   } catch (cause) {
     throw new InvalidArgumentError({ message: `cannot be encoded: ${cause}`, operation, cause });
   }
 }
 
-/** Decodes `bytes` to `{ [name]: value }`; `{}` if they are empty or cannot be decoded. */
+/**
+ * Decodes `bytes` to `{ [name]: value }`; `{}` if there is no value or it cannot be decoded. Empty
+ * bytes stand for `undefined`, except in a job's data, which always passes through the codec.
+ */
 export function decoded(codec: JobCodec, name: string, bytes: Uint8Array | undefined): object {
   try {
-    return bytes?.length ? { [name]: codec.decode(bytes) } : {};
+    const value = bytes && (bytes.length > 0 || name === "data") ? codec.decode(bytes) : undefined;
+    return value === undefined ? {} : { [name]: value };
   } catch {
     return {};
   }

@@ -3,7 +3,7 @@
 
 import type { StreamRecord as WireRecord, StreamRecordsMessage } from "@felix/wire";
 import { subjectProblem } from "@felix/wire/internal";
-import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
+import { fromJson, fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
 import { storedBlock } from "../internal/stored_block.ts";
 import { CursorError, InvalidArgumentError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -383,7 +383,7 @@ function recordOf(
     ...kafka,
     ...(publisher === undefined ? {} : { publisher }),
     text: () => fromUtf8(payload),
-    json: <T>() => JSON.parse(fromUtf8(payload)) as T,
+    json: <T>() => fromJson(payload) as T,
   };
 }
 

@@ -1,6 +1,6 @@
 // A received record: a view into its batch. Offset, text and JSON are computed on demand.
 
-import { fromUtf8, timeOf } from "../internal/bytes.ts";
+import { fromJson, fromUtf8, timeOf } from "../internal/bytes.ts";
 import { type StoredBlock, storedBlock } from "../internal/stored_block.ts";
 import { withTrace } from "../runtime/tracing.ts";
 import type { Offset } from "../types.ts";
@@ -195,6 +195,6 @@ export class ReceivedEvent implements FelixEvent {
   }
 
   json<T = unknown>(): T {
-    return JSON.parse(fromUtf8(this.payload)) as T;
+    return fromJson(this.payload) as T;
   }
 }

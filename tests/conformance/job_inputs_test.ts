@@ -24,6 +24,32 @@ testsOnOneBroker("job inputs", { durable: true }, {
     }
   }),
 
+  "text keeps a leading U+FEFF, and JSON may start with one": withClient(async (client) => {
+    const [queue, stream, text] = [client.queue("events"), client.stream("events"), "\uFEFF1"];
+    await stream.publish(text, { headers: { a: text } });
+    const record = (await stream.read()).records[0]!;
+    assertEquals([record.text(), record.header("a"), record.json()], [text, text, 1]);
+    assertEquals((await queue.claim()).map(({ data }) => data), [1]);
+    assertEquals((await (await queue.add(2, { key: text })).info())!.key, text);
+    await client.cache("sessions").put(text, text);
+    assertEquals(await client.cache("sessions").getText(text), text);
+  }),
+
+  "a codec may reuse its buffer, and decodes empty data too": withClient(async (client) => {
+    const buffer = new Uint8Array(2);
+    const codec = {
+      encode: (value: unknown) => {
+        buffer.set(value as number[]);
+        return buffer.subarray(0, (value as number[]).length);
+      },
+      decode: (bytes: Uint8Array) => [...bytes],
+    };
+    const [queue, values] = [client.queue("events", { codec }), [[1, 2], [3], []]];
+    const jobs = await Promise.all(values.map((value) => queue.add(value)));
+    assertEquals((await jobs[2]!.info())!.data, []);
+    assertEquals((await queue.claim({ max: 3 })).map(({ data }) => data), values);
+  }),
+
   "a negative delay is due at once": withClient(async (client) => {
     const queue = client.queue("events");
     assertEquals((await (await queue.add(1, { delayMs: -3.5 })).info())?.state, "waiting");

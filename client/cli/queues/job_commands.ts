@@ -1,7 +1,7 @@
 // `felix job`: add, inspect, cancel, retry and promote jobs, and send them values. Data and results
 // are printed as stored, so the commands also work on queues with another codec than JSON.
 
-import { fromUtf8 } from "../../internal/bytes.ts";
+import { fromJson, fromUtf8 } from "../../internal/bytes.ts";
 import type { FelixClient } from "../../client_types.ts";
 import { NotFoundError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
@@ -56,7 +56,7 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
   };
   const data = text === undefined ? await read() : new TextEncoder().encode(text);
   try {
-    if (!call.flags.has("raw") && data.length > 0) JSON.parse(fromUtf8(data));
+    if (!call.flags.has("raw") && data.length > 0) fromJson(data);
   } catch {
     usageError(`DATA is not JSON, which workers expect: write '{"to":"ada"}', or add --raw`);
   }

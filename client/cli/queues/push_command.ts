@@ -4,7 +4,7 @@
 import { JOB_LIMITS } from "@felix/wire";
 import { createHash, createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fromUtf8 } from "../../internal/bytes.ts";
+import { fromJson, fromUtf8 } from "../../internal/bytes.ts";
 import { FALLBACK_BACKOFF } from "../../jobs/job_worker.ts";
 import type { Job } from "../../jobs/queue_types.ts";
 import type { RunningJob } from "../../jobs/running_job.ts";
@@ -154,7 +154,7 @@ async function post(
     method: "POST",
     headers: {
       ...endpoint.headers,
-      "content-type": isJson(fromUtf8(body)) ? "application/json" : "application/octet-stream",
+      "content-type": isJson(body) ? "application/json" : "application/octet-stream",
       "webhook-id": id,
       "webhook-timestamp": timestamp,
       "webhook-signature": signatureOf(keys, id, timestamp, body),
@@ -176,7 +176,10 @@ async function post(
   // The status has decided the outcome, so a slow body must not run into the job's timeout.
   const bodyMs = Math.min(MAX_BODY_MS, (deadlineMs - Date.now()) / 2);
   const { text, isWhole } = await startOf(response, bodyMs);
-  if (ok) return isWhole && isJson(text) ? new TextEncoder().encode(text) : undefined;
+  if (ok) {
+    const result = new TextEncoder().encode(text);
+    return isWhole && isJson(result) ? result : undefined;
+  }
   if (delayMs !== null && (status === 429 || status === 503)) await job.retryAfter(delayMs);
   const verdict = status === 410 ? "deadLetter" : delayMs === null ? "nack" : { nack: { delayMs } };
   throw new PushFailed(verdict, `status ${status} ${endpoint.redact(text).slice(0, 200)}`.trim());
@@ -225,9 +228,9 @@ async function startOf(
   return { text, isWhole };
 }
 
-function isJson(text: string): boolean {
+function isJson(body: Uint8Array): boolean {
   try {
-    return JSON.parse(text) !== undefined;
+    return fromJson(body) !== undefined;
   } catch {
     return false;
   }
