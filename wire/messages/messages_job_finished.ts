@@ -28,6 +28,8 @@ export interface JobPruneMessage extends AboutGroup, WithRequestId {
   readonly limit: number;
   /** Spares this many, those that ended last. */
   readonly keep?: number;
+  /** The offset of a job in `state`. Those that ended later are spared besides `keep`. */
+  readonly as_of?: bigint;
   /** Spares the jobs that ended less than this long ago. */
   readonly min_age_ms?: bigint;
 }

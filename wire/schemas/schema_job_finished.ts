@@ -14,7 +14,13 @@ export const JOB_FINISHED_MESSAGES: readonly MessageSchema[] = [
     optional("descending", BOOL),
     optional("min_age_ms", U64),
   ),
-  message("deno.job_prune", ...SELECTION, optional("keep", U32), optional("min_age_ms", U64)),
+  message(
+    "deno.job_prune",
+    ...SELECTION,
+    optional("keep", U32),
+    optional("as_of", U64),
+    optional("min_age_ms", U64),
+  ),
   message("deno.job_remove", ...GROUP, required("offsets", list(U64)), optional("log_id", TEXT)),
   message(
     "deno.job_offsets",

@@ -14,10 +14,11 @@ export async function finished(request: wire.JobFinishedMessage, { groups }: Jou
 }
 
 export async function prune(request: wire.JobPruneMessage, { groups }: JournalCall): Reply {
-  const [{ group: name, keep }, selection] = [request, selectionOf(request)];
+  const { group: name, keep, as_of } = request;
+  const asOf = as_of === undefined ? undefined : Number(as_of);
+  const selection = { ...selectionOf(request), keep, asOf };
   await groups.jobs.enable();
-  const pruned = await groups.finished.prune(name, groups.group(name), { ...selection, keep });
-  return answer(request, pruned);
+  return answer(request, await groups.finished.prune(name, groups.group(name), selection));
 }
 
 export async function remove(request: wire.JobRemoveMessage, { groups }: JournalCall): Reply {

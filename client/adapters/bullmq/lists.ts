@@ -123,7 +123,7 @@ export class Lists {
     const { removals } = this.#queue;
     if (Object.hasOwn(FINISHED, type)) {
       await removals.flush();
-      const offsets = await removals.prune(FINISHED[type]!, 0, Date.now() - timestamp, max);
+      const offsets = await removals.pruneOlder(FINISHED[type]!, Date.now() - timestamp, max);
       const entries = await this.#entriesAt(offsets);
       // Unlike a rule, this ends the `ttl` of a job's deduplication.
       await this.cancel(entries.filter(({ block }) => headerOf(block).until! > Date.now()));

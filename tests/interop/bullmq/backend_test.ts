@@ -14,7 +14,11 @@ import { bullmq, type Untyped } from "./library.ts";
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
 const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
-  ...["bullmq.bull_a_b.ed63dc9932fdbc751a14a26f", "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a"],
+  ...[
+    "counted",
+    "bullmq.bull_a_b.ed63dc9932fdbc751a14a26f",
+    "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a",
+  ],
 ];
 
 // BullMQ leaves short timers running.
@@ -98,6 +102,21 @@ Deno.test("BullMQ on Felix", async (test) => {
     );
     assertEquals([await queue.count(), await queue.getJobSchedulersCount()], [0, 0]);
     assertThrows(() => bullmqBackend(client, { create: {} as never }), Error, "retentionMs");
+  });
+
+  await step("a count does not cover a job that another process completes later", async (open) => {
+    const queue = open.queue("counted");
+    const jobs = [{ name: "a" }, { name: "b" }, { name: "c", opts: { removeOnComplete: 2 } }];
+    await queue.addBulk([{ name: "late" }, ...jobs].map((job) => ({ data: {}, ...job })));
+    const elsewhere = bullmqBackend(client, { timeoutMs: 30_000 });
+    const other = new bullmq.Worker("counted", null, { connection: {} }, elsewhere);
+    await using _closes = { [Symbol.asyncDispose]: () => other.close(true) };
+    const held = [await poll(() => other.getNextJob("token"))];
+    const worker = open.worker("counted", null);
+    for (const _ of jobs) held.splice(-1, 0, await poll(() => worker.getNextJob("token")));
+    for (const job of held) await job.moveToCompleted(0, "token", false).then(() => sleep(2));
+    const completed = await queue.getJobs(["completed"], 0, -1, true);
+    assertEquals(completed.map(({ name }: Untyped) => name), ["b", "c", "late"]);
   });
 
   await step("a job that stalls twice fails, and both stalls are reported", async (open) => {

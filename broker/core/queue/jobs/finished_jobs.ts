@@ -34,6 +34,8 @@ export interface Selection {
   readonly isDescending?: boolean | undefined;
   /** Leaves out this many jobs at the far end. */
   readonly keep?: number | undefined;
+  /** The offset of a job. Those that ended after it are left out too, and do not use up `keep`. */
+  readonly asOf?: number | undefined;
   readonly minAgeMs?: number | undefined;
 }
 
@@ -55,11 +57,12 @@ export class FinishedJobs {
   }
 
   async select(name: string, group: Group, selection: Selection): Promise<Selected> {
-    const { state, skip = 0, isDescending, keep = 0, minAgeMs } = selection;
+    const { state, skip = 0, isDescending, keep = 0, asOf, minAgeMs } = selection;
     await group.committed();
     const pages = state === "dead" ? [this.#dead(name)] : await this.#completed(name);
     const count = pages.reduce((sum, page) => sum + page.count, 0);
-    const end = Math.min(skip + selection.limit, count - keep);
+    const counted = asOf === undefined ? count : await this.#countAsOf(name, state, pages, asOf);
+    const end = Math.min(skip + selection.limit, counted - keep);
     const untilMs = minAgeMs ? this.#on.environment.wallMs() - minAgeMs : Infinity;
     const sign = isDescending ? -1 : 1;
     const edgeOf = (page: Page): number => isDescending ? -page.newestMs : page.oldestMs;
@@ -107,6 +110,25 @@ export class FinishedJobs {
       ...[...dead].map((offset) => group.discard(offset)),
     ]);
     return removable.filter((offset) => dead.has(offset) || done.has(offset));
+  }
+
+  /** Counts the jobs that ended no later than the one at `offset`; 0 if that is not in `state`. */
+  async #countAsOf(
+    name: string,
+    state: Selection["state"],
+    pages: readonly Page[],
+    offset: number,
+  ): Promise<number> {
+    const near =
+      await (state === "dead" ? pages[0]!.read() : this.#completedIn(name, pageOf(offset)));
+    const untilMs = near.find((job) => job.offset === offset)?.endedMs ?? -1;
+    let count = 0;
+    for (const page of pages.filter(({ oldestMs }) => oldestMs <= untilMs)) {
+      count += page.newestMs <= untilMs
+        ? page.count
+        : (await page.read()).filter(({ endedMs }) => endedMs <= untilMs).length;
+    }
+    return count;
   }
 
   #dead(name: string): Page {

@@ -68,6 +68,19 @@ Deno.test("two prunes at once leave as many jobs as each was to keep", async () 
   assertEquals(await select(world), { count: 3, offsets: [5, 6, 7] });
 });
 
+Deno.test("a prune as of a job spares the later ones, besides those that it keeps", async () => {
+  for (const state of ["completed", "dead"] as const) {
+    const world = await claimed(2500);
+    for (const offset of [2400, 1, 1200, 2, 1201, 0, 2401]) {
+      await (state === "dead" ? world.group().deadLetter({ offset }) : ack(world, offset));
+      await world.time.pass(10);
+    }
+    assertEquals((await prune(world, { state, keep: 1, asOf: 3 })).offsets, [], "it is active");
+    assertEquals((await prune(world, { state, keep: 2, asOf: 2 })).offsets, [2400, 1]);
+    assertEquals((await select(world, { state })).offsets, [1200, 2, 1201, 0, 2401]);
+  }
+});
+
 Deno.test("an age spares the jobs that ended later, and expired ones do not count", async () => {
   const world = await claimed(4);
   await ack(world, 1);
