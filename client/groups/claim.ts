@@ -42,6 +42,7 @@ interface Polled {
   readonly logId?: string | undefined;
   readonly isLimited?: boolean | undefined;
   readonly token?: number | undefined;
+  readonly origin?: string | undefined;
   readonly sentAtMs?: number;
 }
 
@@ -109,6 +110,11 @@ export class FelixClaim implements HeldClaim {
 
   get token(): number | undefined {
     return this.#poll.token;
+  }
+
+  /** Names the stream that `offset` belongs to, if the broker reported that. */
+  get origin(): string | undefined {
+    return this.#poll.origin ?? this.#record.origin;
   }
 
   get wasLost(): boolean {

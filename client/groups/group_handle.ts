@@ -378,8 +378,8 @@ export class FelixGroup implements GroupHandle {
     const { shard, visibilityMs } = request;
     const asked = Object.assign(request, { scope: this.#scope, consumer: this.#consumer });
     const answer = await this.#groups.polls.poll(asked, options);
-    const { records, claimedAtMs, logId, isLimited, token, sentAtMs } = answer;
-    const polled = { logId, isLimited, token, sentAtMs };
+    const { records, claimedAtMs, logId, isLimited, token, origin, sentAtMs } = answer;
+    const polled = { logId, isLimited, token, origin, sentAtMs };
     const lapsesMs = answer.lapsesMs ??
       claimedAtMs + (visibilityMs === 0 ? this.#visibilityMs : visibilityMs);
     return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, polled));

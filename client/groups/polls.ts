@@ -71,6 +71,8 @@ export interface PollAnswer {
   readonly isLimited: boolean | undefined;
   /** Fencing token of the claims; `undefined` if the broker does not support workers. */
   readonly token: number | undefined;
+  /** The `origin` of the records, if the broker reported one for all. */
+  readonly origin: string | undefined;
 }
 
 export class Polls {
@@ -192,11 +194,11 @@ export class Polls {
    * the claims: not before the poll was sent, nor more than an idle timeout ago.
    */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
-    const { records, visible_ms, log_id: logId, limited: isLimited, token } = answer;
+    const { records, visible_ms, log_id: logId, limited: isLimited, token, origin } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
     const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
     const claimedAtMs = Math.max(sentAtMs, leftAtMs);
-    return { records, lapsesMs, logId, isLimited, token, sentAtMs, claimedAtMs };
+    return { records, lapsesMs, logId, isLimited, token, origin, sentAtMs, claimedAtMs };
   }
 
   async #ask(

@@ -94,7 +94,7 @@ async function start<Data, Result>(
     return null;
   }
   return Object.assign(withStoredFields(held, { recordKey, headers }), {
-    id: claim.record.job_id ?? positionId(shard, offset, claim.record.origin),
+    id: claim.record.job_id ?? positionId(shard, offset, claim.origin),
     data: undefined as Data | undefined,
     ...content,
     key: recordKey && fromUtf8(recordKey),

@@ -60,7 +60,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     const claim = job.claim as FelixClaim;
     const { recordKey, record: { job_id, schedule: name, tick_ms, block } } = claim;
     this.#meta = parseMeta(block && claim.header(META_HEADER));
-    this.id = job_id ?? positionId(claim.shard, claim.offset, claim.record.origin);
+    this.id = job_id ?? positionId(claim.shard, claim.offset, claim.origin);
     this.key = recordKey && fromUtf8(recordKey);
     this.name = this.#meta.name;
     this.attempts = claim.attempts;
@@ -77,7 +77,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
   }
 
   get ref(): string {
-    return positionId(this.#claim.shard, this.#claim.offset, this.#claim.record.origin);
+    return positionId(this.#claim.shard, this.#claim.offset, this.#claim.origin);
   }
 
   /** `ref` and `id` without the stream's origin, so that keys made of them survive an upgrade. */

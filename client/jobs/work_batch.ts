@@ -59,8 +59,8 @@ export function batching<Data, Result>(
     let callWhen: (allJoined: Promise<unknown>) => void;
     const outcomes = new Promise((resolve) => callWhen = resolve).then(() => callHandler());
     const runs = batch.map((each, at) => {
-      const { shard, offset, record } = each.held.claim as FelixClaim;
-      const ref = positionId(shard, offset, record.origin);
+      const { shard, offset, origin } = each.held.claim as FelixClaim;
+      const ref = positionId(shard, offset, origin);
       if (!starts[at] || isStopping || joins.has(ref)) return release(each);
       let arrive: () => void;
       arrivals.push(new Promise((resolve) => arrive = resolve));

@@ -185,6 +185,8 @@ export interface GroupRecordsMessage extends WithRequestId {
   readonly limited?: boolean;
   /** If the poll set `worker`: the token to send when acking, nacking or extending these claims. */
   readonly token?: number;
+  /** With `tell_jobs`: the `origin` of all the records, which then do not repeat it. */
+  readonly origin?: string;
 }
 
 /** The response to `group_extend`. */

@@ -180,6 +180,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("visible_ms", U64),
     optional("limited", BOOL),
     optional("token", U32),
+    optional("origin", TEXT),
   ),
   message("group_extended", required("visible_ms", U64), required("request_id", U64)),
   message(

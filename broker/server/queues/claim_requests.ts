@@ -24,7 +24,7 @@ import { offers } from "../negotiation.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
-import { originOf } from "./job_identity.ts";
+import { originOf, sharedOriginOf } from "./job_identity.ts";
 
 const MAX_CONSUMER_BYTES = 128;
 /** The group that a job add names unless the application chooses one. */
@@ -69,9 +69,11 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   const sendsSkipped = offers(client, FEATURE_GROUP_SKIPPED);
   const messageOf = request.tell_jobs ? jobMessage : recordMessage;
   const polledMs = context.wallMs() - waitedMs;
-  const messages = records.map((record) =>
-    messageOf(record, sendsSkipped, originOf(call, record.offset), polledMs)
-  );
+  const origin = request.tell_jobs ? sharedOriginOf(call, records) : undefined;
+  const messages = records.map((record) => {
+    const own = origin === undefined ? originOf(call, record.offset) : undefined;
+    return messageOf(record, sendsSkipped, own, polledMs);
+  });
   const sendsOrigins = offers(client, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
   // Avoid object spreads here: they would cost as much as encoding the response.
   return {
@@ -84,6 +86,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     visible_ms: claim?.visible_ms,
     limited: request.tell_jobs ? group.policy.isLimited : undefined,
     token: worker?.token,
+    origin,
   } as GroupRecordsMessage;
 }
 

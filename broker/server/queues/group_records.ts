@@ -44,7 +44,7 @@ export function recordMessage(record: GroupRecord, sendsSkipped: boolean): Group
 export function jobMessage(
   record: GroupRecord,
   sendsSkipped: boolean,
-  stream: { readonly origin?: string },
+  stream: { readonly origin?: string } | undefined,
   polledMs: number,
 ): GroupRecordMessage {
   const message = Object.assign(recordMessage(record, sendsSkipped), stream);

@@ -24,6 +24,15 @@ export function originOf({ groups }: JournalCall, offset: number): { readonly or
   return origin === undefined ? NO_ORIGIN : { origin };
 }
 
+/** The `origin` of `records`, if they all have the same. */
+export function sharedOriginOf(
+  { groups: { jobs: { ledger } } }: JournalCall,
+  records: readonly { readonly offset: number }[],
+): string | undefined {
+  const origin = records[0] && ledger.originAt(records[0].offset);
+  return records.every(({ offset }) => ledger.originAt(offset) === origin) ? origin : undefined;
+}
+
 /**
  * Whether an offset that was reported with `origin` names a job of this shard. The stream's own
  * origin always does, since a broker of 0.4.0 drops the stored ones.

@@ -166,13 +166,13 @@ async function settle<Result>(
   return { value: splitResults(entry.data!).map(decode) as Result[] };
 }
 
-function placeOf({ scope: { route, group } }: QueueLink, { shard, offset, record }: FelixClaim) {
+function placeOf({ scope: { route, group } }: QueueLink, { shard, offset, origin }: FelixClaim) {
   return {
     namespace: route.namespace,
     queue: route.name,
     group,
     shard,
     offset: Number(offset),
-    origin: record.origin,
+    origin,
   };
 }
