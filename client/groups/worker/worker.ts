@@ -58,7 +58,7 @@ export class ClaimWorker implements GroupWorker {
   readonly #polling = new AbortController();
   readonly #waiting = new Deque<WorkerJob>();
   /** Unsettled records by shard and offset. */
-  readonly #jobs = new Map<string | number, WorkerJob>();
+  #jobs = new Map<string | number, WorkerJob>();
   readonly #counts = { handled: 0n, failed: 0n, nacked: 0n, deadLettered: 0n, staleClaims: 0n };
   /**
    * Schedules the lookup of the group's shards and its retries. It reuses `WorkerPlan` for the
@@ -138,6 +138,8 @@ export class ClaimWorker implements GroupWorker {
       const isLate = job.isStale(nowMs + TICK_MS) || this.#hasWaitedTooLong(job, nowMs);
       if (isLate && this.#waiting.remove(job)) this.#release(plan!, job);
     }
+    // In V8, a busy map's dead tables retain all later ones, and their jobs, until a full GC.
+    this.#jobs = new Map(this.#jobs);
     const { heartbeat } = this.#settings;
     for (const job of this.#jobs.values()) {
       job.abortIfLapsing(nowMs);
