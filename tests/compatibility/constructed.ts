@@ -7,6 +7,7 @@ import type * as now from "@felix/client";
 import type { Kept } from "./kept.ts";
 import type * as v1 from "./released/55b7a79/client.ts";
 import type * as v3 from "./released/8a08cea/client.ts";
+import type * as v5 from "./released/9c3673e/client.ts";
 import type * as v0 from "./released/a769997/client.ts";
 import type * as v2 from "./released/baf0b31/client.ts";
 import type * as v4 from "./released/f3f60c3/client.ts";
@@ -56,4 +57,11 @@ export type Of040 = [
   Kept<v4.JobHandle, now.JobHandle>,
   Kept<v4.AddedJob, now.AddedJob>,
   Kept<v4.JobInfo, now.JobInfo>,
+];
+
+export type Of050 = [
+  Kept<v5.HandlerJob, now.HandlerJob>,
+  Kept<v5.JobHandle, now.JobHandle>,
+  Kept<v5.AddedJob, now.AddedJob>,
+  Kept<v5.ScheduleInfo, now.ScheduleInfo>,
 ];

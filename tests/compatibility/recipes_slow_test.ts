@@ -6,6 +6,7 @@ import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
 import * as v1 from "./recipes/55b7a79.ts";
 import * as v3 from "./recipes/8a08cea.ts";
+import * as v5 from "./recipes/9c3673e.ts";
 import * as v0 from "./recipes/a769997.ts";
 import * as v2 from "./recipes/baf0b31.ts";
 import * as v4 from "./recipes/f3f60c3.ts";
@@ -36,6 +37,11 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "subjects in 0.4.0": [v4.subjects, ["orders.eu.7.paid", "1 true", "12 in Oslo"]],
   "a request in 0.4.0": [v4.request, ["sent to ada"]],
   "a handler's test in 0.4.0": [v4.handlerTest, ["ch_1 label of chair true", "3"]],
+  "the README of 0.5.0": [v5.tour, ["charged 42", "shipped, approved by ada"]],
+  "the last records in 0.5.0": [v5.lastRecords, ["1"]],
+  "a cache with shards in 0.5.0": [v5.shardedCache, ["active"]],
+  "a handler's test in 0.5.0": [v5.handlerTest, ["ch_1"]],
+  "Lambda in 0.5.0": [v5.lambda, ["request-7"]],
 };
 
 function textOf(value: unknown): string {
