@@ -26,6 +26,8 @@ export interface LogCall extends Call {
 export interface JournalCall extends Call {
   readonly shard: StreamShard;
   readonly groups: ShardGroups;
+  /** Whether the client may read the jobs of the request's group. */
+  readonly mayReadGroup: boolean;
   readonly source: WriteSource;
   /** Number of the client's connection; newer ones have higher numbers. */
   readonly connection: number;

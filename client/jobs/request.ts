@@ -7,6 +7,7 @@ import { CallGuard, guarded } from "../call/call_guard.ts";
 import { JobError, OutcomeUnknownError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
 import { AWAITED_UNTIL } from "./job_content.ts";
+import { randomName } from "./job_producer.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobName, JobOptions, RequestOptions } from "./queue_types.ts";
 
@@ -14,7 +15,7 @@ import type { AddedJob, JobName, JobOptions, RequestOptions } from "./queue_type
 const CANCEL_WAIT_MS = 250;
 
 export async function request<Result>(
-  { core, jobs }: QueueLink,
+  { core }: QueueLink,
   add: (fields: JobOptions<JobName>, call: CallOptions) => Promise<AddedJob<unknown, Result>>,
   options: RequestOptions,
 ): Promise<Result> {
@@ -26,7 +27,8 @@ export async function request<Result>(
     priority,
     headers,
     name,
-    id: jobs.newId(),
+    // The id gives access to the result, so no other id of this client may hint at it.
+    id: randomName(),
     attempts: 1,
     [AWAITED_UNTIL]: guard.deadlineMs,
   };

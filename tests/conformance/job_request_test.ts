@@ -22,6 +22,20 @@ async function oneIsCancelled(queue: QueueHandle): Promise<void> {
   assertEquals(await queue.counts(), { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 });
 }
 
+/** A client of `subject` that may add jobs, and has the permissions in `more`. */
+async function publisherOf(
+  broker: DevBroker,
+  namespace: string,
+  subject: string,
+  ...more: string[]
+) {
+  const permissions = [`stream.publish:stream:${broker.tenant}/${namespace}/events`, ...more];
+  return await connectTo(broker, {
+    namespace,
+    token: await broker.mintToken(permissions, subject),
+  });
+}
+
 testsOnOneBroker("requests", { durable: true }, {
   "each caller gets its handler's result": onQueue(async (queue) => {
     await using _worker = queue.work((job) => [job.data, job.header("lang")], { concurrency: 8 });
@@ -59,16 +73,9 @@ testsOnOneBroker("requests", { durable: true }, {
   },
 
   "a caller that may only add awaits and cancels its own requests": async (broker, namespace) => {
-    const publisher = async (name: string) => {
-      const permissions = [`stream.publish:stream:${broker.tenant}/${namespace}/events`];
-      return await connectTo(broker, {
-        namespace,
-        token: await broker.mintToken(permissions, name),
-      });
-    };
     await using client = await connectTo(broker, { namespace });
-    await using ada = await publisher("ada");
-    await using bob = await publisher("bob");
+    await using ada = await publisherOf(broker, namespace, "ada");
+    await using bob = await publisherOf(broker, namespace, "bob");
     const [queue, own, abort] = [
       client.queue("events"),
       ada.queue("events"),
@@ -89,6 +96,57 @@ testsOnOneBroker("requests", { durable: true }, {
     await using _worker = queue.work(({ data }) => data, { concurrency: 8 });
     const numbers = Array.from({ length: 50 }, (_, at) => at);
     assertEquals(await Promise.all(numbers.map((number) => own.request(number))), numbers);
+  },
+
+  "a shared subject reaches no request, and an id only the outcome": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    await using ada = await publisherOf(broker, namespace, "app");
+    await using bob = await publisherOf(broker, namespace, "app");
+    const [queue, release] = [client.queue("events"), Promise.withResolvers<void>()];
+    await using _worker = queue.work(async (job) => {
+      await job.step("sign in", () => "secret");
+      await job.log("secret");
+      await release.promise;
+      if (job.data === "bad") throw new Error("sold out");
+      return "price";
+    }, { onError() {} });
+    const reply = ada.queue("events").request("secret");
+    const { id, ref } = await poll(async () => (await Array.fromAsync(queue.jobs("active")))[0]);
+    try {
+      for (const job of ["0@0", ref!].map((name) => bob.queue("events").job(name))) {
+        await assertRejects(() => job.info(), AuthError);
+        await assertRejects(() => job.cancel({ force: true }), AuthError);
+        // So many waits share a request.
+        await Promise.all(
+          Array.from({ length: 40 }, () => assertRejects(() => job.result(), AuthError)),
+        );
+      }
+    } finally {
+      release.resolve();
+    }
+    assertEquals(await reply, "price");
+    const outcome = { id, ref: id, state: "completed", priority: 0, attempts: 0, result: "price" };
+    assertEquals<object>({ ...await ada.queue("events").job(id).info({ steps: true }) }, outcome);
+    await assertRejects(() => ada.queue("events").request("bad"), JobError, "sold out");
+    await oneIsCancelled(queue);
+  },
+
+  "a caller that may add and read cancels its failed request": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    const read = `group.read:group:${broker.tenant}/${namespace}/events/*`;
+    await using ada = await publisherOf(broker, namespace, "ada", read);
+    await using _worker = client.queue("events").work(() => Promise.reject(new Error("sold out")));
+    await assertRejects(() => ada.queue("events").request(1), JobError, "sold out");
+    await oneIsCancelled(client.queue("events"));
+  },
+
+  "a request's id reaches it after the time of deduplication": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    await using ada = await publisherOf(broker, namespace, "ada");
+    const reply = ada.queue("events").request(1, { timeoutMs: 900_000 });
+    await sleep(IN_MEMORY ? 420_000 : 100);
+    await using _worker = client.queue("events").work(() => "late");
+    assertEquals(await reply, "late");
   },
 
   "any job can expire, and shows no header for it": onQueue(async (queue, client) => {

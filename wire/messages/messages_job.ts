@@ -59,7 +59,7 @@ export interface JobContent {
 
 /** The result of adding one job. */
 export interface JobReceipt {
-  /** Offset of the job's record; absent while it is delayed. */
+  /** Offset of the job's record; absent while it is delayed, or if only its id may name it. */
   readonly offset?: bigint;
   /** A job with this id already exists, and nothing was written. */
   readonly duplicate?: boolean;

@@ -2,13 +2,7 @@
 // A client without permission learns nothing about a group, and a poll whose client has
 // disconnected claims no records.
 
-import {
-  encodeMessage,
-  GROUP_LIST,
-  JOB_LIMITS,
-  readGroupListRequest,
-  WireError,
-} from "@felix/wire";
+import { encodeMessage, GROUP_LIST, readGroupListRequest, WireError } from "@felix/wire";
 import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
 import type { JobAddMessage, JobAddStrictMessage } from "@felix/wire";
 import { AddWriter, DENO_FEATURE_BINARY_ADDS } from "@felix/wire/internal";
@@ -30,8 +24,9 @@ import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { submitWrite } from "../streams/write_steps.ts";
-import { awaitsAll, hasOrigin, nameNewJobs } from "./job_identity.ts";
+import { hasOrigin, nameNewJobs } from "./job_identity.ts";
 import { listGroups } from "./list_groups.ts";
+import { forOwner } from "./own_requests.ts";
 
 const STALE: Refusal = {
   code: "stale_claim",
@@ -138,7 +133,7 @@ export class GroupRequests {
     const denial = this.#denial(request, row, target);
     if (denial !== null) {
       if (!row.servesOwner || !target["stream.publish"]) return this.#end(denial);
-      row = forOwner(row, denial);
+      row = forOwner(row, denial, target["group.read"]);
     }
     const refuse: Refuse = (error) =>
       this.#refuse(request, repeatableRefusal(this.#context, operationOf(request), error));
@@ -271,6 +266,7 @@ export class GroupRequests {
         client: this.#client,
         shard,
         groups,
+        mayReadGroup: target["group.read"],
         source: {
           budget: this.#connection.budgetOf(this.#client),
           submit: (job) => submitWrite(this.#context, job),
@@ -323,16 +319,6 @@ export class GroupRequests {
 
 function isAdd(request: Message): request is JobAddMessage | JobAddStrictMessage {
   return request.type === "deno.job_add" || request.type === "deno.job_add_strict";
-}
-
-/** The row for a caller that lacks its permissions: `denial`, unless the jobs are its own. */
-function forOwner(row: Row, denial: Refusal): Row {
-  const handle: Row["handle"] = async (request, call) => {
-    const isTooMany = "ids" in request && "offsets" in request &&
-      request.ids.length + request.offsets.length > JOB_LIMITS.waitBatch;
-    return !isTooMany && await awaitsAll(request, call) ? await row.handle(request, call) : denial;
-  };
-  return { ...row, createsNoGroup: true, handle };
 }
 
 /**

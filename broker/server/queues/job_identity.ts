@@ -1,14 +1,10 @@
-// Ties a job to the stream that it was added to, and to the caller that awaits it (spec/jobs.md §1,
-// §6). Rule: neither changes with a failover, an upgrade, a restore or a new token.
+// Ties a job to the stream that it was added to (spec/jobs.md §1).
+// Rule: a job's origin does not change with a failover, an upgrade or a restore.
 
-import type { Message } from "@felix/wire";
-import { createHash } from "node:crypto";
-import type { JobReference, StreamShard } from "../../core/mod.ts";
-import type { ClientInfo } from "../negotiation.ts";
+import type { StreamShard } from "../../core/mod.ts";
 import { writes } from "../record_forms.ts";
 import type { JournalCall } from "../request_types.ts";
 
-const OWNER_BYTES = 16;
 const NO_ORIGIN = {};
 
 /** Makes the ids of a shard's new jobs name its stream, unless that has no identity. */
@@ -43,36 +39,4 @@ export function hasOrigin(call: JournalCall, origin: string, offset: bigint): bo
 
 function nameOf({ stream: { definition } }: StreamShard): string {
   return (definition.incarnation ?? definition.creation ?? 0).toString(36);
-}
-
-/** What a job's terms store of the principal that awaits it in `group`. */
-export function ownerOf({ grants }: ClientInfo, group: string | undefined): Uint8Array {
-  const hash = createHash("sha256").update(JSON.stringify([grants.subject, group]));
-  return hash.digest().subarray(0, OWNER_BYTES);
-}
-
-/** Whether the caller awaits every job that a request names. @throws {StorageError} */
-export async function awaitsAll(
-  request: Message,
-  { client, groups }: JournalCall,
-): Promise<boolean> {
-  if (!("group" in request)) return false;
-  const own = ownerOf(client, request.group);
-  for (const job of referencesOf(request)) {
-    const owner = await groups.queries.ownerOf(job);
-    if (!own.every((byte, at) => byte === owner?.[at])) return false;
-  }
-  return true;
-}
-
-function referencesOf(request: Message): JobReference[] {
-  if (request.type === "deno.job_wait") {
-    const { offsets, ids, nonces } = request;
-    return [
-      ...offsets.map(Number),
-      ...ids.map((id, at) => ({ id, request: nonces?.[at] || undefined })),
-    ];
-  }
-  const { id = "", offset, nonce } = request as Extract<Message, { type: "deno.job_get" }>;
-  return [offset === undefined ? { id, request: nonce } : Number(offset)];
 }

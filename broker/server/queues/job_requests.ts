@@ -28,7 +28,8 @@ import { forbidden, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite, countWrite } from "../streams/write_steps.ts";
-import { originOf, ownerOf } from "./job_identity.ts";
+import { originOf } from "./job_identity.ts";
+import { ownerOf } from "./own_requests.ts";
 
 const NO_OWNER = new Uint8Array(0);
 const DEFAULT_DEDUPE_MS = 300_000;
@@ -62,9 +63,13 @@ export async function add(
   const added = await groups.jobs.add({ producer, sequence, jobs, source }, retainedGroup(request));
   let records = 0;
   let payloadBytes = 0;
-  const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
+  const receipts = added.map(({ offset, isDuplicate, request: nonce }, at): wire.JobReceipt => {
+    // A client that knows a job's offset names the job by it, which needs a permission to read.
+    const isNamedById = !call.mayReadGroup && request.jobs[at]!.awaited && jobs[at]!.id !== null;
     const receipt = offset === null
-      ? { nonce: request! }
+      ? { nonce: nonce! }
+      : isNamedById
+      ? {}
       : { offset: BigInt(offset), ...originOf(call, offset) };
     if (isDuplicate) return { ...receipt, duplicate: true };
     records++;
