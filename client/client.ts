@@ -38,6 +38,7 @@ import { retentionOf } from "./jobs/queue_settings.ts";
 import type { QueueHandle, QueueOptions, QueueSummary } from "./jobs/queue_types.ts";
 import { withCredentials } from "./config/credential_options.ts";
 import * as known from "./internal/known_options.ts";
+import { typeOf } from "./internal/option_names.ts";
 import type { Broker } from "./connection/broker.ts";
 import type { ClientCore } from "./connection/client_core.ts";
 import { controlPlaneLink } from "./connection/control_plane_link.ts";
@@ -564,6 +565,11 @@ export async function connect(
   options: ConnectOptions | CredentialConnectOptions,
   sharing?: Sharing,
 ): Promise<FelixClient> {
+  if (Object(options) !== options) {
+    const message = `connect takes { addresses, tenant, token } or { credentials }, not ` +
+      `${typeOf(options)}; without an argument it finds \`felix dev\``;
+    throw new InvalidArgumentError({ message, operation: "connect" });
+  }
   if ("credentials" in options) options = await withCredentials(options);
   const settings = await resolveSettings(options);
   options.signal?.throwIfAborted();

@@ -10,7 +10,7 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
  *
  * Without options, it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
  * other variables of `configFromEnv`), and falls back to `.felix/dev.json`, which `felix dev`
- * writes.
+ * writes, in the working directory or the nearest folder above it.
  *
  * @example
  * ```ts

@@ -287,7 +287,7 @@ export function ambientOptions(): ConnectOptions {
   const development = isGiven ? null : readDevelopment();
   const options = development === null ? given : under(given, developmentOptions(development));
   const variables = ` or FELIX_CREDENTIALS_FILE${mayRead ? "" : " and pass --allow-env"}`;
-  return complete(options, `${variables}, or run \`felix dev\` in this directory`);
+  return complete(options, `${variables}, or run \`felix dev\` in this directory or one above it`);
 }
 
 /** Whether environment variables can be read; false in Deno without `--allow-env`. */

@@ -52,6 +52,9 @@ const HINTS: Readonly<Record<string, string>> = {
   token_expired: ": the token has expired",
 };
 
+/** The client's advice for a missing stream or cache, which does not apply over HTTP. */
+const CLIENT_HINT = /; create it with `felix \w+ create`, or with \{ create: true \}.*/;
+
 /** An error that the gateway itself raises, as opposed to one from a broker. */
 export class Problem extends Error {
   override readonly name = "Problem";
@@ -92,7 +95,8 @@ export function describe(error: unknown): z.infer<typeof PROBLEM> | null {
     title: STATUS_CODES[status]!,
     status,
     code: error.outcomeUnknown ? "outcome_unknown" : error.code,
-    detail: error.message + (HINTS[String(reason)] ?? HINTS[error.code] ?? ""),
+    detail: error.message.replace(CLIENT_HINT, "") +
+      (HINTS[String(reason)] ?? HINTS[error.code] ?? ""),
     outcome: error.outcomeUnknown ? "unknown" : "refused",
     retryable: status === 429 || status === 503,
     ...reason !== undefined && { reason: String(reason) },

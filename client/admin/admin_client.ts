@@ -1,5 +1,7 @@
 // Client for the control plane's REST API, grouped by resource. It needs only `fetch`.
 
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { typeOf } from "../internal/option_names.ts";
 import { currentRoots, fetchFollowing } from "../token/current_roots.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
 import { printWarning } from "../internal/option_names.ts";
@@ -103,8 +105,8 @@ const OPTIONS: Known<AdminOptions> = {
   caCerts: true,
   timeoutMs: true,
   retries: true,
-  fetch: true,
-  onWarning: true,
+  fetch: "function",
+  onWarning: "function",
 };
 
 /**
@@ -163,6 +165,10 @@ export class AdminClient implements Disposable {
    * @throws {InvalidArgumentError} an address is invalid, or there is none
    */
   constructor(options: AdminOptions | CredentialAdminOptions = ambientAdminOptions()) {
+    if (Object(options) !== options) {
+      const message = `AdminClient takes { url, token } or { credentials }, not ${typeOf(options)}`;
+      throw new InvalidArgumentError({ message, operation: "admin" });
+    }
     if ("credentials" in options) options = adminOptionsOf(options);
     const { namespace = "default", caCerts, token } = options;
     this.#trusting = caCerts === undefined ? null : fetchFollowing(currentRoots(caCerts, token));

@@ -129,7 +129,7 @@ export interface Streams {
 const PATCH: Known<StreamPatch> = {
   consistency: true,
   delivery: true,
-  durable: true,
+  durable: "boolean",
   replicationFactor: true,
   retention: { maxAgeSeconds: true, maxSizeBytes: true },
 };

@@ -350,6 +350,9 @@ export class FelixCache implements VersionedCache {
     keys: readonly string[],
     options: CallOptions = {},
   ): Promise<Map<string, Uint8Array>> {
+    if (typeof keys === "string") {
+      this.#core.hooks.optionNames.warnOnce("cache.getMany needs an array of keys, not a string");
+    }
     const unique = [...new Set(keys)];
     const values = await Promise.all(unique.map((key) => this.get(key, options)));
     const found = new Map<string, Uint8Array>();

@@ -3,6 +3,7 @@
 
 import { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
+import type { OptionNames } from "../internal/option_names.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { ShardWatch } from "./shard_watch.ts";
 import type { FeedItem } from "./watch_types.ts";
@@ -10,6 +11,7 @@ import type { FeedItem } from "./watch_types.ts";
 /** The per-shard watches to merge into one, and the settings of the merged watch. */
 export interface MergeSetup<I extends FeedItem> {
   readonly shards: readonly ShardWatch[];
+  readonly optionNames: OptionNames;
   readonly retained: boolean;
   readonly onLag: "rewatch" | "end";
   /** Selects the items to yield. */
@@ -61,6 +63,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
   }
 
   next(options?: CallOptions): Promise<I | null> {
+    this.#setup.optionNames.isObject("watch.next", options);
     if (options?.signal?.aborted) return Promise.reject(options.signal.reason);
     const item = this.#waiters.size === 0 ? this.#poll() : undefined;
     if (item !== undefined) return Promise.resolve(item);

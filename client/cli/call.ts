@@ -15,6 +15,7 @@ import type { CommandHost } from "./host.ts";
 import { bytesMember, joinBytes, jsonLine, printable } from "./output/text.ts";
 import { visible } from "./output/visible_text.ts";
 import { decodeFile } from "../runtime/decode_file.ts";
+import { findUpwards } from "../runtime/fetch.ts";
 
 /** Dial settings: short enough for interactive use, long enough for a slow network. */
 const DIAL = { dialTimeoutMs: 3000, reconnect: { attempts: 2 } };
@@ -76,8 +77,13 @@ export class Call {
   }
 
   /** Text of the file that `deno task dev` writes; `null` when there is none. */
-  developmentText(): Promise<string | null> {
-    return this.textOf(this.host.environment["FELIX_DEV_FILE"] || DEVELOPMENT_FILE);
+  async developmentText(): Promise<string | null> {
+    const { flags, host: { environment } } = this;
+    if (environment["FELIX_DEV_FILE"]) return await this.textOf(environment["FELIX_DEV_FILE"]);
+    // A broker that runs in a folder further up never takes the place of one that was chosen.
+    const isChosen = flags.has("brokers") || environment["FELIX_BROKERS"] ||
+      (await this.contexts()).current !== null;
+    return await this.textOf(isChosen ? DEVELOPMENT_FILE : findUpwards(DEVELOPMENT_FILE));
   }
 
   /** A text file; `null` when there is none. */

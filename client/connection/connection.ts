@@ -266,11 +266,19 @@ function serverNameFor(core: ClientCore, host: string): string {
   return core.settings.serverName ?? (isIpLiteral(host) ? "localhost" : host);
 }
 
+/** How rustls and OpenSSL report a certificate whose CA they do not know. */
+const UNTRUSTED = /UnknownIssuer|unable to (?:verify the first|get (?:local )?issuer)|self.signed/i;
+const UNTRUSTED_HINT = "name the broker's CA in tls.caFile, FELIX_CA_FILE or --ca-file";
+
 function dialFailure(error: unknown, broker: string): FelixError {
   if (error instanceof FelixError) return error;
   const code = (error as { code?: unknown } | null)?.code;
   const text = error instanceof Error ? error.message : String(error);
-  const hint = REJECTED.test(text) ? `; ${REJECTED_HINT}` : "";
+  const hint = UNTRUSTED.test(text)
+    ? `; ${UNTRUSTED_HINT}`
+    : REJECTED.test(text)
+    ? `; ${REJECTED_HINT}`
+    : "";
   return new ConnectionError(code === "handshake_failed" ? "handshake" : "dial", {
     message: `cannot connect to ${broker}: ${text}${hint}`,
     operation: "connect",

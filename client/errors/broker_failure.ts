@@ -68,8 +68,13 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
     case "forbidden":
     case "revoked":
       return new AuthError(refusal.code, init);
-    case "not_found":
-      return new NotFoundError(init);
+    case "not_found": {
+      const kind = /^(stream|cache)(?: scope)? not found/.exec(refusal.message)?.[1];
+      return new NotFoundError({
+        ...init,
+        message: init.message + (kind ? howToCreate(kind) : ""),
+      });
+    }
     case "shard_unavailable":
       return new ShardUnavailableError(init);
     case "not_leader":
@@ -91,6 +96,11 @@ export function errorFromRefusal(refusal: BrokerRefusal, context: FailureContext
     default:
       return new FelixError(refusal.code, init);
   }
+}
+
+/** The end of the message for a stream or cache that does not exist. */
+export function howToCreate(kind: string): string {
+  return `; create it with \`felix ${kind} create\`, or with { create: true } in the client`;
 }
 
 /** Whether a job's attempt failed because its claim expired. */

@@ -273,6 +273,10 @@ export class FelixGroup implements GroupHandle {
   }
 
   consume(handler: ClaimHandler, options: GroupWorkerOptions = {}): GroupWorker {
+    if (typeof handler !== "function") {
+      const message = "the handler must be a function";
+      throw new InvalidArgumentError({ message, operation: "group.consume" });
+    }
     // Pass the handler a plain context object instead of the internal job. The getter creates the
     // abort signal only on demand.
     const run: WorkerHandler = (claim, job) =>

@@ -2,6 +2,7 @@
 // options have a name that its table here lacks.
 
 export const CALL = { signal: true, timeoutMs: true } as const;
+export const SIGNAL = { signal: true } as const;
 export const NAMESPACE = { namespace: true } as const;
 export const HANDLE = { ...NAMESPACE, create: true } as const;
 export const OWNERS = { ...CALL, namespace: true } as const;
@@ -14,8 +15,8 @@ export const PUBLISH = {
   ...PRODUCE,
   ack: true,
   delivery: true,
-  retrySafe: true,
-  spread: true,
+  retrySafe: "boolean",
+  spread: "boolean",
   delayMs: true,
   expectedOffset: true,
   logId: true,
@@ -53,7 +54,7 @@ const FOLLOW = {
   last: true,
   subjects: true,
   queueCapacity: true,
-  follow: true,
+  follow: "boolean",
 } as const;
 export const CREATE_TOKEN = {
   ...CALL,
@@ -65,7 +66,7 @@ export const CREATE_TOKEN = {
 } as const;
 export const SUBSCRIBE = { ...FOLLOW, shard: true, end: true } as const;
 export const SHARDED = { ...FOLLOW, shards: true, resume: true } as const;
-export const DELETE = { ...CALL, idempotentRetry: true } as const;
+export const DELETE = { ...CALL, idempotentRetry: "boolean" } as const;
 export const PUT = { ...DELETE, ttlMs: true } as const;
 export const DELETE_IF = { ...CALL, logId: true } as const;
 export const PUT_IF = { ...DELETE_IF, ttlMs: true } as const;
@@ -76,7 +77,7 @@ export const MIRROR = { ...CALL, prefix: true } as const;
 export const WATCH = {
   ...MIRROR,
   key: true,
-  retained: true,
+  retained: "boolean",
   from: true,
   shard: true,
   onLag: true,
@@ -89,15 +90,15 @@ export const GROUP = {
   assumedVisibilityMs: true,
 } as const;
 export const CLAIM = { ...CALL, max: true, waitMs: true, visibilityMs: true } as const;
-export const FAIL = { ...CALL, retry: true, delayMs: true } as const;
+export const FAIL = { ...CALL, retry: "boolean", delayMs: true } as const;
 export const POLL = {
   ...CALL,
   maxRecords: true,
   waitMs: true,
   visibilityMs: true,
-  reclaim: true,
+  reclaim: "boolean",
 } as const;
-export const SEEK = { ...CALL, ifNew: true } as const;
+export const SEEK = { ...CALL, ifNew: "boolean" } as const;
 export const DEAD_LETTER = { ...CALL, reason: true } as const;
 export const NACK = { ...DEAD_LETTER, delayMs: true } as const;
 export const CONSUME = {
@@ -105,9 +106,9 @@ export const CONSUME = {
   prefetch: true,
   waitMs: true,
   visibilityMs: true,
-  heartbeat: true,
+  heartbeat: "boolean",
   retry: { baseMs: true, maxMs: true, maxAttempts: true },
-  onError: true,
+  onError: "function",
   signal: true,
   drainMs: true,
 } as const;
@@ -130,26 +131,27 @@ const JOB = {
   dedupeMs: true,
   delayMs: true,
   at: true,
-  replace: true,
+  replace: "boolean",
   idempotencyKey: true,
 } as const;
 export const ADD = { ...CALL, ...JOB } as const;
 export const REQUEST = { ...CALL, key: true, priority: true, headers: true, name: true } as const;
 export const NEW_JOB = { ...JOB, data: true } as const;
-export const JOBS = { ...CALL, newestFirst: true, previewBytes: true } as const;
-export const JOB_INFO = { ...CALL, steps: true } as const;
+export const JOBS = { ...CALL, newestFirst: "boolean", previewBytes: true } as const;
+export const JOB_INFO = { ...CALL, steps: "boolean" } as const;
 export const RETRY_JOB = { ...CALL, rerun: true } as const;
 export const RESTART = { delayMs: true, keep: true } as const;
-export const CANCEL_JOB = { ...CALL, force: true } as const;
+export const CANCEL_JOB = { ...CALL, force: "boolean" } as const;
 export const STEP = {
   attempts: true,
   backoff: { baseMs: true, maxMs: true },
   timeoutMs: true,
-  retryIf: true,
+  retryIf: "function",
 } as const;
+export const WORK = { steps: STEP, onError: "function" } as const;
 export const WAIT_FOR = { timeoutMs: true } as const;
-export const RETRY_AFTER = { wholeKey: true } as const;
-export const DRAIN_JOBS = { ...CALL, delayed: true } as const;
+export const RETRY_AFTER = { wholeKey: "boolean" } as const;
+export const DRAIN_JOBS = { ...CALL, delayed: "boolean" } as const;
 export const SCHEDULE = { ...CALL, ...JOB_FIELDS } as const;
 export const CONNECT = {
   ...CALL,
@@ -158,16 +160,16 @@ export const CONNECT = {
   namespace: true,
   token: true,
   serverName: true,
-  tls: { caCerts: true, caFile: true, clientCert: true, offerAlpn: true },
+  tls: { caCerts: true, caFile: true, clientCert: true, offerAlpn: "boolean" },
   clientName: true,
-  discovery: true,
+  discovery: "boolean",
   pools: {
     topology: true,
     event: { connections: true },
     cache: { connections: true, streamsPerConnection: true },
     publish: { connections: true, streamsPerConnection: true, sharding: true, shardStreams: true },
     shared: { maxConnections: true, streamsPerConnection: true },
-    eager: true,
+    eager: "boolean",
   },
   reconnect: { attempts: true, backoffMs: true, maxBackoffMs: true, deadlineMs: true },
   limits: {
@@ -176,11 +178,11 @@ export const CONNECT = {
     cacheInflight: true,
     eventRouterMaxPending: true,
   },
-  publish: { ack: true, ackOnCommit: true },
+  publish: { ack: true, ackOnCommit: "boolean" },
   subscribe: READER,
-  publishers: true,
-  times: true,
-  tracing: true,
+  publishers: "boolean",
+  times: "boolean",
+  tracing: "boolean",
   requestTimeoutMs: true,
   dialTimeoutMs: true,
   keepAliveMs: true,
@@ -189,8 +191,8 @@ export const CONNECT = {
   logger: true,
   hooks: true,
   transport: true,
-  webSocketUrl: true,
-  mapAddress: true,
-  controlPlane: { url: true, token: true, caCerts: true, fetch: true },
+  webSocketUrl: "function",
+  mapAddress: "function",
+  controlPlane: { url: true, token: true, caCerts: true, fetch: "function" },
   windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;

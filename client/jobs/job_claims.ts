@@ -120,6 +120,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
 
   async extend(visibilityMs: number, options: CallOptions = {}): Promise<number> {
     const operation = "claim.extend";
+    this.#link.core.hooks.optionNames.check(operation, options, known.CALL);
     whole(visibilityMs, "visibilityMs", 1, JOB_LIMITS.timeMs, operation);
     const leftMs = (this.#held.deadlineMs ?? Infinity) - Date.now();
     if (leftMs < 1) throw new StaleClaimError({ message: "the job has timed out", operation });
@@ -129,6 +130,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
 
   async report({ progress, logs = [] }: types.JobReport, options: CallOptions = {}): Promise<void> {
     const operation = "claim.report";
+    this.#link.core.hooks.optionNames.check(operation, options, known.CALL);
     const { shard, offset, attempts, token, logId } = this.#held;
     if (token === undefined) {
       const message = "progress needs a receipt from a broker of 0.3.0 or later";
@@ -148,6 +150,7 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
   }
 
   async complete(result?: Result, options: CallOptions = {}): Promise<void> {
+    this.#link.core.hooks.optionNames.check("claim.complete", options, known.CALL);
     const outcome = resultOf(this.#link.codec, result, "claim.complete");
     if (outcome.resultError !== undefined) await this.#claim.complete(outcome);
     else await this.#claim.ack({ ...options, result: outcome.result });

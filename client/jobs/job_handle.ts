@@ -168,6 +168,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   async *follow(
     options: Pick<CallOptions, "signal"> = {},
   ): AsyncGenerator<JobInfo<Data, Result>> {
+    this.#link.core.hooks.optionNames.check("job.follow", options, known.SIGNAL);
     const guard = new CallGuard("job.follow", options, Infinity);
     const call = { signal: guard.signal, timeoutMs: FOLLOW_MS + 10_000 };
     try {
@@ -227,6 +228,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   }
 
   async promote(options: CallOptions = {}): Promise<boolean> {
+    this.#link.core.hooks.optionNames.check("job.promote", options, known.CALL);
     return (await this.#change("deno.job_promote", {}, options))?.found ?? false;
   }
 

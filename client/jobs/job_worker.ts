@@ -26,6 +26,8 @@ import { StoredErrors } from "./steps/stored_value.ts";
 const OPERATION = "queue.work";
 /** How long a worker caches the queue's backoff setting, and the timeout for fetching it. */
 const BACKOFF = { maxAgeMs: 5000, timeoutMs: 1000 };
+/** How many dead jobs a worker without `onError` logs. */
+const DEATHS = { max: 10, perMs: 60_000 };
 
 /** Key of a worker's option: the back-off of a job if neither it nor its queue has one. */
 export const FALLBACK_BACKOFF = Symbol("fallback back-off");
@@ -60,6 +62,7 @@ export class JobRunner<Data> {
   readonly #orphans: Orphans;
   /** The abort reason of parked jobs; shared, because creating a stack trace is expensive. */
   readonly #parked = new ClosedError({ message: "the job will run again", operation: OPERATION });
+  #deaths = { sinceMs: -Infinity, count: 0 };
   #queueBackoff = { askedMs: -Infinity, value: Promise.resolve<JobBackoff | undefined>(undefined) };
 
   constructor(
@@ -79,9 +82,9 @@ export class JobRunner<Data> {
       const message = "a step's error has a class that the worker's `errors` do not list";
       link.core.hooks.log("info", message, { queue: link.group.stream, class: name });
     });
-    const { steps = {} } = options;
+    const { steps = {}, onError } = options;
     refuse(steps && typeof steps === "object" ? null : "steps must be an object", OPERATION);
-    link.core.hooks.optionNames.check(OPERATION, { steps }, { steps: known.STEP });
+    link.core.hooks.optionNames.check(OPERATION, { steps, onError }, known.WORK);
     checkStepOptions(steps, OPERATION);
     const { maxAttempts } = this.#retry;
     let hasWarned = options.onError !== undefined;
@@ -164,9 +167,22 @@ export class JobRunner<Data> {
     if (verdict === "nack") verdict = await this.#withBackoff(job, claim.shard);
     if (verdict === "deadLetter" || (verdict !== "ack" && job.isLastAttempt)) {
       await job.recordDeath(error);
+      if (this.#options.onError === undefined) this.#reportDeath(job, failure.reason);
     }
     const settlement = settlementOf(verdict, this.#retry, attempts, core.random(), failure);
     return this.#outcome(job, claim, settlement, true);
+  }
+
+  /** Logs a dead job, unless so many are dying that the log would be flooded. */
+  #reportDeath({ id, attempts }: RunningJob<Data>, reason: string): void {
+    const [{ core, group }, nowMs] = [this.#link, monotonicMs()];
+    if (nowMs - this.#deaths.sinceMs >= DEATHS.perMs) this.#deaths = { sinceMs: nowMs, count: 0 };
+    if (++this.#deaths.count > DEATHS.max) return;
+    const more = this.#deaths.count < DEATHS.max ? "" : "; no more are logged for up to a minute";
+    const [job, why] = [id, reason].map((text) => JSON.stringify(text));
+    core.hooks.warn(
+      `job ${job} of ${group.stream} is dead after attempt ${attempts}: ${why}${more}`,
+    );
   }
 
   /** The verdict of `onError`, if it gives one. */

@@ -89,7 +89,7 @@ export class FelixQueue<Data, Result, Input = Data>
     optionNames.check(operation, options, known.CALL);
     const isList = Array.isArray(jobs) && jobs.every((job) => "data" in Object(job));
     refuse(isList ? null : "jobs must be an array of { data, ...options }", operation);
-    for (const job of jobs) optionNames.check<NewJob<Input>>(operation, job, known.NEW_JOB);
+    for (const job of jobs) optionNames.check<NewJob<unknown>>(operation, job, known.NEW_JOB);
     return await this.#add(operation, jobs, options);
   }
 
@@ -105,6 +105,7 @@ export class FelixQueue<Data, Result, Input = Data>
     handler: (job: types.WorkflowJob<Data>) => Result | Promise<Result>,
     options: types.WorkOptions<Data> = {},
   ): GroupWorker {
+    this.#core.hooks.optionNames.isObject("queue.work", options);
     return work(this.#link, this.#schema, handler, options);
   }
 
@@ -112,6 +113,7 @@ export class FelixQueue<Data, Result, Input = Data>
     handler: types.BatchHandler<Data, Result>,
     options: types.BatchOptions<Data> = {},
   ): GroupWorker {
+    this.#core.hooks.optionNames.isObject("queue.workBatch", options);
     return work(this.#link, this.#schema, ...batching(handler, options));
   }
 
@@ -125,6 +127,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   events(options: Pick<CallOptions, "signal"> = {}): Promise<types.QueueEvents> {
+    this.#core.hooks.optionNames.check("queue.events", options, known.SIGNAL);
     return followQueue(this.#link, options.signal);
   }
 
@@ -166,6 +169,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   async counts(options: CallOptions = {}): Promise<types.JobCounts> {
+    this.#core.hooks.optionNames.check("queue.counts", options, known.CALL);
     const counts = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
     let parked = 0;
     for (const shard of await this.#link.askAll("deno.queue_describe", {}, options)) {
@@ -260,12 +264,14 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   async unschedule(name: string, options: CallOptions = {}): Promise<boolean> {
+    this.#core.hooks.optionNames.check("queue.unschedule", options, known.CALL);
     refuse(nameProblem("a schedule's name", name), "queue.unschedule");
     const answers = await this.#link.askAll("deno.schedule_delete", { name }, options);
     return answers.some(({ found }) => found);
   }
 
   async schedules(options: CallOptions = {}): Promise<types.ScheduleInfo<Data>[]> {
+    this.#core.hooks.optionNames.check("queue.schedules", options, known.CALL);
     const all: types.ScheduleInfo<Data>[] = [];
     const date = (ms: bigint): Date => new Date(Number(ms));
     for await (const [, schedule] of this.#schedules(options)) {
@@ -292,6 +298,7 @@ export class FelixQueue<Data, Result, Input = Data>
     name: string,
     options: CallOptions = {},
   ): Promise<types.AddedJob<Data, Result>> {
+    this.#core.hooks.optionNames.check("queue.runSchedule", options, known.CALL);
     const [operation, link] = ["queue.runSchedule", this.#link];
     for await (const [shard, schedule] of this.#schedules(options)) {
       if (schedule.name !== name) continue;
@@ -311,6 +318,8 @@ export class FelixQueue<Data, Result, Input = Data>
     change: Partial<types.QueueSettings>,
     options: CallOptions = {},
   ): Promise<types.QueueSettings> {
+    this.#core.hooks.optionNames.check("queue.configure", options, known.CALL);
+    this.#core.hooks.optionNames.isObject("queue.configure", change);
     return await this.#link.recreating(() => configure(this.#link, change, false, options));
   }
 
@@ -324,6 +333,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   async settings(options: CallOptions = {}): Promise<types.QueueSettings> {
+    this.#core.hooks.optionNames.check("queue.settings", options, known.CALL);
     const answers = await this.#link.askAll("deno.queue_describe", {}, options);
     return settingsOf(answers.map(({ settings }) => settings));
   }

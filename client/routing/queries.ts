@@ -12,6 +12,7 @@ import type {
   ShardOwnersViewMessage,
 } from "@felix/wire";
 import { NotFoundError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import { howToCreate } from "../errors/broker_failure.ts";
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { ClientCore } from "../connection/client_core.ts";
@@ -224,7 +225,7 @@ function notFound(
   kind: "stream" | "cache",
   context: { readonly operation: string; readonly resource: string },
 ): NotFoundError {
-  const message = `${kind} not found: ${context.resource}`;
+  const message = `${kind} not found: ${context.resource}${howToCreate(kind)}`;
   return new NotFoundError({ message, ...context, retryable: true });
 }
 

@@ -14,6 +14,11 @@ export function readLocalFile(_path: string | URL): string {
   throw unsupported("files");
 }
 
+/** Returns `path`: browsers have no folders to search. */
+export function findUpwards(path: string): string {
+  return path;
+}
+
 /** Always throws: browsers take no custom CAs. @throws {UnsupportedError} `runtime_unsupported` */
 export function fetchTrusting(_caCerts: readonly string[]): TrustingFetch {
   throw unsupported("custom root certificates");

@@ -118,6 +118,9 @@ function race(
 function combined(failures: readonly TransportError[]): TransportError {
   const cause = failures.find(isRejection) ?? failures[0]!;
   if (failures.length === 1) return cause;
+  // The port has a TLS listener, so the missing QUIC add-on is not the problem.
+  const lacksQuic = failures.some(({ code }) => code === "unsupported");
+  if (lacksQuic && isRejection(cause) && /certificate/i.test(cause.message)) return cause;
   const reasons = failures.map(({ code, message }) => {
     if (code !== "unsupported") return message;
     return "a broker without a TCP listener needs QUIC: install @matrixai/quic";

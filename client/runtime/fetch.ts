@@ -13,6 +13,7 @@ export interface TrustingFetch {
 interface Builtins {
   "node:fs": typeof import("node:fs");
   "node:https": typeof import("node:https");
+  "node:path": typeof import("node:path");
   "node:tls": typeof import("node:tls");
 }
 
@@ -28,6 +29,33 @@ function builtin<Name extends keyof Builtins>(name: Name, advice: string): Built
 export function readLocalFile(path: string | URL): string {
   if ("Deno" in globalThis) return decodeFile(Deno.readFileSync(path));
   return decodeFile(builtin("node:fs", "pass a token instead of a file").readFileSync(path));
+}
+
+/**
+ * Finds the relative `path` in the working directory or the nearest folder above it, up to the root
+ * of a git repository; `path` itself if there is none. A file of another owner than the working
+ * directory's does not count, since any user can put one into a folder such as `/tmp`.
+ */
+export function findUpwards(path: string): string {
+  const advice = "pass the options to connect";
+  const { dirname, join, resolve } = builtin("node:path", advice);
+  const stat = (path: string): { readonly uid: number | null } | undefined => {
+    try {
+      if (!("Deno" in globalThis)) return builtin("node:fs", advice).statSync(path);
+      // Ask first, or Deno would prompt for each folder.
+      const { state } = Deno.permissions.querySync({ name: "read", path });
+      return state === "granted" ? Deno.statSync(path) : undefined;
+    } catch {
+      return undefined;
+    }
+  };
+  const here = stat(".");
+  if (here === undefined || stat(path) !== undefined) return path;
+  for (let folder = resolve(); folder !== dirname(folder) && !stat(join(folder, ".git"));) {
+    folder = dirname(folder);
+    if (stat(join(folder, path))?.uid === here.uid) return join(folder, path);
+  }
+  return path;
 }
 
 /**

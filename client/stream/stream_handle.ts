@@ -199,6 +199,7 @@ export class FelixStream implements StreamHandle {
     records: readonly KeyedRecord[],
     options: PublishManyOptions = {},
   ): Promise<PromiseSettledResult<PublishResult>[]> {
+    this.#parts.core.hooks.optionNames.isObject("publishMany", options);
     return await publishMany(records, options, (batch, keyed) => this.publishBatch(batch, keyed));
   }
 
@@ -276,6 +277,7 @@ export class FelixStream implements StreamHandle {
   }
 
   group(name: string, options: StreamGroupOptions = {}): GroupHandle {
+    this.#parts.core.hooks.optionNames.isObject("group", options);
     return this.#parts.group(name, options);
   }
 

@@ -148,6 +148,7 @@ class MergedSubscription implements ShardedSubscription {
   }
 
   async next(options?: CallOptions): Promise<ShardItem | null> {
+    this.#context.core.hooks.optionNames.isObject("subscription.next", options);
     options?.signal?.throwIfAborted();
     const ready = this.#poll();
     if (ready !== undefined) return ready;

@@ -4,6 +4,7 @@
 import { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
 import { ClosedError } from "../errors/classes.ts";
+import type { OptionNames } from "../internal/option_names.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { FelixEvent, ReceivedEvent } from "./event.ts";
 import type { FeedStats } from "./event_feed.ts";
@@ -87,6 +88,7 @@ export class EventSubscription implements Subscription {
   /** Called when `poll` has an event, or the subscription has ended. */
   onReady: () => void = () => undefined;
   readonly #source: EventSource;
+  readonly #optionNames: OptionNames;
   readonly #waiters: Deque<Waiter> = new Deque();
   #last: ReceivedEvent | null = null;
   #delivered = 0;
@@ -99,7 +101,8 @@ export class EventSubscription implements Subscription {
   #rejectCaughtUp!: (error: unknown) => void;
 
   /** Delivers the events of `source`. */
-  constructor(source: EventSource) {
+  constructor(source: EventSource, optionNames: OptionNames) {
+    this.#optionNames = optionNames;
     this.#source = source;
     this.caughtUp = new Promise((resolve, reject) => {
       this.#resolveCaughtUp = resolve;
@@ -165,6 +168,7 @@ export class EventSubscription implements Subscription {
   }
 
   next(options?: CallOptions): Promise<FelixEvent | null> {
+    this.#optionNames.isObject("subscription.next", options);
     if (options?.signal?.aborted) return Promise.reject(options.signal.reason);
     const event = this.#waiters.size === 0 ? this.#take() : undefined;
     if (event !== undefined) return Promise.resolve(event);
@@ -172,6 +176,7 @@ export class EventSubscription implements Subscription {
   }
 
   readBatch(max: number, options?: CallOptions): Promise<FelixEvent[]> {
+    this.#optionNames.isObject("subscription.readBatch", options);
     if (options?.signal?.aborted) return Promise.reject(options.signal.reason);
     const wanted = Math.max(1, Math.floor(max));
     const events = this.#waiters.size === 0 ? this.#takeMany(wanted) : [];

@@ -66,7 +66,8 @@ export class Subscriptions {
         return feed;
       });
       await this.#start(feeds, guard);
-      return new EventSubscription(new EventSource(feeds, resolved.end, order));
+      const source = new EventSource(feeds, resolved.end, order);
+      return new EventSubscription(source, core.hooks.optionNames);
     });
   }
 

@@ -3,7 +3,7 @@
 
 import { isLocal } from "../internal/address.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
-import { readLocalFile } from "../runtime/fetch.ts";
+import { findUpwards, readLocalFile } from "../runtime/fetch.ts";
 import type { TokenProvider } from "./token_provider.ts";
 
 /** Default path; `FELIX_DEV_FILE` overrides it. */
@@ -39,7 +39,7 @@ export function parseDevelopment(text: string, path: string = DEVELOPMENT_FILE):
 }
 
 /** Reads a development file; `null` if it does not exist. @throws {InvalidArgumentError} */
-export function readDevelopment(path: string = DEVELOPMENT_FILE): Development | null {
+export function readDevelopment(path: string = findUpwards(DEVELOPMENT_FILE)): Development | null {
   try {
     return parseDevelopment(readLocalFile(path), path);
   } catch (error) {

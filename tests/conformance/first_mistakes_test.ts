@@ -1,0 +1,108 @@
+// What a beginner's mistakes print (spec/client.md §16): none is silent, and each says what to do.
+
+import { connect, type FelixClient } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { InvalidArgumentError, JobError, NotFoundError } from "@felix/client/errors";
+import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { testsOnOneBroker } from "../support/one_broker.ts";
+import type { DevBroker } from "../support/servers.ts";
+
+function withWarnings(run: (client: FelixClient, warnings: string[]) => Promise<void>) {
+  return async (broker: DevBroker, namespace: string) => {
+    const warnings: string[] = [];
+    const warn = (text: string) => warnings.push(text);
+    const logger = { debug() {}, info() {}, error() {}, warn };
+    await using client = await connectTo(broker, { namespace, logger });
+    await run(client, warnings);
+  };
+}
+
+const wrong = (value: unknown) => value as never;
+
+testsOnOneBroker("first mistakes", { durable: true }, {
+  "a value in place of options warns, and the call runs": withWarnings(async (client, warnings) => {
+    const [stream, queue] = [client.stream("events"), client.queue("events")];
+    const [cache, five] = [client.cache("sessions"), wrong(5)];
+    await using events = await stream.subscribe();
+    await using watch = await cache.watch({ key: "k" });
+    const job = await queue.add(1);
+    const calls: Record<string, () => unknown> = {
+      "cache.put": () => cache.put("k", "v", five),
+      "watch.next": () => watch.next(five),
+      "subscription.next": () => events.next(five),
+      publishMany: () => stream.publishMany([{ payload: "1", key: "k" }], five),
+      group: () => stream.group("g", five),
+      "queue.add": () => queue.add(1, five),
+      "queue.counts": () => queue.counts(five),
+      "group.deadLetters": () => queue.retryDead(five),
+      "queue.schedules": () => queue.schedules(five),
+      "queue.unschedule": () => queue.unschedule("none", five),
+      "queue.settings": () => queue.settings(five),
+      "queue.configure": () => queue.resume(five),
+      "job.promote": () => job.promote(five),
+      "job.cancel": () => job.cancel(five),
+      "job.follow": () => Array.fromAsync(job.follow(five)),
+      "claim.complete": async () => (await queue.claim())[0]!.complete(1, five),
+      "queue.work": () => queue.work(() => {}, five).stop(),
+      "queue.workBatch": () => queue.workBatch(() => {}, five).stop(),
+    };
+    for (const [name, call] of Object.entries(calls)) {
+      await call();
+      const said = warnings.splice(0).map((text) => text.split(";")[0]);
+      assertEquals(said, [`${name} ignores a number in place of its options`]);
+    }
+  }),
+
+  "a warning names the type, once": withWarnings(async (client, warnings) => {
+    const queue = client.queue("events");
+    for (let round = 0; round < 2; round++) {
+      await using _events = await client.stream("events").subscribe(wrong(() => {}));
+      const job = await queue.add(1, wrong(new Date()));
+      await job.cancel({ force: wrong("false") });
+      await queue.work(() => {}, { onError: wrong("log"), retry: wrong(3) }).stop();
+      await client.cache("sessions").getMany(wrong("key"));
+      await queue.counts(wrong(false));
+    }
+    assertEquals(warnings, [
+      "subscribe ignores a function in place of its options; it takes no callback, so read its " +
+      "result with `for await`",
+      "queue.add ignores a Date in place of its options; pass an object, such as " +
+      "{ delayMs: 60_000 }",
+      "job.cancel needs a boolean as force, not a string",
+      "queue.work needs a function as onError, not a string",
+      "queue.work ignores a number in place of the option retry; pass an object",
+      "cache.getMany needs an array of keys, not a string",
+    ]);
+  }),
+
+  "what could never work is refused": withWarnings(async (client) => {
+    const address = wrong("localhost:5000");
+    await assertRejects(() => connect(address), InvalidArgumentError, "not a string");
+    assertThrows(() => new AdminClient(address), InvalidArgumentError, "not a string");
+    assertThrows(() => client.group("events", "g").consume(wrong({})), InvalidArgumentError);
+  }),
+
+  "a missing queue, stream or cache says how to create it": withWarnings(async (client) => {
+    await Promise.all([
+      assertRejects(() => client.queue("none").add(1), NotFoundError, "{ create: true }"),
+      assertRejects(() => client.stream("none").publish("1"), NotFoundError, "stream create"),
+      assertRejects(() => client.cache("none").get("k"), NotFoundError, "cache create"),
+    ]);
+  }),
+
+  "only a worker without onError logs dead jobs": withWarnings(async (client, warnings) => {
+    const queue = client.queue("events");
+    const deathsWith = async (options: object) => {
+      await using _worker = queue.work(() => Promise.reject(new Error("sold out")), options);
+      const jobs = await queue.addMany(Array(12).fill({ data: 1, attempts: 1 }));
+      for (const job of jobs) await assertRejects(() => job.result(), JobError);
+      return warnings.splice(0).filter((text) => text.includes("is dead"));
+    };
+    assertEquals(await deathsWith({ onError() {} }), []);
+    const deaths = await deathsWith({});
+    assertEquals(deaths.length, 10);
+    assertMatch(deaths[0]!, /^job "0@12.*" of events is dead after attempt 1: ".*sold out"$/);
+    assertMatch(deaths[9]!, /no more are logged/);
+  }),
+});
