@@ -4,7 +4,7 @@
  *
  * @example
  * ```ts ignore
- * import { startFelix } from "@felix/felix/testing";
+ * import { startFelix } from "@felix/client/testing";
  *
  * await using felix = await startFelix();
  * await felix.client.queue("mail", { create: true }).add({ to: "ada" });

@@ -22,20 +22,9 @@ const UNCHECKED = "// @ts-nocheck\n";
 /** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
 const CLI = "./cli";
 
-/** The client's folders that run no handler of a job, group or cache. */
-const INTERNAL = [
-  ...["adapters/bullmq", "admin", "call", "config", "connection", "internal", "publish", "routing"],
-  ...["subscribe", "token"],
-].map((name) => `client/${name}/`);
-
-/** What `@felix/felix/testing` imports besides the public entry points. */
+/** What `@felix/client/testing` imports besides the public entry points. */
 export const ENGINE = "client/jobs/steps/engine";
 
-/** Doc comments are stripped from the scripts, because the declaration files already have them. */
-const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
-const LINE_COMMENT = /^ *\/\/ (?!@).*\n/gm;
-/** One level of indentation in a declaration file. */
-const INDENT = /(?<=^(?: {4})*) {4}/gm;
 const RELATIVE_MODULE = /["'](\.\.?\/[^"']+?)(?:\.d)?\.[jt]s["']/g;
 /** Matches `import(name)` of an optional package, which bundlers must not try to resolve. */
 const COMPUTED_IMPORT = /\bimport\((?=[\w$]+\))/g;
@@ -86,22 +75,15 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   const roots = [...paths, ...substitutes, ENGINE];
   await compile(root, roots, folder);
   const files = await filesIn(folder);
-  const scripts = files.filter((file) => file.endsWith(".js"));
-  await rewrite(
-    folder,
-    scripts,
-    (text) => indentWithTabs(text.replace(DOC_COMMENT, "$1").replace(LINE_COMMENT, "")),
-  );
   const required = entries.filter(([name]) => name !== CLI).map(([, path]) => path);
   await writeCommonJs(folder, [...required, ENGINE]);
-  await minifyInternals(folder, await keepReached(folder, files, roots, ".js"));
   const kept = await keepReached(folder, files, roots, ".js");
   await rewrite(folder, kept, (text) => text.replace(COMPUTED_IMPORT, `import(${BUNDLER_HINTS} `));
   const declarations = await keepReached(folder, files, paths, ".d.ts");
   await rewrite(
     folder,
     declarations,
-    (text) => text.replace(INDENT, "\t") + (/\bJsonWebKey\b/.test(text) ? WEB_KEY : ""),
+    (text) => text + (/\bJsonWebKey\b/.test(text) ? WEB_KEY : ""),
   );
   // Move the declarations to `cjs/`: ES modules can use CommonJS ones, but not the reverse.
   for (const file of declarations) {
@@ -146,40 +128,6 @@ async function compile(root: string, roots: readonly string[], folder: string): 
         `"@felix/${CERTIFICATES}"`,
       ),
   );
-}
-
-/** Halves a script's indentation in bytes, unless it may have a template that spans lines. */
-function indentWithTabs(text: string): string {
-  const hasOpenTemplate = text.split("\n").some((line) => line.split("`").length % 2 === 0);
-  return hasOpenTemplate ? text : text.replace(/(?<=^(?: {2})*) {2}/gm, "\t");
-}
-
-/**
- * Minifies the scripts that an application's stack traces rarely pass through: the CLI, which
- * becomes one file, and each file of `wire`, `transport` and the client's `INTERNAL` folders.
- */
-async function minifyInternals(folder: string, scripts: readonly string[]): Promise<void> {
-  const isCli = (file: string) => file.startsWith("client/cli/");
-  const libraries = scripts.filter((file) =>
-    !file.startsWith("client/") || INTERNAL.some((folder) => file.startsWith(folder))
-  );
-  const own = [...libraries, ...scripts.filter(isCli)];
-  const entries = [...libraries, "client/cli/main.js"];
-  // The bundler leaves the imports with this prefix alone.
-  const outside = "@felix/outside";
-  for (const file of own) {
-    await rewrite(folder, [file], (text) =>
-      text.replace(RELATIVE_MODULE, (all, path) => {
-        const target = join(dirname(file), path);
-        return isCli(target) ? all : `"${outside}/${target}.js"`;
-      }));
-  }
-  const flags = ["--quiet", "--no-config", "--minify", "--external", "@felix/*"];
-  await run(Deno.execPath(), ["bundle", ...flags, "--outdir", "minified", ...entries], folder);
-  for (const file of own) await Deno.remove(join(folder, file));
-  for (const file of entries) await Deno.rename(join(folder, "minified", file), join(folder, file));
-  await Deno.remove(join(folder, "minified"), { recursive: true });
-  await rewrite(folder, entries, (text, up) => text.replaceAll(`"${outside}/`, `"${up}/`));
 }
 
 /**
@@ -248,8 +196,8 @@ function linkPackages(text: string, up: string): string {
 async function writeCommonJs(folder: string, paths: readonly string[]): Promise<void> {
   const index = paths.map((path, at) => `export * as entry${at} from "./${path}.js";\n`);
   await write(join(folder, "index.js"), index.join(""));
-  const bundle = ["bundle", "--quiet", "--no-config", "--format", "cjs", "--minify"];
-  // Keep function and class names in the bundle, so that stack traces stay readable.
+  const bundle = ["bundle", "--quiet", "--no-config", "--format", "cjs"];
+  // The bundler renames classes whose names collide, and errors are known by their names.
   const output = ["--keep-names", "--output", "cjs/bundle.js"];
   await run(Deno.execPath(), [...bundle, ...output, "index.js"], folder);
   await Deno.remove(join(folder, "index.js"));

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import process from "node:process";
 
 // This name resolves only in an installation; a variable hides it from the type checker.
-const installed = "@felix/felix/client";
+const installed = "@felix/client";
 const { connect } = await import(installed);
 const { NotFoundError } = await import(`${installed}/errors`);
 const { tokenFile } = await import(`${installed}/tokens`);

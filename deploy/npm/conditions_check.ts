@@ -51,7 +51,7 @@ export async function checkConditions(context: Deno.TestContext, tarball: string
   await Deno.chmod(base.path, 0o755);
   const installed = `${base.path}/installed`;
   await Deno.mkdir(installed);
-  await run("npm", ["install", "--prefix", ".", tarball], installed);
+  await run("npm", ["install", "--prefix", ".", `@felix/client@file:${tarball}`], installed);
   await Deno.writeTextFile(`${installed}/order.mjs`, await readme("job.step"));
   // Node may be installed where another user cannot read it.
   const node = `${base.path}/node`;

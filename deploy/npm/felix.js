@@ -7,9 +7,10 @@ import process from "node:process";
 const launcher = new URL("../../dist/felix/launcher.js", import.meta.url);
 if (existsSync(launcher)) await import(launcher.href);
 else {
+  const name = import.meta.url.includes("/@felix/felix/") ? "@felix/felix" : "@felix/client";
   process.stderr.write(
     "felix: this package was not built, because install scripts were off. Run:\n" +
-      '  npm uninstall @felix/felix && npm install --ignore-scripts=false "git+$URL"\n',
+      `  npm uninstall ${name} && npm install --ignore-scripts=false "${name}@git+$URL"\n`,
   );
   process.exitCode = 1;
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 
-/** What the README's first example prints. */
+/** What the README's workflow prints. */
 export const ORDER_PRINTS = "charged 42\nshipped, approved by ada\n";
 
 /** The README and the pages that continue its walkthrough. */

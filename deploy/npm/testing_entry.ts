@@ -1,4 +1,4 @@
-// Builds `@felix/felix/testing` as JavaScript with declarations. It is placed beside the launcher
+// Builds `@felix/client/testing` as JavaScript with declarations. It is placed beside the launcher
 // that it runs, and imports the client of the same package.
 
 import { join } from "@std/path";

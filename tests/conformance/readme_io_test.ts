@@ -9,7 +9,13 @@ import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
-import { installFelix, Shell, shellBlocks, stopServers } from "../support/clusters/shell_page.ts";
+import {
+  installFelix,
+  promisedBy,
+  Shell,
+  shellBlocks,
+  stopServers,
+} from "../support/clusters/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const PROMISED = "hello\njob: hello\nonline\n";
@@ -34,10 +40,16 @@ async function code(page: string, language: string, first = ""): Promise<string>
   return blocks.slice(start).join("\n");
 }
 
+/** Moves the last line of a page's first example after the examples that continue it. */
+function closedLast(program: string): string {
+  const close = "await client.close();\n";
+  return program.replace(close, "") + close;
+}
+
 /** Makes `folder` the Deno project of docs/installation.md, and returns a shell in it. */
 async function project(folder: string, broker: DevBroker): Promise<Shell> {
   const config = await code("docs/installation.md", "json");
-  const linked = config.replaceAll("../felix/", REPOSITORY_ROOT.pathname);
+  const linked = config.replaceAll(/\.\.\/felix\/?/g, REPOSITORY_ROOT.pathname);
   await Deno.writeTextFile(`${folder}/deno.json`, linked);
   await installFelix(folder);
   return new Shell(folder, folder, { FELIX_DEV_FILE: `${broker.state}/dev.json` });
@@ -54,14 +66,14 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
     return await shell.type(`${command} ${file}`);
   };
   await test.step("the README's job runs", async () => {
-    const program = (await code("README.md", "js")).replace("@felix/felix/", "@felix/");
+    const program = await code("README.md", "js", "job.step");
     assertEquals(
       await run(`NO_COLOR=1 ${deno} run -A`, "order.mjs", program),
       "charged 42\nshipped, approved by ada\n",
     );
   });
-  await test.step("the TypeScript examples run", async () => {
-    const program = await code("docs/getting-started.md", "ts");
+  await test.step("the first program runs", async () => {
+    const program = (await blocksOf("docs/getting-started.md", "js"))[0]!;
     assertEquals(await run(`${deno} run -A`, "tour.ts", program), PROMISED);
   });
   await test.step("the Python examples run", async () => {
@@ -71,26 +83,24 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
   });
   for (const guide of GUIDES) {
     await test.step(guide, async () => {
-      const program = await code(`docs/${guide}.md`, "ts", "import { connect }");
-      const lines = [...program.matchAll(/console\.log\(.*; \/\/ (.*\n)/g)];
-      const expected = lines.map(([, line]) => line).join("");
+      const blocks = await code(`docs/${guide}.md`, "js");
+      const program = closedLast(blocks.slice(blocks.lastIndexOf("import { connect }")));
+      const expected = promisedBy(program);
       assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
     });
   }
-  const jobExamples = await blocksOf("docs/queues.md", "ts");
+  const jobExamples = await blocksOf("docs/queues.md", "js");
   const isEndless = (block: string) => /\.(workBatch|events)\(/.test(block);
   await test.step("the job examples run", async () => {
     const blocks = jobExamples.filter((block) => !isEndless(block));
-    const program = `import { connect } from "@felix/client";
-      await using client = await connect();
-      const send = ({ to }) => \`sent to \${to}\`;
+    const program = closedLast(`${blocks[0]}
       ${blocks.filter((block) => !block.includes("import ")).join("")}
       await worker.stop();
       const { concurrency } = await mail.settings();
-      console.log(receipt, (await mail.schedules()).length, concurrency);`;
+      console.log((await mail.schedules()).length, concurrency);`);
     assertEquals(
       await run(`NO_COLOR=1 ${deno} run -A`, "jobs.ts", program),
-      "sent to ada 2 50\n",
+      "sent to ada\n2 50\n",
     );
   });
   await test.step("the long-running job examples run until stopped", async () => {

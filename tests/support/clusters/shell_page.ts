@@ -20,6 +20,11 @@ export function shellBlocks(text: string): Block[] {
   }));
 }
 
+/** What a program of a page prints, going by the comments after its `console.log` calls. */
+export function promisedBy(program: string): string {
+  return [...program.matchAll(/console\.log\(.*; \/\/ (.*\n)/g)].map(([, line]) => line).join("");
+}
+
 /** The entry module of each `felix` subcommand that runs as a server process. */
 const SERVERS = {
   broker: "broker/main.ts",
