@@ -16,7 +16,7 @@ import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient, HandlerJob, JobCodec } from "@felix/client";
 import type { StepContext, StepOptions, WorkflowJob, WorkOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
-import { type FelixError, InvalidArgumentError } from "@felix/client/errors";
+import { InvalidArgumentError } from "@felix/client/errors";
 import { decodeSteps, encode, encodeStep, JobRunner, JSON_CODEC } from "@felix/client/internal";
 import { RunningJob, StoredErrors, WorkerJob } from "@felix/client/internal";
 import type { HandlerRun, QueueLink } from "@felix/client/internal";
@@ -289,7 +289,8 @@ class MemoryStore {
   /** A link with the members that the step engine uses. */
   #linkTo(add?: unknown): QueueLink {
     const route = { namespace: "default", name: "test", resource: "test" };
-    const hooks = { log() {}, warn() {}, optionNames: { check() {} } };
+    const warn = (message: string) => process.emitWarning(message, "FelixWarning");
+    const hooks = { log() {}, warn, optionNames: { check() {} } };
     const core = { hooks, settings: { tracing: false }, random: () => 0.5 };
     const settle = ({ message }: { message(id: bigint): StoreRequest }) =>
       Promise.resolve(this.#answer(message(0n)));
@@ -304,7 +305,14 @@ class MemoryStore {
     const ask = (_: number, type: string, body: object) =>
       Promise.resolve(this.#answer({ type, ...body }));
     const codec = this.#options.codec ?? JSON_CODEC;
-    return { jobs, core, ask, codec, scope: { route, group: "workers" }, group: {} } as never;
+    return {
+      jobs,
+      core,
+      ask,
+      codec,
+      scope: { route, group: "workers" },
+      group: { stream: "test" },
+    } as never;
   }
 
   #answer({ type, steps = [], progress, ids = [], ...request }: StoreRequest): object {
@@ -471,8 +479,7 @@ async function runToEnd<Data>(
   const recorded = new Set<string>();
   let failure: unknown;
   const onError: typeof work.onError = (error, job) => {
-    if ((error as FelixError)?.detail?.reason !== "step_unfinished") failure = error;
-    else if (work.onError === undefined) process.emitWarning(error as Error);
+    failure = error;
     return work.onError?.(error, job);
   };
   const runner = new JobRunner<Data>(link, undefined, (real) => {

@@ -26,6 +26,8 @@ import { StoredErrors } from "./steps/stored_value.ts";
 const OPERATION = "queue.work";
 /** How long a worker caches the queue's backoff setting, and the timeout for fetching it. */
 const BACKOFF = { maxAgeMs: 5000, timeoutMs: 1000 };
+/** How many different warnings about its handler a worker prints if there is no logger. */
+const MAX_WARNINGS = 10;
 /** How many dead jobs a worker without `onError` logs. */
 const DEATHS = { max: 10, perMs: 60_000 };
 
@@ -87,16 +89,17 @@ export class JobRunner<Data> {
     link.core.hooks.optionNames.check(OPERATION, { steps, onError }, known.WORK);
     checkStepOptions(steps, OPERATION);
     const { maxAttempts } = this.#retry;
-    let hasWarned = options.onError !== undefined;
-    const report = (error: Error, job: RunningJob<Data>): void => {
-      const message = `job ${job.id} of ${link.group.stream}: ${error.message}`;
-      if (hasWarned) link.core.hooks.log("warn", message);
-      else link.core.hooks.warn(message);
-      hasWarned = true;
-      void this.#ask(error, job);
+    const warned = new Set<string>();
+    const warn = (id: string, text: string): void => {
+      const message = `job ${id} of ${link.group.stream}: ${text}`;
+      if (warned.has(text) || warned.size >= MAX_WARNINGS) {
+        return link.core.hooks.log("warn", message);
+      }
+      warned.add(text);
+      link.core.hooks.warn(message);
     };
     const lingersMs = new Map();
-    this.#memory = { link, errors, steps: options.steps, maxAttempts, lingersMs, report };
+    this.#memory = { link, errors, steps: options.steps, maxAttempts, lingersMs, warn };
   }
 
   /** Runs one job. Resolves to `undefined` for a plain ack, which most jobs end with. */

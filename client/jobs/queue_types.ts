@@ -536,8 +536,8 @@ export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "o
    */
   readonly errors?: readonly ErrorClass[];
   /**
-   * Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. An error with
-   * the reason `step_unfinished` is only a report, and fails no job.
+   * Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. Without
+   * it, the worker logs the jobs that die.
    */
   readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
 }

@@ -113,18 +113,18 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     run: (context: types.StepContext) => Value | Promise<Value>,
     options?: types.StepOptions,
   ): Promise<Value> {
-    return this.#watch(name, false, runStep(this.#useCalls(), { name, run, options, job: this }));
+    return this.#watch(name, runStep(this.#useCalls(), { name, run, options, job: this }));
   }
 
   sleep(name: string, delayMs: number): Promise<void> {
-    return this.#watch(name, true, runSleep(this.#useCalls(), name, delayMs));
+    return this.#watch(name, runSleep(this.#useCalls(), name, delayMs));
   }
 
   waitFor<Value>(
     name: string,
     options?: { readonly timeoutMs?: number | undefined },
   ): Promise<Value> {
-    return this.#watch(name, true, runWaitFor(this.#useCalls(), name, options ?? {}) as never);
+    return this.#watch(name, runWaitFor(this.#useCalls(), name, options ?? {}) as never);
   }
 
   async restart(
@@ -155,7 +155,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     options: types.ChildOptions<Input> = {},
   ): Promise<Result[]> {
     const target = queue as unknown as ChildQueue<Input>;
-    return this.#watch(name, false, runChildren(this.#useCalls(), name, target, items, options));
+    return this.#watch(name, runChildren(this.#useCalls(), name, target, items, options));
   }
 
   async retryAfter(delayMs: number, options: { readonly wholeKey?: boolean } = {}): Promise<never> {
@@ -295,18 +295,17 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     else this.#calls.whileAborting(() => abort.abort(reason));
   }
 
-  #watch<Value>(name: string, isWait: boolean, call: Promise<Value>): Promise<Value> {
-    const open = this.#open ??= new OpenCalls((error) =>
-      this.#worker.report?.(error, this as never)
-    );
-    const promise = open.add(name, this.#calls!.step?.name, isWait, call);
+  #watch<Value>(name: string, call: Promise<Value>): Promise<Value> {
+    const open = this.#open ??= new OpenCalls((text) => this.#worker.warn?.(this.id, text));
+    const promise = open.add(name, this.#calls!.step?.name, call);
     if (this.#isComplete) open.returned();
     return promise;
   }
 
   #useCalls(): HandlerRun {
     if (this.#calls !== undefined) return this.#calls;
-    const calls = new HandlerRun(this.#worker, this.#job, (ending) => this.#onEnded?.(ending));
+    const onEnded = (ending: Ending) => this.#onEnded?.(ending);
+    const calls = new HandlerRun(this.#worker, this.#job, this.id, onEnded);
     if (this.#keepsData) calls.store.input = () => this.#changedData();
     // A call after the end of the run never settles.
     if (this.#end !== undefined) calls.interrupt(this.#end.reason ?? null);

@@ -114,8 +114,11 @@ test("a replacement leaves one job, which has the values of those before it", as
   assertEquals(await (await queue.add(0, { ...options, id: "y" })).send("a", 2), "stored");
 });
 
-test("a worker reports the steps that a completed job has left unfinished", async (queue) => {
-  const [errors, mailed] = [[] as FelixError[], Promise.withResolvers<void>()];
+test("what a completed job has left unfinished is logged", async (_queue, _client, broker) => {
+  const [said, mailed] = [[] as string[], Promise.withResolvers<void>()];
+  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => said.push(text) };
+  await using client = await connectTo(broker, { logger });
+  const queue = client.queue("events");
   await using _ = queue.work(async (job) => {
     [1, 2].forEach(async (n) => {
       await job.step(`reserve ${n}`, () => mailed.promise);
@@ -123,11 +126,13 @@ test("a worker reports the steps that a completed job has left unfinished", asyn
     });
     await job.step("mail", () => {});
     mailed.resolve();
+    void job.step("audit", () => Promise.reject(new Error("down")));
     return "done";
-  }, { onError: (error) => (errors.push(error as FelixError), "deadLetter") });
+  }, { onError: () => (said.push("onError"), "deadLetter") });
   assertEquals(await (await queue.add(null)).result(SOON), "done");
-  assertEquals(errors.map(({ detail }) => detail?.reason), ["step_unfinished"]);
-  assert(errors[0]!.message.includes('"reserve 1", "reserve 2"'));
+  assertEquals(said.length, 2);
+  assertMatch(said[0]!, /"audit" failed after its caller had returned: Error: down/);
+  assertMatch(said[1]!, /returned before "reserve 1", "reserve 2", "audit" had finished/);
 });
 
 test("a rerun forgets the named steps, values and children only", async (queue, client) => {

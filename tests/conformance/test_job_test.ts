@@ -3,6 +3,7 @@
 import type { HandlerJob, QueueHandle } from "@felix/client";
 import { JobError, TimeoutError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
+import process from "node:process";
 import { testJob, TestJobError } from "../../testing.ts";
 
 const shipping = {} as QueueHandle<string, string>;
@@ -130,23 +131,29 @@ Deno.test("`run` refuses stand-ins that no call has used", async () => {
   await assertRejects(() => job.run((job) => job.step("ship", () => 0)), TestJobError, unused);
 });
 
-Deno.test("`run` reports unfinished calls, except those seen to lose a race", async () => {
+Deno.test("`run` warns of unfinished calls, except those given to a combinator", async () => {
   const pause = () => new Promise((resolve) => setTimeout(resolve, 1));
   /** The names that are reported for `handler`, whose `slow` steps end after it has returned. */
   const reported = async (handler: (job: HandlerJob, slow: () => Promise<void>) => unknown) => {
     const [names, { promise, resolve }] = [[] as string[], Promise.withResolvers<void>()];
-    await testJob(0).run(async (job) => {
-      await handler(job, () => promise);
-      resolve();
-    }, { onError: (error) => void names.push(...`${error}`.match(/(?<=")\w+(?=")/g)!) });
-    await pause();
+    const { emitWarning } = process;
+    process.emitWarning = (text) => void names.push(...`${text}`.match(/(?<=")\w+(?=")/g)!);
+    try {
+      await testJob(0).run(async (job) => {
+        await handler(job, () => promise);
+        resolve();
+      }, { onError: () => void names.push("onError") });
+      await pause();
+    } finally {
+      process.emitWarning = emitWarning;
+    }
     return names.join();
   };
   const fast = (job: HandlerJob) => job.step("fast", () => {});
   const beside = (start: (job: HandlerJob, slow: () => Promise<void>) => unknown) =>
     reported((job, slow) => (start(job, slow), fast(job)));
   assertEquals(await beside(async (job, slow) => await job.step("a", slow)), "a");
-  assertEquals(await beside((job, slow) => Promise.all([job.step("a", slow)])), "a");
+  assertEquals(await beside((job, slow) => job.step("a", slow).then(String)), "a");
   assertEquals(await beside(async (job) => await job.sleep("nap", 1e6)), "nap");
   assertEquals(await reported((job) => void pause().then(() => fast(job))), "fast");
   const inner = (job: HandlerJob) => (void job.sleep("nap", 1e6), fast(job));

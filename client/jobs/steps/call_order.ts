@@ -207,7 +207,8 @@ export class CallOrder {
     for (const call of this.#calls) {
       const { state } = call;
       if (state.is === "loading") return;
-      if (state.is === "halted" || ("resume" in state && this.#isDropped(call))) continue;
+      const isDropped = "resume" in state && state.is !== "held" && this.#isDropped(call);
+      if (state.is === "halted" || isDropped) continue;
       if (state.is === "waiting") {
         waits.push(state.wait);
         checkMs = Math.min(checkMs, state.checkMs);

@@ -1,12 +1,12 @@
 // One run of a handler that makes calls: which of them may start and settle, and how the run ends
 // (spec/jobs.md §8). Rules: a call throws only its own failure. If the job must wait, the run is
 // interrupted or an entry cannot be stored, the call never settles, so no `catch` or `finally`
-// runs. A run ends only once its running steps have.
+// runs. A run ends only once its running steps have, and after a return, all that were called.
 
 import { nameProblem } from "@felix/wire";
-import { InvalidArgumentError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { HeldClaim } from "../../groups/claim_types.ts";
+import { describeError } from "../../groups/worker/describe_error.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { type AsyncContext, asyncContext, monotonicMs, nextTurn } from "../../runtime/runtime.ts";
 import type { Span } from "../../runtime/tracing.ts";
@@ -28,12 +28,7 @@ const OPERATION = "job.step";
 const MAX_LINGER_MS = 60_000;
 const MAX_LINGERS = 1000;
 /** Errors with these reasons would recur in another attempt, or make it repeat a side effect. */
-const FINAL_REASONS: readonly unknown[] = [
-  "step_limit",
-  "step_result",
-  "step_error",
-  "step_not_awaited",
-];
+const FINAL_REASONS: readonly unknown[] = ["step_limit", "step_result", "step_error"];
 
 /** How a run of a handler has ended. `send` parks the job under a claim. */
 export type Ending =
@@ -44,6 +39,9 @@ export type Ending =
 /** How a call settles. */
 export type Settled<Value> = { readonly value: Value } | { error: unknown; failure?: Failure };
 
+/** Whether the function that made a call still runs, has returned, or has ended in another way. */
+export type Caller = "open" | "returned" | "gone";
+
 /** What the runs of one worker share. */
 export interface WorkerMemory {
   readonly link: QueueLink;
@@ -52,8 +50,8 @@ export interface WorkerMemory {
   readonly steps?: StepOptions | undefined;
   /** If set, a run that only waits is not parked: this function must make its waits end. */
   readonly skipWait?: (run: HandlerRun, untilMs: number, wakes: number) => void;
-  /** Receives an error that does not fail the job. */
-  readonly report?: (error: Error, job: never) => void;
+  /** Receives a warning about a job, which does not fail it. */
+  readonly warn?: (id: string, message: string) => void;
   /** The worker's own limit of attempts, or `Infinity`. */
   readonly maxAttempts: number;
   /**
@@ -70,7 +68,7 @@ interface Scope {
   readonly outer: Scope | undefined;
   /** The names of all calls inside it. */
   readonly names: string[];
-  state: "running" | "returned" | "threw";
+  state: "running" | "returning" | "returned" | "threw";
 }
 
 /**
@@ -89,9 +87,8 @@ export class HandlerRun {
   /** By name, how many of a step's stored failures this run has met. */
   readonly failuresMet: Map<string, number> = new Map();
   readonly #onEnded: (ending: Ending) => void;
+  readonly #id: string;
   readonly #names = new Set<string>();
-  /** The steps and `children` calls made since a call last settled that have not started. */
-  readonly #unstarted = new Set<Call>();
   readonly #spans = new Set<Span>();
   /** How many calls have returned to the handler itself. */
   #returned = 0;
@@ -107,7 +104,8 @@ export class HandlerRun {
   #mayBeAtWork = false;
 
   /** `onEnded` is called once the run has ended and everything is stored. */
-  constructor(worker: WorkerMemory, job: WorkerJob, onEnded: (ending: Ending) => void) {
+  constructor(worker: WorkerMemory, job: WorkerJob, id: string, onEnded: (ending: Ending) => void) {
+    this.#id = id;
     this.worker = worker;
     this.job = job;
     this.store = new StepStore(worker.link, job, worker.maxAttempts === Infinity);
@@ -140,7 +138,7 @@ export class HandlerRun {
   async call<Value>(
     name: string,
     kind: "step" | "sleep" | "wait" | "planned",
-    run: (call: Call, mayStart: () => boolean) => Promise<Settled<Value>>,
+    run: (call: Call, caller: () => Caller) => Promise<Settled<Value>>,
   ): Promise<Value> {
     const [scope, { store, order, failures }] = [this.#scope, this];
     refuse(nameProblem("a step's name", name), OPERATION);
@@ -152,29 +150,34 @@ export class HandlerRun {
     const call = order.open(scope?.call, name, kind === "step" || kind === "planned");
     failures.called(call);
     if (scope !== undefined) store.outers.set(name, scope.call.name);
-    if (call.hasEffect) this.#unstarted.add(call);
+    const caller = () => this.#callerOf(scope);
+    // As in plain JavaScript, a step that was called runs even if its caller does not wait for it.
+    const mayRun = () => caller() === "open" || (caller() === "returned" && call.hasEffect);
     let settled: Settled<Value>;
     try {
       await store.load();
       await (this.#retried ??= this.#retryAfterDeath());
-      if (!this.#mayStart(scope)) return this.halt(call, store.interruption);
+      if (!mayRun()) return this.halt(call, store.interruption);
       const other = ["step", "sleep", "wait", "planned"] as const;
       const isOther = other.some((each) => each !== kind && store.first(name, each));
       refuse(isOther ? `"${name}" was another kind of step before` : null, OPERATION);
       if (this.#mayStray(call)) {
         // Another branch of the handler may still make the stored calls that are missing so far.
         await order.afterReplay(call);
+        if (!mayRun()) return this.halt(call, store.interruption);
         const failure = failures.misleading(call.outer);
         if (failure !== undefined) throw strayed(failure);
       }
-      if (kind === "planned") this.#unstarted.delete(call);
-      settled = await run(call, () => this.#mayStart(scope));
+      settled = await run(call, caller);
       if (store.interruption !== undefined) throw store.interruption;
     } catch (error) {
+      if (caller() === "returned" && call.hasEffect) {
+        if (isBrokerFull(error) && !store.isLoaded) this.#ending = this.#awaitingSpace();
+        else this.warnOfFailure(call, error);
+      }
       return this.halt(call, store.interruption ?? error);
     }
     order.close(call);
-    this.#unstarted.clear();
     [this.#idleMs, this.#lastName] = [undefined, name];
     failures.settled("value" in settled ? undefined : settled.failure);
     if ("value" in settled) {
@@ -211,7 +214,6 @@ export class HandlerRun {
     const scope: Scope = { run: this, call, outer: this.#scope, names: [], state: "running" };
     let outcome: { value: unknown } | { error: unknown };
     this.#hasRunStep = true;
-    this.#unstarted.delete(call);
     if (span !== undefined) this.#spans.add(span);
     try {
       const traced = span === undefined ? run : () => span.run(run);
@@ -224,6 +226,7 @@ export class HandlerRun {
     if (this.#isConcluded) return this.#refuse();
     scope.state = "threw";
     const misuse = "error" in outcome ? this.#threw(outcome.error, call) : this.#checkReturn(call);
+    if ("value" in outcome && misuse === undefined) scope.state = "returning";
     if (call.inner > 0) await this.order.endStep(call);
     if (misuse !== undefined) throw misuse;
     if ("value" in outcome) scope.state = "returned";
@@ -240,6 +243,12 @@ export class HandlerRun {
     if (error !== undefined) this.#fail(error);
     this.order.set(call, "halted");
     return never();
+  }
+
+  /** Logs the error of a call whose caller has returned, and so cannot receive it. */
+  warnOfFailure({ name }: Call, error: unknown): void {
+    const { reason } = describeError(error);
+    this.worker.warn?.(this.#id, `"${name}" failed after its caller had returned: ${reason}`);
   }
 
   /** Leaves a step to another worker, which gets the job once the running steps have ended. */
@@ -329,8 +338,13 @@ export class HandlerRun {
   }
 
   #mayStart(scope: Scope | undefined): boolean {
-    if (this.store.interruption !== undefined || this.#isConcluded) return false;
-    return scope === undefined ? this.#ending === undefined : scope.state === "running";
+    return this.#callerOf(scope) === "open";
+  }
+
+  #callerOf(scope: Scope | undefined): Caller {
+    if (this.store.interruption !== undefined || this.#isConcluded) return "gone";
+    if (scope ? scope.state === "running" : this.#ending === undefined) return "open";
+    return (scope ? scope.state === "returning" : isComplete(this.#ending!)) ? "returned" : "gone";
   }
 
   /** Whether `call` is new, and may be on a branch that a rebuilt error has led to. */
@@ -344,14 +358,7 @@ export class HandlerRun {
   #checkReturn(step?: Call): FelixError | undefined {
     if (this.store.interruption !== undefined) return undefined;
     const failure = this.failures.misleading(step);
-    if (failure !== undefined) return strayed(failure);
-    for (const { name, outer } of this.#unstarted) {
-      if (outer !== step || this.store.first(name, "step")) continue;
-      const who = step === undefined ? "the handler" : `the step "${step.name}"`;
-      const message = `${who} returned before "${name}" had started: await every step`;
-      const detail = { reason: "step_not_awaited" };
-      return new InvalidArgumentError({ message, operation: OPERATION, detail });
-    }
+    return failure && strayed(failure);
   }
 
   /**
@@ -406,7 +413,10 @@ export class HandlerRun {
   }
 
   #onIdle(waits: readonly Wait[]): number {
-    if (this.#ending === undefined && this.#isHandingOver) this.#ending = this.#parking(0, 0);
+    // Even if the handler has returned since, a step that was handed over still has to run.
+    if (this.#isHandingOver && this.#callerOf(undefined) !== "gone") {
+      this.#ending = this.#parking(0, 0);
+    }
     if (this.#ending === undefined) {
       if (waits.length === 0) return Infinity;
       const untilMs = Math.min(...waits.map(({ untilMs }) => untilMs));
@@ -444,6 +454,7 @@ export class HandlerRun {
     this.#isConcluded = true;
     const { store, worker: { link } } = this;
     this.order.stop();
+    this.failures.endWatches();
     for (const span of this.#spans) span.end({ "felix.step.outcome": "unfinished" });
     await this.reports.stored;
     let unneeded: ReturnType<typeof openChildren> = [];

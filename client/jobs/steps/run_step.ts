@@ -13,7 +13,7 @@ import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
 import { isTraced, startStepSpan } from "../job_spans.ts";
 import type { JobCodec, StepContext, StepOptions } from "../queue_types.ts";
 import type { Call } from "./call_order.ts";
-import type { HandlerRun } from "./handler_run.ts";
+import type { Caller, HandlerRun } from "./handler_run.ts";
 import type { Entry } from "./step_store.ts";
 
 const OPERATION = "job.step";
@@ -40,7 +40,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
   const { store, order, failures, failuresMet, worker: { link, errors } } = run;
   refuse(typeof step.run === "function" ? null : "a step needs a function", OPERATION);
   const options = withDefaults(run, step.options);
-  return await run.call<Value>(name, "step", async (call, mayStart) => {
+  return await run.call<Value>(name, "step", async (call, caller) => {
     for (let before: Entry | undefined;;) {
       const met = failuresMet.get(name) ?? 0;
       const stored = store.current(name, "failed")[met] ?? store.first(name, "step");
@@ -48,7 +48,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         while (store.nowMs < before.until!) await order.wait(call, { untilMs: before.until! });
       }
       const { entry, thrown }: Outcome = stored === undefined
-        ? await attempt(run, call, step, options, (before?.attempt ?? 0) + 1, mayStart)
+        ? await attempt(run, call, step, options, (before?.attempt ?? 0) + 1, caller)
         : { entry: stored };
       if (entry.kind === "step") {
         await order.finish(call, entry.position, stored === undefined && store.commit());
@@ -66,9 +66,9 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         before = entry;
         continue;
       }
-      const { error, isExact } = thrown ? { ...thrown, isExact: true } : errors.decode(entry.data!);
-      const replayed = !thrown && { replayed: isExact ? "exact" : "partial" } as const;
-      const failure = failures.add({ call, entry, error, ...replayed });
+      const replayed = thrown ? undefined : failures.watch();
+      const { error } = thrown ?? errors.decode(entry.data!, replayed);
+      const failure = failures.add({ call, entry, error, replayed });
       await order.finish(call, entry.position, storing);
       return { error, failure };
     }
@@ -103,7 +103,7 @@ async function attempt(
   step: Step,
   options: StepOptions,
   number: number,
-  mayStart: () => boolean,
+  caller: () => Caller,
 ): Promise<Outcome> {
   const { store, worker: { link, errors } } = run;
   const [{ name }, { attempts, backoff = DEFAULT_BACKOFF, timeoutMs }] = [step, options];
@@ -111,16 +111,19 @@ async function attempt(
   store.reserve(name, "step");
   await store.commit();
   await store.load();
-  if (!mayStart()) return run.halt(call);
-  if (run.job.isStopping && call.outer === undefined) return run.handOver(call);
+  if (caller() === "gone") return run.halt(call);
+  if (run.job.isStopping && call.outer === undefined && caller() === "open") {
+    return run.handOver(call);
+  }
   const since = store.nowMs;
   const outcome = await runFunction(run, call, step, number, timeoutMs);
   if ("value" in outcome) {
     const data = encodeResult(link.codec, name, outcome.value);
     return { entry: store.note({ kind: "step", name, since, data }) };
   }
+  if (caller() === "returned") run.warnOfFailure(call, outcome.error);
   // The function that made the call has ended and will not see the error, so the step runs again.
-  if (attempts === undefined && !mayStart()) return run.halt(call, store.interruption);
+  if (attempts === undefined && caller() !== "open") return run.halt(call, store.interruption);
   const isRepeated = number < (attempts ?? 0) && !run.isFinal(outcome.error) &&
     await mayRetry(run, options, outcome.error);
   const entry = store.note({

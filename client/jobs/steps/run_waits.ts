@@ -156,7 +156,12 @@ async function settle<Result>(
   if (entry.failure !== undefined) {
     const { state, ...init } = entry.failure;
     const error = new JobError(state, { ...init, operation: "job.children" });
-    const failure = failures.add({ call, entry, error, ...isReplayed && { replayed: "exact" } });
+    const failure = failures.add({
+      call,
+      entry,
+      error,
+      ...isReplayed && { replayed: failures.watch() },
+    });
     await order.finish(call, entry.position, preparing);
     return { error, failure };
   }

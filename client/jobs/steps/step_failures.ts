@@ -4,6 +4,7 @@
 
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { type Call, isInside } from "./call_order.ts";
+import { ErrorWatch, unwatched } from "./error_watch.ts";
 import type { Entry, StepStore } from "./step_store.ts";
 import { isError } from "../../internal/realm.ts";
 
@@ -14,8 +15,8 @@ export interface Failure {
   readonly call: Call;
   readonly entry: Entry;
   readonly error: unknown;
-  /** Set if the error was rebuilt from its entry: `partial` if it may differ from the original. */
-  readonly replayed?: "exact" | "partial";
+  /** Set if the error was rebuilt from its entry. */
+  readonly replayed?: ErrorWatch | undefined;
   /** How many calls the handler had made when it got the error; absent until then. */
   callsBefore?: number;
   /** The call that the handler made on receiving the error, and all calls after it. */
@@ -27,6 +28,7 @@ export class StepFailures {
   /** The names of the calls that this run has made. */
   readonly #called = new Set<string>();
   readonly #all = new Set<Failure>();
+  readonly #watches: ErrorWatch[] = [];
   #calls = 0;
   /** The failure that the handler got last, unless another call has settled since. */
   #latest: Failure | undefined;
@@ -39,6 +41,16 @@ export class StepFailures {
     const failure = { ...fields, later: [] };
     this.#all.add(failure);
     return failure;
+  }
+
+  /** A watch for an error that is rebuilt; it lasts until `endWatches`. */
+  watch(): ErrorWatch {
+    this.#watches.push(new ErrorWatch());
+    return this.#watches.at(-1)!;
+  }
+
+  endWatches(): void {
+    for (const watch of this.#watches.splice(0)) watch.end();
   }
 
   /** Notes that the handler has made a call. */
@@ -71,12 +83,12 @@ export class StepFailures {
   }
 
   /**
-   * A failure whose rebuilt error may have misled the handler, or the function of `outer`: an
-   * earlier run made a call after it that this run has not made.
+   * A failure whose rebuilt error may have misled the handler, or the function of `outer`: it has
+   * looked at what the copy lacks, and an earlier run made a later call that this run has not.
    */
   misleading(outer: Call | undefined): Failure | undefined {
     const partial = [...this.#all].filter(({ replayed, callsBefore, call }) =>
-      replayed === "partial" && callsBefore !== undefined && call.outer === outer
+      replayed?.hasLooked && callsBefore !== undefined && call.outer === outer
     ).sort((one, other) => one.entry.position - other.entry.position);
     const missed = partial[0] && this.#missedAfter(partial[0].entry)
       .find((each) => each.in === (outer?.name ?? "") && !this.#followsRetried(each));
@@ -89,7 +101,7 @@ export class StepFailures {
    */
   unrecognized(error: unknown, wasLost = false): Failure | undefined {
     return this.#causing(error).find((each) =>
-      each.replayed === "partial" && (each === this.misleading(each.call.outer) ||
+      each.replayed?.hasLooked && (each === this.misleading(each.call.outer) ||
         !this.#isPassed(each) && !isFinal(each) &&
           (wasLost || this.#missedAfter(each.entry).length > 0))
     );
@@ -165,7 +177,7 @@ export class StepFailures {
   #causing(thrown: unknown): Failure[] {
     const errors = new Set([thrown]);
     for (let [level, depth] = [[thrown], 0]; depth < MAX_CAUSES; depth++) {
-      level = level.flatMap((error) => isError(error) ? causesOf(error) : []);
+      level = level.flatMap((error) => unwatched(() => isError(error) ? causesOf(error) : []));
       for (const error of level) errors.add(error);
     }
     return [...this.#all].filter(({ error }) => errors.has(error));

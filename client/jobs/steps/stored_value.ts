@@ -6,6 +6,7 @@ import { FelixError } from "../../errors/felix_error.ts";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import type { ErrorClass } from "../queue_types.ts";
 import { isDate, isError, isPlain } from "../../internal/realm.ts";
+import { type ErrorWatch, type Gaps, isInserted, unwatched } from "./error_watch.ts";
 
 /** Limits for one error: levels of causes and of members, and characters of one member as JSON. */
 const ERROR = { causes: 3, members: 32, depth: 2, length: 1000, messageLength: 4096 };
@@ -27,6 +28,11 @@ interface StoredError {
   /** Those of an `AggregateError`. */
   readonly errors?: StoredError[];
   readonly isPartial?: true;
+  /**
+   * The names of the members, at any depth, that were cut or that come from a class. It is absent
+   * if they are too many, and before 0.6.0.
+   */
+  readonly omits?: string[];
 }
 
 /** What identifies an error class, besides its own name, which a minifier changes. */
@@ -44,18 +50,27 @@ interface KnownClass extends ClassMark {
 
 /** Copies plain data to JSON, with tags for dates and big integers. */
 class Copier {
-  isPartial = false;
+  /** The names of the members that were left out or shortened. */
+  readonly cut = new Set<string>();
 
-  copy(value: unknown, depth: number): unknown {
+  get isPartial(): boolean {
+    return this.cut.size > 0;
+  }
+
+  copy(value: unknown, depth: number, name = ""): unknown {
     if (typeof value === "bigint") return { [TAG]: "bigint", text: `${value}` };
     if (isDate(value)) return { [TAG]: "Date", text: value.toJSON() };
     if (value === null || !["object", "function", "symbol"].includes(typeof value)) return value;
-    if (depth > 0 && Array.isArray(value)) return value.map((each) => this.copy(each, depth - 1));
+    if (depth > 0 && Array.isArray(value)) {
+      return value.map((each, at) => this.copy(each, depth - 1, `${at}`));
+    }
     if (depth > 0 && isPlain(value!)) {
       const members = Object.entries(value!);
-      return Object.fromEntries(members.map(([name, each]) => [name, this.copy(each, depth - 1)]));
+      return Object.fromEntries(
+        members.map(([name, each]) => [name, this.copy(each, depth - 1, name)]),
+      );
     }
-    this.isPartial = true;
+    this.cut.add(name);
     return undefined;
   }
 }
@@ -99,25 +114,31 @@ export class StoredErrors {
 
   encode(thrown: unknown): Uint8Array {
     try {
-      return encoder.encode(JSON.stringify(this.#describe(thrown, ERROR.causes)));
+      return encoder.encode(JSON.stringify(unwatched(() => this.#describe(thrown, ERROR.causes))));
     } catch {
       return encoder.encode(JSON.stringify({ classes: [], members: {}, isPartial: true }));
     }
   }
 
-  /** Rebuilds an error. `isExact` is false if a handler might tell it from the original. */
-  decode(bytes: Uint8Array): { error: unknown; isExact: boolean } {
+  /**
+   * Rebuilds an error. `isExact` is false if a handler might tell it from the original; `watch`
+   * then notices whether it does.
+   */
+  decode(bytes: Uint8Array, watch?: ErrorWatch): { error: unknown; isExact: boolean } {
     let isExact = true;
-    const rebuild = (
-      { classes: names, marks, members, cause, errors, isPartial }: StoredError,
-    ): unknown => {
+    const rebuild = (stored: StoredError, watch?: ErrorWatch): unknown => {
+      const { classes: names, marks, members, cause, errors, isPartial } = stored;
       isExact &&= !isPartial;
-      if (names === undefined) return members["value"];
+      if (names === undefined) {
+        const { value } = members;
+        return isPartial && watch ? watch.thrown(value, this.#gapsOf(stored, true)) : value;
+      }
       const { name, message, stack, ...rest } = members as Record<string, string>;
       const found = names.map((each, at) =>
         this.#find(each, marks?.[at], at === 0 ? name : undefined)
       );
-      isExact &&= found[0]?.isCertain ?? false;
+      const isCertain = found[0]?.isCertain ?? false;
+      isExact &&= isCertain;
       const prototype = found.find(Boolean)?.prototype ?? Error.prototype;
       const error = prototype === DOMException.prototype
         ? new DOMException(message, name)
@@ -125,8 +146,8 @@ export class StoredErrors {
       const hidden = {
         name,
         stack,
-        ...cause && { cause: rebuild(cause) },
-        ...errors && { errors: errors.map(rebuild) },
+        ...cause && { cause: rebuild(cause, watch) },
+        ...errors && { errors: errors.map((each) => rebuild(each, watch)) },
       };
       for (const [key, value] of Object.entries({ ...hidden, ...rest })) {
         const enumerable = !(key in hidden);
@@ -137,40 +158,77 @@ export class StoredErrors {
           configurable: true,
         });
       }
+      if (isCertain && !isPartial) return error;
+      watch?.error(error, this.#gapsOf(stored, isCertain), () => rebuild(stored));
       return error;
     };
-    return { error: rebuild(decodeValue(bytes) as StoredError), isExact };
+    return { error: rebuild(decodeValue(bytes) as StoredError, watch), isExact };
+  }
+
+  #gapsOf({ classes = [], marks, isPartial, omits }: StoredError, isCertain: boolean): Gaps {
+    const mayBeCut = (name: string, value: unknown): boolean =>
+      typeof value === "string"
+        ? value.length === ERROR.length || value.length === ERROR.messageLength
+        // JSON has `null` for what was cut from an array.
+        : value === null
+        ? /^\d+$/.test(name)
+        : name === "errors";
+    // A listed class is found again, unless a minifier or a rename has changed its name.
+    const findsListed = classes.length > 0 &&
+      classes.every((name, at) =>
+        this.#find(name, marks?.[at], undefined)?.isCertain ||
+        !MINIFIED.test(name) && marks?.[at]?.place === undefined
+      );
+    return {
+      lacks: (name, value) =>
+        (value === undefined || isPartial === true && mayBeCut(name, value)) &&
+        (omits?.includes(name) ?? true),
+      isRightFor: isCertain ? undefined : (prototype) => {
+        const place = this.#known.get(prototype)?.place;
+        return place === BUILT_IN || place !== undefined && findsListed;
+      },
+    };
   }
 
   #describe(thrown: unknown, causes: number): StoredError {
     const copier = new Copier();
-    const member = (value: unknown, maxLength = ERROR.length): unknown => {
-      const copy = copier.copy(value, ERROR.depth);
+    const { cut } = copier;
+    /** The first of `all` that may be stored; the others are noted as cut. */
+    const first = (all: [string, unknown][], fits = (_: [string, unknown]) => true) => {
+      const kept = all.filter(fits).slice(0, ERROR.members);
+      for (const each of all) if (!kept.includes(each)) cut.add(each[0]);
+      return kept;
+    };
+    const member = (name: string, value: unknown, maxLength = ERROR.length): unknown => {
+      const copy = copier.copy(value, ERROR.depth, name);
       if ((JSON.stringify(copy)?.length ?? 0) <= maxLength) return copy;
-      copier.isPartial = true;
+      cut.add(name);
       if (typeof copy === "string") return copy.slice(0, maxLength);
       if (Array.isArray(copy)) return undefined;
       // Keep the short members of a large one, such as the status of a response.
-      const isShort = ([name, each]: [string, unknown]) =>
-        JSON.stringify([name, each]).length < 100;
-      return Object.fromEntries(Object.entries(copy!).filter(isShort).slice(0, ERROR.members));
+      const isShort = (each: [string, unknown]) => JSON.stringify(each).length < 100;
+      return Object.fromEntries(first(Object.entries(copy!), isShort));
     };
-    if (!isError(thrown)) {
-      return { members: { value: member(thrown) }, ...copier.isPartial && { isPartial: true } };
-    }
+    const gaps = (inherited: readonly string[]): Pick<StoredError, "isPartial" | "omits"> => {
+      const omits = [...new Set([...cut, ...inherited])].filter((name) => name !== "constructor");
+      const fits = JSON.stringify(omits).length <= ERROR.length;
+      return { ...copier.isPartial && { isPartial: true }, ...fits && { omits } };
+    };
+    if (!isError(thrown)) return { members: { value: member("", thrown) }, ...gaps([]) };
     const { name, message, stack, cause, ...rest } = thrown;
     const all = Object.entries({ name, ...gettersOf(thrown), ...rest });
     const members = Object.fromEntries([
-      ...all.slice(0, ERROR.members).map(([key, value]) => [key, member(value)]),
-      ["message", member(message, ERROR.messageLength)],
+      ...first(all).map(([key, value]) => [key, member(key, value)]),
+      ["message", member("message", message, ERROR.messageLength)],
     ]);
     const known = [...prototypesOf(thrown), Error.prototype].map((each) => this.#classOf(each));
     const classes = known.map(({ name }) => name);
     const isAggregate = classes.includes("AggregateError");
     const errors: unknown[] = isAggregate ? (thrown as AggregateError).errors : [];
     const kept = errors.slice(0, causes === ERROR.causes ? ERROR.members : 0);
-    const isCut = all.length > ERROR.members || kept.length < errors.length ||
-      (cause !== undefined && causes === 0);
+    if (kept.length < errors.length) cut.add("errors");
+    if (cause !== undefined && causes === 0) cut.add("cause");
+    const own = known.filter(({ place }) => place !== BUILT_IN);
     return {
       classes,
       marks: known.map(({ label, place }) => ({ label, place })),
@@ -178,7 +236,7 @@ export class StoredErrors {
       ...cause !== undefined && causes > 0 && { cause: this.#describe(cause, causes - 1) },
       ...isAggregate &&
         { errors: kept.map((each) => this.#describe(each, 0)) },
-      ...(copier.isPartial || isCut) && { isPartial: true },
+      ...gaps(own.flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))),
     };
   }
 
@@ -246,5 +304,7 @@ function gettersOf(error: Error): Record<string, unknown> {
 
 /** The prototypes of an error's classes below `Error`, whose own prototype is a plain object. */
 function* prototypesOf(error: Error): Generator<Error> {
-  for (let each = error; !isPlain(each = Object.getPrototypeOf(each));) yield each;
+  for (let each = error; !isPlain(each = Object.getPrototypeOf(each));) {
+    if (!isInserted(each)) yield each;
+  }
 }

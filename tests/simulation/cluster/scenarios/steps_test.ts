@@ -293,13 +293,52 @@ export const SCENARIOS: Scenarios = {
     },
   },
 
-  "a step that is not awaited fails the job": withQueues(async ({ queue }) => {
-    const forgetful = (job: HandlerJob) => void job.step("mail", () => {});
+  "a step that is not awaited runs before its job completes": withQueues(async ({ queue }) => {
+    let mails = 0;
+    const forgetful = (job: HandlerJob) =>
+      void job.step("mail", () => sleep(500).then(() => mails++));
     for (const handler of [forgetful, (job: HandlerJob) => job.step("a", () => forgetful(job))]) {
-      const { state, attempts, error } = await runOne(queue, handler);
-      assertEquals([state, attempts], ["dead", 1]);
-      assertMatch(error!, /returned before "mail" had started/);
+      mails = 0;
+      const { state, attempts } = await runOne(queue, handler);
+      assertEquals([state, attempts, mails], ["completed", 1, 1]);
     }
+  }),
+
+  "a stopping worker loses no step that is not awaited": withQueues(async ({ queue }) => {
+    for (const returnsLater of [false, true]) {
+      let mails = 0;
+      const handler = async (job: HandlerJob) => {
+        await job.step("stop", () => (void first.stop(), sleep(100)));
+        void job.step("mail", () => mails++);
+        if (returnsLater) await job.log("sent");
+      };
+      const [first, job] = [queue.work(handler), await queue.add(null)];
+      await first.done;
+      await using _ = queue.work(handler);
+      await job.result(SOON);
+      assertEquals(mails, 1);
+    }
+  }),
+
+  "a deploy changes steps unless the handler reads what a copy lacks": withQueues(async (scene) => {
+    const thrown = () => Promise.reject(Object.assign(new Declined(), { body: ".".repeat(2000) }));
+    const looks: [(error: Declined & { body: string }) => unknown, string][] = [
+      [() => {}, "completed"],
+      [(error) => error instanceof Error && error.code, "completed"],
+      [(error) => error.body, "dead"],
+    ];
+    for (const [look, end] of looks) {
+      const job = await scene.queue.add(null);
+      for (const [step, state] of [["reserve", "parked"], ["hold", end]] as const) {
+        await using _ = scene.queue.work(async (job) => {
+          await job.step("enrich", thrown).catch(look);
+          await job.step(step, () => {});
+          await job.sleep("nap", 5000);
+        });
+        await until(job, state);
+      }
+    }
+    assert(!Object.hasOwn(Error, Symbol.hasInstance));
   }),
 
   "children end with their parent's queue": withQueues(async ({ cluster, queue, parts }) => {

@@ -1,0 +1,93 @@
+// Which uses of an error's copy count as looking at something that it lacks.
+// deno-lint-ignore-file no-explicit-any -- the tests read members of all kinds of errors
+
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { inspect, types } from "node:util";
+import { ErrorWatch } from "./error_watch.ts";
+import { StoredErrors } from "./stored_value.ts";
+
+class Declined extends Error {}
+
+class HttpError extends Error {
+  body = ".".repeat(2000);
+  response = { status: 503, data: ".".repeat(2000), socket: new Map() };
+  request = new Map();
+
+  isRetryable(): boolean {
+    return true;
+  }
+}
+
+type Use = (error: any) => unknown;
+
+/** Applies `use` to a copy in another worker. An entry that `isOld` does not name what it omits. */
+function onCopy(thrown: unknown, use: Use, listed: any[] = [Declined], isOld = false) {
+  const text = new TextDecoder().decode(new StoredErrors(listed, () => {}).encode(thrown));
+  const bytes = new TextEncoder().encode(isOld ? text.replaceAll('"omits"', '"other"') : text);
+  const watch = new ErrorWatch();
+  try {
+    const seen = use(new StoredErrors(listed, () => {}).decode(bytes, watch).error);
+    return { seen, hasLooked: watch.hasLooked };
+  } finally {
+    watch.end();
+  }
+}
+
+Deno.test("what a copy has can be used freely, and reads as in the original", () => {
+  const uses: Use[] = [
+    (error) => [`${error}`, error.message, error.response.status, error.then],
+    (error) => [error instanceof Error, error instanceof TypeError, error instanceof Declined],
+    (error) => types.isNativeError(error),
+    (error) => [inspect(error), Deno.inspect(error)].map((text) => text.includes("503")),
+    (error) => (error.body = "replaced", error.body),
+  ];
+  for (const use of uses) {
+    for (const isOld of [false, true]) {
+      const expected = { seen: use(new HttpError("down")), hasLooked: false };
+      assertEquals(onCopy(new HttpError("down"), use, [Declined], isOld), expected, `${use}`);
+    }
+  }
+  assert(!onCopy(new HttpError(), (error) => error.code ?? error.response.code).hasLooked);
+  const useClass: Use = (error) => error instanceof HttpError && error.isRetryable();
+  assertEquals(onCopy(new HttpError(), useClass, [HttpError]), { seen: true, hasLooked: false });
+  assert(!onCopy(new Map(), () => {}).hasLooked);
+  assert(!Object.hasOwn(Error, Symbol.hasInstance));
+});
+
+Deno.test("a look at what a copy lacks is noticed, also in a cause", () => {
+  const uses: Use[] = [
+    (error) => error.body,
+    (error) => error.response.data,
+    (error) => "request" in error,
+    (error) => error.isRetryable,
+    (error) => error instanceof HttpError,
+    (error) => error.constructor,
+  ];
+  for (const use of uses) {
+    for (const isOld of [false, true]) {
+      assert(onCopy(new HttpError(), use, [], isOld).hasLooked, `${use}`);
+      const outer = new Error("", { cause: new HttpError() });
+      assert(onCopy(outer, (error) => use(error.cause), [], isOld).hasLooked, `${use}`);
+    }
+  }
+  assert(onCopy(new Map(), (error) => error.size).hasLooked);
+});
+
+Deno.test("a read differs from the original only if it is noticed", () => {
+  const key = fc.constantFrom("a", "b", "0");
+  const values = [fc.constantFrom(1, null, "x", "x".repeat(150), "x".repeat(1500), () => {})];
+  const data = fc.anything({ key, values, maxDepth: 4, maxKeys: 3 });
+  fc.assert(
+    fc.property(data, fc.array(key, { maxLength: 4 }), fc.boolean(), (a, path, isOld) => {
+      const read: Use = (error) => {
+        const value = path.reduce((value, name) => value?.[name], error.a);
+        return typeof value === "object" && value !== null ? "an object" : value;
+      };
+      const original = Object.assign(new Error(), { a });
+      const { seen, hasLooked } = onCopy(original, read, [], isOld);
+      assert(hasLooked || seen === read(original));
+    }),
+    { numRuns: 1000 },
+  );
+});
