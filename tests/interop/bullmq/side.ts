@@ -30,6 +30,17 @@ export function failure(message: string, isFinal: boolean): Error {
   return Object.assign(error, { stack: `Error: ${message}\n    at handler` });
 }
 
+/**
+ * `message` with keys in place of job ids. A generated id can have a dot anywhere, so only `keys`
+ * can tell whether a last dot ends the id or the sentence.
+ */
+export function withKeys(message: string, keys: ReadonlyMap<string, string>): string {
+  return message.replace(
+    /(?<=job )\S+/gi,
+    (word) => keys.get(word) ?? word.replace(/.+(?=\.$)/, (id) => keys.get(id) ?? id),
+  );
+}
+
 export class Side implements AsyncDisposable {
   readonly queue: Untyped;
   /** A second queue, for job schedulers. */
@@ -125,7 +136,7 @@ export class Side implements AsyncDisposable {
       return await call(this);
     } catch (error) {
       const { message, code } = error as Untyped;
-      const thrown = message.replace(/(?<=job )[^\s.]+(?:\.\S+[^\s.])?/i, this.keyOf.bind(this));
+      const thrown = withKeys(message, this.#keys);
       return { thrown, code: typeof code === "number" ? code : undefined };
     }
   }
