@@ -3,57 +3,25 @@
 // `--clusters=none` select by whether a file starts clusters. Other flags go to `deno test`. A run
 // that skips a tier reports that at the end.
 
-import { dirname, join, relative, resolve } from "@std/path";
+import { dirname, join } from "@std/path";
 import process from "node:process";
-import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { print } from "./support/print.ts";
 import { REPOSITORY_ROOT, repositoryFiles } from "./support/repository.ts";
+import { select } from "./support/selection.ts";
 import { temporaryFolder } from "./support/temporary_folder.ts";
-import {
-  CONFORMANCE,
-  hasSlowName,
-  runsOf,
-  SLOW_FOLDERS,
-  startsClusters,
-  type TestRun,
-} from "./support/tiers.ts";
+import { CONFORMANCE, hasSlowName, runsOf, SLOW_FOLDERS, type TestRun } from "./support/tiers.ts";
 
 /** These files run one at a time in their own process: the quiche binding is not thread-safe. */
 const SERIAL = "transport/";
 /** Grant every permission: Playwright reads `/proc` on load, which Deno allows only with all. */
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"]
   .map((name) => `--allow-${name}`);
-const IGNORE = "--ignore=";
 /** Test files run in parallel: one more than there are cores, because many tests mostly wait. */
 const JOBS = Deno.env.get("DENO_JOBS") ?? String(navigator.hardwareConcurrency + 1);
 
-const isFlag = (arg: string, at: number) => arg.startsWith("-") || Deno.args[at - 1] === "--filter";
-const fromRoot = (path: string) => relative(fileURLToPath(REPOSITORY_ROOT), resolve(path));
-const isUnder = (file: string, path: string) => path === "" || `${file}/`.startsWith(`${path}/`);
-
-const flags = Deno.args.filter(isFlag);
-const denoFlags = flags.filter((flag) => !/^--(?:all$|slow$|ignore=|clusters=)/.test(flag));
-const paths = Deno.args.filter((arg, at) => !isFlag(arg, at)).map(fromRoot);
-const ignored = flags.filter((flag) => flag.startsWith(IGNORE))
-  .flatMap((flag) => flag.slice(IGNORE.length).split(",")).map(fromRoot);
-
-const testFiles = (await repositoryFiles()).filter(({ path }) => /_test\.tsx?$/.test(path));
-const clusterFiles = new Set(testFiles.filter(startsClusters).map(({ path }) => path));
-
-/** The selected test files, in the order in which to start them. */
-function selectedFiles(): string[] {
-  const all = testFiles.map(({ path }) => path);
-  const selected = (paths.length === 0 ? [""] : paths).flatMap((path) => {
-    const files = all.filter((file) => isUnder(file, path));
-    // Pass an unmatched path to Deno, which runs it or reports that it has no tests.
-    return files.length > 0 ? files : [path];
-  }).filter((file) => !ignored.some((path) => isUnder(file, path)))
-    .filter((file) => !flags.includes(`--clusters=${clusterFiles.has(file) ? "none" : "only"}`));
-  const first = [...SLOW_FOLDERS, CONFORMANCE]
-    .flatMap((folder) => selected.filter((file) => file.startsWith(folder)));
-  return [...new Set([...first, ...selected])];
-}
+const selection = select(Deno.args, await repositoryFiles());
+const { files, tiers, clusterFiles, hasPaths, denoFlags } = selection;
 
 /**
  * Writes into `folder` one module per source folder that imports its test files. Deno loads each
@@ -69,7 +37,7 @@ function joinByFolder(files: readonly string[], folder: string): string[] {
 }
 
 /** Runs one tier, in up to four processes at once. Returns the names of those that failed. */
-async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise<string[]> {
+async function runTier(tier: TestRun["tier"]): Promise<string[]> {
   const having = (permissions: TestRun["permissions"]) =>
     files.filter((file) =>
       runsOf(file, config.test.include).some((run) =>
@@ -82,7 +50,7 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
     !file.startsWith(CONFORMANCE) || !Deno.env.has("TEST_TRANSPORT");
   await using folder = await temporaryFolder();
   const pure = having("none").filter(isMeant);
-  const joined = tier === "quick" && paths.length === 0 ? joinByFolder(pure, folder.path) : pure;
+  const joined = tier === "quick" && !hasPaths ? joinByFolder(pure, folder.path) : pure;
   const parts = [
     { name: "without permissions", options: ["--parallel"], files: joined },
     {
@@ -116,15 +84,10 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
   return parts.filter((_, at) => !outputs[at]!.success).map(({ name }) => `${tier} tests ${name}`);
 }
 
-const files = selectedFiles();
-const isSlowOnly = flags.includes("--slow");
-const hasSlow = isSlowOnly || flags.includes("--all") || paths.length > 0;
-const failed = [
-  ...isSlowOnly ? [] : await runTier("quick", files),
-  ...hasSlow ? await runTier("slow", files) : [],
-];
+const failed: string[] = [];
+for (const tier of tiers) failed.push(...await runTier(tier));
 print(failed.length === 0 ? "All selected tests passed." : `Failed: ${failed.join("; ")}.`);
-if (!hasSlow) {
+if (!tiers.includes("slow")) {
   print("Left out, and run by `deno task test --all`:");
   for (const name of [...SLOW_FOLDERS, ...files.filter(hasSlowName)]) print(`  ${name}`);
   print(`  ${CONFORMANCE} against real broker processes`);
