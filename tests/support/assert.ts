@@ -1,6 +1,7 @@
 // Implements the @std/assert functions that the tests use on top of node:assert/strict, for
 // environments that cannot reach JSR. `deno.json` maps `@std/assert` to this file.
 
+import "./skip_without_permissions.ts";
 import assertStrict from "node:assert/strict";
 
 export function assert(value: unknown, message?: string): asserts value {

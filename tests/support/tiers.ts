@@ -35,13 +35,18 @@ export function startsClusters({ path, text }: { path: string; text: string }): 
       !path.startsWith("tests/simulation/");
 }
 
+/** Whether a test file runs only with permissions. `include` is `test.include` of `deno.json`. */
+export function needsPermissions(path: string, include: readonly string[]): boolean {
+  return path.endsWith("_io_test.ts") || !include.some((prefix) => path.startsWith(prefix));
+}
+
 /** The runs of a test file. `include` is `test.include` of `deno.json`. */
 export function runsOf(path: string, include: readonly string[]): TestRun[] {
   const isUnder = (prefix: string) => path.startsWith(prefix);
   const isSlow = SLOW_FOLDERS.some(isUnder) || hasSlowName(path);
   const tier = isSlow ? "slow" : "quick";
-  const needsPermissions = path.endsWith("_io_test.ts") || !include.some(isUnder);
-  if (!isUnder(CONFORMANCE)) return [{ tier, permissions: needsPermissions ? "all" : "none" }];
+  const permissions = needsPermissions(path, include) ? "all" : "none";
+  if (!isUnder(CONFORMANCE)) return [{ tier, permissions }];
   const real: TestRun = { tier: "slow", permissions: "all" };
-  return needsPermissions ? [real] : [{ tier, permissions: "none" }, real];
+  return permissions === "all" ? [real] : [{ tier, permissions }, real];
 }

@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
+import { succeed } from "../deploy/program.ts";
 import { isForTests, repositoryFiles } from "./repository.ts";
 import { CONFORMANCE, runsOf, startsClusters } from "./tiers.ts";
 
@@ -38,7 +39,7 @@ Deno.test("a file starts clusters if it is in tests/cluster or imports such a fi
   assertEquals(startsClusters({ path: "tests/deploy/a_test.ts", text }), true);
 });
 
-Deno.test("only the conformance suite skips tests for lack of permissions", async () => {
+Deno.test("only the conformance suite skips single tests for lack of permissions", async () => {
   // Only the conformance tests run both with and without permissions, so any other test that is
   // skipped without permissions might never run.
   const skipping = (await repositoryFiles())
@@ -53,4 +54,12 @@ Deno.test("plain `deno test` leaves out the `_io` files of every folder that it 
   const { include } = config.test;
   const folders = include.filter((entry) => entry.endsWith("/"));
   assertEquals(folders.filter((folder) => !include.includes(`!${folder}**/*_io_test.ts`)), []);
+});
+
+Deno.test("a file that needs permissions is skipped only in a run that has none", async () => {
+  const run = (...args: string[]) => succeed(Deno.execPath(), ["test", "--no-check", ...args]);
+  const skipped = (output: string) => output.match(/(?<=lack of permissions.* test )\S+/g) ?? [];
+  const file = "tests/support/poll_test.ts";
+  assertEquals(skipped(await run(file, "wire/routing_test.ts")), [file]);
+  assertEquals(skipped(await run("--allow-read", file)), []);
 });
