@@ -1,0 +1,58 @@
+# The steps of `.ci/run`, one in each row: step NAME RUN LANE TOOLS COMMAND...
+# RUN is `gate`, `full` for what `--full` adds, or `named` for a step that runs only by its name.
+# The lanes run at the same time, and the steps of a lane in this order. TOOLS lists the programs of
+# `tools.sh` that the step needs, or is `-`. Every test file belongs to a step.
+
+# Conformance files that start no broker, and those that do not depend on TEST_TRANSPORT.
+codec=(tests/conformance/{frames,wire_fuzz,wire_vectors}_test.ts)
+fixed_transport=(tests/conformance/{cipher_suites,development,readme_io,skipped_offsets_io}_test.ts)
+# The files of tests/interop that do not use the published client.
+third_party=(tests/interop/{bullmq,socket_io,nats_subjects_test.ts,schemathesis_test.ts})
+# The folders with steps of their own. `slow` and `clusters` run the rest of the slow tier.
+own_steps=(tests/{browser,compatibility,conformance,deploy,formats,interop,simulation,support})
+
+step check gate main - deno task check
+step quick gate main - deno task test
+step conformance gate main python deno task test --slow tests/conformance "${codec[@]/#/--ignore=}"
+step readme gate main npm deno task test-readme
+step conformance-tcp full main - env TEST_TRANSPORT=tcp deno task test --slow tests/conformance \
+  "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
+step slow full main python deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
+step installed full main npm,postgres deno task test-installed
+step recipes full main npm deno task test-recipes
+step openapi full main python,go deno task test-openapi
+step kafka-oracle full main javac,mvn deno task compare-kafka
+step bench full main python,nats-server,redis-server,postgres deno task bench --smoke
+step windows named main npm,wine deno task test-windows
+
+# Clusters of real processes depend on timing, so their steps share a lane.
+step failover gate clusters - \
+  deno task test tests/cluster/replication/faults_test.ts --filter "a lost leader and broken links"
+step formats gate clusters - deno task test tests/formats
+step published-client gate clusters python \
+  deno task test tests/interop "${third_party[@]/#/--ignore=}"
+step compatibility gate clusters - deno task test --slow tests/compatibility
+step clusters full clusters python \
+  deno task test --slow --clusters=only "${own_steps[@]/#/--ignore=}"
+step browser full clusters python,chromium,nginx deno task test tests/browser
+step deploy full clusters npm,helm,promtool deno task test tests/deploy
+step interop full clusters npm,python,nats-server,redis-server deno task test "${third_party[@]}"
+step upgrade full clusters python deno task test-upgrade
+step locks full clusters go deno task test-locks
+step kafka-clients full clusters npm,python,go,javac,mvn,kcat,postgres deno task test-kafka
+
+# The simulations run in virtual time, so they take whatever CPU the other lanes leave idle.
+step sim-raft gate idle - deno task sim --seeds 10
+step sim-replication gate idle - deno task sim replication --seeds 10
+step sim-cluster gate idle - deno task sim cluster --seeds 2 --jobs 1
+step sim-backup gate idle - deno task sim-backup --seeds 20
+step sim-storage gate idle - deno task test tests/simulation/storage/crash_points_test.ts
+step scenarios full idle - deno task test tests/simulation
+step crashes full idle - deno task sim --crashes
+step raft-seeds full idle - deno task sim --seeds 100
+step replication-seeds full idle - deno task sim replication --seeds 100
+step cluster-seeds full idle - deno task sim cluster --seeds 5 --jobs 1
+step backup-seeds full idle - deno task sim-backup
+step cluster-mutants full idle - deno task sim cluster --mutants
+step raft-mutants full idle - deno task sim --mutants
+step replication-mutants full idle - deno task sim replication --mutants

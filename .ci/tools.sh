@@ -1,0 +1,67 @@
+# Provides the programs that the steps of `.ci/run` need. `fetch_NAME` installs a program that is
+# missing, and never starts a server.
+
+export PATH="$PATH:$scratch/helm/bin:$scratch/go/bin:$scratch/usr/bin:$scratch/usr/sbin"
+
+# The pinned Deno on the PATH: the one that is there, or npm's package of the same version.
+provide_deno() {
+  if deno --version 2>/dev/null | grep "^deno $deno_version "; then return; fi
+  npm install --silent --no-audit --no-fund --prefix "$scratch/deno" "deno@$deno_version"
+  export PATH="$scratch/deno/node_modules/.bin:$PATH"
+  # The package's own bin unpacks the executable on its first run where scripts were not allowed.
+  deno --version | grep "^deno $deno_version "
+}
+
+provide() {
+  if locate_tool "$1"; then return; fi
+  "fetch_$1" >"$scratch/fetch.log" 2>&1 || tail "$scratch/fetch.log"
+  locate_tool "$1"
+}
+
+locate_tool() {
+  case $1 in
+    python) python3 -c 'import venv, ensurepip' 2>/dev/null && command -v python3 ;;
+    postgres) command -v postgres || compgen -G '/usr/lib/postgresql/*/bin/postgres' ;;
+    *) command -v "$1" ;;
+  esac
+}
+
+apt_install() {
+  timeout 60 apt-get update -qq || true
+  DEBIAN_FRONTEND=noninteractive timeout 300 apt-get install -y -qq --no-install-recommends "$@"
+}
+
+# For a package whose installation would start a server.
+apt_unpack() (
+  cd "$scratch"
+  timeout 60 apt-get update -qq || true
+  timeout 120 apt-get download -qq "$1" && dpkg-deb -x "$1"_*.deb .
+)
+
+conda_install() { timeout 300 micromamba create -y -q -p "$scratch/$1" -c conda-forge "$2"; }
+
+fetch_chromium() { apt_install chromium; }
+fetch_go() { conda_install go go-nocgo; }
+fetch_helm() { conda_install helm kubernetes-helm; }
+fetch_javac() { apt_install default-jdk-headless; }
+fetch_kcat() { apt_install kcat; }
+fetch_mvn() { apt_install maven; }
+fetch_nats-server() { apt_unpack nats-server; }
+fetch_nginx() { apt_unpack nginx; }
+fetch_npm() { echo "Install Node.js 20 or later, with npm." && false; }
+fetch_promtool() { apt_unpack promtool || apt_unpack prometheus; }
+fetch_python() { apt_install python3 python3-venv; }
+fetch_wine() { echo "Install Wine 10. V8 does not start under Debian 12's Wine 8." && false; }
+
+# PostgreSQL is installed without a cluster.
+fetch_postgres() {
+  apt_install postgresql-common &&
+    echo 'create_main_cluster = false' >>/etc/postgresql-common/createcluster.conf &&
+    apt_install postgresql
+}
+
+# Redis is installed without its service, which is a package of its own.
+fetch_redis-server() {
+  apt_install redis-tools && mkdir -p "$scratch/usr/bin" &&
+    ln -s /usr/bin/redis-check-rdb "$scratch/usr/bin/redis-server"
+}

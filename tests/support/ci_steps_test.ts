@@ -1,0 +1,118 @@
+// Every test file and test task belongs to a step of `.ci/run`, and the script reports a step that
+// fails or that skips its tests.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { fileURLToPath } from "node:url";
+import config from "../../deno.json" with { type: "json" };
+import { succeed } from "../deploy/program.ts";
+import { REPOSITORY_ROOT, type RepositoryFile, repositoryFiles } from "./repository.ts";
+import { select } from "./selection.ts";
+import { resolveRelative } from "./source/import_circles.ts";
+import { runsOf } from "./tiers.ts";
+
+const ROOT = fileURLToPath(REPOSITORY_ROOT);
+const TASKS: Readonly<Record<string, string | { command: string }>> = config.tasks;
+const FILES = await repositoryFiles();
+const STEPS = (await succeed(`${ROOT}.ci/run`, ["--list"])).trim().split("\n").map((row) => {
+  const [name = "", run = "", lane = "", tools = "", ...command] = row.split("\t");
+  const [task = "", ...args] = command.slice(command.indexOf("task") + 1);
+  return { name, run, lane, tools: tools === "-" ? [] : tools.split(","), task, args };
+});
+type Step = typeof STEPS[number];
+
+const textOf = (path: string) => FILES.find((file) => file.path === path)!.text;
+
+/** The files that a step starts, and runs whole. */
+function entriesOf({ task, args }: Step, files: readonly RepositoryFile[]): readonly string[] {
+  if (args.includes("--filter")) return [];
+  if (task === "test") {
+    const selection = select(args, files);
+    return selection.files.filter((path) =>
+      runsOf(path, config.test.include).some(({ tier }) => selection.tiers.includes(tier))
+    );
+  }
+  const definition = TASKS[task];
+  const command = typeof definition === "object" ? definition.command : definition;
+  const words = command?.match(/deno (?:test|run) [^&]*/g)?.join(" ").split(" ") ?? [];
+  const paths = words.filter((word) => /^\w+\//.test(word));
+  return paths.length === 0 ? [] : select(paths, files).files;
+}
+
+/** The files with tests that no step starts, imports, or copies from `ROOT`. */
+function withoutStep(steps: readonly Step[], files: readonly RepositoryFile[]): string[] {
+  const code = files.filter(({ path }) => /\.(?:tsx?|m?js)$/.test(path));
+  const texts = new Map(code.map(({ path, text }) => [path, text]));
+  const reached = new Set(steps.flatMap((step) => entriesOf(step, files)));
+  for (const path of reached) {
+    const uses = texts.get(path)?.matchAll(/from "(\.[^"]+)"|\{ROOT\}([\w/.]+)/g) ?? [];
+    for (const [, imported, copied] of uses) {
+      reached.add(copied ?? resolveRelative(path, imported!));
+    }
+  }
+  const hasTests = ({ path, text }: RepositoryFile) =>
+    /[_.](?:test|check)\.\w+$/.test(path) || text.includes("Deno.test(");
+  return code.filter(hasTests).map(({ path }) => path).filter((path) => !reached.has(path));
+}
+
+Deno.test("every test file belongs to a step", () => {
+  assertEquals(withoutStep(STEPS, FILES), []);
+});
+
+Deno.test("a new suite without a step is found, and so are the files of a removed step", () => {
+  const added = [
+    { path: "deploy/npm/new_check.ts", text: "" },
+    { path: "wire/new.test.ts", text: "" },
+    { path: "tests/new/main.ts", text: 'Deno.test("a", () => {});' },
+  ];
+  assertEquals(withoutStep(STEPS, [...FILES, ...added]), added.map(({ path }) => path));
+  for (const removed of ["check", "quick", "slow", "clusters", "interop", "installed"]) {
+    assert(withoutStep(STEPS.filter(({ name }) => name !== removed), FILES).length > 0, removed);
+  }
+});
+
+Deno.test("every task that tests, simulates or compares belongs to a step", () => {
+  const tasks = Object.keys(TASKS).filter((name) => /^(?:test|sim|compare)\b/.test(name));
+  assertEquals(tasks.filter((name) => !STEPS.some(({ task }) => task === name)), []);
+});
+
+Deno.test("every step has its own name, and a known run, lane and tools", () => {
+  assertEquals(new Set(STEPS.map(({ name }) => name)).size, STEPS.length);
+  for (const { run, lane, tools } of STEPS) {
+    assertMatch(`${run} ${lane}`, /^(?:gate|full|named) (?:main|clusters|idle)$/);
+    assertEquals(tools.filter((tool) => !textOf(".ci/tools.sh").includes(`fetch_${tool}()`)), []);
+  }
+});
+
+Deno.test("tests/README.md lists existing steps for every package", () => {
+  const section = textOf("tests/README.md").split("## Which steps")[1]!.split("\n## ")[0]!;
+  const lastColumn = section.match(/[^|\n]+\|$/gm)!.join();
+  const named = [...lastColumn.matchAll(/`([^`]+)`/g)].map(([, name]) => name);
+  assertEquals(named.filter((name) => !STEPS.some((step) => step.name === name)), []);
+  assertEquals(config.workspace.filter((path) => !section.includes(`\`${path.slice(2)}/\``)), []);
+});
+
+Deno.test("the script runs the chosen steps, and counts each kind of failure", async () => {
+  const script = `
+    cd "$(mktemp -d)" && trap 'rm -r "$PWD"' EXIT
+    mkdir .ci && cp "$0/.ci/run" .ci
+    echo 'provide_deno() { :; }; provide() { false; }' >.ci/tools.sh
+    echo '{}' >deno.json
+    echo 'step tests gate main - echo "ok | 3 passed (2 steps) | 0 failed"
+      step seeds gate idle - true
+      step broken full clusters - false
+      step next full clusters - true
+      step skips named main - echo Skipped for lack of permissions.
+      step empty named main - echo "ok | 0 passed | 0 failed"
+      step tool named main missing true' >.ci/steps.sh
+    .ci/run "$@"; echo "exit $?"`;
+  const cases: [string[], RegExp][] = [
+    [[], /-- seeds: .*\n-- total: \d+ s; CPU .*\n\n4 passed, 0 failed\nexit 0/],
+    [["--full"], /failed: broken\n\n5 passed, 1 failed\nexit 1/],
+    [["skips", "empty"], /failed: skips empty\n\n0 passed, 2 failed\nexit 1/],
+    [["tool"], /failed: install-missing\n\n1 passed, 1 failed\nexit 1/],
+    [["tests", "test"], /^exit 2\nNo step is named test\./],
+  ];
+  for (const [args, expected] of cases) {
+    assertMatch(await succeed("bash", ["-c", script, ROOT, ...args]), expected);
+  }
+});
