@@ -3,7 +3,9 @@
 // so it cannot be torn, earlier releases ignore it, and whatever removes the logs removes it too.
 
 import type { Disk } from "./disk/disk.ts";
+import type { LogRecord } from "./format/record.ts";
 import { SEGMENT_HEADER_BYTES } from "./format/segment_header.ts";
+import { LogDump } from "./inspect/dump_log.ts";
 import { segmentFileName, segmentIds } from "./recovery/directory_view.ts";
 
 /** How keys are spread over shards. */
@@ -55,6 +57,29 @@ export class StoredLayout {
       if (recorded !== null || logs !== wanted.shards) throw error;
     }
     return null;
+  }
+
+  /**
+   * Whether a change from the layout `stored` to `wanted` hides a record: one in a shard that
+   * `wanted` lacks, or one that `isKeyed`, which gets the index of the record's log in its shard.
+   * It reads the logs up to the first such record; what cannot be read may be one.
+   */
+  async hides(
+    stored: ShardLayout,
+    wanted: ShardLayout,
+    isKeyed: (record: LogRecord, log: number) => boolean,
+  ): Promise<boolean> {
+    const { used } = this.#survey(stored.shards);
+    if (used > wanted.shards) return true;
+    for (let shard = 0; shard < used; shard++) {
+      for (const [log, directory] of this.#directoriesOf(shard).entries()) {
+        if (this.#disk.list(directory) === null) continue;
+        const dump = new LogDump(this.#disk, directory);
+        for await (const record of dump) if (isKeyed(record, log)) return true;
+        if (dump.damage !== null) return true;
+      }
+    }
+    return false;
   }
 
   /** Durably records `layout`, in place of any other. */

@@ -1,12 +1,19 @@
 // A durable stream or cache is not served with another shard count or routing than its records'.
 
 import { assertEquals, assertMatch } from "@std/assert";
-import { LogStore, SimulatedDisk, StorageError } from "@felix/storage";
+import { encodeExtensions, LogStore, SimulatedDisk, StorageError } from "@felix/storage";
 import type { ListedCatalog } from "./catalog.ts";
 import { freshCatalog } from "./testing/catalog_fixture.ts";
 
 const SCOPE = { tenant: "t1", namespace: "ns" };
 const NAMES = ["stream t1/ns/log", "cache t1/ns/kv"];
+
+/** The key "k", without headers. */
+const KEYED = Uint8Array.of(1, 0, 0, 0, 1, 107, 0, 0, 0, 0);
+
+function recordWith(block: Uint8Array) {
+  return { payload: new Uint8Array(1), extension: encodeExtensions(null, [block])[0]! };
+}
 
 function list(shards: number, routing: "modulo" | "jump_hash" = "modulo") {
   return {
@@ -36,7 +43,7 @@ function write(disk: SimulatedDisk, shards: number, shard: number, isEarlier = f
   return withCatalog(disk, async (catalog, store) => {
     assertEquals((await catalog.apply(list(shards))).refused, []);
     const log = await store.openLog("streams", { ...SCOPE, name: "log", shard });
-    await log.append([{ payload: new Uint8Array(1) }]);
+    await log.append([recordWith(KEYED)]);
     const { logs } = catalog.caches.find("t1", "ns", "kv")!;
     await logs![shard]!.served!.put("key", new Uint8Array(1), null, 0);
   }, isEarlier ? () => true : undefined);
@@ -83,6 +90,17 @@ Deno.test("the layout may change until there is a record", async () => {
   assertEquals(await refusedAt(disk, 4, "jump_hash"), []);
   await write(disk, 2, 1);
   assertEquals([await refusedAt(disk, 4), await refusedAt(disk, 2)], [NAMES, []]);
+});
+
+Deno.test("a stream without keys takes any layout that has the shards of its records", async () => {
+  const disk = new SimulatedDisk();
+  await withCatalog(disk, async (catalog, store) => {
+    await catalog.apply(list(2));
+    const log = await store.openLog("streams", { ...SCOPE, name: "log", shard: 1 });
+    await log.append([{ payload: new Uint8Array(1) }]);
+  });
+  assertEquals([await refusedAt(disk, 4), await refusedAt(disk, 2, "jump_hash")], [[], []]);
+  assertEquals(await refusedAt(disk, 1), [NAMES[0]]);
 });
 
 Deno.test("the shard directories of an earlier release show its count", async () => {

@@ -50,10 +50,11 @@ tenants:
 \`FELIX_DURABLE_STORAGE_DIR\`. A stream with \`cleanup_policy: compact\` keeps every record,
 whatever the retention. On SIGHUP the file is reloaded: new entries are
 added, missing ones are removed, and a changed shard count, routing or durability is refused and
-logged. The data directory remembers shard count and routing: if they differ after a restart, or
-when an entry is listed again, a durable stream or cache that has records is not served, and the log
-and its clients get the cause. Set the earlier values again. To discard the data instead, stop the
-broker and delete its [shard directories](../spec/storage.md#2-directory-tree).
+logged. After a restart, or when an entry is listed again, another shard count or routing is
+accepted unless it would hide stored data: a cache's entries, the records of a removed shard,
+commits, or records and jobs with a key or an id. Otherwise the stream or cache is not served, and
+the log and its clients get the cause; set the earlier values again. To discard the data instead,
+stop the broker and delete its [shard directories](../spec/storage.md#2-directory-tree).
 `;
 
 /** Returns the Markdown text of docs/configuration.md. */

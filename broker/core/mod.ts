@@ -81,3 +81,4 @@ export { asCommitter, asJournalLeader, asLedCache } from "./earlier_forms.ts";
 export type { KeptCache, KeptJournal, PromisingCommitter } from "./earlier_forms.ts";
 export { marksLapse } from "./queue/group/group_progress.ts";
 export { transientBytes } from "./slab.ts";
+export { isKeyedRecord, isKeyedTimer } from "./queue/journal/keyed_records.ts";
