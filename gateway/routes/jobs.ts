@@ -351,5 +351,21 @@ const send = route({
   },
 });
 
+/** Lets a route find job n of an array as `KEY:n`, its id in 0.4.0, unless a job has that id. */
+function withEarlierIds(route: Route): Route {
+  const handle: Route["handle"] = (call) =>
+    route.handle(call).catch((error) => {
+      const id = call.params["id"]!.replace(/:(?=\d+$)/, "~");
+      if (error?.code !== "job_unknown" || id === call.params["id"]) throw error;
+      return route.handle({ ...call, params: { ...call.params, id } })
+        .catch((again) => Promise.reject(again?.code === "job_unknown" ? error : again));
+    });
+  return { ...route, handle };
+}
+
 /** The routes that add, inspect, cancel and retry jobs, and send them values. */
-export const JOB_ROUTES: readonly Route[] = [add, list, get, cancel, retry, send];
+export const JOB_ROUTES: readonly Route[] = [
+  add,
+  list,
+  ...[get, cancel, retry, send].map(withEarlierIds),
+];

@@ -24,7 +24,7 @@ import { offers } from "../negotiation.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
-import { originOf, sharedOriginOf } from "./job_identity.ts";
+import { originOf, sharedOriginOf, spelledOut } from "./job_identity.ts";
 
 const MAX_CONSUMER_BYTES = 128;
 /** The group that a job add names unless the application chooses one. */
@@ -72,7 +72,9 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   const origin = request.tell_jobs ? sharedOriginOf(call, records) : undefined;
   const messages = records.map((record) => {
     const own = origin === undefined ? originOf(call, record.offset) : undefined;
-    return messageOf(record, sendsSkipped, own, polledMs);
+    const message = messageOf(record, sendsSkipped, own, polledMs);
+    const job_id = request.tell_jobs ? spelledOut(call, record.offset) : undefined;
+    return job_id === undefined ? message : { job_id, ...message };
   });
   const sendsOrigins = offers(client, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
   // Avoid object spreads here: they would cost as much as encoding the response.

@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { GroupPollMessage, GroupRecordsMessage } from "@felix/wire";
+import { DENO_FEATURE_NEWEST } from "@felix/wire/internal";
 import { GroupWorld } from "../../core/queue/testing/group_fixture.ts";
 import { addNumbered } from "../../core/queue/testing/job_fixture.ts";
 import type { JournalCall } from "../request_types.ts";
@@ -10,12 +11,12 @@ import { poll } from "./claim_requests.ts";
 Deno.test("a poll names an origin once if all its jobs have it, or else for each", async () => {
   const world = await GroupWorld.open();
   for (const origin of [undefined, "a", "a", "a", "a", "b"]) {
-    world.groups.jobs.ledger.origin = origin;
+    world.groups.jobs.ledger.origins.own = origin;
     await addNumbered(world, 1);
   }
   const call = {
     context: { nowMs: () => 0, wallMs: () => 0, metrics: { groups: { polls: {} } } },
-    client: {},
+    client: { privateFeatures: DENO_FEATURE_NEWEST },
     groups: world.groups,
     connection: {},
     stopWaiting: new AbortController().signal,

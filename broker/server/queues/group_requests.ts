@@ -24,7 +24,7 @@ import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { submitWrite } from "../streams/write_steps.ts";
-import { hasOrigin, nameNewJobs } from "./job_identity.ts";
+import { hasOrigin, nameNewJobs, resolveId } from "./job_identity.ts";
 import { listGroups } from "./list_groups.ts";
 import { forOwner } from "./own_requests.ts";
 
@@ -282,7 +282,7 @@ export class GroupRequests {
   #handle(request: GroupRequest, row: Row, call: JournalCall): Reply {
     if (hasForeignOrigin(request, call)) return Promise.resolve(STALE);
     try {
-      nameNewJobs(call);
+      nameNewJobs(call, isAdd(request) || request.type === "group_poll" && request.queue === true);
       const quota = this.#context.quotas?.of(this.#client.grants);
       if (quota && request.group !== undefined && !row.createsNoGroup) {
         const refusal = quota.useGroup(call.shard, call.groups, request.group);
@@ -291,7 +291,7 @@ export class GroupRequests {
       if (request.type === "group_poll") {
         this.#connection.activity.polled(request, this.#context.nowMs());
       }
-      return row.handle(request, call);
+      return row.handle(resolveId(request, call), call);
     } catch (error) {
       return Promise.reject(error);
     }

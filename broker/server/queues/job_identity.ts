@@ -1,32 +1,55 @@
-// Ties a job to the stream that it was added to (spec/jobs.md §1).
-// Rule: a job's origin does not change with a failover, an upgrade or a restore.
+// Spells the generated id of a job, which ties it to its stream (spec/jobs.md §1). Rule: a job
+// keeps the id that its add returned, for every client, through failovers, upgrades and restores.
 
+import { POSITION_ID } from "@felix/wire";
+import { DENO_FEATURE_NEWEST } from "@felix/wire/internal";
 import type { StreamShard } from "../../core/mod.ts";
 import { writes } from "../record_forms.ts";
 import type { JournalCall } from "../request_types.ts";
 
 const NO_ORIGIN = {};
 
-/** Makes the ids of a shard's new jobs name its stream, unless that has no identity. */
-export function nameNewJobs({ context, shard, groups }: JournalCall): void {
-  const { ledger } = groups.jobs;
-  if (ledger.origin !== undefined || !writes(context, "deno_job_terms")) return;
-  if (nameOf(shard) !== "0") ledger.origin = nameOf(shard);
+/**
+ * Decides whether the ids of a shard's new jobs name its stream. `addsOrWorks` is whether the
+ * request adds jobs or claims them for a queue's handler.
+ */
+export function nameNewJobs(call: JournalCall, addsOrWorks: boolean): void {
+  const { context, shard, groups: { jobs: { ledger: { origins } } } } = call;
+  if (origins.own === undefined) {
+    if (!writes(context, "deno_job_terms") || nameOf(shard) === "0") return;
+    origins.own = nameOf(shard);
+  }
+  if (addsOrWorks && !readsOrigins(call)) origins.suspend();
 }
 
 /** The `origin` to report with an offset. */
 export function originOf({ groups }: JournalCall, offset: number): { readonly origin?: string } {
-  const origin = groups.jobs.ledger.originAt(offset);
+  const origin = groups.jobs.ledger.origins.at(offset);
   return origin === undefined ? NO_ORIGIN : { origin };
+}
+
+/** The generated id of a job, if the client would spell it differently from the job's add. */
+export function spelledOut(call: JournalCall, offset: number): string | undefined {
+  const origin = readsOrigins(call) ? undefined : originOf(call, offset).origin;
+  return origin && `${call.shard.index}@${offset}~${origin}`;
+}
+
+/** `request`, with the offset in place of an `id` that is the generated id of this shard's job. */
+export function resolveId<Request extends object>(request: Request, call: JournalCall): Request {
+  if (!("id" in request) || typeof request.id !== "string" || "offset" in request) return request;
+  const [, shard, digits, origin] = POSITION_ID.exec(request.id) ?? [];
+  if (origin === undefined || Number(shard) !== call.shard.index) return request;
+  const offset = BigInt(digits!);
+  return hasOrigin(call, origin, offset) ? { ...request, id: undefined, offset } : request;
 }
 
 /** The `origin` of `records`, if they all have the same. */
 export function sharedOriginOf(
-  { groups: { jobs: { ledger } } }: JournalCall,
+  { groups: { jobs: { ledger: { origins } } } }: JournalCall,
   records: readonly { readonly offset: number }[],
 ): string | undefined {
-  const origin = records[0] && ledger.originAt(records[0].offset);
-  return records.every(({ offset }) => ledger.originAt(offset) === origin) ? origin : undefined;
+  const origin = records[0] && origins.at(records[0].offset);
+  return records.every(({ offset }) => origins.at(offset) === origin) ? origin : undefined;
 }
 
 /**
@@ -35,6 +58,11 @@ export function sharedOriginOf(
  */
 export function hasOrigin(call: JournalCall, origin: string, offset: bigint): boolean {
   return origin === originOf(call, Number(offset)).origin || origin === nameOf(call.shard);
+}
+
+/** Origins have no feature bit, but came in the same release as this one. */
+function readsOrigins({ client }: JournalCall): boolean {
+  return (client.privateFeatures & DENO_FEATURE_NEWEST) !== 0;
 }
 
 function nameOf({ stream: { definition } }: StreamShard): string {

@@ -28,7 +28,7 @@ import { forbidden, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite, countWrite } from "../streams/write_steps.ts";
-import { originOf } from "./job_identity.ts";
+import { originOf, spelledOut } from "./job_identity.ts";
 import { ownerOf } from "./own_requests.ts";
 
 const NO_OWNER = new Uint8Array(0);
@@ -354,7 +354,10 @@ export function referenceOf(
 function entryOf(job: JobView, call: JournalCall): wire.JobEntry {
   const { offset, request, isSuperseded, errors, priority = 0, attempts = 0, ...timed } = job;
   const { dueMs, addedMs, startedMs, finishedMs, resultError, state, ...rest } = timed;
+  // Only a view with the job's record shows that the job has no id of its own.
+  const id = offset !== undefined && job.payload && spelledOut(call, offset);
   return {
+    ...id && { id },
     ...rest,
     // Report a suspended job as `retrying` with a flag, because older clients reject a state that
     // they do not know.

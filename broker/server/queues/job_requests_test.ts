@@ -21,12 +21,12 @@ Deno.test("terms and origins wait for their fleet feature", async () => {
       context: { settings: {}, cluster: { features }, wallMs: () => 0, nowMs: () => 0 },
       client: { grants: {} },
       shard: { stream: { definition: { incarnation: 36 } } },
-      groups: { jobs: { putSchedule: store, ledger: {} } },
+      groups: { jobs: { putSchedule: store, ledger: { origins: {} } } },
     } as unknown as JournalCall;
     await putSchedule({ name: "s", rule: { every_ms: 100n }, job: JOB } as never, call);
     assertEquals(termsIn(stored[0]!.block) !== null, isEnabled);
-    nameNewJobs(call);
-    assertEquals(call.groups.jobs.ledger.origin, isEnabled ? "10" : undefined);
+    nameNewJobs(call, false);
+    assertEquals(call.groups.jobs.ledger.origins.own, isEnabled ? "10" : undefined);
     for (const type of ["deno.job_add_strict", "deno.schedule_set_strict"]) {
       const refusal = featureRefusal(call.context, rowOf({ type } as Message)!.feature);
       assertEquals(refusal?.reason, isEnabled ? undefined : "deno_job_terms");

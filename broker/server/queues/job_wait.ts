@@ -3,6 +3,7 @@
 
 import { JOB_LIMITS, type JobEntry, type JobWaitMessage } from "@felix/wire";
 import type { JournalCall, Reply } from "../request_types.ts";
+import { resolveId } from "./job_identity.ts";
 import { get } from "./job_requests.ts";
 
 /** Once a response holds this many result bytes, further jobs are left for the next request. */
@@ -22,7 +23,7 @@ export async function waitForJobs(request: JobWaitMessage, call: JournalCall): R
   }
   const references = [
     ...offsets.map((offset) => ({ offset })),
-    ...ids.map((id, at) => nonces?.[at] ? { id, nonce: nonces[at] } : { id }),
+    ...ids.map((id, at) => nonces?.[at] ? { id, nonce: nonces[at] } : resolveId({ id }, call)),
   ];
   const first = new AbortController();
   // Pass an abort reason; otherwise each call would create a `DOMException`.

@@ -6,7 +6,7 @@ import { deliveryOf, GroupRefused, parseStepOwner } from "../../core/mod.ts";
 import { writes } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { chargeWrite } from "../streams/write_steps.ts";
-import { originOf } from "./job_identity.ts";
+import { originOf, spelledOut } from "./job_identity.ts";
 import { check, referenceOf } from "./job_requests.ts";
 
 /** Bytes charged for a pending `deno.job_save` and its response. */
@@ -129,10 +129,11 @@ export async function events(request: wire.QueueEventsMessage, call: JournalCall
   const { groups, shard, stopWaiting } = call;
   const page = await groups.queries.changes(name, groups.group(name), after, wait_ms, stopWaiting);
   await shard.log!.confirm();
+  const generatedId = (job: unknown) => typeof job === "number" ? spelledOut(call, job) : undefined;
   return {
     type: "deno.queue_event_page",
     request_id,
-    events: page.changes.map(({ state, atMs, job, id, hasLapsed }) => ({
+    events: page.changes.map(({ state, atMs, job, id = generatedId(job), hasLapsed }) => ({
       state,
       at_ms: BigInt(Math.floor(atMs)),
       ...typeof job === "number" ? { offset: BigInt(job), ...originOf(call, job) } : { id: job },

@@ -9,6 +9,7 @@ import { GroupRefused } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { IdArchive } from "./id_archive.ts";
 import { JobAppender } from "./job_appender.ts";
+import { JobOrigins } from "./job_origins.ts";
 import {
   bodyBytes,
   CHECKPOINT_KEY,
@@ -48,8 +49,10 @@ export function chargeOf(entry?: Entry): number {
 
 /** Tracks the delayed jobs, job ids, producers and schedules of one shard. */
 export class JobLedger {
-  /** The origin that the ids of new jobs should have; `undefined` until that is known. */
-  origin: string | undefined;
+  readonly origins: JobOrigins = new JobOrigins(
+    () => this.#stored.checkpoint?.origins,
+    () => this.#on.environment.nowMs(),
+  );
   readonly locks: KeyLocks = new KeyLocks();
   readonly appender: JobAppender;
   readonly archive: IdArchive;
@@ -224,16 +227,6 @@ export class JobLedger {
     await this.writeCheckpoint();
   }
 
-  /** Whether the checkpoint has yet to give new jobs their `origin`. */
-  get lacksOrigin(): boolean {
-    return this.origin !== undefined && this.origin !== this.originAt(Infinity);
-  }
-
-  /** The origin in the id of the job at `offset`; `undefined` if its id has none. */
-  originAt(offset: number): string | undefined {
-    return this.#stored.checkpoint?.origins?.findLast(([from]) => from <= offset)?.[1];
-  }
-
   /** Journals the checkpoint record, if it has changed. @throws {StorageError} */
   writeCheckpoint(): Promise<void> {
     return this.locks.run([CHECKPOINT_KEY], async () => {
@@ -243,9 +236,7 @@ export class JobLedger {
       const { journal, shard: { tail } } = this.#on;
       const floor = Math.min(applied, journal.oldestRetained);
       const retentionMs = retentionMsOf(this.#stored.settings.values());
-      const origins = this.lacksOrigin
-        ? [...before?.origins?.filter(([from]) => from < tail) ?? [], [tail, this.origin!] as const]
-        : before?.origins;
+      const origins = this.origins.plan(tail);
       const checkpoint: Checkpoint = {
         applied,
         floor,

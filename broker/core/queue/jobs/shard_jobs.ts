@@ -116,7 +116,7 @@ export class ShardJobs {
    */
   async enable(group: string | null = null): Promise<void> {
     const { journal } = this.#on;
-    if (!this.isEnabled || this.ledger.lacksOrigin) {
+    if (!this.isEnabled || this.ledger.origins.isOutdated) {
       await journal.enableJobs();
       await this.ledger.writeCheckpoint();
       // Make the checkpoint durable first: without one, recovery would not replay job records.
@@ -148,7 +148,7 @@ export class ShardJobs {
       const isDelayed = request.jobs.some(({ dueMs }) => dueMs !== null);
       return isDelayed ? added.finally(() => this.#clock.wake()) : added;
     };
-    const isReady = this.isEnabled && !this.lacksKeep && !this.ledger.lacksOrigin;
+    const isReady = this.isEnabled && !this.lacksKeep && !this.ledger.origins.isOutdated;
     return this.#bounded(bytes, isReady ? add : () => this.enable(group).then(add));
   }
 

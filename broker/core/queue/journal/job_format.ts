@@ -154,9 +154,9 @@ export interface Checkpoint {
   readonly retention_ms?: number;
   /**
    * The origins in job ids, each with the offset from which it applies, in ascending order. A
-   * restored stream adds its own. Needs the fleet feature `deno_job_terms`.
+   * restored stream adds its own, and a range may have none. Needs `deno_job_terms`.
    */
-  readonly origins?: readonly (readonly [from: number, origin: string])[];
+  readonly origins?: readonly (readonly [from: number, origin?: string])[];
 }
 
 /** A finished job's outcome in journal version 3: its result, or that it was cancelled. */
