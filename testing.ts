@@ -207,6 +207,22 @@ function own<Value>(all: Readonly<Record<string, Value>> | undefined, name: stri
   return all !== undefined && Object.hasOwn(all, name) ? all[name] : undefined;
 }
 
+/**
+ * An item as its child receives it. The codec of the children's queue is not known, so `codec`
+ * stands in for it, unless the item has something that only another codec could carry.
+ */
+function childData(codec: JobCodec, item: unknown): unknown {
+  const isBeyondJson = (value: unknown): boolean =>
+    typeof value === "object" && value !== null &&
+    (!/ (?:Object|Array|Date|URL)]/.test(Object.prototype.toString.call(value)) ||
+      Object.values(value).some(isBeyondJson));
+  try {
+    return isBeyondJson(item) ? item : codec.decode(encode(codec, item, "testJob"));
+  } catch {
+    return item;
+  }
+}
+
 /** Answers the step engine's requests for one job, as a broker would (spec/jobs.md §8). */
 class MemoryStore {
   readonly link: QueueLink;
@@ -261,14 +277,15 @@ class MemoryStore {
   }
 
   /** The queue of the children of the call `name`. Each runs when it is added. */
-  childQueue(name: string) {
+  childQueue(name: string, items: readonly unknown[]) {
     const { codec } = this.link;
     const handler = own(this.#options.children, name);
-    const add = async (_: unknown, jobs: { job: { id: string; payload: Uint8Array } }[]) => {
-      await Promise.all(jobs.map(async ({ job: { id, payload } }) => {
+    const add = async (_: unknown, jobs: { job: { id: string } }[]) => {
+      await Promise.all(jobs.map(async ({ job: { id } }) => {
         const ended = { finished_ms: BigInt(this.nowMs) };
         try {
-          const value = await handler?.(codec.decode(payload) as never, +id.split(".").at(-1)!);
+          const at = Number(id.split(".").at(-1));
+          const value = await handler?.(childData(codec, items[at]) as never, at);
           const result = value === undefined ? undefined : encode(codec, value, "testJob");
           this.#children.set(id, { ...ended, state: "completed", result });
         } catch (error) {
@@ -279,10 +296,9 @@ class MemoryStore {
       this.#isWoken = true;
       return jobs.map(() => ({ receipt: { duplicate: false } }));
     };
-    const jobOf = (item: unknown) => ({ job: { payload: encode(codec, item, "job.children") } });
     return {
       link: () => Promise.resolve(this.#linkTo(add)),
-      childJobs: (items: readonly unknown[]) => Promise.resolve(items.map(jobOf)),
+      childJobs: () => Promise.resolve(items.map(() => ({ job: { payload: new Uint8Array(0) } }))),
     };
   }
 
@@ -394,7 +410,7 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
     children: (name, _queue, items, fields) =>
       call(
         { kind: "children", name, value: items },
-        (job) => job.children(name, store.childQueue(name) as never, items, fields as never),
+        (job) => job.children(name, store.childQueue(name, items) as never, items, fields as never),
       ),
     retryAfter: (value, how) =>
       call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),

@@ -497,6 +497,22 @@ export interface WorkflowJob<Data = unknown> extends HandlerJob<Data> {
   ): Promise<never>;
 }
 
+/** A handler as a fake or a wrapper of `work` sees it: it also takes a plain `HandlerJob`. */
+export interface HandlerOfAnyJob<Data, Result> {
+  /** The handler. Its job has the calls of a `WorkflowJob`, typed so that none is required. */
+  handler(
+    job: HandlerJob<Data> & {
+      // deno-lint-ignore no-explicit-any -- no other optional member can be called without a test
+      restart?: any;
+      waitFor<Value = unknown>(name: string, ...none: never[]): Promise<Value>;
+      waitFor<Value = unknown>(
+        name: string,
+        options: { readonly timeoutMs?: number | undefined },
+      ): Promise<Value | undefined>;
+    },
+  ): Result | Promise<Result>;
+}
+
 /** A subclass of `Error`. */
 export type ErrorClass = abstract new (...args: never[]) => Error;
 
@@ -700,9 +716,14 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   request(data: Input, options?: RequestOptions): Promise<Result>;
   /**
    * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
+   * Leave out the type argument; it lets a fake queue call a handler with any `HandlerJob`.
    */
-  work(
-    handler: (job: WorkflowJob<Data>) => Result | Promise<Result>,
+  work<
+    Given extends HandlerOfAnyJob<Data, Result> = {
+      handler: (job: WorkflowJob<Data>) => Result | Promise<Result>;
+    },
+  >(
+    handler: Given["handler"],
     options?: WorkOptions<Data>,
   ): GroupWorker;
   /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */

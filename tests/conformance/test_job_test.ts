@@ -169,3 +169,10 @@ Deno.test("`run` warns of unfinished calls, except those given to a combinator",
   ];
   for (const race of races) assertEquals(await reported(race), "", `${race}`);
 });
+
+Deno.test("a child receives an item that JSON cannot carry unchanged", async () => {
+  const [items, seen] = [[new Uint8Array(3), { sizes: new Set([1]) }, 2n], [] as unknown[]];
+  await testJob(0, { children: { all: (item) => seen.push(item) } })
+    .children("all", shipping, items as never);
+  assertEquals(seen, items);
+});
