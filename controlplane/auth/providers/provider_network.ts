@@ -54,13 +54,24 @@ function get(
     port: url.port || (url.protocol === "https:" ? 443 : 80),
     path: url.pathname + url.search,
     headers: { accept: ACCEPT, host: url.host },
-    agent: new Agent({ proxyEnv } as AgentOptions),
+    agent: new Agent({ proxyEnv: withSchemes(proxyEnv) } as AgentOptions),
     signal,
     ...(addresses.length > 0 && { lookup: answering(hostOf(url), addresses) }),
   } as const;
   return new Promise((resolve, reject) => {
     request(options, resolve).on("error", reject).end();
   });
+}
+
+/** The proxy variables of `env`. Like curl and `fetch`, it takes `HOST:PORT` for an HTTP proxy. */
+function withSchemes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const proxies = ["HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"].map((name) => {
+    const value = env[name]?.trim();
+    const url = !value || value.includes("://") ? value : `http://${value}`;
+    // The agent would fail every request for a proxy of another kind, even to an exempt host.
+    return [name, /^https?:/i.test(url ?? "") ? url : undefined];
+  });
+  return { ...Object.fromEntries(proxies), NO_PROXY: env["NO_PROXY"], no_proxy: env["no_proxy"] };
 }
 
 /** Resolves `name` to `addresses`, and the name of a proxy as usual. */

@@ -43,11 +43,15 @@ Deno.test("a request accepts a key set, and uses the proxy unless the host is ex
   await using provider = serve("provider");
   await using proxy = serve("proxy");
   const url = new URL(`http://idp.invalid:${provider.addr.port}/keys`);
-  const get = async (NO_PROXY: string) => {
-    const network = networkWith({ HTTP_PROXY: `http://127.0.0.1:${proxy.addr.port}`, NO_PROXY });
+  const get = async (NO_PROXY: string, scheme: string) => {
+    const network = networkWith({ HTTP_PROXY: `${scheme}127.0.0.1:${proxy.addr.port}`, NO_PROXY });
     return await (await network.fetch(url, ["127.0.0.1"], network.timeout(10_000))).json();
   };
-  assertEquals([await get(""), await get("idp.invalid")], [["proxy", true], ["provider", true]]);
+  for (const scheme of ["http://", ""]) {
+    assertEquals(await get("", scheme), ["proxy", true]);
+    assertEquals(await get("idp.invalid", scheme), ["provider", true]);
+  }
+  assertEquals(await get("idp.invalid", "socks5://"), ["provider", true]);
 });
 
 Deno.test("the error for an unreachable provider names the cause", async () => {
