@@ -162,12 +162,16 @@ testWith(
 
 /** The container of the hook that checks an upgrade; `undefined` if there is none. */
 async function upgradeCheck(chart: string, values: string) {
-  const text = await succeed("helm", ["template", "felix", chart, "--set", values]);
+  const text = await succeed("helm", ["template", "--is-upgrade", "felix", chart, "--set", values]);
   const job = parseAllDocuments(text).map((one) => one.toJS()).find(({ kind }) => kind === "Job");
   if (job === undefined) return undefined;
   assertEquals(job.metadata.annotations["helm.sh/hook"], "pre-upgrade");
   return job.spec.template.spec.containers[0] as { command: string[]; args: string[] };
 }
+
+testWith("helm", "an installation, which is what Argo CD renders, has no hook", async () => {
+  assertEquals((await succeed("helm", ["template", "felix", CHART])).match(/helm.sh\/hook/), null);
+});
 
 testWith("helm", "the upgrade check asks every running pod, and can be turned off", async () => {
   const probes = async (chart: string, values: string) =>

@@ -1,5 +1,6 @@
 {{- /* A rollout replaces its first pod without looking at the others, since they start in parallel. */}}
-{{- if ne (toString .Values.checkBeforeUpgrade) "false" }}
+{{- /* Argo CD renders an installation, and would run this hook before the first pod exists. */}}
+{{- if and .Release.IsUpgrade (ne (toString .Values.checkBeforeUpgrade) "false") }}
 {{- $kinds := dict "controlplane" (list 8081) "broker" (list 8080) }}
 {{- $image := .Values.broker.image }}
 {{- if (.Values.server).enabled }}
