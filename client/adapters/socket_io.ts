@@ -19,7 +19,7 @@ import { microtask } from "../internal/microtask.ts";
 import type { StreamHandle } from "../stream/stream_handle.ts";
 import { type Message, MessageLog, OPERATION } from "./socket_io_log.ts";
 import { inOrder, type Socket, Turn, Turns } from "./socket_io_order.ts";
-import { decodeRecord, encodeRecord, newRecordId } from "./socket_io_record.ts";
+import { decodeSession, encodeSession } from "./socket_io_record.ts";
 import { BROADCAST, EVENT, isReplayed, REPLAY_TIMEOUT_MS, replayer } from "./socket_io_replay.ts";
 
 /** Socket.IO's numbers for messages between servers. */
@@ -51,6 +51,7 @@ interface Session {
   readonly sid: string;
   readonly pid: string;
   readonly rooms: readonly string[];
+  readonly data?: unknown;
 }
 
 interface Namespace {
@@ -296,7 +297,7 @@ export async function socketIoAdapter<Adapter extends object>(
       if (sessions === undefined) return;
       const ttlMs = this.nsp.server.opts.connectionStateRecovery.maxDisconnectionDuration;
       const save = async (): Promise<void> => {
-        const value = encodeRecord(newRecordId(), session);
+        const value = encodeSession(session);
         await call((limit) => sessions.put(this.#keyOf(session.pid), value, { ttlMs, ...limit }));
       };
       const saved: Promise<void> = save().catch(report).then(() => void saving.delete(saved));
@@ -311,7 +312,7 @@ export async function socketIoAdapter<Adapter extends object>(
       try {
         const stored = await call((limit) => sessions.delete(this.#keyOf(pid), limit));
         if (stored === null) return null;
-        const session = decodeRecord<Session>(stored).value;
+        const session = decodeSession<Session>(stored);
         const recovery = { rooms: session.rooms, offset: BigInt(offset), events: [] };
         this.recoveries.set(sid = session.sid, recovery);
         const missedPackets = await this.#missed(recovery, cursor);

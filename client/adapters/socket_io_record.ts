@@ -2,7 +2,7 @@
 // values. Rule: a value arrives as Socket.IO's own parser would deliver it, `toJSON` included.
 
 import { fromUtf8, toBytes } from "../internal/bytes.ts";
-import { isArrayBuffer } from "../internal/realm.ts";
+import { isArrayBuffer, isDate, isMap, isSet } from "../internal/realm.ts";
 
 const NEWLINE = 10;
 
@@ -24,7 +24,6 @@ export function encodeRecord(id: string, value: object): Uint8Array {
   let bytes = 0;
   const detach = (member: unknown): unknown => {
     const plain = plainOf(member);
-    if (typeof plain !== "object" || plain === null) return plain;
     if (isBinary(plain)) {
       const part = ArrayBuffer.isView(plain)
         ? new Uint8Array(plain.buffer, plain.byteOffset, plain.byteLength)
@@ -32,8 +31,7 @@ export function encodeRecord(id: string, value: object): Uint8Array {
       parts.push(part);
       return { [id]: [bytes, bytes += part.length] };
     }
-    if (Array.isArray(plain)) return plain.map(detach);
-    return Object.fromEntries(Object.entries(plain).map(([key, inner]) => [key, detach(inner)]));
+    return mapMembers(plain, detach);
   };
   const line = toBytes(`${JSON.stringify({ id, value: detach(value) })}\n`, "socketIoAdapter");
   const record = new Uint8Array(line.length + bytes);
@@ -58,6 +56,43 @@ export function decodeRecord<Value>(record: Uint8Array): Envelope<Value> {
     const range = value?.[id];
     return Array.isArray(range) ? Buffer.from(binary.subarray(range[0], range[1])) : value;
   });
+}
+
+/**
+ * Encodes a session. Its `data` never passes through Socket.IO's parser, so if JSON would change a
+ * value in it, `typed` holds it again with `[id, type, contents]` in place of each such value.
+ */
+export function encodeSession(session: { readonly data?: unknown }): Uint8Array {
+  const id = newRecordId();
+  let isTyped = false;
+  const tagged = (type: string, contents: unknown) => (isTyped = true, [id, type, contents]);
+  const tag = (value: unknown): unknown => {
+    if (isDate(value)) return tagged("Date", tag(value.getTime()));
+    const plain = plainOf(value);
+    if (isMap(plain) || isSet(plain)) return tagged(isMap(plain) ? "Map" : "Set", tag([...plain]));
+    if (typeof plain === "number" && !Number.isFinite(plain)) return tagged("Number", `${plain}`);
+    return mapMembers(plain, tag);
+  };
+  const typed = tag(session.data);
+  return encodeRecord(id, isTyped ? { ...session, typed } : session);
+}
+
+/** The inverse of `encodeSession`. @throws {SyntaxError} it is not JSON */
+export function decodeSession<Session>(record: Uint8Array): Session {
+  const { id, value: { typed, ...session } } = decodeRecord<{ typed?: unknown }>(record);
+  const untag = (value: unknown): unknown => {
+    if (!Array.isArray(value) || value[0] !== id) return mapMembers(value, untag);
+    const [type, contents] = [value[1], untag(value[2]) as never];
+    if (type === "Date") return new Date(contents);
+    return type === "Map" ? new Map(contents) : type === "Set" ? new Set(contents) : +contents;
+  };
+  return (typed === undefined ? session : { ...session, data: untag(typed) }) as Session;
+}
+
+function mapMembers(value: unknown, change: (member: unknown) => unknown): unknown {
+  if (typeof value !== "object" || value === null || isBinary(value)) return value;
+  if (Array.isArray(value)) return value.map(change);
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, change(inner)]));
 }
 
 function isBinary(value: unknown): value is ArrayBuffer | ArrayBufferView {

@@ -27,6 +27,10 @@ export function isMap(value: unknown): value is ReadonlyMap<unknown, unknown> {
   return hasTag(value, "[object Map]");
 }
 
+export function isSet(value: unknown): value is ReadonlySet<unknown> {
+  return hasTag(value, "[object Set]");
+}
+
 /** Whether an object is an object literal, or has no prototype. */
 export function isPlain(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
