@@ -2,6 +2,7 @@
 // Secrets have mode 0600. Valid existing files are reused, so that clients of an earlier run keep
 // working.
 
+import { readText } from "@felix/service";
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
 import { existsSync, readFileSync } from "node:fs";
@@ -136,7 +137,7 @@ export async function writeCatalog(
   memory: boolean,
   created: Named = {},
 ): Promise<CatalogFile> {
-  const { text, file } = await mergedCatalog(extra, merge(builtIn(memory), created));
+  const { text, file } = mergedCatalog(extra, merge(builtIn(memory), created));
   await writeWhole(join(resolve(directory), CATALOG), text, 0o644);
   return file;
 }
@@ -147,13 +148,13 @@ export function developmentCatalog(extra: object, memory: boolean): CatalogFile 
 }
 
 /** `base` with another catalog's tenants, namespaces, streams and caches added. */
-async function mergedCatalog(
+function mergedCatalog(
   extra: string | null,
   base: Named,
-): Promise<{ text: string; file: CatalogFile }> {
+): { text: string; file: CatalogFile } {
   let merged = base;
   if (extra !== null) {
-    const text = await readExtra(extra);
+    const text = readExtra(extra);
     try {
       parseCatalog(text);
       merged = merge(base, parse(text) ?? {});
@@ -166,9 +167,9 @@ async function mergedCatalog(
   return { text, file: parseCatalog(text) };
 }
 
-async function readExtra(path: string): Promise<string> {
+function readExtra(path: string): string {
   try {
-    return await Deno.readTextFile(path);
+    return readText(path);
   } catch (error) {
     throw new CatalogError(`--catalog ${path}: cannot be read`, { cause: error });
   }

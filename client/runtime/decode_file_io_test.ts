@@ -18,4 +18,6 @@ Deno.test("a byte order mark selects the encoding and is dropped", async () => {
       assertEquals(await read(path), text);
     }
   }
+  await Deno.writeTextFile(path, "# a comment\rkey: 1\r");
+  assertEquals(readTextFileSync(path), "# a comment\nkey: 1\n");
 });

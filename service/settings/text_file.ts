@@ -7,7 +7,9 @@ import { ConfigError } from "./config_error.ts";
 export function readText(path: string): string {
   const bytes = Deno.readFileSync(path);
   try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    const text = new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    // The YAML parser does not end a line at a lone CR, so one comment would hide the whole file.
+    return text.replace(/\r(?!\n)/g, "\n");
   } catch (error) {
     const message = `${path} is not text in UTF-8: save it in that encoding`;
     throw new ConfigError("bad_file", message, { cause: error });

@@ -6,6 +6,7 @@ import { readPosition, SHARD, SUBJECTS, subjectsOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
+import { parseTime } from "../times.ts";
 
 /** A shard's start offset; `null` if it has no matching records. */
 async function startOf(
@@ -28,7 +29,7 @@ async function read(call: Call): Promise<void> {
   if (since !== undefined && flags.text("from") !== undefined) {
     usageError("--since cannot be combined with --from");
   }
-  if (since !== undefined && Number.isNaN(Date.parse(since))) {
+  if (since !== undefined && Number.isNaN(parseTime(since))) {
     usageError(`--since is a time like 2026-12-31T18:00:00Z, not ${JSON.stringify(since)}`);
   }
   await using client = await call.connect();
