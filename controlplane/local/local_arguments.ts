@@ -2,9 +2,12 @@
 
 import { ConfigError, readArguments } from "@felix/service";
 
+export const DEFAULT_STATE = ".felix/controlplane";
+
 export const USAGE = `usage: deno task controlplane [--state DIR] [--memory]
        deno task controlplane --peers [--state DIR]
-       deno task controlplane --peers 1=HOST:PORT,2=... --node-id 1 --data-dir DIR ...
+       deno task controlplane --peers 1=HOST:PORT,2=... --node-id 1 --data-dir DIR
+                              --cluster-id NAME [--initial-cluster-state new]
 
   without --peers     a single member with its own Raft log
   --peers             a group of three processes on this machine, for development
@@ -12,6 +15,25 @@ export const USAGE = `usage: deno task controlplane [--state DIR] [--memory]
   --state DIR         state directory (default .felix/controlplane); DIR/controlplane.json has
                       the address and the path of an operator token
   --memory            keep all state in memory: nothing survives a restart
+
+For one member of a group:
+
+  --node-id N         this member's id; the member listens on its port in --peers
+  --data-dir DIR      this member's data directory
+  --cluster-id NAME   the group's name, the same for all members
+  --initial-cluster-state new
+                      create the group; leave it out once the group exists
+  --raft-bind IP:PORT listen for the other members on this address only
+
+A complete group of three. On separate machines, list their addresses, give each the same token,
+and leave out the two BIND variables:
+
+  export FELIX_RAFT_PEER_TOKEN=$(openssl rand -hex 32)
+  for n in 1 2 3; do
+    FELIX_CONTROLPLANE_BIND=127.0.0.1:710$n FELIX_CONTROLPLANE_METRICS_BIND=127.0.0.1:720$n \\
+    deno task controlplane --peers 1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003 \\
+      --node-id $n --data-dir .felix/member-$n --cluster-id trial --initial-cluster-state new &
+  done
 
 controlplane/README.md lists all settings.
 `;
@@ -35,7 +57,7 @@ export function parseCommand(args: readonly string[], hasGroup: boolean): Comman
   if ((at >= 0 && !isBare) || (hasGroup && !args.includes("--memory"))) {
     return { kind: "member", flags: args };
   }
-  const { state = ".felix/controlplane", memory: isInMemory = false } = readArguments(args, {
+  const { state = DEFAULT_STATE, memory: isInMemory = false } = readArguments(args, {
     state: { type: "string" },
     memory: { type: "boolean" },
     peers: { type: "boolean" },

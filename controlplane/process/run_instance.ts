@@ -1,7 +1,7 @@
 // Runs one control plane process: reads its settings, serves, and returns an exit code.
 
 import { RaftError, readMemberSettings, readTls } from "@felix/raft";
-import type { ReadVariable } from "@felix/raft";
+import type { MemberSettings, ReadVariable } from "@felix/raft";
 import {
   CertificateWatch,
   ConfigError,
@@ -83,9 +83,10 @@ function isTaken(error: unknown): boolean {
 
 async function openStore(
   { read, isInMemory }: RunOptions,
-  { seedFile }: ControlPlaneSettings,
+  settings: ControlPlaneSettings,
   log: Logger,
 ): Promise<MetadataStore> {
+  const { seedFile } = settings;
   if (isInMemory && seedFile !== null) {
     throw new ConfigError("conflict", "FELIX_CONTROLPLANE_SEED_FILE does not work with --memory");
   }
@@ -97,7 +98,7 @@ async function openStore(
   // Read the TLS files before the other settings, because these errors name the offending file.
   const tls = readPeers?.() ?? null;
   return await RaftStore.start({
-    settings: { ...readMemberSettings(read, readText), tls },
+    settings: { ...avoidOwnPorts(readMemberSettings(read, readText), settings), tls },
     disk: new RealDisk(),
     seed: seedFile === null ? null : parseSeed(seedFile, readFileOrNull(seedFile)),
     readTls: readPeers,
@@ -107,6 +108,18 @@ async function openStore(
       Deno.exit(EXIT.internal);
     },
   });
+}
+
+/** Of a member's two default ports, drops one that another listener of this process needs. */
+function avoidOwnPorts(
+  member: MemberSettings,
+  { bind, metricsBind, bootstrapBind, bootstrapEnabled }: ControlPlaneSettings,
+): MemberSettings {
+  const { fallback, ...single } = member;
+  if (fallback === undefined) return member;
+  const ports = [bind.port, metricsBind.port, ...bootstrapEnabled ? [bootstrapBind.port] : []];
+  if (ports.includes(fallback.port)) return single;
+  return ports.includes(member.port) ? { ...single, ...fallback } : member;
 }
 
 function readPeerTls(paths: NonNullable<ReturnType<typeof readTls>>) {

@@ -44,15 +44,19 @@ export function readFlags(args: readonly string[], read: ReadVariable): ReadVari
 }
 
 const MIN_TOKEN_CHARACTERS = 32;
+const DEFAULT_PORT = 8444;
+const REQUIRED_FLAGS = ["--peers", "--node-id", "--data-dir", "--cluster-id"];
+const TLS_VARIABLES = ["FELIX_RAFT_TLS_CERT", "FELIX_RAFT_TLS_KEY", "FELIX_RAFT_TLS_CA"];
 
 /**
  * Reads a member's settings; `readFile` loads files that variables point to. Throws
- * `invalid_config`, naming the invalid variable.
+ * `invalid_config`, naming every missing variable, or else the first invalid one.
  */
 export function readMemberSettings(
   read: ReadVariable,
   readFile: (path: string) => string,
 ): MemberSettings {
+  checkComplete(read);
   const memberId = Number(needed(read, "FELIX_RAFT_NODE_ID"));
   const members = readMembers(needed(read, "FELIX_RAFT_PEERS"));
   if (!members.some(({ id }) => id === memberId)) {
@@ -62,16 +66,13 @@ export function readMemberSettings(
   if (initialState !== "new" && initialState !== "existing") {
     throw invalid("FELIX_RAFT_INITIAL_CLUSTER_STATE", "is `new` or `existing`");
   }
-  const { hostname, port } = readAddress("FELIX_RAFT_BIND_ADDR", read) ??
-    { hostname: "0.0.0.0", port: 8444 };
   const { everyEntries, keptEntries, everyBytes } = DEFAULT_SNAPSHOT_POLICY;
   return {
     memberId,
     clusterId: needed(read, "FELIX_RAFT_CLUSTER_ID"),
     directory: needed(read, "FELIX_RAFT_DATA_DIR"),
     members,
-    hostname,
-    port,
+    ...readAddress("FELIX_RAFT_BIND_ADDR", read) ?? defaultBind(members, memberId),
     token: readToken(read, readFile),
     tls: readTls(read, readFile),
     initialState,
@@ -86,6 +87,48 @@ export function readMemberSettings(
     writeTimeoutMs: whole(read, "FELIX_RAFT_WRITE_TIMEOUT_MS", 10_000, 1),
     readyMaxLag: whole(read, "FELIX_RAFT_READY_MAX_LAG", 1000, 1),
   };
+}
+
+function checkComplete(read: ReadVariable): void {
+  const isSet = (name: string) => (read(name)?.trim() ?? "") !== "";
+  const missing = REQUIRED_FLAGS.filter((name) => !isSet(RAFT_FLAGS[name]!))
+    .map((name) => `${RAFT_FLAGS[name]} (or ${name})`);
+  const hasToken = isSet("FELIX_RAFT_PEER_TOKEN") || isSet("FELIX_RAFT_PEER_TOKEN_FILE");
+  if (!hasToken && !flag(read, "FELIX_RAFT_INSECURE_PEERS")) {
+    missing.push(
+      `FELIX_RAFT_PEER_TOKEN (a shared secret of ${MIN_TOKEN_CHARACTERS} characters or more)`,
+    );
+  }
+  if (TLS_VARIABLES.some(isSet)) missing.push(...TLS_VARIABLES.filter((name) => !isSet(name)));
+  if (missing.length === 0) return;
+  const hint = isSet("FELIX_RAFT_INITIAL_CLUSTER_STATE")
+    ? ""
+    : "; to create a group, also give --initial-cluster-state new";
+  throw invalid(missing.join(", "), `${missing.length === 1 ? "is" : "are"} needed${hint}`);
+}
+
+/**
+ * Where a member listens without `FELIX_RAFT_BIND_ADDR`: on its listed port, and on the default
+ * port, to which the listed one may be forwarded (spec/raft.md §7).
+ */
+function defaultBind(
+  members: readonly Member[],
+  memberId: number,
+): Pick<MemberSettings, "hostname" | "port" | "fallback"> {
+  const listed = members.map(({ id, address }) => ({
+    id,
+    host: address.replace(/^\[|\]?:\d+$/g, "").replace(/^localhost$/, "127.0.0.1"),
+    port: Number(address.split(":").at(-1)),
+  }));
+  const { host, port } = listed.find(({ id }) => id === memberId)!;
+  const isOnLoopback = listed.every(({ host }) => /^(127(\.\d+){3}|::1)$/.test(host));
+  if (port === DEFAULT_PORT) {
+    const sharesPort = isOnLoopback && listed.filter((each) => each.port === port).length > 1;
+    return { hostname: sharesPort ? host : "0.0.0.0", port };
+  }
+  const everyInterface = host.includes(":") ? "::" : "0.0.0.0";
+  const fallback = { hostname: isOnLoopback ? "127.0.0.1" : "0.0.0.0", port: DEFAULT_PORT };
+  return { hostname: isOnLoopback ? host : everyInterface, port, fallback };
 }
 
 /** Parses `1=host:port,2=host:port` into members sorted by id. */
@@ -118,9 +161,8 @@ export function readToken(
 
 /** Reads the peer TLS files; either all three or none must be set. */
 export function readTls(read: ReadVariable, readFile: (path: string) => string): PeerTls | null {
-  const names = ["FELIX_RAFT_TLS_CERT", "FELIX_RAFT_TLS_KEY", "FELIX_RAFT_TLS_CA"] as const;
-  if (names.every((name) => read(name) === undefined)) return null;
-  const [cert, key, ca] = names.map((name) => readFile(needed(read, name)));
+  if (TLS_VARIABLES.every((name) => read(name) === undefined)) return null;
+  const [cert, key, ca] = TLS_VARIABLES.map((name) => readFile(needed(read, name)));
   return { cert: cert!, key: key!, ca: ca! };
 }
 

@@ -88,3 +88,23 @@ Deno.test("raft settings: the README lists every variable", () => {
   assert(asked.size > 15);
   for (const name of asked) assertStringIncludes(readme, `\`${name}\``);
 });
+
+Deno.test("raft settings: a member listens on its listed port, and on the default one", () => {
+  const bound = (FELIX_RAFT_PEERS: string, FELIX_RAFT_BIND_ADDR?: string) => {
+    const { hostname, port, fallback } = settings({ FELIX_RAFT_PEERS, FELIX_RAFT_BIND_ADDR });
+    return [`${hostname}:${port}`, ...fallback ? [`${fallback.hostname}:${fallback.port}`] : []];
+  };
+  assertEquals(bound("1=one:7001,2=two:7002"), ["0.0.0.0:7002", "0.0.0.0:8444"]);
+  assertEquals(bound("1=one:7001,2=[2001:db8::2]:7002"), [":::7002", "0.0.0.0:8444"]);
+  assertEquals(bound("1=localhost:7001,2=localhost:7002"), ["127.0.0.1:7002", "127.0.0.1:8444"]);
+  assertEquals(bound("1=127.0.0.1:8444,2=127.0.0.2:8444"), ["127.0.0.2:8444"]);
+  assertEquals(bound("2=127.0.0.1:8444"), ["0.0.0.0:8444"]);
+  assertEquals(bound("1=one:7001,2=two:7002", "127.0.0.1:9"), ["127.0.0.1:9"]);
+});
+
+Deno.test("raft settings: one error names everything that is missing", () => {
+  const { message } = assertThrows(() => readMemberSettings(() => undefined, () => ""), RaftError);
+  for (const name of [...Object.keys(GIVEN), "--cluster-id", "--initial-cluster-state new"]) {
+    assertStringIncludes(message, name);
+  }
+});

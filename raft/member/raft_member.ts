@@ -11,7 +11,8 @@ import type { TransferRefusal } from "../core/transfer.ts";
 import { Journal } from "../journal/journal.ts";
 import type { AccessReason, PeerIdentity } from "../peers/access.ts";
 import type { PeerTls } from "../peers/peer_link.ts";
-import { PeerListener } from "../peers/peer_listener.ts";
+import type { PeerListener } from "../peers/peer_listener.ts";
+import { openListeners } from "./listeners.ts";
 import { Peers } from "../peers/peers.ts";
 import type { PeerAnswer } from "../peers/requests.ts";
 import { RaftError } from "../raft_error.ts";
@@ -54,7 +55,7 @@ export class RaftMember {
   readonly #tls: { -readonly [Name in keyof PeerTls]: string } | null;
   readonly #counters = new MemberCounters();
   #journal: Journal;
-  #listener: PeerListener | null = null;
+  #listeners: readonly PeerListener[] = [];
   #loop: ReplicaLoop | null = null;
   #proposer: Proposer | null = null;
   #closed = false;
@@ -94,7 +95,6 @@ export class RaftMember {
       const empty = restored.term === 0 && restored.snapshot === null;
       if (empty) await journal.write([{ kind: "vote_withheld", withheld: true }]);
       else member.#run(restored);
-      const { settings: { hostname, port } } = options;
       const handler = {
         message: (message: Message) => {
           member.#isExpected = true;
@@ -107,7 +107,7 @@ export class RaftMember {
         options.tell("peer_refused", { reason });
       };
       const listening = { identity: member.#identity, tls: member.#tls, handler, refused };
-      member.#listener = await PeerListener.open(listening, hostname, port);
+      member.#listeners = await openListeners(listening, options.settings, options.tell);
       if (empty) member.#findingOut = member.#discover().catch((error) => options.failed(error));
       if (options.settings.joins) member.#joining = member.#join().catch(options.failed);
       return member;
@@ -118,7 +118,7 @@ export class RaftMember {
   }
 
   get port(): number {
-    return this.#listener?.port ?? 0;
+    return this.#listeners[0]?.port ?? 0;
   }
 
   /** Uses `tls` for new connections; returns whether the certificates changed. */
@@ -126,7 +126,7 @@ export class RaftMember {
     const shown = this.#tls;
     const isSame = shown?.cert === tls.cert && shown.key === tls.key && shown.ca === tls.ca;
     if (shown === null || isSame) return false;
-    this.#listener?.renewCertificates(tls);
+    for (const listener of this.#listeners) listener.renewCertificates(tls);
     Object.assign(shown, tls);
     return true;
   }
@@ -283,7 +283,7 @@ export class RaftMember {
     await this.#findingOut;
     await this.#joining;
     await this.#loop?.stop();
-    await this.#listener?.close();
+    for (const listener of this.#listeners) await listener.close();
     await this.#journal.close();
   }
 

@@ -23,6 +23,8 @@ export interface MemberSettings {
   readonly hostname: string;
   /** Port of the peer listener; 0 picks a free one. */
   readonly port: number;
+  /** A second address to listen on, if it is free. With it, `port` may be unavailable. */
+  readonly fallback?: { readonly hostname: string; readonly port: number } | undefined;
   /** The shared peer token, 32 characters or more; `null` for a throwaway group without one. */
   readonly token: string | null;
   readonly tls: PeerTls | null;
