@@ -234,3 +234,47 @@ Deno.test("every token is refused if the key file is missing at startup", async 
   lab.clock.seconds += 1;
   assertEquals(await outcome(lab, await labToken(key)), "ok");
 });
+
+/** A lab whose `follow` applies a catalog with these tenants. */
+function prefetchingLab() {
+  const lab = createLab();
+  const prefetcher = lab.verifier.prefetcher!;
+  const follow = (...tenants: string[]) => prefetcher.follow(new Set(tenants));
+  return { ...lab, follow, [Symbol.dispose]: () => prefetcher.close() };
+}
+
+Deno.test("the keys of a tenant without clients are fetched, renewed and dropped", async () => {
+  using lab = prefetchingLab();
+  lab.server.serve(labKeySet(key));
+  await lab.follow("t1");
+  await lab.follow("t1");
+  assertEquals(lab.server.asked.length, 1);
+  lab.server.serve(labKeySet(other));
+  lab.clock.seconds += 600;
+  await lab.follow("t1");
+  lab.server.goDown();
+  const token = await labToken(other, LONG);
+  assertEquals(await outcome(lab, token), "ok");
+  await lab.follow();
+  assertEquals(await outcome(lab, token), "keys_unavailable");
+});
+
+Deno.test("a failed prefetch is repeated", async () => {
+  using lab = prefetchingLab();
+  await lab.follow("t1");
+  lab.server.serve(labKeySet(key));
+  lab.clock.seconds += 1;
+  await lab.follow("t1");
+  lab.server.goDown();
+  assertEquals(await outcome(lab, await labToken(key)), "ok");
+});
+
+Deno.test("a prefetch does not delay a token whose key is newer", async () => {
+  for (const before of [labKeySet(), labKeySet(key)]) {
+    using lab = prefetchingLab();
+    lab.server.serve(before);
+    await lab.follow("t1");
+    lab.server.serve(labKeySet(other));
+    assertEquals(await outcome(lab, await labToken(other)), "ok");
+  }
+});

@@ -5,6 +5,7 @@ import type { Logger } from "@felix/service";
 import type { AuthMetrics } from "../metrics/counters.ts";
 import { AuthRefused } from "./grants.ts";
 import type { Grants, TokenVerifier } from "./grants.ts";
+import { KeyPrefetcher } from "./key_prefetcher.ts";
 import type { KeySet } from "./key_set.ts";
 import { FileKeySource } from "./key_source.ts";
 import type { AuthClock, KeyFile, KeySource } from "./key_source.ts";
@@ -38,13 +39,19 @@ export interface TokenVerifierOptions {
 const MAX_VERDICTS = 16_384;
 const MAX_VERDICT_CHARACTERS = 16 * 1024 * 1024;
 
-/** A verifier with keys from `options.source`. Holds no timer and nothing to close. */
-export function createTokenVerifier(options: TokenVerifierOptions): TokenVerifier {
+/** A verifier that can get its keys ahead of the first token. */
+export interface PrefetchingVerifier extends TokenVerifier {
+  /** `null` if the keys are in a file. */
+  readonly prefetcher: KeyPrefetcher | null;
+}
+
+/** A verifier with keys from `options.source`. Holds no timer until its prefetcher is started. */
+export function createTokenVerifier(options: TokenVerifierOptions): PrefetchingVerifier {
   return new FelixTokenVerifier(options, keySource(options));
 }
 
 /** The JWKS address of a tenant at a control plane (spec/auth.md §3.1). */
-function controlPlaneKeysUrl(base: string, tenant: string): string {
+export function controlPlaneKeysUrl(base: string, tenant: string): string {
   const root = base.replace(/\/+$/, "");
   return `${root}/v1/tenants/${encodeURIComponent(tenant)}/.well-known/jwks.json`;
 }
@@ -62,7 +69,8 @@ function keySource(options: TokenVerifierOptions): KeySource {
   return new UrlKeySource(timeout === undefined ? shared : { ...shared, timeout });
 }
 
-class FelixTokenVerifier implements TokenVerifier {
+class FelixTokenVerifier implements PrefetchingVerifier {
+  readonly prefetcher: KeyPrefetcher | null;
   readonly #options: TokenVerifierOptions;
   readonly #source: KeySource;
   readonly #verdicts = new Verdicts(MAX_VERDICTS, MAX_VERDICT_CHARACTERS);
@@ -71,6 +79,9 @@ class FelixTokenVerifier implements TokenVerifier {
   constructor(options: TokenVerifierOptions, source: KeySource) {
     this.#options = options;
     this.#source = source;
+    this.prefetcher = source instanceof UrlKeySource
+      ? new KeyPrefetcher(source, options.clock)
+      : null;
   }
 
   async verify(tenant: string, token: string): Promise<Grants> {

@@ -1,6 +1,7 @@
 // Fetches each tenant's keys over HTTP and caches them for an hour (spec/auth.md §9.2). Concurrent
-// callers share a fetch, at most eight fetches run at once, and a failure is cached for five
-// seconds. Expired keys stay in use while no newer ones can be fetched. All tables are bounded.
+// callers share a fetch, at most eight fetches for tokens run at once, and a failure is cached for
+// five seconds. Expired keys stay in use while no newer ones can be fetched. All tables are
+// bounded.
 
 import { boundedText, reasonOf } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -37,7 +38,7 @@ export interface UrlKeySourceOptions {
 interface CachedKeys {
   readonly keys: KeySet;
   readonly fetchedMs: number;
-  /** Monotonic time of the last attempt to refetch the keys. */
+  /** Monotonic time of the last fetch that a token caused; prefetches do not count. */
   attemptedMs: number;
 }
 
@@ -52,6 +53,8 @@ export class UrlKeySource implements KeySource {
   readonly #failures = new Map<string, Failure>();
   readonly #fetching = new Map<string, Promise<KeySet>>();
   readonly #waiting: (() => void)[] = [];
+  /** The prefetched tenants. The catalog bounds their number, so they raise the cache's limit. */
+  readonly #listed = new Set<string>();
   #fetches = 0;
   #loggedMs = -Infinity;
 
@@ -66,7 +69,7 @@ export class UrlKeySource implements KeySource {
     if (now - cached.fetchedMs < LIFE_MS) return cached.keys;
     // The keys have expired. The first caller waits for a fetch; if that failed, later ones use the
     // stale keys and retry in the background.
-    if (!this.#mayServeStale(cached, now) || cached.attemptedMs === cached.fetchedMs) return null;
+    if (!this.#mayServeStale(cached, now) || cached.attemptedMs <= cached.fetchedMs) return null;
     this.#options.metrics.staleKeySets++;
     if (now - cached.attemptedMs >= RETRY_STALE_MS) this.#fetchShared(tenant).catch(() => {});
     return cached.keys;
@@ -103,6 +106,49 @@ export class UrlKeySource implements KeySource {
     return await this.#fetchShared(tenant).catch(() => known);
   }
 
+  /**
+   * Fetches a tenant's keys before a token needs them; resolves to whether it got them. It neither
+   * delays a later fetch for a token nor caches a failure, since the tenant may get a key next.
+   */
+  async prefetch(tenant: string): Promise<boolean> {
+    this.#listed.add(tenant);
+    const before = this.#cached.get(tenant);
+    try {
+      const keys = await this.#request(tenant);
+      // A fetch for a token that ended meanwhile may have got newer keys.
+      if (this.#listed.has(tenant) && this.#cached.get(tenant) === before) {
+        this.#store(tenant, keys, before?.attemptedMs ?? -Infinity);
+      }
+      return true;
+    } catch (error) {
+      this.#options.log.debug("tenant keys could not be prefetched", {
+        tenant,
+        error: reasonOf(error),
+      });
+      return false;
+    }
+  }
+
+  /** Drops the keys of a tenant that has left the catalog. */
+  forget(tenant: string): void {
+    this.#listed.delete(tenant);
+    this.#cached.delete(tenant);
+  }
+
+  #store(tenant: string, fetched: KeySet, attemptedMs?: number): KeySet {
+    const { clock, metrics } = this.#options;
+    const known = this.#cached.get(tenant)?.keys;
+    // Reuse the key set of an unchanged document, so that tokens verified with it stay cached.
+    const keys = known?.fingerprint === fetched.fingerprint ? known : fetched;
+    if (keys === fetched) metrics.malformedKeys += keys.malformed;
+    metrics.keySetLoads++;
+    this.#failures.delete(tenant);
+    const fetchedMs = clock.monotonicMs();
+    const cached = { keys, fetchedMs, attemptedMs: attemptedMs ?? fetchedMs };
+    remember(this.#cached, tenant, cached, MAX_TENANTS + this.#listed.size);
+    return keys;
+  }
+
   #mayServeStale(cached: CachedKeys, now: number): boolean {
     return now - cached.fetchedMs < LIFE_MS + this.#options.staleMaxSeconds * 1000;
   }
@@ -116,20 +162,12 @@ export class UrlKeySource implements KeySource {
   }
 
   async #fetchKeys(tenant: string): Promise<KeySet> {
-    const { clock, metrics } = this.#options;
+    const { clock } = this.#options;
     const cached = this.#cached.get(tenant);
     if (cached !== undefined) cached.attemptedMs = clock.monotonicMs();
     await this.#enter();
     try {
-      const keys = await this.#request(tenant);
-      const now = clock.monotonicMs();
-      // Reuse the key set of an unchanged document, so that tokens verified with it stay cached.
-      const current = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
-      if (current === keys) metrics.malformedKeys += keys.malformed;
-      metrics.keySetLoads++;
-      this.#failures.delete(tenant);
-      remember(this.#cached, tenant, { keys: current, fetchedMs: now, attemptedMs: now });
-      return current;
+      return this.#store(tenant, await this.#request(tenant));
     } catch (error) {
       throw this.#failed(tenant, error);
     } finally {
@@ -200,11 +238,11 @@ export class UrlKeySource implements KeySource {
 }
 
 /** Inserts an entry as the newest, and evicts the oldest beyond the limit. */
-function remember<V>(table: Map<string, V>, key: string, value: V): void {
+function remember<V>(table: Map<string, V>, key: string, value: V, limit = MAX_TENANTS): void {
   table.delete(key);
   table.set(key, value);
   for (const oldest of table.keys()) {
-    if (table.size <= MAX_TENANTS) break;
+    if (table.size <= limit) break;
     table.delete(oldest);
   }
 }

@@ -101,6 +101,8 @@ export class ListedCatalog implements Catalog {
   /** Such names of the streams and caches that a disk error has kept from opening so far. */
   unopened: ReadonlySet<string> = new Set();
   readonly #storesAllShards: boolean;
+  /** Called with all tenants whenever a catalog is applied. */
+  onTenants?: (tenants: ReadonlySet<string>) => void;
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
   readonly #retention: RetentionPolicy;
@@ -201,6 +203,7 @@ export class ListedCatalog implements Catalog {
   #setTenants({ tenants }: CatalogFile): void {
     this.#tenants.clear();
     for (const tenant of tenants) this.#tenants.add(tenant);
+    this.onTenants?.(this.#tenants);
   }
 
   /** Stops background work on the logs. Call it before closing the store. */

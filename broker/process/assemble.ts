@@ -150,6 +150,8 @@ export interface Serving {
   readonly kafkaPort: number | null;
   /** Presents this certificate to new connections. */
   readonly renewCertificate: (tls: KeyPair) => void;
+  /** Stops renewing the keys that verify tokens. */
+  readonly stopPrefetching: () => void;
 }
 
 /** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
@@ -172,6 +174,9 @@ export async function listen(
     metrics: metrics.auth,
     ...(isComplete ? { tenantExists: (tenant: string) => catalog.tenants.has(tenant) } : {}),
   });
+  const { prefetcher } = tokens;
+  catalog.onTenants = (tenants) => void prefetcher?.follow(tenants);
+  await prefetcher?.start(catalog.tenants);
   const listeners: { readonly engine: Transport; readonly listener: Listener }[] = [];
   const recording = (engine: Transport): Transport => ({
     ...engine,
@@ -231,6 +236,7 @@ export async function listen(
     return {
       broker,
       kafkaPort: kafka?.port ?? null,
+      stopPrefetching: () => prefetcher?.close(),
       renewCertificate: ({ cert, key }) => {
         for (const { listener } of listeners) listener.renewCertificate!(cert, key);
         tls = { cert, key };
@@ -238,6 +244,7 @@ export async function listen(
       },
     };
   } catch (error) {
+    prefetcher?.close();
     if (!(error instanceof TransportError)) throw error;
     const [name, address, setting] = isStartingKafka
       ? ["kafka", settings.kafka.listen!, "FELIX_KAFKA_LISTEN"]

@@ -19,6 +19,8 @@ export type StopRequests = Pick<ProcessRequests, "toldToStop" | "handle" | "clos
 export type ProbeListener = Pick<Listener, "address" | "port" | "stop">;
 
 export interface BrokerHost {
+  /** Called once the broker serves. */
+  readonly onReady?: () => void;
   /** The file system that holds the data directory. */
   readonly disk: Disk;
   /** Engine of the client listeners. */

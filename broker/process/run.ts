@@ -129,6 +129,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   const isComplete = serving !== null &&
     (workers === null || await workers.start(serving.broker.port, prepared, tls));
   if (!isComplete) {
+    serving?.stopPrefetching();
     await Promise.all([workers?.close(), serving?.broker.close()]);
     requests.close();
     stopLag();
@@ -161,7 +162,9 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
     metrics: probes.address,
     ...(workers === null ? {} : { workers: settings.workers }),
   });
+  host.onReady?.();
   const code = await stopped(serving, parts, links, state, requests);
+  serving.stopPrefetching();
   requests.close();
   forgetRunning(settings);
   stopLag();

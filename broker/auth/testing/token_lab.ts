@@ -6,8 +6,7 @@ import { CompactSign, SignJWT } from "jose";
 import type { JWTPayload } from "jose";
 import { AuthMetrics } from "../../metrics/counters.ts";
 import { createTokenVerifier } from "../token_verifier.ts";
-import type { TokenVerifierOptions } from "../token_verifier.ts";
-import type { TokenVerifier } from "../grants.ts";
+import type { PrefetchingVerifier, TokenVerifierOptions } from "../token_verifier.ts";
 
 /** Seconds at which the test clock starts. */
 export const NOW = 1_700_000_000;
@@ -114,7 +113,7 @@ export interface Lab {
   readonly clock: LabClock;
   readonly server: LabKeyServer;
   readonly metrics: AuthMetrics;
-  readonly verifier: TokenVerifier;
+  readonly verifier: PrefetchingVerifier;
   /** The fake key file. `text` is `null` if the file does not exist. */
   readonly file: { text: string | null; version: string };
 }

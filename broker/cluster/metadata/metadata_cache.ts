@@ -12,6 +12,8 @@ interface SavedKeys {
 
 /** Unchanged token keys are saved this often, so that their fetch time survives a restart. */
 const REWRITE_KEYS_MS = 60_000;
+/** Limits the writes for keys between two flushes, since a first start fetches every tenant's. */
+const MAX_KEY_WRITES = 8;
 
 interface Contents {
   readonly map: SavedMap | null;
@@ -33,6 +35,8 @@ export class MetadataCache {
   readonly #keys: Map<string, SavedKeys>;
   #map: SavedMap | null;
   #keysWrittenMs = -Infinity;
+  /** Writes that keys have requested since the last flush. */
+  #keyWrites = 0;
 
   /** Reads the file. With `null`, nothing is persisted. */
   constructor(file: CacheFile | null) {
@@ -51,13 +55,24 @@ export class MetadataCache {
     return this.#keys.get(path);
   }
 
-  /** Caches keys. Changed keys are written at once. */
+  /** Caches keys. Changed keys are written at once or, in a burst, by the next `flushKeys`. */
   saveKeys(path: string, keys: SavedKeys): void {
     const isNew = this.#keys.get(path)?.text !== keys.text;
     this.#keys.set(path, keys);
     if (!isNew && Math.abs(keys.atMs - this.#keysWrittenMs) < REWRITE_KEYS_MS) return;
     this.#keysWrittenMs = keys.atMs;
-    this.#write();
+    if (++this.#keyWrites <= MAX_KEY_WRITES) this.#write();
+  }
+
+  /** Writes the keys that a burst has left unwritten. */
+  flushKeys(): void {
+    if (this.#keyWrites > MAX_KEY_WRITES) this.#write();
+    this.#keyWrites = 0;
+  }
+
+  /** Drops the keys of all other paths; the next write removes them from the file. */
+  retainKeys(paths: ReadonlySet<string>): void {
+    for (const path of this.#keys.keys()) if (!paths.has(path)) this.#keys.delete(path);
   }
 
   #write(): void {

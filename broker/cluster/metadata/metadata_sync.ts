@@ -99,9 +99,12 @@ export class MetadataSync {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { sleep, syncIntervalMs } = this.#options;
+    const { memory, sleep, syncIntervalMs } = this.#options;
     while (!signal.aborted) {
       const isAnswered = await this.#round(syncIntervalMs, signal);
+      // A restart during the outage must find the last changes.
+      if (!isAnswered && this.#isUnsaved) this.#save();
+      memory.flushKeys();
       await sleep(isAnswered ? PAUSE_MS : syncIntervalMs, signal);
     }
     if (this.#isUnsaved) this.#save();

@@ -11,6 +11,7 @@ import {
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import { join } from "@std/path";
+import { controlPlaneKeysUrl } from "../../auth/token_verifier.ts";
 import type { ListedCatalog } from "../../catalog/catalog.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { ClusterMetrics } from "../../metrics/cluster_families.ts";
@@ -226,6 +227,7 @@ export class ClusterNode {
       controlPlane: this.#controlPlane,
       syncIntervalMs,
       apply: async (file) => {
+        this.#memory.retainKeys(new Set(file.tenants.map((id) => controlPlaneKeysUrl("", id))));
         await this.#peers?.replicas?.dropGone();
         const refused = await applyCatalog(catalog, file, null, log);
         if (refused.length > 0 && file.deleted?.length) this.#collector?.rescan();

@@ -50,6 +50,7 @@ async function run({ number, settings: all, prepared, tls }: WorkerStart): Promi
   }
   const stopLag = measureLoopLag(parts.metrics.process.eventLoopLag);
   const forced = await serve(parts, serving, map, log);
+  serving.stopPrefetching();
   stopLag();
   await parts.catalog.close();
   const closed = storage === null || await storage.close();

@@ -38,14 +38,15 @@ export function check(errorCode: number, what: string): void {
   throw RETRIABLE.includes(errorCode) ? new Retry(message) : new Error(message);
 }
 
-/** Connects to one broker, and authenticates. */
+/** Connects to one broker, and authenticates with `token`, by default a new one. */
 export async function login(
   cluster: SimulatedCluster,
   host: string,
   port: number,
+  token?: string,
 ): Promise<KafkaClient> {
   const { plane, profile, scheduler } = cluster;
-  const token = await plane.userToken(NAMESPACE, profile.tokenSeconds).catch(() => "");
+  token ??= await plane.userToken(NAMESPACE, profile.tokenSeconds).catch(() => "");
   const client = await dialOver(scheduler.network.transport(currentProcess()!), host, port);
   // Retry a refused login: a broker whose clock is wrong refuses a valid token.
   const { errorCode } = await client.login(`${TENANT}/${NAMESPACE}`, token);
@@ -59,7 +60,11 @@ export class Route {
   lastError = "";
   #client: KafkaClient | null = null;
 
-  constructor(readonly cluster: SimulatedCluster, readonly target: number | "coordinator") {}
+  constructor(
+    readonly cluster: SimulatedCluster,
+    readonly target: number | "coordinator",
+    readonly token?: string,
+  ) {}
 
   /** Runs `work` once; resolves to `null` after a failure that a client would retry. */
   async attempt<Result>(work: (client: KafkaClient) => Promise<Result>): Promise<Result | null> {
@@ -85,9 +90,9 @@ export class Route {
   async #connect(): Promise<KafkaClient> {
     const { brokers, scheduler } = this.cluster;
     const { process, kafkaPort } = scheduler.random.pick(brokers);
-    const bootstrap = await login(this.cluster, process.address, kafkaPort);
+    const bootstrap = await login(this.cluster, process.address, kafkaPort, this.token);
     const { host, port } = await this.#addressOf(bootstrap).finally(() => bootstrap.close());
-    return await login(this.cluster, host, port);
+    return await login(this.cluster, host, port, this.token);
   }
 
   async #addressOf(client: KafkaClient): Promise<{ host: string; port: number }> {
