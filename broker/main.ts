@@ -20,7 +20,9 @@ import type { LoadedConfig, LoadOutcome } from "./config/load.ts";
 import { USAGE } from "./config/arguments.ts";
 import { NoKeySource } from "./config/combinations.ts";
 import { printConfig } from "./config/print_config.ts";
+import type { LocalMember } from "./dev/local_member.ts";
 import { emptyCatalog } from "./process/catalog_reload.ts";
+import { realHost } from "./process/host.ts";
 import { prepare } from "./process/prepare.ts";
 import type { Prepared } from "./process/prepare.ts";
 import { runBroker } from "./process/run.ts";
@@ -29,8 +31,13 @@ import { VERSION } from "./process/version.ts";
 const stdout = lineWriter(Deno.stdout);
 const stderr = lineWriter(Deno.stderr);
 
+interface Joined {
+  /** Set if the broker has joined the development control plane in its working directory. */
+  readonly member?: LocalMember;
+}
+
 async function main(args: readonly string[]): Promise<number> {
-  let config: LoadedConfig;
+  let config: LoadedConfig & Joined;
   let prepared: Prepared;
   try {
     const outcome = await loadOrJoin(args);
@@ -57,14 +64,19 @@ async function main(args: readonly string[]): Promise<number> {
   const log = createProcessLog("broker", config.settings);
   exitOnInternalErrors(globalThis, log, () => Deno.exit(EXIT.internal));
   logConfiguration(config, log);
-  return await runBroker(config.settings, prepared, log);
+  const { settings, member } = config;
+  await member?.prepare?.(settings);
+  return await runBroker(settings, prepared, log, {
+    ...realHost(settings, prepared.keyServerCa),
+    onReady: () => member?.greet(settings),
+  });
 }
 
 /**
  * Loads the settings. If they name no key source, joins the local development control plane in the
  * working directory, if there is one.
  */
-async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
+async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome & Joined> {
   const input = { args, env: readEnvironment(), readFile: readFileOrNull };
   try {
     return loadConfig(input);
@@ -72,14 +84,17 @@ async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
     if (!(error instanceof NoKeySource)) throw error;
     const { settings } = error;
     if (settings.isSet("FELIX_NODE_ID") || settings.isSet("FELIX_CATALOG_FILE")) throw error;
-    const member = await (await import("./dev/local_member.ts")).claimLocalMember();
+    bypassProxyFor();
+    const { claimLocalMember } = await import("./dev/local_member.ts");
+    const member = await claimLocalMember({ isSet: (name) => settings.isSet(name), print: stderr });
     if (member === null) throw error;
     // This listener also keeps a reference to the lock file, which garbage collection would
     // otherwise close and unlock.
     addEventListener("unload", () => member.lock.close());
     const defaults = Object.entries(member.env).filter(([name]) => !settings.isSet(name));
     stderr(`felix-broker: joining the control plane in .felix as ${member.env["FELIX_NODE_ID"]}\n`);
-    return loadConfig({ ...input, env: { ...input.env, ...Object.fromEntries(defaults) } });
+    const env = { ...input.env, ...Object.fromEntries(defaults) };
+    return { ...loadConfig({ ...input, env }), member };
   }
 }
 

@@ -13,10 +13,10 @@ import {
   settingsIn,
   Supervisor,
 } from "@felix/service";
-import { resolve } from "@std/path";
+import { dirname, resolve } from "@std/path";
 import { runMembers } from "./local/local_group.ts";
 import { holdState, openLocalGroup, variablesOf } from "./local/local_members.ts";
-import { parseCommand, USAGE } from "./local/local_arguments.ts";
+import { DEFAULT_STATE, parseCommand, USAGE } from "./local/local_arguments.ts";
 import type { Command } from "./local/local_arguments.ts";
 import { OperatorAccess } from "./local/operator_access.ts";
 import { runInstance } from "./process/run_instance.ts";
@@ -60,6 +60,9 @@ type Local = Extract<Command, { kind: "local" }>;
 
 function greet(file: string): void {
   err(`\ncontrol plane: ready; ${file} has its address and the path of an operator token\n\n`);
+  // A broker looks only in the default directory, and a launcher starts its own brokers.
+  if (dirname(file) !== resolve(DEFAULT_STATE) || read("FELIX_STOP_WITH_STDIN")) return;
+  err("Start a broker, from a second terminal in this folder:\n\n  deno task broker\n\n");
 }
 
 async function runAlone({ state, isInMemory }: Local): Promise<number> {
@@ -80,6 +83,10 @@ async function runAlone({ state, isInMemory }: Local): Promise<number> {
       const pids = new Map([[member.id, Deno.pid]]);
       const access = new OperatorAccess({
         group: reachable,
+        probeHost: metrics.address.replace(/:\d+$/, "").replace(
+          /^(0\.0\.0\.0|\[::\])$/,
+          "127.0.0.1",
+        ),
         scheme: read("FELIX_CONTROLPLANE_TLS_CERT") === undefined ? "http" : "https",
         directory,
         pids,

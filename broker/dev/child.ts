@@ -34,7 +34,6 @@ const LISTENER_VARIABLES = [
   "FELIX_TLS_CLIENT_CA",
   "FELIX_TLS_REQUIRE_ALPN",
   "FELIX_BROKER_WORKERS",
-  "FELIX_BROKER_CONFIG",
 ];
 const LOOPBACK_ORIGINS = "http://localhost:*,http://127.0.0.1:*,http://[::1]:*";
 /** Linux refuses to start a process with a variable of 128 KiB or more. */
@@ -128,10 +127,17 @@ function ownSettings(
   if (options.metricsPort !== null || !env["FELIX_BROKER_METRICS_BIND"]) {
     own["FELIX_BROKER_METRICS_BIND"] = `127.0.0.1:${options.metricsPort ?? 8080}`;
   }
-  if (!LISTENER_VARIABLES.some((name) => env[name]) && !existsSync(DEFAULT_CONFIG)) {
-    own["FELIX_QUIC_ALPN_BIND"] = `127.0.0.1:${alpnPort}`;
-  }
-  return { ...own, ...listenerSettings(env), ...fsyncSettings(state.directory, env) };
+  const alpn = alpnSettings(alpnPort, (name) => Boolean(env[name] || env["FELIX_BROKER_CONFIG"]));
+  return { ...own, ...alpn, ...listenerSettings(env), ...fsyncSettings(state.directory, env) };
+}
+
+/** The setting of a listener for ALPN clients, unless a setting of the user may conflict. */
+export function alpnSettings(
+  port: number,
+  isSet: (variable: string) => boolean,
+): Record<string, string> {
+  const mayConflict = LISTENER_VARIABLES.some(isSet) || existsSync(DEFAULT_CONFIG);
+  return mayConflict ? {} : { FELIX_QUIC_ALPN_BIND: `127.0.0.1:${port}` };
 }
 
 /** The fsync mode of a state directory, unless `env` or a configuration file may set one. */

@@ -82,20 +82,8 @@ async function startCluster(
   const running = await Promise.all(plans.map((plan) => keepBroker(plan, processes, watch)));
   for (const broker of running) brokers.set(broker.id, broker);
   const token = (await Deno.readTextFile(planes.tokenFile)).trim();
-  const { api } = planes.members[0]!;
   const controlplanes = planes.members.map((member) => member.api);
-  const tokenFiles = {
-    "felix-broker": planes.clientTokenFile,
-    "felix-controlplane": planes.tokenFile,
-  };
-  // The console is never closed; it serves until this process ends.
-  const site = serveLocalConsole({
-    controlPlanes: controlplanes,
-    caCerts: [await Deno.readTextFile(caFile)],
-    namespace: NAMESPACE,
-    token: async (audience) => (await Deno.readTextFile(tokenFiles[audience])).trim(),
-    onLink: (link) => out(nextLinkLine(link)),
-  });
+  const site = await serveConsole(planes, caFile, out);
   const description = {
     broker: running.map(({ addr }) => addr).join(","),
     metrics: running[0]!.metrics,
@@ -108,11 +96,30 @@ async function startCluster(
     operatorTokenFile: planes.tokenFile,
     tenant: TENANT,
     namespace: NAMESPACE,
-    ...await createCatalog(api, token, BROKERS.length, !options.memory),
+    ...await createCatalog(controlplanes, token, BROKERS.length, !options.memory),
   };
   described = description;
   describe();
   out(greeting(description, devFile, site.link()));
+}
+
+/** Serves the console until this process ends; `out` prints each new sign-in link. */
+export async function serveConsole(
+  planes: ControlPlaneFile,
+  caFile: string,
+  out: ClusterOutput["out"],
+): Promise<ReturnType<typeof serveLocalConsole>> {
+  const tokenFiles = {
+    "felix-broker": planes.clientTokenFile,
+    "felix-controlplane": planes.tokenFile,
+  };
+  return serveLocalConsole({
+    controlPlanes: planes.members.map(({ api }) => api),
+    caCerts: [await Deno.readTextFile(caFile)],
+    namespace: NAMESPACE,
+    token: async (audience) => (await Deno.readTextFile(tokenFiles[audience])).trim(),
+    onLink: (link) => out(nextLinkLine(link)),
+  });
 }
 
 /**

@@ -4,6 +4,7 @@ import { ClusterFailed } from "./cluster_broker.ts";
 import { builtInCatalog, NAMESPACE, TENANT } from "./state.ts";
 
 const POLL_MS = 50;
+const TIMEOUT_MS = 15_000;
 
 /** Replicated on every broker; a write is acknowledged once two of them have it. */
 const REPLICATED = { consistency: "Quorum", replication_factor: 3 };
@@ -11,52 +12,79 @@ const LEDGER = { name: "ledger", shards: 4, ...REPLICATED };
 /** The name of the built-in cache that is replicated. */
 const REPLICATED_CACHE = "sessions";
 
-/** Waits for `brokers` live brokers, creates the missing resources, and returns all names. */
+/**
+ * Waits for `brokers` live brokers, creates the missing resources, and returns all names. With
+ * fewer than three brokers, nothing is replicated. @throws {ClusterFailed}
+ */
 export async function createCatalog(
-  url: string,
+  urls: readonly string[],
   token: string,
   brokers: number,
   durable: boolean,
 ): Promise<{ readonly streams: readonly string[]; readonly caches: readonly string[] }> {
-  const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
-  const post = async (path: string, body: object): Promise<void> => {
-    const response = await fetch(`${url}/v1/tenants/${TENANT}/namespaces${path}`, {
-      method: "POST",
-      headers,
-      body: JSON.stringify(body),
-    });
-    const text = await response.text();
-    // 409: it already exists, possibly with settings that were changed since.
-    if (!response.ok && response.status !== 409) {
-      throw new ClusterFailed(`the control plane refused ${path}: ${text}`);
-    }
+  const ask = (method: string, path: string, body?: object) =>
+    askControlPlane(urls, token, method, path, body);
+  /** Returns whether it was missing. One that exists keeps its settings. */
+  const create = async (path: string, name: string, body: object): Promise<boolean> => {
+    if ((await ask("GET", `${path}/${name}`)).ok) return false;
+    const { ok, status, text } = await ask("POST", path, body);
+    if (ok || status === 409) return ok;
+    throw new ClusterFailed(`the control plane refused ${path}: ${text}`);
   };
   for (let live = 0; live < brokers;) {
-    const response = await fetch(`${url}/v1/nodes?lifecycle=live`, { headers });
-    live = (await response.json()).items.length;
+    live = JSON.parse((await ask("GET", "/v1/nodes?lifecycle=live")).text).items.length;
     if (live < brokers) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
+  // Only durable streams can be replicated.
+  const replicates = durable && brokers >= REPLICATED.replication_factor;
   const { streams: builtIn, caches } = builtInCatalog(durable);
   const alone = { consistency: "Leader", replication_factor: 1 };
   const streams = [
     ...builtIn.map(({ name, shards }) => ({ name, shards, ...alone })),
-    // Only durable streams can be replicated.
-    ...(durable ? [LEDGER] : []),
+    ...(replicates ? [LEDGER] : []),
   ];
-  await post("", { namespace: NAMESPACE, display_name: "" });
+  const namespaces = `/v1/tenants/${TENANT}/namespaces`;
+  const root = `${namespaces}/${NAMESPACE}`;
+  await create(namespaces, NAMESPACE, { namespace: NAMESPACE, display_name: "" });
+  let isNewCluster = false;
   for (const { name, ...settings } of streams) {
-    await post(`/${NAMESPACE}/streams`, {
-      stream: name,
-      kind: "Stream",
-      ...settings,
-      delivery: "AtLeastOnce",
-      durable,
-    });
+    const body = { stream: name, kind: "Stream", ...settings, delivery: "AtLeastOnce", durable };
+    if (await create(`${root}/streams`, name, body)) isNewCluster ||= name === LEDGER.name;
   }
   for (const { name, shards } of caches) {
-    const replication = durable && name === REPLICATED_CACHE ? REPLICATED : {};
-    await post(`/${NAMESPACE}/caches`, { cache: name, shards, ...replication });
+    const replication = replicates && name === REPLICATED_CACHE && REPLICATED;
+    const isNew = await create(`${root}/caches`, name, { cache: name, shards, ...replication });
+    // A single broker has created it in this folder, with one replica.
+    if (replication && isNewCluster && !isNew) {
+      await ask("PATCH", `${root}/caches/${name}`, replication);
+    }
   }
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return { streams: names(streams), caches: names(caches) };
+}
+
+/** Sends a request to the first member that responds. @throws {ClusterFailed} if none does */
+export async function askControlPlane(
+  urls: readonly string[],
+  token: string,
+  method: string,
+  path: string,
+  body?: object,
+): Promise<{ readonly ok: boolean; readonly status: number; readonly text: string }> {
+  let cause: unknown;
+  for (const url of urls) {
+    try {
+      const response = await fetch(url + path, {
+        method,
+        headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+        body: body === undefined ? null : JSON.stringify(body),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+      });
+      return { ok: response.ok, status: response.status, text: await response.text() };
+    } catch (error) {
+      cause = error;
+    }
+  }
+  const message = "the control plane does not respond: check that `deno task controlplane` runs";
+  throw new ClusterFailed(message, { cause });
 }

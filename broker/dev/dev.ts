@@ -18,6 +18,7 @@ import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
 import { planChild } from "./child.ts";
 import type { ChildPlan } from "./child.ts";
 import { runCluster } from "./cluster.ts";
+import { clusterToken } from "./cluster_token.ts";
 import { DevCatalog } from "./dev_catalog.ts";
 import { DEV_USAGE, parseDevArguments } from "./dev_arguments.ts";
 import type { DevOptions, TokenOptions } from "./dev_arguments.ts";
@@ -54,11 +55,12 @@ async function main(args: readonly string[]): Promise<number> {
 
 async function printToken(options: TokenOptions): Promise<number> {
   const { state, permissions, tenant } = options;
-  const token = await inState(state, () =>
-    mintDevelopmentToken(state, {
-      ...options,
-      permissions: permissions.length > 0 ? permissions : developmentPermissions(tenant),
-    }));
+  const token = await clusterToken(options) ??
+    await inState(state, () =>
+      mintDevelopmentToken(state, {
+        ...options,
+        permissions: permissions.length > 0 ? permissions : developmentPermissions(tenant),
+      }));
   stdout(`${token}\n`);
   return 0;
 }

@@ -48,7 +48,8 @@ Usage: deno task dev [options]
   --kafka-port N       the same, on this TCP port (default 9092; 0: any free one)
   --help               print this help
 
-\`token\` prints a token signed with the key in the state directory. Settings in the environment
+\`token\` prints a token signed with the key in the state directory. If the running brokers use a
+control plane, it issues the token, for at most an hour. Settings in the environment
 (FELIX_*) are passed to the broker; flags override FELIX_QUIC_BIND and FELIX_BROKER_METRICS_BIND.
 `;
 

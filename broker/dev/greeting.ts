@@ -19,6 +19,11 @@ export interface RunningBrokerInfo {
   readonly pid: number;
 }
 
+type ShownState = Pick<
+  DevelopmentState,
+  "streams" | "caches" | "dataDirectory" | "caFile" | "tokenFile" | "devFile"
+>;
+
 const FROM_CHECKOUT = "deno task felix";
 
 /** The command that runs the CLI here; the npm launcher supplies it in `NPM_FELIX_COMMAND`. */
@@ -35,7 +40,7 @@ export function nextLinkLine(link: string): string {
 /** The banner text. `consoleLink` is a one-time sign-in link. */
 export function greeting(
   running: RunningBrokerInfo,
-  state: DevelopmentState,
+  state: ShownState,
   consoleLink: string,
   felix: string = FROM_CHECKOUT,
 ): string {
@@ -79,7 +84,7 @@ ${kafkaSnippet(kafka)}Stop with Ctrl-C.
 
 function curlSnippet(
   { broker }: RunningBrokerInfo,
-  state: DevelopmentState,
+  state: ShownState,
   stream: string,
 ): string {
   return `or over HTTP:
@@ -92,7 +97,7 @@ function curlSnippet(
 
 function pythonSnippet(
   running: RunningBrokerInfo,
-  state: DevelopmentState,
+  state: ShownState,
   stream: string,
 ): string {
   return `  python3 - <<'EOF'

@@ -1,10 +1,18 @@
 // Settings for an unconfigured broker in a folder where `deno task controlplane` is running. The
-// broker takes the first unused broker id of the development cluster, on loopback addresses.
+// broker takes the first unused broker id of the development cluster, on loopback addresses. The
+// first broker also provides what `deno task dev` does: streams, caches, console and `dev.json`.
 
 import { ConfigError, readFileOrNull } from "@felix/service";
 import { join, resolve } from "@std/path";
-import { type ControlPlaneFile, planBrokers } from "./cluster.ts";
-import { NAMESPACE, TENANT } from "./state.ts";
+import type { BrokerSettings } from "../config/settings.ts";
+import { removeIfThere } from "../process/files.ts";
+import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
+import { alpnSettings } from "./child.ts";
+import { type ControlPlaneFile, planBrokers, serveConsole } from "./cluster.ts";
+import { ClusterFailed } from "./cluster_broker.ts";
+import { createCatalog } from "./cluster_catalog.ts";
+import { felixCommand, greeting, type RunningBrokerInfo } from "./greeting.ts";
+import { builtInCatalog, NAMESPACE, TENANT } from "./state.ts";
 
 /** A broker id of the local development cluster, locked for this process. */
 export interface LocalMember {
@@ -12,13 +20,23 @@ export interface LocalMember {
   readonly env: Readonly<Record<string, string>>;
   /** The lock file; this process holds the broker id for as long as it is open. */
   readonly lock: Deno.FsFile;
+  /** Call it before the broker starts. */
+  readonly prepare?: (settings: BrokerSettings) => Promise<void>;
+  /** Call it once the broker serves. */
+  readonly greet: (settings: BrokerSettings) => void;
+}
+
+/** The user's settings and terminal. */
+interface User {
+  readonly isSet: (variable: string) => boolean;
+  readonly print: (text: string) => void;
 }
 
 /**
  * Locks the first unused broker id of the local development cluster; `null` if this folder has no
  * development control plane. @throws {ConfigError} `bad_file`, `conflict`
  */
-export async function claimLocalMember(): Promise<LocalMember | null> {
+export async function claimLocalMember(user: User): Promise<LocalMember | null> {
   const state = resolve(".felix");
   const planes = readControlPlanes(join(state, "controlplane", "controlplane.json"));
   if (planes === null) return null;
@@ -28,16 +46,18 @@ export async function claimLocalMember(): Promise<LocalMember | null> {
   await setup.lock(true);
   const options = { state, port: null, metricsPort: null, memory: false };
   const { caFile, plans } = await planBrokers(options, planes);
-  const info = { caFile, tokenFile: planes.clientTokenFile, tenant: TENANT, namespace: NAMESPACE };
-  // With these variables, the first broker writes `dev.json`, where the CLI finds the cluster.
-  const described = {
-    FELIX_DEV_FILE: join(state, "dev.json"),
-    FELIX_DEV_INFO: JSON.stringify(info),
-  };
   for (const [at, { id, env }] of plans.entries()) {
     const lock = await open(join("cluster", `${id}.lock`));
-    if (await lock.tryLock(true)) return { env: at === 0 ? { ...env, ...described } : env, lock };
-    lock.close();
+    if (!await lock.tryLock(true)) {
+      lock.close();
+      continue;
+    }
+    if (at > 0) {
+      const line = `\n${id} is ready. List the brokers with: ${felixCommand()} node list\n\n`;
+      return { env, lock, greet: () => user.print(line) };
+    }
+    const first = await firstMember(state, planes, caFile, user);
+    return { ...first, env: { ...env, ...first.env }, lock };
   }
   throw new ConfigError(
     "conflict",
@@ -46,7 +66,64 @@ export async function claimLocalMember(): Promise<LocalMember | null> {
   );
 }
 
-function readControlPlanes(path: string): ControlPlaneFile | null {
+async function firstMember(
+  state: string,
+  planes: ControlPlaneFile,
+  caFile: string,
+  { isSet, print }: User,
+): Promise<Omit<LocalMember, "lock">> {
+  const site = await serveConsole(planes, caFile, print);
+  const { streams, caches } = builtInCatalog(true);
+  const info = {
+    caFile,
+    tokenFile: planes.clientTokenFile,
+    tenant: TENANT,
+    namespace: NAMESPACE,
+    streams: streams.map(({ name }) => name),
+    caches: caches.map(({ name }) => name),
+    controlplanes: planes.members.map(({ api }) => api),
+    operatorTokenFile: planes.tokenFile,
+    console: site.address,
+  };
+  return {
+    env: {
+      FELIX_DEV_FILE: join(state, "dev.json"),
+      FELIX_DEV_INFO: JSON.stringify(info),
+      ...alpnSettings(await previousAlpnPort(state, 0), isSet),
+    },
+    async prepare({ durableStorageDir }) {
+      const token = readFileOrNull(planes.tokenFile)?.trim() ?? "";
+      try {
+        await createCatalog(info.controlplanes, token, 0, durableStorageDir !== null);
+      } catch (error) {
+        if (!(error instanceof ClusterFailed)) throw error;
+        // A broker that has run before serves from its cached metadata.
+        print(`felix-broker: warning: the ready-made streams may be missing; ${error.message}\n`);
+      }
+    },
+    greet({ devFile, durableStorageDir: dataDirectory }) {
+      const text = devFile && readFileOrNull(devFile);
+      if (!devFile || !text) return;
+      const running: RunningBrokerInfo = JSON.parse(text);
+      if (running.alpnBroker !== undefined) rememberAlpnPort(state, running.alpnBroker);
+      linkToken(planes.clientTokenFile, join(state, "token"));
+      print(greeting(running, { ...info, devFile, dataDirectory }, site.link(), felixCommand()));
+    },
+  };
+}
+
+/** Puts the token where the guides read it. A link follows the control plane's renewals. */
+function linkToken(target: string, path: string): void {
+  try {
+    removeIfThere(path);
+    Deno.symlinkSync(target, path);
+  } catch {
+    // Windows may forbid links. The greeting and `dev.json` name the token's own file.
+  }
+}
+
+/** Reads `controlplane.json`; `null` if there is none. @throws {ConfigError} `bad_file` */
+export function readControlPlanes(path: string): ControlPlaneFile | null {
   try {
     const text = readFileOrNull(path);
     if (text === null) return null;

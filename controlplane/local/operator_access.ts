@@ -32,6 +32,8 @@ export interface AccessOptions {
   readonly group: LocalGroup;
   /** URL scheme of the API. */
   readonly scheme: "http" | "https";
+  /** The host of the members' probes, as in a URL; default `127.0.0.1`. */
+  readonly probeHost?: string;
   readonly directory: string;
   /** The process id of each member, by member id. */
   readonly pids: ReadonlyMap<number, number>;
@@ -126,7 +128,11 @@ export class OperatorAccess {
     for (const action of ["rbac.view", "rbac.policy.manage"] as const) {
       policies.push({ subject: "role:tenant-admin", object: "cluster:*", action });
     }
-    for (const { bootstrap } of this.#options.group.members) {
+    for (const { bootstrap, metrics } of this.#options.group.members) {
+      // Before the first election a request would fail, and be audited as an error.
+      if (!this.#isOpen && !await isReady(this.#options.probeHost ?? "127.0.0.1", metrics)) {
+        continue;
+      }
       const url = `http://127.0.0.1:${bootstrap}/internal/bootstrap/tenants/${TENANT}`;
       const initialized = await this.#ask(`${url}/initialize`, {
         display_name: TENANT,
@@ -160,6 +166,17 @@ export class OperatorAccess {
     } catch {
       return null;
     }
+  }
+}
+
+async function isReady(host: string, metricsPort: number): Promise<boolean> {
+  try {
+    const signal = AbortSignal.timeout(RETRY_MS);
+    const response = await fetch(`http://${host}:${metricsPort}/ready`, { signal });
+    await response.body?.cancel();
+    return response.ok;
+  } catch {
+    return false;
   }
 }
 

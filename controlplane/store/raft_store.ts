@@ -22,6 +22,8 @@ type PeerTls = NonNullable<MemberSettings["tls"]>;
 const SEED_MS = 100;
 /** Maximum wait for a member's removal to commit. */
 const REMOVAL_MS = 1500;
+/** How long a write waits for a new group to raise its compatibility level. */
+const FIRST_LEVEL_MS = 2000;
 const COMMIT_POLL_MS = 10;
 
 export interface RaftStoreOptions {
@@ -132,10 +134,23 @@ export class RaftStore implements MetadataStore {
     // Send the command at the group's compatibility level, or at the level that it needs if that is
     // higher: a lagging member may not know the group's current level yet.
     const level = Math.max(this.#member.loop?.replica.level ?? 1, levelOf(command));
+    if (level > 1 && this.#isAtFirstLevel) await this.#awaitLevel();
     const result = await unlessUnavailable(this.#member.write(encodeCommand(command), level));
     // For a duplicate command, the group may no longer have the original result.
     if (result.kind !== "answer") throw new StoreUnavailable("the outcome is no longer known");
     return answerOf(result.answer);
+  }
+
+  get #isAtFirstLevel(): boolean {
+    return this.#member.loop?.replica.level === 1 && this.notReady === null;
+  }
+
+  /** A new group is ready just before its leader has heard every member and raised its level. */
+  async #awaitLevel(): Promise<void> {
+    const deadline = performance.now() + FIRST_LEVEL_MS;
+    while (this.#isAtFirstLevel && performance.now() < deadline) {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
   }
 
   async removeMember(id: number): Promise<void> {

@@ -1,5 +1,6 @@
 // Brokers without settings join the control plane that runs in their folder.
 
+import { connect } from "@felix/client";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { done, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
@@ -34,4 +35,58 @@ Deno.test("brokers without settings join the control plane started in their fold
   await poll(() => done(felix, "pub orders hello"), { everyMs: 200 });
   assertEquals(await Promise.all([first.stop(), second.stop()]), [0, 0]);
   assertEquals(await planes.stop(), 0);
+});
+
+Deno.test("the two tasks provide what the development broker does", async () => {
+  await using folder = await temporaryFolder();
+  const start = (path: string, args: string[], env = {}) => {
+    const module = new URL(path, REPOSITORY_ROOT).pathname;
+    return new ServerProcess({ module, root: folder.path, args, env });
+  };
+  const read = (name: string) => Deno.readTextFileSync(`${folder.path}/.felix/${name}`).trim();
+  await using planes = start("controlplane/main.ts", ["--peers"]);
+  await poll(() => planes.stderr.includes("deno task broker"));
+  await using broker = start("broker/main.ts", [], FREE_PORTS);
+  await poll(() => broker.stderr.includes("deno task felix pub events hello"));
+  const dev = JSON.parse(read("dev.json"));
+
+  const publish = async (token: string, stream: string) => {
+    const headers = { authorization: `Bearer ${token}` };
+    const url = `http://${dev.broker}/v1/streams/${stream}/records`;
+    const response = await fetch(url, { method: "POST", headers, body: '{"text":"hello"}' });
+    await response.body?.cancel();
+    return response.ok;
+  };
+  assertEquals(await publish(read("token"), "events"), true);
+  const felix = felixIn(folder.path);
+  await done(felix, "pub wide hello");
+  await done(felix, "cache put sessions ann online");
+  await done(felix, "stream create orders");
+  {
+    await using client = await connect({
+      addresses: dev.broker,
+      tenant: dev.tenant,
+      token: read("token"),
+      tls: { caFile: dev.caFile },
+      controlPlane: {
+        url: dev.controlplanes,
+        token: Deno.readTextFileSync(dev.operatorTokenFile).trim(),
+      },
+    });
+    const queue = client.queue("checkout", { create: true });
+    await using _worker = queue.work(() => "shipped");
+    assertEquals(await (await queue.add({})).result(), "shipped");
+  }
+  for (const flags of [[], ["--perm", "stream.publish:stream:t1/default/events"]]) {
+    await using minter = start("broker/dev/dev.ts", ["token", ...flags]);
+    assertEquals((await minter.ended()).code, 0, minter.stderr);
+    assertEquals(await publish(minter.stdout.trim(), "events"), true);
+    assertEquals(await publish(minter.stdout.trim(), "wide"), flags.length === 0);
+  }
+  assertStringIncludes(broker.stderr, dev.console);
+  assertStringIncludes(broker.stderr, dev.alpnBroker);
+  assertEquals((await (await fetch(`${dev.console}config.json`)).json()).brokers, [dev.broker]);
+  const logs = [planes, broker].map(({ stdout, stderr }) => stdout + stderr).join("");
+  assertEquals(logs.match(/.*"(level|outcome)":"error".*/g), null);
+  assertEquals([await broker.stop(), await planes.stop()], [0, 0]);
 });

@@ -1,8 +1,10 @@
 // `felix tenant` and `felix namespace`.
 
+import { AdminError } from "../../admin/http/admin_error.ts";
 import type { FlagTable } from "../flags.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
+import { CONTROL_PLANE_FILE } from "./access.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 const DISPLAY_NAME: FlagTable = {
@@ -73,8 +75,18 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
     summary: "create a namespace",
     flags: DISPLAY_NAME,
     examples: ["namespace create default"],
-    show: (admin, call) =>
-      admin.namespaces.create({ namespace: call.args[0]!, ...displayName(call) }),
+    async show(admin, call) {
+      const namespace = call.args[0]!;
+      try {
+        return await admin.namespaces.create({ namespace, ...displayName(call) });
+      } catch (error) {
+        // A development broker creates `default`, which scripts for earlier releases do next.
+        const exists = error instanceof AdminError && error.status === 409;
+        if (!exists || namespace !== "default") throw error;
+        if (await call.textOf(CONTROL_PLANE_FILE) === null) throw error;
+        return await admin.namespaces.get(namespace);
+      }
+    },
   }),
   doing({
     name: "namespace delete",
