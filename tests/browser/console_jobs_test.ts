@@ -307,6 +307,20 @@ async function viewer({ broker, browser, tab: { page } }: Setting): Promise<void
   }
 }
 
+async function queueTabs({ tab, client }: Setting): Promise<void> {
+  await createStream(tab, "mails", "2");
+  const queue = client.queue<number>("mails");
+  await using _worker = queue.work(() => "sent");
+  for (let at = 0; at < 12; at++) await (await queue.add(at)).result();
+  await tab.page.setViewportSize({ width: 1280, height: 720 });
+  await tab.go("queues/mails/workers");
+  await tab.sees("Completed (12)");
+  const tabs = tab.page.locator(".tabs");
+  const bar = (await tabs.boundingBox())!;
+  const last = (await tabs.getByRole("link").last().boundingBox())!;
+  assert(last.y === bar.y && last.x + last.width <= bar.x + bar.width, "the tabs fit in one row");
+}
+
 testWith("chromium", "the console handles jobs, large values and read-only users", async (test) => {
   await using broker = await DevBroker.start({ durable: true, launcher: true });
   await using client = await connectTo(broker);
@@ -322,6 +336,7 @@ testWith("chromium", "the console handles jobs, large values and read-only users
     "job lists show previews and cut long keys": largeJobs,
     "records of all shards are listed by time; large values make pages shorter": largeValues,
     "a viewer sees no button that changes anything": viewer,
+    "a queue's tabs fit at 1280 px, and count its completed jobs": queueTabs,
   };
   for (const [name, step] of Object.entries(steps)) {
     await test.step(name, () => step({ broker, client, browser, tab }));

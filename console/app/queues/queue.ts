@@ -2,6 +2,7 @@
 // application uses.
 
 import type { GroupHandle, JobInfo, QueueHandle } from "@felix/client";
+import type { QueueLink } from "@felix/client/internal";
 import { href } from "../route.ts";
 import type { Scope } from "../scope.ts";
 import type { Need } from "../session/permissions.ts";
@@ -66,6 +67,18 @@ export function queueIn(
     command: (topic, verb, ...rest) =>
       scope.command(topic, verb, name, ...rest, ...group === "workers" ? [] : ["--group", group]),
   };
+}
+
+/** Counts the completed jobs whose outcome is still stored; `null` on a broker before 0.5.0. */
+export async function countCompleted(queue: Queue): Promise<number | null> {
+  const link = await (await queue.handle() as unknown as { link(): Promise<QueueLink> }).link();
+  try {
+    const shards = await link.askAll("deno.job_finished", { state: "completed", limit: 0 }, {});
+    return shards.reduce((sum, { count }) => sum + Number(count ?? 0), 0);
+  } catch (error) {
+    if ((error as { code?: string }).code === "unsupported") return null;
+    throw error;
+  }
 }
 
 /** A stable reference to a job. By the time the user clicks, a newer job may have taken its id. */

@@ -15,7 +15,7 @@ import { Loaded } from "../ui/states.tsx";
 import { groupsOf } from "./groups.ts";
 import { AddJob } from "./job_actions.tsx";
 import { Jobs } from "./jobs.tsx";
-import { type Queue, queueIn } from "./queue.ts";
+import { countCompleted, type Queue, queueIn } from "./queue.ts";
 import { GroupRates } from "./rates.ts";
 import { Schedules } from "./schedules.tsx";
 import { Settings } from "./settings.tsx";
@@ -33,10 +33,14 @@ const STATES = {
 };
 const TABS = { ...STATES, schedules: "Schedules", workers: "Workers", settings: "Settings" };
 
-function labels(counts: JobCounts, hasWorkers: boolean): Record<string, string> {
+function labels(
+  counts: JobCounts,
+  completed: number | undefined,
+  hasWorkers: boolean,
+): Record<string, string> {
   return Object.fromEntries(
     Object.entries(TABS).filter(([tab]) => hasWorkers || tab !== "workers").map(([tab, label]) => {
-      const jobs = { parked: 0, ...counts }[tab as keyof JobCounts];
+      const jobs = { parked: 0, completed, ...counts }[tab as keyof JobCounts];
       return [tab, jobs === undefined ? label : `${label} (${count(jobs)})`];
     }),
   );
@@ -57,6 +61,8 @@ export function QueuePage(
     [],
     REFRESH_MS,
   );
+  // The first count reads the history, so the page does not wait for it.
+  const completed = useQuery(() => countCompleted(queue), [], REFRESH_MS, (jobs) => jobs === null);
   const [added, setAdded] = useState(0);
   const current = Object.hasOwn(TABS, tab) ? tab : "waiting";
   const isPaused = state.data?.paused;
@@ -96,7 +102,7 @@ export function QueuePage(
         {({ counts }) => (
           <>
             <Tabs
-              tabs={labels(counts, scope.can(["node.view"]))}
+              tabs={labels(counts, completed.data ?? undefined, scope.can(["node.view"]))}
               current={current}
               link={queue.link}
             />
