@@ -14,6 +14,7 @@ import {
   readEnvironment,
   readFileOrNull,
 } from "@felix/service";
+import { blameOldDeno, requireFileLocks } from "@felix/service/internal";
 import type { Logger } from "@felix/service";
 import { loadConfig } from "./config/load.ts";
 import type { LoadedConfig, LoadOutcome } from "./config/load.ts";
@@ -45,6 +46,7 @@ async function main(args: readonly string[]): Promise<number> {
       return print(outcome.mode === "help" ? USAGE : `felix-broker ${VERSION}\n`);
     }
     config = outcome;
+    if (config.mode === "run" && config.settings.durableStorageDir !== null) requireFileLocks();
     prepared = await prepare(config.settings, config.mode === "run");
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
@@ -136,8 +138,10 @@ if (import.meta.main) {
   main(Deno.args).then(
     (code) => Deno.exit(code),
     (error) => {
-      stderr(`felix-broker: internal error: ${cleanText(String(error?.stack ?? error))}\n`);
-      Deno.exit(EXIT.internal);
+      const tooOld = blameOldDeno(error);
+      const line = tooOld ?? `internal error: ${cleanText(String(error?.stack ?? error))}`;
+      stderr(`felix-broker: ${line}\n`);
+      Deno.exit(tooOld === null ? EXIT.internal : EXIT.configuration);
     },
   );
 }

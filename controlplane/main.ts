@@ -13,6 +13,7 @@ import {
   settingsIn,
   Supervisor,
 } from "@felix/service";
+import { requireFileLocks } from "@felix/service/internal";
 import { dirname, resolve } from "@std/path";
 import { runMembers } from "./local/local_group.ts";
 import { holdState, openLocalGroup, variablesOf } from "./local/local_members.ts";
@@ -29,6 +30,7 @@ async function main(args: readonly string[]): Promise<number> {
   bypassProxyFor();
   try {
     const command = parseCommand(args, read("FELIX_RAFT_PEERS") !== undefined);
+    if (command.kind !== "help") requireFileLocks();
     switch (command.kind) {
       case "help":
         out(USAGE);

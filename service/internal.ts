@@ -8,3 +8,4 @@ export { CREDENTIAL_DELETED, isReplaced, SECRET_REPLACED, secretClaim } from "./
 export type { Rotation } from "./auth/rotation.ts";
 export { namesSubjects, notOnData, splitFilter, splitSubjects } from "./auth/permission.ts";
 export { mergeStreamChanges, type StreamChanges } from "./stream_patch.ts";
+export { blameOldDeno, requireFileLocks } from "./process/old_deno.ts";

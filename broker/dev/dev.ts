@@ -10,6 +10,7 @@ import {
   ProcessRequests,
   unknownVariables,
 } from "@felix/service";
+import { blameOldDeno, requireFileLocks } from "@felix/service/internal";
 import { join, resolve } from "@std/path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CatalogError } from "../catalog/catalog_file.ts";
@@ -37,6 +38,7 @@ const stdout = lineWriter(Deno.stdout);
 const stderr = lineWriter(Deno.stderr);
 
 async function main(args: readonly string[]): Promise<number> {
+  bypassProxyFor();
   try {
     const command = parseDevArguments(args);
     if (command.kind === "help") {
@@ -66,7 +68,7 @@ async function printToken(options: TokenOptions): Promise<number> {
 }
 
 async function run(options: DevOptions): Promise<number> {
-  bypassProxyFor();
+  requireFileLocks();
   const env = Deno.env.toObject();
   for (const { name, didYouMean } of unknownVariables(env)) {
     const hint = didYouMean.length === 0 ? "" : `; did you mean ${didYouMean.join(" or ")}?`;
@@ -176,6 +178,7 @@ async function inState<Result>(directory: string, write: () => Promise<Result>):
     await makeStateDirectory(directory);
     return await write();
   } catch (error) {
+    if (blameOldDeno(error) !== null) throw error;
     // For protected system paths the runtime misleadingly suggests `--allow-all`.
     const why = error instanceof Deno.errors.NotCapable ? "it is a protected system path" : error;
     throw new ConfigError(
@@ -201,8 +204,9 @@ if (import.meta.main) {
   main(Deno.args).then(
     (code) => Deno.exit(code),
     (error) => {
-      stderr(`dev: ${error instanceof Error ? error.message : String(error)}\n`);
-      Deno.exit(1);
+      const tooOld = blameOldDeno(error);
+      stderr(`dev: ${tooOld ?? (error instanceof Error ? error.message : String(error))}\n`);
+      Deno.exit(tooOld === null ? 1 : 2);
     },
   );
 }

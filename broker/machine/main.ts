@@ -2,6 +2,7 @@
 // plane: 0 clean, 1 a runtime failure, 2 settings refused.
 
 import { ConfigError, EXIT, lineWriter, readArguments, readFileOrNull } from "@felix/service";
+import { requireFileLocks } from "@felix/service/internal";
 import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
@@ -108,6 +109,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const print = (line: string) => err(`server: ${line}\n`);
   try {
+    requireFileLocks();
     return await supervise(await machineOf(args), Deno.env.toObject(), print);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;

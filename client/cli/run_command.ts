@@ -24,10 +24,19 @@ export async function runCommand(
   } catch (error) {
     const exit = exitCodeOf(error);
     if (exit === 0) return exit;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     // Check the raw arguments: parsing them may be what failed.
     const isForScripts = args.includes("--json");
     host.err(isForScripts ? jsonLine({ error: message, exit }) : `felix: ${visible(message)}\n`);
     return exit;
   }
+}
+
+/** Blames an old Deno by the rule of the servers' `blameOldDeno`, which a client cannot import. */
+function messageOf(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  const symptoms = /is not (a function|a constructor|defined)|not implemented|its key is p\d+/i;
+  const { deno } = Deno.version;
+  if (!/^(1|2\.[0-7])\./.test(deno) || !symptoms.test(message)) return message;
+  return `Deno ${deno} is too old for this command: install Deno 2.9.6 or later`;
 }

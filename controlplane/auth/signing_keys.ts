@@ -31,7 +31,7 @@ export class SigningKeyError extends Error {
 }
 
 /** The PKCS #8 header that precedes a 32-byte Ed25519 seed (RFC 8410 §7). */
-const PKCS8_PREFIX = Uint8Array.fromHex("302e020100300506032b657004220420");
+const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 /** A new key with a random id. */
 export function createSigningKey(): SigningKey {
