@@ -149,7 +149,7 @@ export class RaftStore implements MetadataStore {
   async #awaitLevel(): Promise<void> {
     const deadline = performance.now() + FIRST_LEVEL_MS;
     while (this.#isAtFirstLevel && performance.now() < deadline) {
-      await new Promise((resolve) => setTimeout(resolve, 10));
+      await new Promise((resolve) => setTimeout(resolve, COMMIT_POLL_MS));
     }
   }
 
