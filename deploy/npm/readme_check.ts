@@ -30,8 +30,8 @@ const SERVERS: Readonly<Record<string, string>> = {
   "deno task controlplane --peers": ".felix/controlplane/controlplane.json",
 };
 const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.0.0.1:0";
-/** Guides whose first example needs a web page or a cluster; tests in `tests/` provide those. */
-const ELSEWHERE = ["browser.md", "cluster.md"];
+/** Guides whose first script is part of a web page, or needs a cluster's credentials. */
+const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
 const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.7.12";
 
 /** The terminals of a user in one folder. */
