@@ -1,5 +1,5 @@
 // Backup and restore of one broker, compared with `cp` of its data directory, with the peak memory
-// of the command and the broker (Linux): `deno task bench-backup [MIB] [RECORD_BYTES] [ROUNDS]`.
+// of the command and the broker (Linux): `deno task bench backup [MIB] [RECORD_BYTES] [ROUNDS]`.
 
 import { connectTo } from "../support/dev_client.ts";
 import { print } from "../support/print.ts";

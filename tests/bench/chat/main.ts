@@ -1,6 +1,6 @@
 // Keeps many chat users on one stream, each with its own token, through one nginx to three `felix
 // server` nodes, set up as in docs/browser.md. Fails unless every user receives its room's message,
-// is refused another room, and stays connected. Run with `deno task bench-chat [USERS] [SECONDS]`;
+// is refused another room, and stays connected. Run with `deno task bench chat [USERS] [SECONDS]`;
 // needs `nginx` on the PATH.
 
 import { connect } from "@felix/client";

@@ -1,11 +1,11 @@
-// The comparisons of `deno task bench-compare`, and their Markdown table and plot.
+// The comparisons of `deno task bench compare`, and their Markdown table and plot.
 
 import { formatRate } from "../report.ts";
 
 /** A benchmark workload, and the third-party system that Felix is compared with on it. */
 export interface Pairing {
   readonly title: string;
-  /** Name of a `deno task bench` row, or of a `deno task bench-copies` row if `ours` is set. */
+  /** Name of a `deno task bench` row, or of a `deno task bench copies` row if `ours` is set. */
   readonly row: string;
   readonly ours?: "felix" | "felix, one copy";
   readonly peer: string;

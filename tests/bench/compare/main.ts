@@ -1,4 +1,4 @@
-// `deno task bench-compare [--plot FILE] [--smoke]`: a table and the plot of
+// `deno task bench compare [--plot FILE] [--smoke]`: a table and the plot of
 // docs/performance.md, from one run of Felix over TCP and QUIC and of the installed systems.
 // It first prints every replicated row in full. Exit code 1 when a run lost a record or failed.
 

@@ -1,4 +1,4 @@
-// `deno task bench-controlplane [STREAMS]`: measures API writes to three local control planes,
+// `deno task bench controlplane [STREAMS]`: measures API writes to three local control planes,
 // serial and concurrent. Then measures a large catalog (default 100,000 streams): its creation
 // time, its size, and how long a broker takes to catch up with it.
 // deno-lint-ignore-file no-console -- a command that prints its figures

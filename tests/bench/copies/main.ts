@@ -1,4 +1,4 @@
-// `deno task bench-copies`: publishes acknowledged by two of three brokers, compared with
+// `deno task bench copies`: publishes acknowledged by two of three brokers, compared with
 // unreplicated streams, a baseline without Felix, and JetStream and Kafka if installed.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 

@@ -1,4 +1,4 @@
-// The rows and command line of `deno task bench-copies`.
+// The rows and command line of `deno task bench copies`.
 
 import type { AckedCell } from "../cell.ts";
 import { readCommandLine, type RunOptions } from "../runner.ts";
@@ -11,7 +11,7 @@ export interface CopiesRow {
   readonly warmUps: number;
 }
 
-export const USAGE = `deno task bench-copies [row ...] [--smoke] [--json] [--rounds N]
+export const USAGE = `deno task bench copies [row ...] [--smoke] [--json] [--rounds N]
                        [--transport quic|tcp]
 
   row         acked-256x64, acked-4096x64, acked-1-256, acked-pipelined-256, paced-256,

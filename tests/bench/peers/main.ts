@@ -1,4 +1,4 @@
-// `deno task bench-peers`: request throughput between two broker processes on loopback. The
+// `deno task bench peers`: request throughput between two broker processes on loopback. The
 // receiver reads every record and stores none.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 

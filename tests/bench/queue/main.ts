@@ -1,4 +1,4 @@
-// `deno task bench-queue`: adding jobs, draining a backlog, and the latency of one job to a waiting
+// `deno task bench queue`: adding jobs, draining a backlog, and the latency of one job to a waiting
 // consumer. Compared with BullMQ on Redis and pg-boss on PostgreSQL, if installed.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 

@@ -1,4 +1,4 @@
-// The rows, volumes and command line of `deno task bench-queue`.
+// The rows, volumes and command line of `deno task bench queue`.
 
 import { readCommandLine, type RunOptions } from "../runner.ts";
 import type { Contender } from "./contenders.ts";
@@ -17,7 +17,7 @@ export interface QueueOptions extends RunOptions<QueueRow> {
   readonly queues: readonly string[];
 }
 
-export const USAGE = `deno task bench-queue [row ...] [--smoke] [--json] [--trials N] [--queue TEXT]
+export const USAGE = `deno task bench queue [row ...] [--smoke] [--json] [--trials N] [--queue TEXT]
                       [--transport tcp|quic]
 
   row         add, work-1, work-8, work-64, handlers (of 5 ms, on four workers), latency; of

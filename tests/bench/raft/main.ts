@@ -1,4 +1,4 @@
-// `deno task bench-raft`: measures 256 B writes to three local members, serial and concurrent, and
+// `deno task bench raft`: measures 256 B writes to three local members, serial and concurrent, and
 // how long writes fail after the leader is killed. Compares with etcd if it is in `.peers`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 

@@ -1,4 +1,4 @@
-// `deno task bench-runtimes`: ingest and fan-out over QUIC and TCP, from Deno, Node and Bun, in one
+// `deno task bench runtimes`: ingest and fan-out over QUIC and TCP, from Deno, Node and Bun, in one
 // run. The client is the one that npm installs; needs `deno task package` and npm. The runtimes
 // take turns, and ratios are medians of those within a round, since the machine's speed varies.
 

@@ -1,4 +1,4 @@
-// `deno task bench-workers [WORKERS...]`: one broker's ingest rate with 1, 2, 4 ... workers, by
+// `deno task bench workers [WORKERS...]`: one broker's ingest rate with 1, 2, 4 ... workers, by
 // default up to the number of cores. There is one client process, with its own shard, for each
 // worker of the largest broker. Clients share the cores with the broker, so CPU time per record
 // indicates how a larger machine would scale. With `--server`, see `server.ts`.
