@@ -1,8 +1,8 @@
 // The bytes of the Socket.IO adapter's records and sessions: one line of JSON, then any binary
 // values. Rule: a value arrives as Socket.IO's own parser would deliver it, `toJSON` included.
 
-import { fromUtf8, toBytes } from "../internal/bytes.ts";
-import { isArrayBuffer, isDate, isMap, isSet } from "../internal/realm.ts";
+import { fromUtf8, toBytes } from "../../internal/bytes.ts";
+import { isArrayBuffer, isDate, isMap, isSet } from "../../internal/realm.ts";
 
 const NEWLINE = 10;
 

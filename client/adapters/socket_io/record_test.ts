@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";
-import { decodeRecord, decodeSession, encodeRecord, encodeSession } from "./socket_io_record.ts";
+import { decodeRecord, decodeSession, encodeRecord, encodeSession } from "./record.ts";
 
 Deno.test("a session keeps the values that JSON would change", () => {
   const seen = new Map([["a", new Set([new Date(7), Buffer.from("b")])]]);

@@ -1,15 +1,15 @@
 // One process's writer and reader of the Socket.IO adapter's stream (spec/client.md §20). Rule: a
 // process acts on its own messages when it reads them, so that all servers keep the log's order.
 
-import { CallGuard, guarded } from "../call/call_guard.ts";
-import { NotFoundError, OverloadedError, ProtocolError } from "../errors/classes.ts";
-import type { FelixError } from "../errors/felix_error.ts";
-import { Deque } from "../internal/deque.ts";
-import type { IdempotentProducer } from "../publish/producer_types.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
-import type { StreamHandle } from "../stream/stream_handle.ts";
-import type { Subscription } from "../subscribe/subscription.ts";
-import { decodeRecord, encodeRecord, type Envelope, newRecordId } from "./socket_io_record.ts";
+import { CallGuard, guarded } from "../../call/call_guard.ts";
+import { NotFoundError, OverloadedError, ProtocolError } from "../../errors/classes.ts";
+import type { FelixError } from "../../errors/felix_error.ts";
+import { Deque } from "../../internal/deque.ts";
+import type { IdempotentProducer } from "../../publish/producer_types.ts";
+import { monotonicMs } from "../../runtime/runtime.ts";
+import type { StreamHandle } from "../../stream/stream_handle.ts";
+import type { Subscription } from "../../subscribe/subscription.ts";
+import { decodeRecord, encodeRecord, type Envelope, newRecordId } from "./record.ts";
 
 export const OPERATION = "socketIoAdapter";
 /** Limits the messages that wait for a stalled broker, and those replayed to one socket. */

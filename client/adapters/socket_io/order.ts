@@ -2,8 +2,8 @@
 // Rule: an event waits for its place in the log, and whatever follows it to a socket waits for it,
 // unless the log has stalled.
 
-import { Deque } from "../internal/deque.ts";
-import { backgroundTimeout } from "../runtime/runtime.ts";
+import { Deque } from "../../internal/deque.ts";
+import { backgroundTimeout } from "../../runtime/runtime.ts";
 
 /** The log has stalled after this many pauses without progress. A busy process skips none. */
 const STALL = { pauses: 10, pauseMs: 300 };

@@ -1,10 +1,10 @@
 // Reads the events that recovering sockets have missed (spec/client.md §20). Rule: sockets that
 // return together share one pass over the log, and each gets all of its events or none.
 
-import { type CallGuard, guarded } from "../call/call_guard.ts";
-import { CursorError } from "../errors/classes.ts";
-import type { StreamHandle } from "../stream/stream_handle.ts";
-import { BUDGET_BYTES, cursorOf, type Message, messageIn, OPERATION } from "./socket_io_log.ts";
+import { type CallGuard, guarded } from "../../call/call_guard.ts";
+import { CursorError } from "../../errors/classes.ts";
+import type { StreamHandle } from "../../stream/stream_handle.ts";
+import { BUDGET_BYTES, cursorOf, type Message, messageIn, OPERATION } from "./log.ts";
 
 /** Socket.IO's numbers for a broadcast between servers, and for an event packet. */
 export const [BROADCAST, EVENT] = [3, 2];

@@ -1,0 +1,144 @@
+// What the Socket.IO namespaces of one process share: one log, whose messages it passes to their
+// adapters. Rule: nothing here throws into Socket.IO; a failure is reported.
+
+import type { CacheHandle } from "../../cache/cache_handle.ts";
+import { guarded } from "../../call/call_guard.ts";
+import { ClosedError } from "../../errors/classes.ts";
+import type { StreamHandle } from "../../stream/stream_handle.ts";
+import { type Message, MessageLog, OPERATION } from "./log.ts";
+import { Turns } from "./order.ts";
+import { BROADCAST } from "./replay.ts";
+import { type Recovering, Sessions } from "./sessions.ts";
+import type { ClusterAdapter } from "./types.ts";
+
+/** Socket.IO's numbers for messages between servers. */
+const [HEARTBEAT, FETCH, SERVER_EMIT] = [2, 7, 9];
+/** The number of the response to each request. */
+const RESPONSES: Readonly<Record<number, number>> = {
+  [BROADCAST]: 11,
+  [FETCH]: 8,
+  [SERVER_EMIT]: 10,
+};
+/** Begins the id of a server that has one id for all namespaces, and answers for all of them. */
+export const WHOLE_SERVER = "@";
+const CLOSE_TIMEOUT_MS = 5000;
+
+type Adapter = ClusterAdapter & Recovering;
+
+export class Hub {
+  readonly log: MessageLog;
+  readonly turns: Turns = new Turns();
+  /** Absent without a cache for them; then no socket recovers. */
+  readonly sessions: Sessions | undefined;
+  readonly report: (error: unknown) => void;
+  /** The open adapters, by the name of their namespace. */
+  readonly #adapters = new Map<string, Set<Adapter>>();
+  /** Closed adapters that may await responses: a namespace can close before `disconnect` fires. */
+  readonly #closed = new Set<Adapter>();
+
+  constructor(stream: StreamHandle, cache: CacheHandle | undefined, report: Hub["report"]) {
+    this.report = report;
+    this.log = new MessageLog(stream, {
+      message: (message, cursor) => this.#receive(message, cursor),
+      gap: () => {
+        for (const adapter of [...this.#adapters.values()].flatMap((set) => [...set])) {
+          for (const recovery of adapter.recoveries.values()) recovery.events = null;
+        }
+      },
+      error: report,
+    });
+    this.sessions = cache && new Sessions(cache, stream, this.log, report);
+  }
+
+  /** Adds an adapter, and returns that of its server's main namespace. */
+  open<Own extends Adapter>(adapter: Own): Own {
+    const { name, server } = adapter.nsp;
+    this.#adapters.set(name, (this.#adapters.get(name) ?? new Set()).add(adapter));
+    const roots = [...this.#adapters.get("/") ?? []] as Own[];
+    return roots.findLast(({ nsp }) => nsp.server === server) ?? adapter;
+  }
+
+  /** Removes an adapter; false if it is closed already. */
+  remove(adapter: Adapter): boolean {
+    const siblings = this.#adapters.get(adapter.nsp.name);
+    if (!siblings?.delete(adapter)) return false;
+    if (siblings.size === 0) this.#adapters.delete(adapter.nsp.name);
+    return true;
+  }
+
+  /** Waits for what a removed adapter has sent. After the last adapter, it closes the log. */
+  async drain(adapter: Adapter, isRoot: boolean): Promise<void> {
+    const { log, turns, report } = this;
+    this.#closed.add(adapter);
+    this.#forgetIdle();
+    const isLast = this.#adapters.size === 0;
+    // `io.close()` does not await a namespace that it empties, so the main one waits for all.
+    await null;
+    // Socket.IO closes the connections next, and discards what they have not written.
+    const last = isRoot || isLast ? [...turns] : [];
+    const conns = new Set(last.flatMap(({ sockets }) => sockets.map(({ conn }) => conn)));
+    await guarded(OPERATION, {}, CLOSE_TIMEOUT_MS, async (guard) => {
+      await guard.wait(Promise.all([log.flush(), ...this.sessions?.saving ?? []]));
+      while (last.at(-1)?.followers) await guard.delay(5);
+      for (const conn of conns) {
+        while (conn.readyState === "open" && conn.writeBuffer.length > 0) await guard.delay(5);
+      }
+    }).catch(report);
+    if (!isLast) return;
+    log.close(new ClosedError({ message: "the adapter is closed", operation: OPERATION }));
+  }
+
+  /** Socket.IO has no caller to throw to, so a message that cannot be encoded is reported. */
+  publish(...args: Parameters<MessageLog["publish"]>): boolean {
+    try {
+      this.log.publish(...args);
+      return true;
+    } catch (error) {
+      this.report(error);
+      return false;
+    }
+  }
+
+  /** Publishes a message of Socket.IO's own for `adapter`, which may have closed. */
+  publishFor(adapter: Adapter, message: Message): void {
+    const isOpen = this.#adapters.get(adapter.nsp.name)?.has(adapter);
+    if (!isOpen && message.data?.requestId !== undefined) this.#closed.add(adapter);
+    // In Deno, the library's heartbeat timer can fire once more after it was cleared.
+    if (isOpen || message.type !== HEARTBEAT) this.publish(message);
+  }
+
+  #receive(message: Message, cursor: string): void {
+    const adapters = this.#adapters;
+    try {
+      for (const adapter of adapters.get(message.nsp) ?? []) {
+        this.sessions?.collect(adapter, message, cursor);
+        adapter.onMessage(message, cursor);
+      }
+      if (message.data?.requestId === undefined) return;
+      for (const root of adapters.get("/") ?? []) this.#answerIfAbsent(root, message);
+      const absent = message.nsp.startsWith(WHOLE_SERVER) && adapters.get(message.nsp.slice(1));
+      for (const adapter of [...this.#closed, ...absent || []]) adapter.onResponse(message);
+      this.#forgetIdle();
+    } catch (error) {
+      this.report(error);
+    }
+  }
+
+  /** Answers a request for a namespace that this server lacks. The sender's id is no answer. */
+  #answerIfAbsent(root: Adapter, { uid, nsp, type, data }: Message): void {
+    if (!RESPONSES[type] || uid === root.uid || !uid.startsWith(WHOLE_SERVER)) return;
+    if ([...this.#adapters.get(nsp) ?? []].some((adapter) => adapter.uid === root.uid)) return;
+    const nothing = { requestId: data!.requestId, clientCount: 0, sockets: [], packet: uid };
+    // Under the namespace's own name, a server of release 0.4.0 would take this one for a peer.
+    const response = { uid: root.uid, nsp: WHOLE_SERVER + nsp, type: RESPONSES[type] };
+    this.publish({ ...response, data: nothing as object });
+  }
+
+  #forgetIdle(): void {
+    for (const adapter of this.#closed) {
+      if (adapter.customRequests.size + adapter.ackRequests.size === 0) {
+        this.#closed.delete(adapter);
+      }
+    }
+  }
+}
