@@ -23,31 +23,45 @@ export declare class TestJobError extends Error {
 export declare function testJob<Data>(data: Data, options?: TestJobOptions): RunnableJob<Data>;
 `;
 
+/** The modules with the public types. */
+const TYPED = ["testing/test_broker.ts", "testing/test_job_types.ts"];
+
 /** Writes `testing.js`, `.cjs` and `.d.cts` to `folder`, which holds the client in `lib/`. */
 export async function writeTestingEntry(root: string, folder: string): Promise<void> {
-  const script = join(folder, "testing.js");
-  const flags = ["--quiet", "--source-map", "none", "--output", script];
-  await run(Deno.execPath(), ["transpile", ...flags, "testing.ts"], root);
-  const text = await Deno.readTextFile(script);
-  await Deno.writeTextFile(script, linked(text, "lib"));
-  await Deno.writeTextFile(join(folder, "testing.cjs"), asCommonJs(linked(text, "lib/cjs")));
-  const types = (await Deno.readTextFile(join(root, "testing.ts"))).match(TYPES)!;
-  const declarations = linked([...types, VALUES].join("\n"), "lib/cjs");
+  const parts = await Array.fromAsync(Deno.readDir(join(root, "testing")));
+  await Deno.mkdir(join(folder, "testing"));
+  for (const source of ["testing.ts", ...parts.map(({ name }) => `testing/${name}`)]) {
+    const script = join(folder, source.replace(/ts$/, "js"));
+    const flags = ["--quiet", "--source-map", "none", "--output", script];
+    await run(Deno.execPath(), ["transpile", ...flags, source], root);
+    const text = await Deno.readTextFile(script);
+    await Deno.writeTextFile(script, linked(text, "../lib", "js"));
+    const commonJs = asCommonJs(linked(text, "../lib/cjs", "cjs"));
+    await Deno.writeTextFile(script.replace(/js$/, "cjs"), commonJs);
+  }
+  const types = TYPED.flatMap((source) => Deno.readTextFileSync(join(root, source)).match(TYPES)!);
+  const declarations = linked([...types, VALUES].join("\n"), "./lib/cjs", "cjs");
   await Deno.writeTextFile(join(folder, "testing.d.cts"), declarations);
 }
 
-function linked(text: string, client: string): string {
-  return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`)
-    .replaceAll('"@felix/client/internal"', `"./${client}/${ENGINE}.js"`)
-    .replace('"@felix/client/errors"', `"./${client}/client/errors.js"`);
+/** Points imports at the folder `client`, and at the other modules with their new `extension`. */
+function linked(text: string, client: string, extension: string): string {
+  return text.replace(/(?<=from "\.\/[\w/]+\.)[jt]s(?=")/g, extension)
+    .replace(/"@felix\/(client(?:\/admin)?)"/g, `"${client}/$1/mod.js"`)
+    .replaceAll('"@felix/client/internal"', `"${client}/${ENGINE}.js"`)
+    .replace('"@felix/client/errors"', `"${client}/client/errors.js"`);
 }
 
-/** Converts the module to CommonJS for Jest, which does not load ES modules by default. */
+/** Converts a module to CommonJS for Jest, which does not load ES modules by default. */
 function asCommonJs(text: string): string {
+  const names: string[] = [];
   const body = text
-    .replace(/^import (.*) from (".*");$/gm, "const $1 = require($2);")
-    .replace(/\bexport (?=class|(?:async )?function)/g, "")
+    .replace(
+      /\bexport (?=(?:class|(?:async )?function) (\w+))/g,
+      (_, name) => (names.push(name), ""),
+    )
+    .replace(/\bexport(?= \{ (.*) \} from)/g, (_, list) => (names.push(list), "import"))
+    .replace(/\bimport (.*) from (".*");$/gm, "const $1 = require($2);")
     .replaceAll("import.meta.url", 'require("node:url").pathToFileURL(__filename).href');
-  const names = "startFelix, TestBrokerError, testJob, TestJobError";
-  return `"use strict";\n${body}\nmodule.exports = { ${names} };\n`;
+  return `"use strict";\n${body}\nmodule.exports = { ${names.join(", ")} };\n`;
 }

@@ -70,7 +70,9 @@ async function copy(from: string, to: string): Promise<void> {
 async function prepare(folder: string): Promise<void> {
   const root = fileURLToPath(ROOT);
   const { workspace } = JSON.parse(await Deno.readTextFile(join(root, "deno.json")));
-  for (const part of [...workspace, ...TESTS]) await copy(join(root, part), join(folder, part));
+  for (const part of [...workspace, "testing", ...TESTS]) {
+    await copy(join(root, part), join(folder, part));
+  }
   for (const file of ["deno.json", "deno.lock", "testing.ts"]) {
     await Deno.copyFile(join(root, file), join(folder, file));
   }

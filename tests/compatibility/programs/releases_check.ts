@@ -27,9 +27,9 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
     `git ls-files -z --cached --others --exclude-standard -- . ':!tests/conformance' |
        tar -c --null --ignore-failed-read -T - | tar -x -C '${tree}'`,
   );
-  await unpack(release, hasOwnClient ? [...TAKEN, "testing.ts"] : TAKEN, tree);
+  await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   if (!hasOwnClient) return;
-  const users = ["tests", "examples", "testing.ts"].map((path) => `${tree}/${path}`);
+  const users = ["tests", "examples", "testing", "testing.ts"].map((path) => `${tree}/${path}`);
   await installClient(release, `${tree}/release`, users);
 }
 

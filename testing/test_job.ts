@@ -1,0 +1,196 @@
+// `testJob`: runs a handler without a broker, and records its calls.
+// Rule: it uses a worker's own step engine, so that a handler takes the path that it would there.
+
+import type { HandlerJob, StepContext, StepOptions, WorkflowJob, WorkOptions } from "@felix/client";
+import { InvalidArgumentError } from "@felix/client/errors";
+import { encode, JobRunner, RunningJob, StoredErrors } from "@felix/client/internal";
+import type { HandlerRun, WorkerJob } from "@felix/client/internal";
+import { createHash } from "node:crypto";
+import { clearInterval, setInterval } from "node:timers";
+import { MemoryStore, own } from "./memory_store.ts";
+import { TestJobError } from "./test_job_types.ts";
+import type { RunnableJob, TestCall, TestJobOptions } from "./test_job_types.ts";
+
+/** The default attempts of a job on a broker. */
+const ATTEMPTS = 5;
+/** After this many runs, a handler is taken to call `retryAfter` without end. */
+const MAX_RUNS = 5000;
+const KEEP_ALIVE_MS = 60_000;
+
+/** Keeps the process alive until `promise` settles, which the engine's own timers do not. */
+function keptAlive<Value>(promise: Promise<Value>): Promise<Value> {
+  const timer = setInterval(() => {}, KEEP_ALIVE_MS);
+  return promise.finally(() => clearInterval(timer));
+}
+
+/** Makes one call of a handler on the engine's job, and records `call`. A restart is `null`. */
+type Caller = <Value>(
+  call: TestCall | null,
+  make: (job: WorkflowJob) => Promise<Value>,
+  hasTimeout?: boolean,
+) => Promise<Value>;
+
+/** The job that a handler sees: the members and stand-ins of `options`, and calls via `call`. */
+function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, call: Caller) {
+  const { id = "0@0", key, name, attempts = 1, isLastAttempt = false, schedule } = options;
+  const { signal = new AbortController().signal } = options;
+  const round = store.restarts.length > 0 ? ` ${store.restarts.length}` : "";
+  const job: WorkflowJob<Data> = {
+    ...{ id, ref: id, data, key, name, attempts, isLastAttempt, schedule, signal },
+    header: (name) => own(options.headers, name),
+    step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
+      const make = (job: HandlerJob) => job.step(name, own(options.steps, name) ?? run, limits!);
+      return call({ kind: "step", name }, make, limits?.timeoutMs !== undefined);
+    },
+    sleep: (name, value) => call({ kind: "sleep", name, value }, (job) => job.sleep(name, value)),
+    restart: (data, how) => call(null, (job) => job.restart(data, how)),
+    waitFor: (name: string, limits: { readonly timeoutMs?: number | undefined } = {}) => {
+      const value = limits?.timeoutMs;
+      if (value === undefined) store.endless.add(name);
+      return call({ kind: "waitFor", name, value }, (job) => job.waitFor(name, limits));
+    },
+    children: (name, _queue, items, fields) =>
+      call(
+        { kind: "children", name, value: items },
+        (job) => job.children(name, store.childQueue(name, items) as never, items, fields as never),
+      ),
+    retryAfter: (value, how) =>
+      call({ kind: "retryAfter", value }, (job) => job.retryAfter(value, how)),
+    idempotencyKey: (name) =>
+      Promise.resolve(
+        createHash("sha256").update(`${id} ${name}${round}`).digest("hex").slice(0, 32),
+      ),
+    progress: (value) => call({ kind: "progress", value }, (job) => job.progress(value)),
+    log: (value) => call({ kind: "log", value }, (job) => job.log(value)),
+  };
+  return job;
+}
+
+/** Interrupts `held` when `signal` fires. Returns a function that stops listening. */
+function follow(held: WorkerJob, signal: AbortSignal | undefined): () => void {
+  const abort = (): void => (void held.signal, held.abort(signal!.reason));
+  if (signal?.aborted) abort();
+  signal?.addEventListener("abort", abort);
+  return () => signal?.removeEventListener("abort", abort);
+}
+
+/**
+ * Makes calls in one run that is never parked, since there is no handler to run again. Once the
+ * engine has ended that run, every call rejects with the reason.
+ */
+function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[]): Caller {
+  let isSkipping = false;
+  const skipWait = (run: HandlerRun, untilMs: number, wakes: number): void => {
+    if (isSkipping) return;
+    isSkipping = true;
+    const skip = async () => (store.skip(untilMs - store.nowMs, wakes), await run.store.reload());
+    skip().finally(() => isSkipping = false)
+      .then(() => run.order.check(), (error) => run.interrupt(error));
+  };
+  const errors = new StoredErrors([], () => {});
+  const memory = { link: store.link, errors, maxAttempts: 1, lingersMs: new Map(), skipWait };
+  const held = store.claim(new Uint8Array(0), false);
+  follow(held, options.signal);
+  const job = new RunningJob(memory, held);
+  const ended = job.run(() => new Promise(() => {}), undefined, undefined);
+  const reason = ended.then((ending) => {
+    if (ending.kind === "failed") return ending.error;
+    if (ending.kind === "parked" && ending.restarts) {
+      return new TestJobError("retry_after", "the job would restart: use `run` to follow it");
+    }
+    const { value } = calls.findLast(({ kind }) => kind === "retryAfter") ?? {};
+    return new TestJobError("retry_after", `the job would run again after ${value} ms`);
+  });
+  return async (call, make, hasTimeout) => {
+    if (call !== null) calls.push(call);
+    try {
+      const made = Promise.race([make(job), reason.then((error) => Promise.reject(error))]);
+      return await (hasTimeout ? keptAlive(made) : made);
+    } catch (error) {
+      const isMisuse = error instanceof InvalidArgumentError && error.operation?.startsWith("job.");
+      throw isMisuse ? new TestJobError("invalid_argument", error.message) : error;
+    }
+  };
+}
+
+/** Refuses the stand-ins of `options` that none of `calls` has used. @throws {TestJobError} */
+function checkUsed(options: TestJobOptions, calls: readonly TestCall[]): void {
+  const kinds = [["steps", "step"], ["values", "waitFor"], ["children", "children"]] as const;
+  const unused = kinds.flatMap(([option, kind]) =>
+    Object.keys(options[option] ?? {})
+      .filter((name) => !calls.some((call) => call.kind === kind && call.name === name))
+      .map((name) => `"${name}" in ${option}`)
+  );
+  if (unused.length === 0) return;
+  throw new TestJobError("invalid_argument", `no call used ${unused.join(", ")}: rename or remove`);
+}
+
+/** Runs `handler` on a worker's engine until the job is completed or dead. */
+async function runToEnd<Data>(
+  { data, calls }: { data: Data; calls: TestCall[] },
+  options: TestJobOptions,
+  handler: (job: WorkflowJob<Data>) => unknown,
+  work: WorkOptions<Data>,
+): Promise<unknown> {
+  const store = new MemoryStore(options);
+  const { link, link: { codec } } = store;
+  const recorded = new Set<string>();
+  let failure: unknown;
+  const onError: typeof work.onError = (error, job) => {
+    failure = error;
+    return work.onError?.(error, job);
+  };
+  const runner = new JobRunner<Data>(link, undefined, (real) => {
+    const counts = new Map<string, number>();
+    const job = jobWith(real.data, options, store, (call, make) => {
+      if (call === null) return make(real);
+      // A replay makes the same calls again, which are recorded only once.
+      const key = `${store.restarts.length} ${call.kind} ${
+        call.name ?? JSON.stringify(call.value)
+      }`;
+      const nth = `${counts.set(key, (counts.get(key) ?? 0) + 1).get(key)} ${key}`;
+      if (recorded.size < recorded.add(nth).size) calls.push(call);
+      return make(real);
+    });
+    const live = (name: keyof HandlerJob) => [name, { get: () => real[name] }];
+    const members = (["attempts", "isLastAttempt", "signal"] as const).map(live);
+    return handler(Object.defineProperties(job, Object.fromEntries(members)));
+  }, { ...work, onError });
+  const payload = encode(codec, data, "testJob");
+  const maxAttempts = work.retry?.maxAttempts ?? ATTEMPTS;
+  const isLast = () => options.isLastAttempt === true || store.attempts >= maxAttempts;
+  for (let runs = 0; runs < MAX_RUNS; runs++) {
+    options.signal?.throwIfAborted();
+    const held = store.claim(store.restarts.at(-1) ?? payload, isLast());
+    const stopFollowing = follow(held, options.signal);
+    const { settlement } = await runner.run(held.claim as never, held).finally(stopFollowing) ?? {};
+    held.end();
+    if (settlement === undefined || settlement.kind === "ack") {
+      checkUsed(options, calls);
+      const { result, resultError } = settlement?.outcome ?? {};
+      if (resultError === undefined) return result && codec.decode(result);
+      throw new TestJobError("invalid_argument", `the result is unusable: ${resultError}`);
+    }
+    if (settlement.kind === "park") await settlement.send(held.claim);
+    else if (settlement.kind !== "nack" || isLast()) throw failure;
+    else {
+      store.skip(settlement.delayMs);
+      store.attempts++;
+    }
+  }
+  throw new TestJobError("retry_after", `the job has not ended after ${MAX_RUNS} runs`);
+}
+
+/**
+ * Makes a job for a unit test of a handler, on a worker's step engine and a store in memory. Waits
+ * take no time once no step is running, and end in their order.
+ */
+export function testJob<Data>(data: Data, options: TestJobOptions = {}): RunnableJob<Data> {
+  const [store, calls] = [new MemoryStore(options), [] as TestCall[]];
+  return {
+    ...jobWith(data, options, store, singleRun(options, store, calls)),
+    calls,
+    run: (handler, work = {}) =>
+      keptAlive(runToEnd({ data, calls }, options, handler, work)) as Promise<never>,
+  };
+}
