@@ -110,6 +110,8 @@ export interface JobFields<Name extends JobName = string> {
   /**
    * The job is cancelled instead of started or retried once it has been due for this many
    * milliseconds, unless it has stored a step. Needs brokers of 0.5.0.
+   *
+   * An expired job is still counted until a worker or `info()` reaches it.
    */
   readonly expiresInMs?: number | undefined;
   /** Replaces the back-off of the worker and the queue. */
@@ -239,6 +241,9 @@ export interface JobOptions<Name extends JobName = string> extends JobFields<Nam
   /**
    * Debounces: adds this delayed job even if its id is reserved, replacing any job with that id
    * that is still delayed.
+   *
+   * A handle to the replaced job then refers to the new job, unless the replaced job had already
+   * run.
    */
   readonly replace?: boolean | undefined;
   /**
@@ -332,12 +337,26 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   follow(options?: Pick<CallOptions, "signal">): AsyncGenerator<JobInfo<Data, Result>>;
   /**
    * Waits for the result of the job's handler, by default without a timeout.
+   *
+   * @example
+   * ```ts
+   * declare const job: JobHandle;
+   *
+   * console.log(await job.result({ timeoutMs: 30_000 }));
+   * ```
    * @throws {JobError} the job is dead, cancelled, expired or unknown, or its result was unusable
    */
   result(options?: CallOptions): Promise<Result>;
   /**
    * Cancels the job and its children, and frees its id; resolves to whether the job is cancelled.
    * An active job is cancelled only with `force`, which fires its handler's signal.
+   *
+   * @example
+   * ```ts
+   * declare const job: JobHandle;
+   *
+   * if (!await job.cancel()) console.log("the job is running, or has completed");
+   * ```
    */
   cancel(options?: CallOptions & { readonly force?: boolean }): Promise<boolean>;
   /** Makes a delayed or retrying job due now; resolves to `false` if it was in another state. */
@@ -345,11 +364,25 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   /**
    * Retries a dead job with its attempts reset; resolves to whether the job was dead. The job
    * forgets the calls and values named in `rerun`, which needs brokers of 0.5.0.
+   *
+   * @example
+   * ```ts
+   * declare const job: JobHandle;
+   *
+   * await job.retry({ rerun: ["fetch address"] });
+   * ```
    */
   retry(options?: CallOptions & { readonly rerun?: readonly string[] }): Promise<boolean>;
   /**
    * Sets the value that the job's `waitFor(name)` returns, now or later. The first value stands: a
    * further one is a `duplicate`. It is `late` if the wait has timed out or the job has finished.
+   *
+   * @example
+   * ```ts
+   * declare const job: JobHandle;
+   *
+   * await job.send("approval", { by: "ada" });
+   * ```
    * @throws {JobError} the job is unknown
    */
   send(
@@ -394,16 +427,50 @@ export interface Job<Data = unknown> {
   /**
    * Runs `run` and stores its result; when the handler runs again, returns the stored result
    * instead. The result passes through the queue's codec. `name` must be unique within the job.
+   *
+   * A step's function may itself make calls. If one of those waits, the function later starts again
+   * from its top. A run waits for its running steps, also for those that lost a race. A stopping
+   * worker waits for them too, and then hands the job to another worker, unless its `drainMs` is
+   * `Infinity`. A run starts no further step once it has noticed a cancellation, a timeout or a
+   * lost claim. A queue's `schema` checks a job only until the job has stored a step.
+   *
+   * @example
+   * ```ts
+   * declare const job: WorkflowJob<{ url: string }>;
+   *
+   * const page = await job.step("download", async () => await (await fetch(job.data.url)).text());
+   * ```
    */
   step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
   /**
    * Parks the job for this long. The handler then runs again from the top, and this call returns
    * immediately.
+   *
+   * @example
+   * ```ts
+   * declare const job: WorkflowJob<{ url: string }>;
+   *
+   * await job.sleep("until tomorrow", 86_400_000);
+   * ```
    */
   sleep(name: string, delayMs: number): Promise<void>;
   /**
    * Adds one job for each item, once, and parks this job until all have completed. The handler then
    * runs again from the top, and this call returns their results in order.
+   *
+   * If a child is missing, as after a restore, the parent adds it again. If a wake-up is lost, as
+   * when a child's worker dies, the parent checks its children by itself after a quarter of its
+   * wait so far: at least 15 s, and at most an hour. `drain()` and `promote()` leave a parked
+   * parent alone, also while it is `waiting` to continue. If the parent is drained, discarded, or
+   * removed by retention or with its queue, workers cancel its remaining children.
+   *
+   * @example
+   * ```ts
+   * declare const job: WorkflowJob<{ url: string }>;
+   * declare const thumbnails: QueueHandle<number, string>;
+   *
+   * const urls = await job.children("sizes", thumbnails, [64, 256, 1024]);
+   * ```
    * @throws {JobError} a child is dead or was cancelled
    */
   children<Input, Result>(
@@ -465,6 +532,14 @@ export interface HandlerJob<Data = unknown> extends Job<Data> {
   /**
    * Parks the job until `send` sets the value `name`, and returns that value; `undefined` after
    * `timeoutMs`. A value that was sent earlier is returned at once.
+   *
+   * @example
+   * ```ts
+   * declare const job: WorkflowJob<{ url: string }>;
+   *
+   * const approval = await job.waitFor<{ by: string }>("approval", { timeoutMs: 86_400_000 });
+   * console.log(approval?.by ?? "no answer");
+   * ```
    */
   waitFor<Value = unknown>(
     name: string,
@@ -490,6 +565,13 @@ export interface WorkflowJob<Data = unknown> extends HandlerJob<Data> {
    * Ends the handler, and starts the job afresh with `data` (at most 1 MiB) under the same id. Only
    * values that no `waitFor` has taken stay, and those named in `keep`. Await it: it never
    * resolves. Needs 0.5.0 brokers.
+   *
+   * @example
+   * ```ts
+   * declare const job: WorkflowJob<{ url: string }>;
+   *
+   * await job.restart(job.data, { delayMs: 60_000 });
+   * ```
    */
   restart(
     data: Data,
@@ -697,12 +779,29 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   readonly name: string;
   /**
    * Adds a job exactly once, retrying through failovers.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * const job = await mail.add({ to: "ada" }, { id: "welcome-ada", delayMs: 60_000 });
+   * console.log(job.duplicate ? "already added" : job.id);
+   * ```
    * @throws {InvalidArgumentError} the data or an option is invalid; nothing was added
    * @throws {OutcomeUnknownError} the job may have been added; retrying is safe if it has an `id`,
    * and with `replace` an `idempotencyKey`
    */
   add(data: Input, options?: JobOptions<JobName> & CallOptions): Promise<AddedJob<Data, Result>>;
-  /** Validates all jobs, then adds them in order. If it fails later, some may have been added. */
+  /**
+   * Validates all jobs, then adds them in order. If it fails later, some may have been added.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * await mail.addMany([{ data: { to: "ada" } }, { data: { to: "bob" }, priority: 7 }]);
+   * ```
+   */
   addMany(
     jobs: readonly (JobOptions<JobName> & { readonly data: Input })[],
     options?: CallOptions,
@@ -710,6 +809,13 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /**
    * Adds a job with one attempt, and resolves to its handler's result. If the call fails, the job
    * is cancelled; it expires with the call's timeout in any case.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * const receipt = await mail.request({ to: "ada" }, { timeoutMs: 2000 });
+   * ```
    * @throws {JobError} `dead`, with the handler's message, if the handler threw or its worker died
    * @throws {TimeoutError} no result arrived in time; the handler may have run
    */
@@ -717,6 +823,19 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /**
    * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
    * Leave out the type argument; it lets a fake queue call a handler with any `HandlerJob`.
+   *
+   * A worker polls only while a handler is free, unless its handlers were measured as fast. In that
+   * case, and if the queue has no limits or priorities, it holds about 50 ms of work in reserve,
+   * for up to 200 ms. Those jobs are still `waiting`. With `prefetch` it holds a fixed number
+   * without a time limit instead; such jobs can start in spite of `cancel()` or a pause.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * const worker = mail.work((job) => `sent to ${job.data.to}`, { concurrency: 8 });
+   * await worker.stop(); // at shutdown
+   * ```
    */
   work<
     Given extends HandlerOfAnyJob<Data, Result> = {
@@ -726,11 +845,35 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     handler: Given["handler"],
     options?: WorkOptions<Data>,
   ): GroupWorker;
-  /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */
+  /**
+   * Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts.
+   *
+   * A job that waits for its batch uses no attempt, and a stopping worker returns it at once.
+   * Timeouts count from the call of the handler. If the handler returns an `Error`, every job in
+   * the batch fails. They also fail if it returns an array that has the wrong length and contains
+   * an `Error`. Any other array or typed array of the wrong length completes the jobs with
+   * `job_result_unusable`. Other return values are ignored.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * mail.workBatch((jobs) => jobs.map((job) => `sent to ${job.data.to}`), { size: 100 });
+   * ```
+   */
   workBatch(handler: BatchHandler<Data, Result>, options?: BatchOptions<Data>): GroupWorker;
   /**
    * Claims jobs without a worker, for example in a serverless function; empty if none arrived in
    * time. Each claim uses an attempt and is not extended automatically.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * for (const job of await mail.claim({ max: 10, visibilityMs: 60_000 })) {
+   *   await job.complete(`sent to ${job.data?.to}`);
+   * }
+   * ```
    */
   claim(options?: ClaimOptions): Promise<ClaimedJob<Data, Result>[]>;
   /** Returns the claim that a receipt identifies; sends no request. */
@@ -739,7 +882,16 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   events(options?: Pick<CallOptions, "signal">): Promise<QueueEvents>;
   /** Returns a handle for the job with this id; sends no request. */
   job(id: JobName): JobHandle<Data, Result>;
-  /** The jobs in one state, shard by shard, in the order in which they were added. */
+  /**
+   * The jobs in one state, shard by shard, in the order in which they were added.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * for await (const { id, error } of mail.jobs("dead")) console.log(id, error);
+   * ```
+   */
   jobs(state: JobState, options?: JobListOptions): AsyncGenerator<JobInfo<Data, Result>>;
   /**
    * Cancels all waiting and retrying jobs, and with `delayed` the delayed ones too; resolves to the
@@ -750,7 +902,20 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   counts(options?: CallOptions): Promise<JobCounts>;
   /** Retries every dead job; resolves to their number. */
   retryDead(options?: CallOptions): Promise<number>;
-  /** Creates or updates a schedule. Safe to call at every start. */
+  /**
+   * Creates or updates a schedule. Safe to call at every start.
+   *
+   * The six-field pattern of AWS, such as `0 12 * * ? *`, is refused; leave out its year. When
+   * clocks change, a skipped time runs at the end of the gap, and a repeated time runs once. A
+   * pattern for every hour follows elapsed time.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * await mail.schedule("digest", { cron: "0 3 * * *", timeZone: "Asia/Tokyo" }, { to: "all" });
+   * ```
+   */
   schedule(
     name: string,
     rule: ScheduleRule,
@@ -770,6 +935,13 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /**
    * Changes the given settings on every shard. If the call fails, some shards may have changed, so
    * retry it.
+   *
+   * @example
+   * ```ts
+   * declare const mail: QueueHandle<{ to: string }, string>;
+   *
+   * await mail.configure({ concurrency: 50, rate: { max: 100, perMs: 1000 } });
+   * ```
    */
   configure(settings: Partial<QueueSettings>, options?: CallOptions): Promise<QueueSettings>;
   /** Fetches the settings. */

@@ -20,7 +20,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const PROMISED = "hello\njob: hello\nonline\n";
 /** Pages with a program whose output is in the comments after its `console.log` calls. */
-const GUIDES = ["streams", "caches", "queues", "tuning"];
+const GUIDES = ["streams", "caches", "queues", "steps", "tuning"];
 
 function read(page: string): Promise<string> {
   return Deno.readTextFile(new URL(page, REPOSITORY_ROOT));
@@ -83,52 +83,11 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
   });
   for (const guide of GUIDES) {
     await test.step(guide, async () => {
-      const blocks = await code(`docs/${guide}.md`, "js");
-      const program = closedLast(blocks.slice(blocks.lastIndexOf("import { connect }")));
+      const program = closedLast(await code(`docs/${guide}.md`, "js"));
       const expected = promisedBy(program);
       assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
     });
   }
-  const jobExamples = await blocksOf("docs/queues.md", "js");
-  const isEndless = (block: string) => /\.(workBatch|events)\(/.test(block);
-  await test.step("the job examples run", async () => {
-    const blocks = jobExamples.filter((block) => !isEndless(block));
-    const program = closedLast(`${blocks[0]}
-      ${blocks.filter((block) => !block.includes("import ")).join("")}
-      await worker.stop();
-      const { concurrency } = await mail.settings();
-      console.log((await mail.schedules()).length, concurrency);`);
-    assertEquals(
-      await run(`NO_COLOR=1 ${deno} run -A`, "jobs.ts", program),
-      "sent to ada\n2 50\n",
-    );
-  });
-  await test.step("the long-running job examples run until stopped", async () => {
-    const [batches, events] = jobExamples.filter(isEndless);
-    const queue = (name: string) => `client.queue("${name}", { create: true })`;
-    const program = `import { connect } from "@felix/client";
-      const client = await connect();
-      const { log } = globalThis.console;
-      {
-        const [webhooks, mail] = [${queue("webhooks")}, ${queue("digests")}];
-        const sendAll = (mails) => mails.map(({ to }) => to);
-        ${batches}
-        await (await webhooks.add({ url: "data:,ok" })).result();
-        log(await (await mail.add({ to: "ada" })).result());
-      }
-      const mail = ${queue("letters")};
-      const send = () => {};
-      const job = await mail.add({});
-      setInterval(() => mail.add({}), 100);
-      const console = {
-        log(seen, progress) {
-          if (seen === "completed") log(progress.sent);
-          if (seen.type === "completed") Deno.exit(0);
-        },
-      };
-      ${events}`;
-    assertEquals(await run(`NO_COLOR=1 ${deno} run -A`, "events.ts", program), "ada\n3\n");
-  });
   await test.step("the examples of the client's README run", async () => {
     await using plane = await LocalControlPlane.start();
     await done(felixIn(plane.directory), "namespace create default");
