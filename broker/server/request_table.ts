@@ -56,7 +56,8 @@ const SCHEDULE = {
 } as const;
 const SURVEY = { owner: "handler", inMemory: "always", bytes: LIST.bytes } as const;
 
-const REQUESTS: RequestTable = {
+/** The rows by message type. */
+export const REQUESTS: RequestTable = {
   cache_get: { ...READ_KEY, inMemory: "always" },
   cache_put: { ...WRITE_KEY, inMemory: "always" },
   cache_delete: { ...WRITE_KEY, inMemory: "always" },

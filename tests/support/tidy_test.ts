@@ -48,6 +48,19 @@ Deno.test("in the client, only a call decides that an outcome is unknown", () =>
   assertEquals(paths.map((path) => check(lint, `client/${path}`, text).length), [0, 0, 0, 0, 1]);
 });
 
+Deno.test("B18: in the broker, only JobActions cancels, discards or redrives", () => {
+  const texts = [
+    "group.forActions.removeLetter(0);",
+    "state.tracker.redrive(0);",
+    "state.record(EventKind.cancelled, 0, 1);",
+    'import { requeue } from "../actions/job_writes.ts";',
+  ];
+  const paths = ["core/queue/actions/a.ts", "core/queue/group/a.ts", "server/a.ts"];
+  for (const text of texts) {
+    assertEquals(paths.map((path) => check(lint, `broker/${path}`, `${text}\n`).length), [0, 1, 1]);
+  }
+});
+
 Deno.test("the client library uses no static method that Node 20 lacks", () => {
   const paths = ["client/cache/a.ts", "client/cli/a.ts", "client/a_test.ts", "broker/a.ts"];
   const findings = paths.map((path) => check(lint, path, "Promise.withResolvers();\n").length);

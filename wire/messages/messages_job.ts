@@ -351,7 +351,7 @@ export interface QueueDrainedMessage extends WithRequestId {
   /** Number of jobs that this request cancelled. */
   readonly count: number;
   /**
-   * The stream's end offset when cancelling all jobs began; pass it as `before` to continue.
+   * The offset below which jobs are being cancelled; pass it as `before` to continue.
    * Absent: nothing is left to cancel.
    */
   readonly next?: bigint;

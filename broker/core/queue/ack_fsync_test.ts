@@ -62,10 +62,13 @@ test("an operator's command is fsynced before it is answered", 4, async (world) 
   assertEquals(world.group().describe().committed, null);
   await world.poll(1);
   await world.group().deadLetter({ offset: 0 });
-  await world.group().redrive(0);
+  await world.groups.actions.redrive(world.group(), 0);
   await world.crash();
   assertEquals(await world.poll(1), "0#1");
-  assertEquals(await resultOf(() => world.group().discard(0)), "invalid_request fatal");
+  assertEquals(
+    await resultOf(() => world.groups.actions.discard(world.group(), 0)),
+    "invalid_request fatal",
+  );
 });
 
 test(

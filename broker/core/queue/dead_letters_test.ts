@@ -16,7 +16,7 @@ groupTest("QU26, QU28 redriving a dead letter resets its attempts", 3, async (wo
   await setAside(world, 0, 1, 2);
   const group = world.group();
   assertEquals([group.describe().committed, group.deadLetters()], [3, [0, 1, 2]]);
-  await group.redrive(0);
+  await world.groups.actions.redrive(group, 0);
   assertEquals(group.deadLetters(), [1, 2]);
   assertEquals(await world.poll(3), "0#1");
   await group.ack({ offset: 0 });
@@ -30,7 +30,7 @@ groupTest(
   1,
   async (world) => {
     await setAside(world, 0);
-    await world.group().redrive(0);
+    await world.groups.actions.redrive(world.group(), 0);
     await world.crash();
     assertEquals(world.group().deadLetters(), []);
     assertEquals(await world.poll(1), "0#1");
@@ -47,9 +47,13 @@ groupTest("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4
   await world.poll(2);
   await group.ack({ offset: 1 });
   const refused = "invalid_request fatal";
-  assertEquals(await resultOf(() => group.redrive(2)), refused, "in play");
-  assertEquals(await resultOf(() => group.redrive(3)), refused, "never handed out");
-  assertEquals(await resultOf(() => group.redrive(1)), refused, "acked");
+  assertEquals(await resultOf(() => world.groups.actions.redrive(group, 2)), refused, "in play");
+  assertEquals(
+    await resultOf(() => world.groups.actions.redrive(group, 3)),
+    refused,
+    "never handed out",
+  );
+  assertEquals(await resultOf(() => world.groups.actions.redrive(group, 1)), refused, "acked");
   assertEquals(await resultOf(() => group.deadLetter({ offset: 1 })), refused, "acked");
   await world.append(1);
   assertEquals(
@@ -57,18 +61,18 @@ groupTest("QU29, QU33, QU35 invalid redrives, discards and dead letters fail", 4
     "stale_claim retry",
     "not handed out",
   );
-  assertEquals(await resultOf(() => group.discard(0)), "ok");
-  assertEquals(await resultOf(() => group.discard(0)), refused);
+  assertEquals(await resultOf(() => world.groups.actions.discard(group, 0)), "ok");
+  assertEquals(await resultOf(() => world.groups.actions.discard(group, 0)), refused);
   await group.deadLetter({ offset: 2 });
-  await group.redrive(2);
-  assertEquals(await resultOf(() => group.discard(2)), refused, "redriven");
+  await world.groups.actions.redrive(group, 2);
+  assertEquals(await resultOf(() => world.groups.actions.discard(group, 2)), refused, "redriven");
 });
 
 groupTest("QU30, QU34 a group's cursor does not pass a redriven record", 2, async (world) => {
   const group = world.group();
   await world.poll(2);
   await group.deadLetter({ offset: 1 });
-  await group.redrive(1);
+  await world.groups.actions.redrive(group, 1);
   await group.ack({ offset: 0 });
   assertEquals(group.describe().committed, 1);
   assertEquals(await world.poll(2), "1#1");
@@ -88,7 +92,7 @@ groupTest(
     await world.log.trimBefore(60);
     assertEquals(world.log.base, 60);
     const group = world.group();
-    await group.redrive(0);
+    await world.groups.actions.redrive(group, 0);
     assertEquals(await world.poll(5), "60#1+57");
     assertEquals(world.counters.trimmed, 57 + 3, "the unread, the redriven and the dead");
     assertEquals([group.describe().committed, world.journal.deadLetters("workers").size], [60, 0]);
@@ -195,7 +199,7 @@ groupTest("a seek whose write fails does not move the group", 4, async (world) =
 
 groupTest("QU60, QU61 a deleted group starts from the beginning", 2, async (world) => {
   await setAside(world, 0, 1);
-  await world.group().redrive(1);
+  await world.groups.actions.redrive(world.group(), 1);
   assertEquals(await world.group().delete(), true);
   assertEquals([world.group().describe().committed, world.group().deadLetters()], [null, []]);
   assertEquals(await world.group().delete(), false);

@@ -5,6 +5,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
+import { CAUSES, endAsCancelled } from "./actions/job_writes.ts";
 import { GroupWorld, PLAIN_POLL, resultOf, settled, textOf } from "./testing/group_fixture.ts";
 import { GroupModel, type ModelClaim } from "./testing/group_model.ts";
 
@@ -115,6 +116,11 @@ class Pair {
     this.#model = new GroupModel(settings);
   }
 
+  async #cancel(offset: number): Promise<void> {
+    await endAsCancelled(this.world, this.world.group(), offset, CAUSES.cancel);
+    await this.world.journal.fsynced();
+  }
+
   async run(step: Step): Promise<void> {
     const { world } = this;
     const { time } = world;
@@ -169,13 +175,17 @@ class Pair {
       case "cancel": {
         const { offset, force } = step;
         if (offset >= model.tail) return;
-        const cancelled = await group.cancelAll([offset], force);
-        return assertEquals(cancelled, model.cancel(offset, force) ? [offset] : []);
+        // `JobActions.cancel` would first wait for a worker, which the model does not describe.
+        const isCancellable = group.refreshJobs().isCancellable(offset, force);
+        if (isCancellable) await this.#cancel(offset);
+        return assertEquals(isCancellable, model.cancel(offset, force));
       }
       case "drain": {
         const { offset } = step;
         if (offset >= model.tail) return;
-        return assertEquals(await group.drain([offset]), model.drain(offset) ? [offset] : []);
+        const isDrainable = group.refreshJobs().isDrainable(offset);
+        if (isDrainable) await this.#cancel(offset);
+        return assertEquals(isDrainable, model.drain(offset));
       }
       case "complete":
       case "fail":
@@ -189,7 +199,9 @@ class Pair {
         this.#same(
           expected,
           await resultOf(() =>
-            kind === "redrive" ? group.redrive(offset) : group[kind]({ offset })
+            kind === "redrive"
+              ? world.groups.actions.redrive(group, offset)
+              : group[kind]({ offset })
           ),
           step,
         );

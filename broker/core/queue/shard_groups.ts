@@ -6,7 +6,7 @@ import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import type { RecordOrigin } from "../stream/event_of.ts";
 import { FinishedJobs } from "./jobs/finished_jobs.ts";
-import { JobActions } from "./jobs/job_actions.ts";
+import { JobActions } from "./actions/job_actions.ts";
 import type { QueueSettings } from "./journal/job_format.ts";
 import { JobHistory } from "./journal/job_history.ts";
 import { JobQueries } from "./jobs/job_queries.ts";
@@ -14,7 +14,6 @@ import { ShardJobs } from "./jobs/shard_jobs.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 import type { GroupEnvironment } from "./shared/group_environment.ts";
 import { Group } from "./group/group.ts";
-import { GroupRefused } from "./shared/group_refused.ts";
 import type { GroupRecord, GroupShard } from "./shared/group_types.ts";
 import type { GroupJournal } from "./journal/group_journal.ts";
 import { pageOf } from "./journal/journal_format.ts";
@@ -30,8 +29,6 @@ const SWEEP_MS = 60_000;
 const MAX_GROUPS = 4096;
 /** Maximum number of groups that one eviction examines. */
 const MAX_EVICTION_CHECKS = 16;
-/** Maximum dead jobs per group that `dead_retention_ms` discards each second. */
-const MAX_EXPIRED = 1024;
 /** Maximum queues per shard that get metrics; equal to the limit on groups with settings. */
 const MAX_MEASURED = 256;
 
@@ -61,27 +58,22 @@ export class ShardGroups {
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
-  /**
-   * Unix time at which the shard was opened. Dead letters from before journal version 4 have no
-   * timestamp, so their age counts from this time.
-   */
-  readonly #openedWallMs: number;
   /** The offset and append time of each queue's oldest waiting job. Paused queues are left out. */
   #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
 
-  private constructor(parts: Omit<GroupShard, "steps" | "expired">) {
+  private constructor(parts: Omit<GroupShard, "steps">) {
     const ended = (owner: string, offset: number): void => this.jobs.steps.ended(owner, offset);
-    const expired = (offset: number, block: Uint8Array) => this.actions.expired(offset, block);
     const restartOf = (owner: string, offset: number) => this.jobs.steps.restartOf(owner, offset);
-    const on = this.#on = { ...parts, steps: { ended, restartOf }, expired };
-    this.jobs = new ShardJobs(on, (name) => this.group(name), async () => {
-      await this.#expireDead();
-      await this.#findOldest();
+    const on = this.#on = { ...parts, steps: { ended, restartOf } };
+    this.jobs = new ShardJobs(on, {
+      groupOf: (name) => this.group(name),
+      supersede: (offset, take) => this.actions.supersede(offset, take),
+      onUpkeep: () => this.#expireDead().then(() => this.#findOldest()),
     });
-    this.queries = new JobQueries(on, this.jobs.ledger);
-    this.actions = new JobActions(on, this.jobs, this.queries);
+    const expire = (group: Group, offset: number) => this.actions.expire(group, offset);
+    this.queries = new JobQueries(on, this.jobs.ledger, expire);
     this.finished = new FinishedJobs(on);
-    this.#openedWallMs = on.environment.wallMs();
+    this.actions = new JobActions(on, this.jobs, this.queries, this.finished);
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {
       for (const group of on.waiting) group.appended();
@@ -194,7 +186,7 @@ export class ShardGroups {
       return known.group;
     }
     if (known !== undefined) this.#slots.delete(name);
-    const slot = known ?? { group: new Group(name, this.#on), touchedMs };
+    const slot = known ?? { group: new Group(name, this.#on, this.actions), touchedMs };
     slot.touchedMs = touchedMs;
     this.#slots.set(name, this.#newest = slot);
     if (this.#slots.size > MAX_GROUPS) this.#evictIdle();
@@ -245,21 +237,8 @@ export class ShardGroups {
 
   /** Discards the dead jobs that are older than their group's `dead_retention_ms`. */
   async #expireDead(): Promise<void> {
-    const { journal, environment } = this.#on;
-    for (const [name, { dead_retention_ms: retentionMs }] of journal.jobs.settings) {
-      if (retentionMs === undefined) continue;
-      const horizonMs = environment.wallMs() - retentionMs;
-      const old = journal.deadLetters(name).entries().filter(([, { state, sinceMs }]) =>
-        state === "dead" && (sinceMs ?? this.#openedWallMs) <= horizonMs
-      ).take(MAX_EXPIRED).toArray();
-      const group = this.group(name);
-      const discards = old.map(([offset]) => group.discard(offset));
-      for (const result of await Promise.allSettled(discards)) {
-        // Ignore `GroupRefused`, which means that the job is no longer dead, as after a redrive.
-        if (result.status === "rejected" && !(result.reason instanceof GroupRefused)) {
-          throw result.reason;
-        }
-      }
+    for (const [name, { dead_retention_ms: retentionMs }] of this.#on.journal.jobs.settings) {
+      if (retentionMs !== undefined) await this.actions.discardOld(this.group(name), retentionMs);
     }
   }
 

@@ -18,14 +18,14 @@ export async function prune(request: wire.JobPruneMessage, { groups }: JournalCa
   const asOf = as_of === undefined ? undefined : Number(as_of);
   const selection = { ...selectionOf(request), keep, asOf };
   await groups.jobs.enable();
-  return answer(request, await groups.finished.prune(name, groups.group(name), selection));
+  return answer(request, await groups.actions.prune(groups.group(name), selection));
 }
 
 export async function remove(request: wire.JobRemoveMessage, { groups }: JournalCall): Reply {
   const { group: name, offsets, request_id } = request;
   check(offsets.length > JOB_LIMITS.batch ? `remove at most ${JOB_LIMITS.batch} jobs` : null);
   await groups.jobs.enable();
-  const removed = await groups.finished.remove(name, groups.group(name), offsets.map(Number));
+  const removed = await groups.actions.remove(groups.group(name), offsets.map(Number));
   return { type: "deno.job_offsets", request_id, offsets: removed.map(BigInt) };
 }
 

@@ -105,16 +105,15 @@ export async function promote(request: wire.JobPromoteMessage, { groups }: Journ
   return changed(request, await groups.actions.promote(group, referenceOf(request)));
 }
 
-export async function drain(request: wire.QueueDrainMessage, call: JournalCall): Reply {
-  const { groups, shard } = call;
-  const { group, delayed, before = BigInt(shard.tail), request_id } = request;
-  const { hasMore, ...drained } = await groups.actions.drain(
+export async function drain(request: wire.QueueDrainMessage, { groups }: JournalCall): Reply {
+  const { group, delayed, before, request_id } = request;
+  const { next, ...drained } = await groups.actions.drain(
     groups.group(group),
-    Number(before),
+    before === undefined ? undefined : Number(before),
     delayed,
     markersOf(request),
   );
-  return { type: "deno.queue_drained", request_id, ...drained, ...hasMore && { next: before } };
+  return { type: "deno.queue_drained", request_id, ...drained, ...converted({ next }, BigInt) };
 }
 
 export async function get(request: wire.JobGetMessage, call: JournalCall): Reply {

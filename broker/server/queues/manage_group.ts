@@ -47,7 +47,7 @@ export async function manageGroup(request: ManageRequest, call: JournalCall): Re
       await groups.actions.discard(group, Number(request.offset));
       return { type: "cache_ok", request_id };
     case "group_redrive":
-      await group.redrive(Number(request.offset));
+      await groups.actions.redrive(group, Number(request.offset));
       return { type: "cache_ok", request_id };
     case "group_seek": {
       const { start } = request;

@@ -48,24 +48,19 @@ export async function send(request: wire.JobSendMessage, call: JournalCall): Rep
   check(nameProblem("a value's name", name));
   check(isValid ? null : `a value has 1 to ${JOB_LIMITS.resultBytes} bytes`);
   const job = referenceOf(request);
-  for (let isCharged = false;; isCharged = true) {
-    const place = await groups.queries.locate(job);
-    const isEarly = place === "delayed" && typeof job !== "number" &&
-      writes(context, "deno_job_terms");
-    if (typeof place !== "number" && !isEarly) {
-      const outcome = place === "cancelled" ? "late" : place ?? "unknown";
-      return { type: "deno.job_sent", request_id, outcome };
-    }
-    const overQuota = !isCharged &&
-      chargeWrite(context, client.grants, call.shard, 1, value.length);
-    if (overQuota) return overQuota;
-    if (!jobs.isEnabled) await jobs.enable();
-    const outcome = isEarly
-      ? await jobs.sendEarly(request.group, job, name, value)
-      : await jobs.sendValue(groups.group(request.group), place as number, name, value);
-    // Without an outcome, the job has ceased to be delayed since the lookup.
-    if (outcome !== null) return { type: "deno.job_sent", request_id, outcome };
+  const toTimers = writes(context, "deno_job_terms");
+  // A sender asks every shard, so charge it only where the value can be stored.
+  const place = await groups.queries.locate(job);
+  if (typeof place !== "number" && !(place === "delayed" && toTimers)) {
+    const outcome = place === "cancelled" ? "late" : place ?? "unknown";
+    return { type: "deno.job_sent", request_id, outcome };
   }
+  const overQuota = chargeWrite(context, client.grants, call.shard, 1, value.length);
+  if (overQuota !== null) return overQuota;
+  if (!jobs.isEnabled) await jobs.enable();
+  const group = groups.group(request.group);
+  const outcome = await groups.actions.send(group, job, name, value, toTimers);
+  return { type: "deno.job_sent", request_id, outcome };
 }
 
 export async function restart(request: wire.JobRestartMessage, call: JournalCall): Reply {
@@ -87,7 +82,7 @@ export async function rerun(request: wire.JobRerunMessage, { groups }: JournalCa
   const isValid = names.length > 0 && names.length <= JOB_LIMITS.stepEntries;
   check(isValid ? null : `name 1 to ${JOB_LIMITS.stepEntries} calls`);
   for (const name of names) check(nameProblem("a call's name", name));
-  const steps = await groups.jobs.steps.rerun(groups.group(group), Number(offset), names);
+  const steps = await groups.actions.rerun(groups.group(group), Number(offset), names);
   return { type: "deno.job_changed", request_id, found: steps !== null, ...steps && { steps } };
 }
 

@@ -25,6 +25,9 @@ const PURE = [
   "controlplane/state/",
   "controlplane/placement/",
 ];
+/** The members that change a job and rely on their caller for its lock. */
+const ONLY_FOR_ACTIONS =
+  /\.(?:forActions|freeIds)$|^tracker\.(?:redrive|promote)$|^steps\.(?:receive|forget)$/;
 
 /** A rule for the files whose path from the repository's root satisfies `applies`. */
 function rule(
@@ -104,6 +107,25 @@ const rules = {
       'NewExpression[callee.name="OutcomeUnknownError"]': (node: Node) =>
         report(node, "report the facts to a Call, which decides whether the outcome is unknown"),
     }),
+  ),
+
+  "one-way-to-change-a-job": rule(
+    (path) => /^broker\/(?!core\/queue\/actions\/)/.test(path) && !isForTests(path),
+    (report) => {
+      const found = (node: Node): void =>
+        report(node, "B18: call JobActions, which changes a job under its lock");
+      return {
+        ...members(ONLY_FOR_ACTIONS, found),
+        CallExpression(node) {
+          if (nameOf(node.callee) === "record" && node.arguments.map(nameOf)[0] === "cancelled") {
+            found(node);
+          }
+        },
+        ImportDeclaration(node) {
+          if (/\/actions\/(?!job_actions\.ts$)/.test(node.source.value)) found(node);
+        },
+      };
+    },
   ),
 
   "runs-on-node-20": rule(

@@ -1,11 +1,10 @@
-// The operations of one consumer group on one shard (spec/semantics.md §8). It connects the
-// tracker, which holds the claims in memory, to the journal, which survives a restart. Rule: a
-// request is answered only after its effect is committed.
+// Delivers the records of one consumer group on one shard, and settles their claims
+// (spec/semantics.md §8). It connects the tracker, which holds the claims in memory, to the
+// journal, which survives a restart. What is done to a job without a claim is in `JobActions`.
+// Rule: a request is answered only after its effect is committed.
 
 import { TrimmedError } from "@felix/storage";
-import { EventKind } from "../journal/history_format.ts";
 import { attemptsIn } from "../journal/job_stamp.ts";
-import { expiryIn } from "../journal/job_terms.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
 import { GroupProgress, type ProgressHost, TIMED_OUT, WORKER_LOST } from "./group_progress.ts";
@@ -25,7 +24,6 @@ import type { Report, WorkerPoll } from "../shared/group_types.ts";
 import type { Position } from "../journal/journal_format.ts";
 import { KnownWorkers } from "./known_workers.ts";
 import { type ClaimedRecord, readClaims } from "../shared/read_claims.ts";
-import { blockAt } from "../shared/record_pages.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { scanLanes } from "./scan_lanes.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
@@ -40,13 +38,53 @@ export const REPORTED_MS = 3 * RESERVE_MS;
 export const RESUMED_MS = 5000;
 /** How long a job that seems to have expired is held back while the wall clock is not trusted. */
 const UNTRUSTED_MS = 1000;
-const EXPIRED = new TextEncoder().encode("it was not started before it expired");
-const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
+
+/** The part of `JobActions` that an ack or a poll leads to. */
+export interface GroupActions {
+  ackLate(group: Group, delivery: Delivery, result: Uint8Array | string | undefined): Promise<void>;
+  expireClaimed(group: Group, record: ClaimedRecord): Promise<void>;
+}
+
+/** Ends a job in place of its worker's refund or park. `attempts` overrides the job's count. */
+type EndReturned = (attempts?: number) => Promise<void>;
+
+/** The wait of one or more cancels for a worker to return a job. */
+interface AwaitedReturn {
+  readonly over: PromiseWithResolvers<void>;
+  readonly end: EndReturned;
+  /** The result of `end`, once the job was returned. */
+  ended?: Promise<void>;
+}
+
+/** The internals of a group that `JobActions` builds on. Lint keeps other code from them (B18). */
+interface ForActions {
+  /** The group's current state, which a seek replaces. */
+  progress(): GroupProgress;
+  /** Keeps the group in memory while `operation` runs. */
+  operate<Result>(operation: () => Promise<Result>): Promise<Result>;
+  /** Finishes an unfinished record at once, and resolves when that is committed. */
+  finish(progress: GroupProgress, offset: number): Promise<void>;
+  removeLetter(offset: number): Promise<void>;
+  /**
+   * If a worker has prefetched the job, waits until it starts the job or returns it by `refund`.
+   * If the job has resumed, waits without `force` for it to park again: it may only be checking on
+   * its wait. A job that is returned goes to `end`.
+   */
+  awaitReturn(offset: number, force: boolean, end: EndReturned): Promise<void>;
+}
 
 /** One group on one shard; made by `ShardGroups`. */
 export class Group {
   readonly policy: GroupPolicy;
-  readonly #name: string;
+  readonly name: string;
+  readonly forActions: ForActions = {
+    progress: () => this.#current(),
+    operate: (operation) => this.#operate(operation),
+    finish: (progress, offset) => this.#finish(progress, offset, true),
+    removeLetter: (offset) => this.#removeLetter(offset),
+    awaitReturn: (offset, force, end) => this.#awaitReturn(offset, force, end),
+  };
+  readonly #actions: GroupActions;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
   readonly #host: ProgressHost = {
@@ -64,10 +102,11 @@ export class Group {
   /** When a worker last got a job. */
   #deliveredMs = -Infinity;
   /** Cancel requests that are waiting for a worker to give back or park a job, by offset. */
-  readonly #cancels = new Map<number, PromiseWithResolvers<void>>();
+  readonly #cancels = new Map<number, AwaitedReturn>();
 
-  constructor(name: string, on: GroupShard) {
-    this.#name = name;
+  constructor(name: string, on: GroupShard, actions: GroupActions) {
+    this.#actions = actions;
+    this.name = name;
     this.#on = on;
     // Derive the first claim token from the clock. Then a new leader, or a reloaded group, is
     // unlikely to reuse the tokens of its predecessor.
@@ -91,7 +130,7 @@ export class Group {
 
   /** Whether the group can be evicted from memory, because the journal has all its state. */
   get idle(): boolean {
-    if (this.#on.journal.jobs.settings.has(this.#name)) return false;
+    if (this.#on.journal.jobs.settings.has(this.name)) return false;
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
@@ -146,7 +185,7 @@ export class Group {
     const isOpen = this.#isOpen(tracker, offset);
     const held = tracker.held.get(offset);
     if (token !== undefined && (!isOpen || held?.state === "buried")) {
-      return this.#operate(() => this.#ackLate(state, delivery, result));
+      return this.#actions.ackLate(this, delivery, result);
     }
     // A late ack counts, unless it would free the concurrency slot of a newer delivery.
     if (token !== undefined || this.policy.isDurable) checkHolder(tracker, delivery);
@@ -154,86 +193,6 @@ export class Group {
       state.completed(offset, attempts ?? (held?.attempts || 1), held, result);
     }
     return this.#finish(state, offset, isOpen);
-  }
-
-  /**
-   * Cancels a job. A running job is cancelled only with `force`. Resolves to true if the job ends
-   * up cancelled, even by an earlier call. Requires `ShardJobs.enable`.
-   * @throws {StorageError}
-   */
-  cancel(offset: number, force = false): Promise<boolean> {
-    return this.#operate(async () => {
-      await this.#untilReturned(offset, force);
-      const jobs = this.refreshJobs();
-      const was = jobs.stateOf(offset);
-      if (was === "finished") return (await jobs.statusOf(offset)).state === "cancelled";
-      if (was !== "dead") return (await this.cancelAll([offset], force)).length > 0;
-      this.#current().record(EventKind.cancelled, offset, this.#letters.get(offset)!.attempts);
-      await this.#discard(offset);
-      return true;
-    });
-  }
-
-  /**
-   * Cancels the unfinished jobs at `offsets`. Claimed jobs are cancelled only with `force`.
-   * Resolves to the offsets that were cancelled.
-   */
-  cancelAll(offsets: readonly number[], force = false): Promise<number[]> {
-    return this.#operate(async () => {
-      const [state, jobs] = [this.#current(), this.refreshJobs()];
-      const { tracker } = state;
-      const idle = offsets.filter((offset) =>
-        tracker.stateOf(offset) === "claimed"
-          ? force
-          : ["waiting", "retrying", "parked"].includes(jobs.stateOf(offset))
-      );
-      const commits = new Set(idle.map((offset) => this.#cancel(state, offset)));
-      await Promise.all(commits);
-      if (idle.length > 0) await this.#on.journal.fsynced();
-      return idle;
-    });
-  }
-
-  /** Makes completed jobs count as cancelled. Their results stay readable. */
-  removeCompleted(jobs: readonly { offset: number; attempts: number }[]): Promise<void> {
-    const state = this.#current();
-    for (const { offset, attempts } of jobs) state.record(EventKind.cancelled, offset, attempts);
-    return state.commit();
-  }
-
-  /** Cancels a waiting or retrying job if it has expired. @throws {StorageError} */
-  async cancelIfExpired(offset: number): Promise<void> {
-    const { pages, environment } = this.#on;
-    if (!this.refreshJobs().isDrainable(offset)) return;
-    try {
-      const block = blockAt(await pages.at(offset), offset);
-      const state = this.#current();
-      if (!this.#hasExpired(state, offset, block) || environment.isClockTrusted?.() === false) {
-        return;
-      }
-      if (!this.refreshJobs().isDrainable(offset)) return;
-      await this.#operate(() => this.#cancel(state, offset, undefined, EXPIRED));
-      await this.#on.expired(offset, block);
-    } catch (error) {
-      if (!(error instanceof TrimmedError)) throw error;
-    }
-  }
-
-  /** Like `cancelAll`, but only for the jobs that are `GroupJobs.isDrainable`. */
-  drain(offsets: readonly number[], withDelayed = false): Promise<number[]> {
-    const jobs = this.refreshJobs();
-    return this.cancelAll(offsets.filter((offset) => jobs.isDrainable(offset, withDelayed)));
-  }
-
-  /**
-   * Makes a job in back-off, or a parked one, due now. Resolves to false if it was not.
-   * @throws {StorageError}
-   */
-  async promote(offset: number, from?: "parked"): Promise<boolean> {
-    const state = this.#current();
-    const isPromoted = state.tracker.promote(offset, from);
-    await state.commit();
-    return isPromoted;
   }
 
   /** How much is left of the delay of a job's restart, also if it was cancelled; else 0. */
@@ -263,7 +222,7 @@ export class Group {
   refreshJobs(): GroupJobs {
     const state = this.#current();
     this.#expire(this.#on.environment.nowMs());
-    return new GroupJobs(this.#name, this.#on, state);
+    return new GroupJobs(this.name, this.#on, state);
   }
 
   /**
@@ -285,7 +244,7 @@ export class Group {
     if (released === "stale") {
       return state.commitWithLetter(offset).then(() => Promise.reject(stale(delivery)));
     }
-    this.#cancels.get(offset)?.resolve();
+    this.#cancels.get(offset)?.over.resolve();
     const text = report.detail ?? report.reason;
     if (text && claim?.state !== "buried") {
       state.failed(offset, tracker.attemptsOf(offset), claim, text);
@@ -303,8 +262,7 @@ export class Group {
     if (token !== undefined) this.#expire(this.#on.environment.nowMs());
     if (!state.tracker.isRefundable(delivery)) throw stale(delivery);
     const cancel = this.#cancels.get(offset);
-    cancel?.resolve();
-    if (cancel !== undefined) return this.#cancel(state, offset, delivery.attempts! - 1);
+    if (cancel !== undefined) return cancel.ended = cancel.end(delivery.attempts! - 1);
     state.tracker.refund(delivery);
     return state.commit();
   }
@@ -317,7 +275,7 @@ export class Group {
     const { tracker, stepOwner, epochs: { epoch } } = this.#current();
     // Accept a job's steps only once the group's epoch (its version, which each seek raises) is
     // journaled. The background cleanup deletes steps of any other epoch.
-    const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
+    const isStored = this.#on.journal.groups.get(this.name)?.position?.epoch === epoch;
     if (!isStored || !tracker.isHeldBy(delivery)) throw stale(delivery);
     return stepOwner;
   }
@@ -343,8 +301,7 @@ export class Group {
     const steps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, delivery.offset);
     if (isHeld && parking.wakes !== undefined && !steps) throw invalid("the job has no steps");
     const cancel = isHeld ? this.#cancels.get(delivery.offset) : undefined;
-    cancel?.resolve();
-    if (cancel !== undefined) return await this.#cancel(state, delivery.offset);
+    if (cancel !== undefined) return await (cancel.ended = cancel.end());
     if (isHeld) state.tracker.park(delivery, parking, this.#on.environment.nowMs());
     // A client that resends this request takes a `stale` error to mean that the first one
     // succeeded. So commit before reporting that error.
@@ -438,32 +395,7 @@ export class Group {
    * @throws {StorageError}
    */
   readDeadLetters(from: number): Promise<DeadLetter[]> {
-    return readDeadLetters(this.#on, this.#name, this.deadLetters().filter((at) => at >= from));
-  }
-
-  /** Deletes a dead letter. @throws {GroupRefused} @throws {StorageError} */
-  async discard(offset: number): Promise<void> {
-    this.#checkDead(offset);
-    // Discard a dead job by cancelling it, which stores an outcome. A finished job without one
-    // would be reported as completed.
-    const hasOutcomes = this.#on.history.storesCancels(this.#name);
-    if (hasOutcomes && this.refreshJobs().stateOf(offset) === "dead") await this.cancel(offset);
-    else await this.#operate(() => this.#discard(offset));
-  }
-
-  /** Requeues a dead letter, with its attempts reset. @throws {GroupRefused} */
-  async redrive(offset: number): Promise<void> {
-    this.#checkDead(offset);
-    const isFinished = (): boolean => !this.#isOpen(this.#current().tracker, offset);
-    if (!isFinished()) throw invalid(`offset ${offset} has not been delivered yet`);
-    await this.#operate(async () => {
-      // Commit first, to delete a stale attempt count that a crash may have left in the journal.
-      await this.#current().commit();
-      this.#checkDead(offset);
-      await this.#current().setLetter(offset, REDRIVEN);
-      if (isFinished()) this.#current().tracker.redrive(offset);
-      await this.#on.journal.fsynced();
-    });
+    return readDeadLetters(this.#on, this.name, this.deadLetters().filter((at) => at >= from));
   }
 
   /**
@@ -473,19 +405,19 @@ export class Group {
    */
   async seek(start: GroupStart, ifNew: boolean): Promise<{ offset: number; moved: boolean }> {
     const { shard: { base, tail }, journal } = this.#on;
-    const cursor = journal.cursor(this.#name);
+    const cursor = journal.cursor(this.name);
     const tracker = this.#state?.tracker;
-    if (ifNew && (journal.groups.has(this.#name) || tracker?.used)) {
+    if (ifNew && (journal.groups.has(this.name) || tracker?.used)) {
       return { offset: tracker?.committed ?? cursor ?? 0, moved: false };
     }
     const offset = start === "earliest" ? base : start === "latest" ? tail : start.offset;
     if (offset < base || offset > tail) {
       throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
     }
-    const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
-    this.#on.history.passed(this.#name, offset);
+    const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.name));
+    this.#on.history.passed(this.name, offset);
     await this.#beginAt({ ...epochs, cursor: offset }, async () => {
-      await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
+      await journal.moveCursor(this.name, { ...epochs, cursor: offset });
       await journal.fsynced();
     });
     return { offset, moved: true };
@@ -493,10 +425,10 @@ export class Group {
 
   describe(): GroupView {
     const { journal, shard, environment } = this.#on;
-    const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on, this.#host);
+    const { tracker } = this.#state ?? new GroupProgress(this.name, this.#on, this.#host);
     const nowMs = environment.nowMs();
     this.#expire(nowMs);
-    const committed = tracker.committed || journal.cursor(this.#name);
+    const committed = tracker.committed || journal.cursor(this.name);
     return {
       committed,
       tail: Math.min(shard.tail, Math.max(shard.eventsEnd, committed ?? 0)),
@@ -514,9 +446,9 @@ export class Group {
   async delete(): Promise<boolean> {
     const used = this.#state?.tracker.used ?? false;
     const { journal } = this.#on;
-    if (used || journal.groups.has(this.#name)) this.#workers.removeAll();
+    if (used || journal.groups.has(this.name)) this.#workers.removeAll();
     const existed = await this.#beginAt({ ...journal.nextEpochs(null), cursor: null }, async () => {
-      const existed = await journal.forget(this.#name);
+      const existed = await journal.forget(this.name);
       await journal.fsynced();
       return existed;
     });
@@ -544,26 +476,18 @@ export class Group {
   }
 
   get #letters(): ReturnType<GroupJournal["deadLetters"]> {
-    return this.#on.journal.deadLetters(this.#name);
-  }
-
-  async #discard(offset: number): Promise<void> {
-    // Commit the group's progress first. Until then, the dead letter may be the only journal entry
-    // that marks the record as finished.
-    await this.#current().commit();
-    this.#checkDead(offset);
-    await this.#removeLetter(offset);
+    return this.#on.journal.deadLetters(this.name);
   }
 
   async #removeLetter(offset: number): Promise<void> {
-    await this.#on.journal.setLetter(this.#name, offset, null);
+    await this.#on.journal.setLetter(this.name, offset, null);
     this.#on.watchers.notify(offset);
     await this.#on.journal.fsynced();
   }
 
   #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
     if (isOpen) state.tracker.finish(offset);
-    this.#cancels.get(offset)?.resolve();
+    this.#cancels.get(offset)?.over.resolve();
     if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
     return this.#operate(async () => {
       await state.commit();
@@ -571,56 +495,20 @@ export class Group {
     });
   }
 
-  #cancel(
-    state: GroupProgress,
-    offset: number,
-    attempts = state.tracker.attemptsOf(offset),
-    reason?: Uint8Array,
-  ): Promise<void> {
-    state.record(EventKind.cancelled, offset, attempts, undefined, reason);
-    return this.#finish(state, offset, true);
-  }
-
-  /**
-   * If a worker has prefetched the job, waits until it starts the job or returns it by `refund`.
-   * If the job has resumed, waits for it to park again: it may only be checking on its wait.
-   */
-  async #untilReturned(offset: number, force: boolean): Promise<void> {
+  async #awaitReturn(offset: number, force: boolean, end: EndReturned): Promise<void> {
     const { tracker } = this.#current();
     const held = tracker.held.get(offset);
     const mayPark = !force && tracker.isResumed(offset);
     if (held?.state !== "claimed" || (held.phase !== "prefetched" && !mayPark)) return;
     const { nowMs, after } = this.#on.environment;
     const endMs = held.sinceMs + (mayPark ? RESUMED_MS : REPORTED_MS);
-    const cancel = this.#cancels.get(offset) ?? Promise.withResolvers<void>();
+    const cancel = this.#cancels.get(offset) ?? { over: Promise.withResolvers<void>(), end };
     this.#cancels.set(offset, cancel);
-    const stop = after(Math.max(0, endMs - nowMs()), cancel.resolve);
-    await cancel.promise;
+    const stop = after(Math.max(0, endMs - nowMs()), cancel.over.resolve);
+    await cancel.over.promise;
     stop();
     this.#cancels.delete(offset);
-  }
-
-  /**
-   * Handles a worker's ack that arrives after the job was finished or dead-lettered. If the job was
-   * dead-lettered only because this worker's claim expired, the ack completes it.
-   */
-  async #ackLate(
-    state: GroupProgress,
-    { offset, attempts }: Delivery,
-    result: Uint8Array | string | undefined,
-  ): Promise<void> {
-    await state.commitWithLetter(offset);
-    const letter = this.#letters.get(offset);
-    if (letter?.state === "redriven" && state.tracker.stateOf(offset) === "finished") {
-      return await this.#finish(state, offset, false);
-    }
-    const hasLapsed = letter?.reason === WORKER_LOST || letter?.reason === TIMED_OUT;
-    if (!hasLapsed || letter.attempts !== attempts) return;
-    if (state.needsOutcome(offset, true, result !== undefined)) {
-      state.completed(offset, letter.attempts, undefined, result);
-    }
-    await state.commit();
-    if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
+    await cancel.ended;
   }
 
   #hasWork(): boolean {
@@ -638,7 +526,7 @@ export class Group {
   }
 
   #current(): GroupProgress {
-    const state = this.#state ??= new GroupProgress(this.#name, this.#on, this.#host);
+    const state = this.#state ??= new GroupProgress(this.name, this.#on, this.#host);
     this.policy.applyTo(state.tracker);
     state.retime();
     return state;
@@ -646,7 +534,7 @@ export class Group {
 
   /** Drops all claims and restarts the group at `start`. `write` must journal that change. */
   async #beginAt<Result>(start: Position, write: () => Promise<Result>): Promise<Result> {
-    this.#replace(new GroupProgress(this.#name, this.#on, this.#host, start));
+    this.#replace(new GroupProgress(this.name, this.#on, this.#host, start));
     try {
       return await this.#operate(write);
     } catch (error) {
@@ -674,12 +562,6 @@ export class Group {
     return place === "open";
   }
 
-  #checkDead(offset: number): void {
-    if (this.#letters.get(offset)?.state !== "dead") {
-      throw invalid(`offset ${offset} is not a dead letter`);
-    }
-  }
-
   async #wait(waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
     const { waiting } = this.#on;
     waiting.add(this);
@@ -698,7 +580,7 @@ export class Group {
     while (!request.gone.aborted) {
       if (worker !== undefined && !this.#workers.admit(worker.id)) {
         this.#waiting.changed();
-        throw removed(this.#name);
+        throw removed(this.name);
       }
       const state = this.#current();
       const { tracker } = state;
@@ -806,7 +688,7 @@ export class Group {
       const skippedBefore = tracker.skippedBefore(offset);
       const held = tracker.held.get(offset);
       const isLast = attempts >= tracker.limitOf(offset);
-      const expiresMs = this.#expiryOf(state, offset, block);
+      const expiresMs = state.expiryOf(offset, block);
       return {
         offset,
         attempts,
@@ -822,7 +704,8 @@ export class Group {
   }
 
   /** Ends the claim on a job that has expired or is not due yet; returns whether it did. */
-  #withholds(state: GroupProgress, { offset, attempts, block }: ClaimedRecord): boolean {
+  #withholds(state: GroupProgress, record: ClaimedRecord): boolean {
+    const { offset, attempts, block } = record;
     // A restart's delay holds even if a crash has lost its parking, or a value has woken the job.
     const delayMs = state.restartDelayMs(offset);
     if (delayMs > 0 && state.tracker.stateOf(offset) === "claimed") {
@@ -831,32 +714,17 @@ export class Group {
       void state.commit();
       return true;
     }
-    if (!this.#hasExpired(state, offset, block)) return false;
+    if (!state.hasExpired(offset, block)) return false;
     if (state.tracker.stateOf(offset) !== "claimed") return true;
     const { isClockTrusted, nowMs } = this.#on.environment;
     if (isClockTrusted?.() === false) {
       state.tracker.park({ offset, attempts }, { delayMs: UNTRUSTED_MS }, nowMs());
     } else {
-      // A failed write is retried, and reported, by the next poll.
-      this.#cancel(state, offset, attempts - 1, EXPIRED)
-        .then(() => this.#on.expired(offset, block), () => {});
+      // The next poll retries and reports a failed cancel. An id that could not be freed stays
+      // taken like a completed job's.
+      this.#actions.expireClaimed(this, record).catch(() => {});
     }
     return true;
-  }
-
-  #hasExpired(state: GroupProgress, offset: number, block: Uint8Array): boolean {
-    const expiresMs = this.#expiryOf(state, offset, block);
-    return expiresMs < Infinity && this.#on.environment.wallMs() >= expiresMs;
-  }
-
-  /**
-   * A job that has stored a step does not expire, because its work would stay half done. Neither
-   * does a dead one that an operator has retried.
-   */
-  #expiryOf(state: GroupProgress, offset: number, block: Uint8Array): number {
-    const expiresMs = expiryIn(block);
-    const isExempt = expiresMs < Infinity && (state.hasSteps(offset) || this.#letters.has(offset));
-    return isExempt ? Infinity : expiresMs;
   }
 
   /** Expires lapsed claims. A record whose last delivery has lapsed becomes a dead letter. */
@@ -894,7 +762,7 @@ export class Group {
     this.#on.environment.counters.deadLetters += offsets.length;
     for (const offset of offsets) {
       tracker.finish(offset);
-      this.#on.changes.add(this.#name, "dead", offset);
+      this.#on.changes.add(this.name, "dead", offset);
     }
     await state.commit();
     await this.#on.journal.fsynced();
@@ -910,7 +778,7 @@ export class Group {
     const dead = letters.filter(([, { state }]) => state === "dead");
     counters.trimmed += tracker.trim(base, spared.keys()) + dead.length;
     await Promise.all([
-      ...letters.map(([offset]) => this.#on.journal.setLetter(this.#name, offset, null)),
+      ...letters.map(([offset]) => this.#on.journal.setLetter(this.name, offset, null)),
       state.commit(),
     ]);
   }

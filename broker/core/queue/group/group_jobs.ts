@@ -97,6 +97,23 @@ export class GroupJobs {
     return delays?.entries().filter(([at]) => this.#progress.isRestarting(at)).toArray() ?? [];
   }
 
+  /** Whether the job is unfinished and a cancel ends it. A claimed job requires `force`. */
+  isCancellable(offset: number, force: boolean): boolean {
+    if (this.#progress.tracker.stateOf(offset) === "claimed") return force;
+    return ["waiting", "retrying", "parked"].includes(this.stateOf(offset));
+  }
+
+  /** The first jobs below `before` that are `isDrainable`, ascending; `max` of each state. */
+  drainable(before: number, withDelayed: boolean, max: number): number[] {
+    const restarting = withDelayed
+      ? this.restarting().map(([at]) => at).filter((at) => at < before)
+      : [];
+    return (["retrying", "waiting"] as const).flatMap((state) =>
+      this.candidates(state, 0).filter((at) => this.isDrainable(at)).take(max)
+        .filter((at) => at < before).toArray()
+    ).concat(restarting.slice(0, max)).sort((one, other) => one - other);
+  }
+
   /**
    * Whether a drain cancels the job: it is waiting or retrying, and not claimed or resumed. With
    * `withDelayed`, it may also be in the delay of a restart.

@@ -5,6 +5,7 @@
 
 import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_format.ts";
 import type { HistoryOwner } from "../journal/job_history.ts";
+import { expiryIn } from "../journal/job_terms.ts";
 import type { Claim } from "../shared/claim.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
@@ -173,6 +174,22 @@ export class GroupProgress implements TrackerObserver {
   hasSteps(offset: number): boolean {
     const slots = this.#on.journal.jobs.steps.sizesOf(this.stepOwner, offset)?.length ?? 0;
     return slots > PROGRESS_SLOT + 1;
+  }
+
+  hasExpired(offset: number, block: Uint8Array): boolean {
+    const expiresMs = this.expiryOf(offset, block);
+    return expiresMs < Infinity && this.#on.environment.wallMs() >= expiresMs;
+  }
+
+  /**
+   * A job that has stored a step does not expire, because its work would stay half done. Neither
+   * does a dead one that an operator has retried.
+   */
+  expiryOf(offset: number, block: Uint8Array): number {
+    const expiresMs = expiryIn(block);
+    const isExempt = expiresMs < Infinity &&
+      (this.hasSteps(offset) || this.#on.journal.deadLetters(this.#name).has(offset));
+    return isExempt ? Infinity : expiresMs;
   }
 
   /** How much is left of the delay of the job's restart; 0 if nothing is. */

@@ -119,7 +119,7 @@ test("a seek, a redrive and a delete wake waiting polls", 2, async (world) => {
   for (const offset of [0, 1]) await world.group().deadLetter({ offset });
   const polls = Array.from({ length: 3 }, () => new Poll(world, 1));
   await settled();
-  await world.group().redrive(1);
+  await world.groups.actions.redrive(world.group(), 1);
   await settled();
   assertEquals(polls[0]!.result, "1#1");
   await world.group().seek({ offset: 1 }, false);

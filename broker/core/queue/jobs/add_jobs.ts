@@ -18,7 +18,6 @@ import {
 import { chargeOf, type JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
 import { type EarlyValue, earlyValuesIn, withEarlyValues } from "../journal/job_terms.ts";
-import type { JobSteps } from "./job_steps.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 import { allEnded } from "./key_locks.ts";
 
@@ -40,6 +39,12 @@ export interface NewJob extends JobBody {
   /** The schedule that this job is an extra run of. Such a job has no id. */
   readonly schedule?: string | undefined;
 }
+
+/** See `JobActions.supersede`. */
+export type Supersede = (
+  offset: number,
+  take: (values: readonly EarlyValue[]) => void,
+) => Promise<void>;
 
 export interface AddRequest {
   readonly producer: string;
@@ -78,7 +83,7 @@ const encoder = new TextEncoder();
 export function addJobs(
   on: GroupShard,
   ledger: JobLedger,
-  steps: JobSteps,
+  supersede: Supersede,
   add: AddRequest,
 ): Promise<AddedJob[]> {
   const { producer, sequence, jobs } = add;
@@ -193,7 +198,7 @@ export function addJobs(
       // Cancel first, so that no crash leaves two jobs under one id.
       await allEnded(
         [...restarts].map(([key, offset]) =>
-          steps.supersede(offset, (sent) => timers.set(key, withValues(timers.get(key)!, sent)))
+          supersede(offset, (sent) => timers.set(key, withValues(timers.get(key)!, sent)))
         ),
       );
     }

@@ -177,7 +177,9 @@ Deno.test("a prefetched job counts as waiting, can be cancelled, and delays a pa
   assertEquals(await group.refreshJobs().statusOf(1), { state: "waiting", attempts: 0 });
   let isPaused = false;
   void world.groups.configure("workers", { paused: true }).then(() => isPaused = true);
-  const cancels = Promise.all([0, 1, 2].map((offset) => group.cancel(offset)));
+  const cancels = Promise.all(
+    [0, 1, 2].map((offset) => world.groups.actions.cancel(group, offset)),
+  );
   await world.time.pass(200);
   assert(!isPaused);
   await group.refund({ offset: 1, attempts: 1, token });
@@ -214,7 +216,7 @@ Deno.test("the claim of a retried dead job above the cursor survives a restart",
   await addNumbered(world, 2);
   await claim(world, 2);
   await world.group().deadLetter({ offset: 1 });
-  await world.group().redrive(1);
+  await world.groups.actions.redrive(world.group(), 1);
   assertEquals((await claim(world, 1)).got, "1#1");
   await world.restart();
   assertEquals((await claim(world, 1)).got, "");

@@ -1,13 +1,12 @@
-// Counts, selects and removes a group's completed or dead jobs by the time at which they ended
+// Counts and selects a group's completed or dead jobs by the time at which they ended
 // (spec/jobs.md §10). The history is read one page at a time, and only a summary of each stays in
-// memory. Rule: removals run one at a time, so that two of them never both use up the same excess.
+// memory.
 
 import type { Group } from "../group/group.ts";
 import { EventKind, ownerKey, type Part } from "../journal/history_format.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import { pageOf } from "../journal/journal_format.ts";
 import type { GroupShard } from "../shared/group_types.ts";
-import { allEnded, KeyLocks } from "./key_locks.ts";
 
 /** A finished job. */
 interface Ended {
@@ -48,7 +47,6 @@ export interface Selected {
 /** The finished jobs of one shard. All methods may throw a `StorageError`. */
 export class FinishedJobs {
   readonly #on: GroupShard;
-  readonly #locks = new KeyLocks();
   /** By the newest history entry of a page, which every change of its jobs replaces. */
   readonly #summaries = new WeakMap<Part, Summary>();
 
@@ -77,39 +75,16 @@ export class FinishedJobs {
     return { count, offsets: found.slice(skip).map(({ offset }) => offset) };
   }
 
-  /** Removes the selected jobs; its `offsets` are those that were removed. */
-  prune(name: string, group: Group, selection: Selection): Promise<Selected> {
-    return this.#locks.run([name], async () => {
-      const { count, offsets } = await this.select(name, group, selection);
-      return { count, offsets: await this.#remove(name, group, offsets) };
-    });
-  }
-
-  /** Removes those of `offsets` that are completed or dead, and returns them. */
-  remove(name: string, group: Group, offsets: readonly number[]): Promise<number[]> {
-    return this.#locks.run([name], async () => {
-      await group.committed();
-      return await this.#remove(name, group, [...new Set(offsets)]);
-    });
-  }
-
-  async #remove(name: string, group: Group, offsets: readonly number[]): Promise<number[]> {
-    const { children } = this.#on.journal.jobs;
-    const completed = new Map<number, Ended>();
+  /** The attempts of the completed jobs in the history pages of `offsets`, by offset. */
+  async attemptsOfCompleted(
+    name: string,
+    offsets: readonly number[],
+  ): Promise<Map<number, number>> {
+    const attempts = new Map<number, number>();
     for (const page of new Set(offsets.map(pageOf))) {
-      for (const job of await this.#completedIn(name, page)) completed.set(job.offset, job);
+      for (const job of await this.#completedIn(name, page)) attempts.set(job.offset, job.attempts);
     }
-    // A parent may still read the outcome of its child.
-    const [jobs, removable] = [group.refreshJobs(), offsets.filter((at) => !children.has(at))];
-    const dead = new Set(removable.filter((at) => jobs.stateOf(at) === "dead"));
-    const done = new Set(
-      removable.filter((at) => completed.has(at) && jobs.stateOf(at) === "finished"),
-    );
-    await allEnded([
-      group.removeCompleted([...done].map((offset) => completed.get(offset)!)),
-      ...[...dead].map((offset) => group.discard(offset)),
-    ]);
-    return removable.filter((offset) => dead.has(offset) || done.has(offset));
+    return attempts;
   }
 
   /** Counts the jobs that ended no later than the one at `offset`; 0 if that is not in `state`. */

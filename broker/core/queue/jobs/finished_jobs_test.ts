@@ -26,9 +26,9 @@ const ack = (world: GroupWorld, ...offsets: number[]) =>
 const select = (world: GroupWorld, selection: Partial<Selection> = {}) =>
   world.groups.finished.select("workers", world.group(), { ...ALL, ...selection });
 const prune = (world: GroupWorld, selection: Partial<Selection>) =>
-  world.groups.finished.prune("workers", world.group(), { ...ALL, ...selection });
+  world.groups.actions.prune(world.group(), { ...ALL, ...selection });
 const remove = (world: GroupWorld, ...offsets: number[]) =>
-  world.groups.finished.remove("workers", world.group(), offsets);
+  world.groups.actions.remove(world.group(), offsets);
 const statusOf = (world: GroupWorld, offset: number) =>
   world.group().refreshJobs().statusOf(offset);
 

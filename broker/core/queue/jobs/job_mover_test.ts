@@ -41,8 +41,8 @@ for (const restarts of [false, true]) {
     assertEquals(new TextDecoder().decode(letter!.payload), "dead");
 
     await add(world, keyed("later", "b"));
-    await world.group().redrive(0);
-    await world.group().promote(1);
+    await world.groups.actions.redrive(world.group(), 0);
+    await world.groups.actions.promote(world.group(), 1);
     await step();
     assertEquals(await world.poll(9), "0=dead#1 1=retrying#2");
     for (const offset of [0, 1]) await world.group().ack({ offset });

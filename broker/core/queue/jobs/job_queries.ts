@@ -75,19 +75,33 @@ type Found = { readonly place: number } | {
   readonly request: number;
 };
 
+/** See `JobActions.expire`. */
+type Expire = (group: Group, offset: number) => Promise<void>;
+
 export class JobQueries {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
+  readonly #expire: Expire;
   #reading: Promise<unknown> = Promise.resolve();
 
-  constructor(on: GroupShard, ledger: JobLedger) {
+  constructor(on: GroupShard, ledger: JobLedger, expire: Expire) {
     this.#on = on;
     this.#ledger = ledger;
+    this.#expire = expire;
   }
 
   /** Finds a job's offset, or its state if it is not in the stream. @throws {StorageError} */
   async locate(job: JobReference): Promise<JobPlace> {
     return (await this.#find(job))?.place ?? null;
+  }
+
+  /** Finds a job's offset; `null` if it is not in the stream. @throws {StorageError} */
+  async offsetOf(job: JobReference): Promise<number | null> {
+    const isNewest = typeof job !== "number" && job.request === undefined;
+    const place = isNewest && this.#ledger.hasTimer(PREFIX.id + job.id)
+      ? null
+      : await this.locate(job);
+    return typeof place === "number" ? place : null;
   }
 
   /** The `owner` in a job's terms; `undefined` if it has none. @throws {StorageError} */
@@ -111,7 +125,7 @@ export class JobQueries {
       const found = await this.#find(job);
       if (found === null) return null;
       if (!("id" in found)) {
-        await group.cancelIfExpired(found.place);
+        await this.#expire(group, found.place);
         return await this.#inStream(group, found.place);
       }
       const { place: state, id, request } = found;
@@ -140,7 +154,7 @@ export class JobQueries {
       if (found === null) return null;
       if (!("id" in found)) {
         const offset = job = found.place;
-        if (!mayWait && waitMs > 0) await group.cancelIfExpired(offset);
+        if (!mayWait && waitMs > 0) await this.#expire(group, offset);
         const jobs = group.refreshJobs();
         if (!mayWait || FINAL.includes(jobs.stateOf(offset)) || hasChanged?.(offset)) {
           return { ...await jobs.statusOf(offset), offset };

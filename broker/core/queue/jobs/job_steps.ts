@@ -17,7 +17,7 @@ import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { Delivery } from "../shared/claim.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import type { JobLedger } from "./job_ledger.ts";
-import { allEnded } from "./key_locks.ts";
+import { allEnded, type KeyLocks } from "./key_locks.ts";
 
 /** Bytes charged to the job memory budget per job with steps, and per step or progress entry. */
 const CHARGE = { job: 800, slot: 50 };
@@ -65,6 +65,8 @@ interface StepJob {
 export class JobSteps {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
+  /** See `ShardJobs.locks`. */
+  readonly #locks: KeyLocks<number>;
   readonly #groupOf: (name: string) => Group;
   /** Jobs that have ended, oldest first, with the monotonic time of their end. */
   readonly #ended = new Map<string, StepJob & { readonly endedMs: number }>();
@@ -73,9 +75,15 @@ export class JobSteps {
   #pass: Iterator<StepJob, undefined> | null = null;
   #chargedBytes = 0;
 
-  constructor(on: GroupShard, ledger: JobLedger, groupOf: (name: string) => Group) {
+  constructor(
+    on: GroupShard,
+    ledger: JobLedger,
+    locks: KeyLocks<number>,
+    groupOf: (name: string) => Group,
+  ) {
     this.#on = on;
     this.#ledger = ledger;
+    this.#locks = locks;
     this.#groupOf = groupOf;
   }
 
@@ -106,7 +114,7 @@ export class JobSteps {
    */
   save(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const { offset } = claim;
-    return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+    return this.#locks.run([offset], async () => {
       if (entries.steps.some(leadingKindOf)) throw invalid("only the broker writes this entry");
       await this.#prepare(group.checkClaim(claim), offset);
       const owner = group.checkClaim(claim);
@@ -116,33 +124,34 @@ export class JobSteps {
   }
 
   /**
-   * Gives a job's wait `name` its value and wakes the job, unless the wait has ended.
+   * Gives a job's wait `name` its value and wakes the job, unless the wait has ended. The caller
+   * must hold the job's lock.
    * @throws {GroupRefused}
    */
-  async send(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
+  async receive(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
+    // Make the stream durable first: a first entry must not outlive its job, for another to get.
+    if (this.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
     const owner = await group.storedStepOwner();
-    return await this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
-      if (group.refreshJobs().stateOf(offset) !== "finished") await this.#prepare(owner, offset);
-      const { outcome, others, untilMs } = await this.#received(owner, offset, name);
-      if (outcome === "late") return outcome;
-      if (outcome === undefined && group.refreshJobs().stateOf(offset) === "finished") {
-        return await group.committed().then(() => "late");
-      }
-      const { wallMs, isClockTrusted } = this.#on.environment;
-      if (outcome === undefined && untilMs <= wallMs() && isClockTrusted?.() !== false) {
-        // No worker has had the job since its deadline. Store the timeout, so that it stands.
-        await this.#write(owner, offset, this.#entryOf(name, null), "value_limit");
-        return "late";
-      }
-      if (outcome === undefined) checkValue(others, value);
-      // Wake the job for a duplicate too: the first request may have failed before it did.
-      await allEnded([
-        outcome === undefined &&
-        this.#write(owner, offset, this.#entryOf(name, value), "value_limit"),
-        group.wake(offset, 1),
-      ]);
-      return outcome ?? "stored";
-    });
+    if (group.refreshJobs().stateOf(offset) !== "finished") await this.#prepare(owner, offset);
+    const { outcome, others, untilMs } = await this.#received(owner, offset, name);
+    if (outcome === "late") return outcome;
+    if (outcome === undefined && group.refreshJobs().stateOf(offset) === "finished") {
+      return await group.committed().then(() => "late");
+    }
+    const { wallMs, isClockTrusted } = this.#on.environment;
+    if (outcome === undefined && untilMs <= wallMs() && isClockTrusted?.() !== false) {
+      // No worker has had the job since its deadline. Store the timeout, so that it stands.
+      await this.#write(owner, offset, this.#entryOf(name, null), "value_limit");
+      return "late";
+    }
+    if (outcome === undefined) checkValue(others, value);
+    // Wake the job for a duplicate too: the first request may have failed before it did.
+    await allEnded([
+      outcome === undefined &&
+      this.#write(owner, offset, this.#entryOf(name, value), "value_limit"),
+      group.wake(offset, 1),
+    ]);
+    return outcome ?? "stored";
   }
 
   /** Replaces a job's progress entry if that has `version`. @throws {GroupRefused} */
@@ -153,7 +162,7 @@ export class JobSteps {
     version: number,
   ): Promise<Reported> {
     const owner = await group.storedStepOwner();
-    return await this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+    return await this.#locks.run([offset], async () => {
       if (this.progressVersion(owner, offset) === version) {
         await this.#write(owner, offset, { steps: [], progress: entry });
         return { stored: true, version: this.progressVersion(owner, offset) };
@@ -172,7 +181,7 @@ export class JobSteps {
    */
   timeOut(group: Group, claim: Delivery, name: string): Promise<Sent> {
     const { offset } = claim;
-    return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+    return this.#locks.run([offset], async () => {
       await this.#prepare(group.checkClaim(claim), offset);
       const owner = group.checkClaim(claim);
       const { outcome } = await this.#received(owner, offset, name);
@@ -188,7 +197,7 @@ export class JobSteps {
   restart(group: Group, claim: Delivery, request: RestartRequest): Promise<void> {
     const [{ offset }, { data, delayMs, awaited }] = [claim, request];
     const { journal, environment: { wallMs } } = this.#on;
-    return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+    return this.#locks.run([offset], async () => {
       const owner = group.checkClaim(claim);
       const key = stepKey(owner, offset, FIRST_SLOT);
       this.#restarting.add(key);
@@ -216,46 +225,39 @@ export class JobSteps {
     });
   }
 
-  /** Ends the delay of a job's restart. Resolves to false if the job is not in one. */
-  promote(group: Group, offset: number): Promise<boolean> {
-    const [owner, { journal, log }] = [group.stepOwner, this.#on];
-    return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
-      const isOver = ["finished", "dead"].includes(group.refreshJobs().stateOf(offset));
-      if (isOver || group.restartDelayMs(offset) === 0) return false;
-      await this.#prepare(owner, offset);
-      const restart = restartIn((await this.read(owner, offset, true)).steps[0])!;
-      // The entry decides. After a crash before it is written, a poll parks the job again.
-      await group.promote(offset, "parked");
-      const entry = restartedEntry({ ...restart, untilMs: 0 });
-      await journal.write(stepKey(owner, offset, FIRST_SLOT), entry);
-      // A poll that had read the job earlier may have parked it meanwhile.
-      await group.promote(offset, "parked");
-      if (log.isSynced) await journal.durableAsPublish();
-      return true;
-    });
+  /**
+   * Ends the delay of a job's restart. The caller must hold the job's lock. `unpark` makes the job
+   * due in its group.
+   */
+  async endRestartDelay(
+    owner: string,
+    offset: number,
+    unpark: () => Promise<unknown>,
+  ): Promise<void> {
+    const { journal, log } = this.#on;
+    // The entry decides. After a crash before it is written, a poll parks the job again.
+    await unpark();
+    await this.#prepare(owner, offset);
+    const restart = restartIn((await this.read(owner, offset, true)).steps[0])!;
+    const entry = restartedEntry({ ...restart, untilMs: 0 });
+    await journal.write(stepKey(owner, offset, FIRST_SLOT), entry);
+    // A poll that had read the job earlier may have parked it meanwhile.
+    await unpark();
+    if (log.isSynced) await journal.durableAsPublish();
   }
 
-  /**
-   * Cancels a job in each group in which it is in the delay of a restart, because a new job
-   * replaces it. `take` first gets its values, and may refuse. It gets them also if the job is
-   * cancelled already, so that a request that is repeated after a crash loses none.
-   */
-  async supersede(offset: number, take: (values: readonly EarlyValue[]) => void): Promise<void> {
-    const owners = [...this.#on.journal.jobs.steps.delays]
-      .flatMap(([owner, delays]) => delays.has(offset) ? owner : []);
-    await this.#ledger.locks.run(owners.map((owner) => stepKey(owner, offset, 0)), async () => {
-      const [groups, values] = [[] as Group[], [] as EarlyValue[]];
-      for (const owner of owners) {
-        const name = parseStepOwner(owner).group;
-        const group = this.#groupOf(name);
-        if (group.stepOwner !== owner || group.restartDelayMs(offset) === 0) continue;
-        groups.push(group);
-        const { steps } = await this.read(owner, offset, true);
-        for (const entry of steps.slice(1)) values.push({ group: name, entry });
-      }
-      take(values);
-      await allEnded(groups.map((group) => group.cancelAll([offset], true)));
-    });
+  /** The groups in which the delay of a job's restart has not ended, and its values in them. */
+  async restartsOf(offset: number): Promise<{ groups: Group[]; values: EarlyValue[] }> {
+    const [groups, values] = [[] as Group[], [] as EarlyValue[]];
+    for (const [owner, delays] of [...this.#on.journal.jobs.steps.delays]) {
+      if (!delays.has(offset)) continue;
+      const group = this.#groupOf(parseStepOwner(owner).group);
+      if (group.stepOwner !== owner || group.restartDelayMs(offset) === 0) continue;
+      groups.push(group);
+      const { steps } = await this.read(owner, offset, true);
+      for (const entry of steps.slice(1)) values.push({ group: group.name, entry });
+    }
+    return { groups, values };
   }
 
   /** How a job has last restarted; `null`, at once for most jobs, if it never has. */
@@ -265,32 +267,32 @@ export class JobSteps {
     const key = stepKey(owner, offset, FIRST_SLOT);
     if (!leading.has(key) && !this.#restarting.has(key)) return null;
     // Wait for a restart in flight: a delivery must not pair the old data with the new steps.
-    return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
+    return this.#locks.run([offset], async () => {
       const first = (await cache.valuesOf([key])).get(key);
       return restartIn(replacementIn(first)?.[0] ?? first);
     });
   }
 
   /**
-   * Removes the calls and values with these names from a dead job, and retries it. Resolves to the
-   * removed entries that locate children; to `null` if the job is not dead, unless this repeats
-   * its last rerun. A crash may leave the job dead without them; the same request then completes
-   * the work. @throws {GroupRefused}
+   * Removes a job's calls and values with these names, and resolves to the removed entries that
+   * locate children. The caller must hold the job's lock. @throws {GroupRefused}
    */
-  rerun(group: Group, offset: number, names: readonly string[]): Promise<Uint8Array[] | null> {
-    const owner = group.stepOwner;
-    return this.#ledger.locks.run([stepKey(owner, offset, 0)], async () => {
-      if (group.refreshJobs().stateOf(offset) !== "dead") {
-        return lastRerun((await this.read(owner, offset, true)).steps, names);
-      }
-      await this.#prepare(owner, offset);
-      const { steps } = await this.read(owner, offset, true);
-      const nowMs = Math.floor(this.#on.environment.wallMs());
-      const { entries, children } = forgetting(steps, names, nowMs);
-      await this.#replace(owner, offset, entries);
-      await group.redrive(offset);
-      return children;
-    });
+  async forget(owner: string, offset: number, names: readonly string[]): Promise<Uint8Array[]> {
+    await this.#prepare(owner, offset);
+    const { steps } = await this.read(owner, offset, true);
+    const nowMs = Math.floor(this.#on.environment.wallMs());
+    const { entries, children } = forgetting(steps, names, nowMs);
+    await this.#replace(owner, offset, entries);
+    return children;
+  }
+
+  /** The answer of the job's last `forget`, if that included all of `names`; otherwise `null`. */
+  async lastForgotten(
+    owner: string,
+    offset: number,
+    names: readonly string[],
+  ): Promise<Uint8Array[] | null> {
+    return lastRerun((await this.read(owner, offset, true)).steps, names);
   }
 
   /** Reads a job's committed progress. Also reads its steps if `withSteps` is set. */

@@ -26,7 +26,7 @@ async function running() {
 }
 
 function send(world: GroupWorld, name: string) {
-  return world.groups.jobs.sendValue(world.group(), 0, name, encode(name));
+  return world.groups.actions.send(world.group(), 0, name, encode(name));
 }
 
 function describe(entries: readonly Uint8Array[]): string {
@@ -110,7 +110,7 @@ Deno.test("a crash while a restarted job is replaced loses no value", async () =
     add(on, job("new", { id: "x", replace: true, dueMs: 2 ** 47 }));
   for await (const { after, isAnswered } of crashesDuring(world, () => replace(world))) {
     if (!isAnswered) await replace(after);
-    const sent = await after.groups.jobs.sendEarly("workers", { id: "x" }, "unread", encode("2"));
+    const sent = await after.groups.actions.send(after.group(), { id: "x" }, "unread", encode("2"));
     assertEquals([sent, after.groups.delayedCount("workers")], ["duplicate", 1]);
   }
 });
@@ -120,8 +120,7 @@ Deno.test("a crash during a rerun leaves a job that the same request revives", a
   const { world, held } = await running();
   await world.group().deadLetter(held, "stuck");
   await world.flush();
-  const rerun = (on: GroupWorld) =>
-    on.groups.jobs.steps.rerun(on.group(), 0, ["parts", "b", "read"]);
+  const rerun = (on: GroupWorld) => on.groups.actions.rerun(on.group(), 0, ["parts", "b", "read"]);
   const seen = new Set<string>();
   for await (const { after, isAnswered } of crashesDuring(world, () => rerun(world))) {
     const [found, state] = [await entriesOf(after), after.group().refreshJobs().stateOf(0)];

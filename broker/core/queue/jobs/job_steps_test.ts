@@ -160,7 +160,7 @@ Deno.test("a job's steps are deleted after it finishes, but not while it is dead
   await world.restart();
   await world.time.pass(7000);
   assertEquals(await counts(), [0, 1, 1]);
-  await world.group().discard(1);
+  await world.groups.actions.discard(world.group(), 1);
   await world.time.pass(7000);
   assertEquals(await counts(), [0, 0, 1]);
   await world.group().seek("earliest", false);

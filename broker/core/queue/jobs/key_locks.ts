@@ -2,33 +2,39 @@
 // keys at once, so there is no deadlock.
 
 /** An operation that holds its keys or waits for them. */
-interface Holder {
-  readonly keys: readonly string[];
+interface Holder<Key> {
+  readonly keys: readonly Key[];
   /** Resolves when the operation has ended; created once another one waits for it. */
   ended: PromiseWithResolvers<void> | null;
 }
 
-export class KeyLocks {
+export class KeyLocks<Key = string> {
   /** For each key, the last operation in its queue. */
-  readonly #last = new Map<string, Holder>();
+  readonly #last = new Map<Key, Holder<Key>>();
   /**
    * The running operation, if it is the only one. Its keys, often a thousand, are added to `#last`
    * only if another caller needs to check them.
    */
-  #alone: Holder | null = null;
+  #alone: Holder<Key> | null = null;
 
   /** Whether an operation holds the key or waits for it. */
-  has(key: string): boolean {
+  has(key: Key): boolean {
     this.#register();
     return this.#last.has(key);
   }
 
+  /** Resolves when the operations that hold or await any key now have ended. It delays none. */
+  async released(): Promise<void> {
+    const holders = this.#alone === null ? new Set(this.#last.values()) : [this.#alone];
+    await Promise.all([...holders].map((each) => (each.ended ??= Promise.withResolvers()).promise));
+  }
+
   /** Runs `work` while holding the locks on `keys`. It starts synchronously if all are free. */
   run<Result>(
-    keys: readonly string[],
+    keys: readonly Key[],
     work: (hasWaited: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const holder: Holder = { keys, ended: null };
+    const holder: Holder<Key> = { keys, ended: null };
     const earlier = this.#queue(holder);
     let result: Promise<Result>;
     try {
@@ -46,7 +52,7 @@ export class KeyLocks {
   }
 
   /** Queues an operation for its keys. Returns the ends of those before it; `null` if none. */
-  #queue(holder: Holder): Set<Promise<void>> | null {
+  #queue(holder: Holder<Key>): Set<Promise<void>> | null {
     this.#register();
     if (this.#last.size === 0) {
       this.#alone = holder;

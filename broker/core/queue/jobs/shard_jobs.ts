@@ -1,24 +1,21 @@
-// Handles all job writes on one shard (spec/jobs.md): adding jobs, schedules, settings and
+// Owns the job state of one shard (spec/jobs.md): adding jobs, ids, schedules, settings and
 // background maintenance. A shard that never had a job stores no job state and runs no job timer.
 
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { Delivery } from "../shared/claim.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { NotReadyError } from "../../committer.ts";
-import { type AddedJob, addJobs, type AddRequest, withValues } from "./add_jobs.ts";
+import { type AddedJob, addJobs, type AddRequest, type Supersede } from "./add_jobs.ts";
 import { EntrySweeper } from "./entry_sweeper.ts";
 import { HistorySweeper } from "./history_sweeper.ts";
 import { JobClock } from "./job_clock.ts";
-import { bodyBytes, decodeTimer, encodeJson, NEVER_MS, PREFIX } from "../journal/job_format.ts";
-import type { JobBody, QueueSettings, Schedule, TickRule, Timer } from "../journal/job_format.ts";
+import { bodyBytes, encodeJson, NEVER_MS, PREFIX } from "../journal/job_format.ts";
+import type { JobBody, QueueSettings, Schedule, TickRule } from "../journal/job_format.ts";
 import { chargeOf, JobLedger } from "./job_ledger.ts";
 import { JobMover } from "./job_mover.ts";
-import { allEnded } from "./key_locks.ts";
-import type { TimerSlot } from "../journal/timer_heap.ts";
+import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { Group } from "../group/group.ts";
-import { earlyValuesIn } from "../journal/job_terms.ts";
-import { headOf, receivedEntry } from "../journal/step_entries.ts";
-import { checkValue, JobSteps, type Reported, type Sent, type StepEntries } from "./job_steps.ts";
+import { JobSteps, type Reported, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
 
@@ -38,20 +35,28 @@ const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
 const MAX_SCHEDULES = 10_000;
 const MAX_CONFIGURED_GROUPS = 256;
-/** Maximum delayed jobs cancelled, and bytes read, by one `cancelTimers` call. */
-const CANCELLED = { timers: 1024, bytes: 4 * 1024 * 1024 };
+
+/** What `ShardJobs` needs from the rest of its shard. */
+interface JobsHost {
+  readonly groupOf: (name: string) => Group;
+  readonly supersede: Supersede;
+  /** Runs after each background cleanup: once a second, or every ten if the shard is idle. */
+  onUpkeep(): Promise<void>;
+}
 
 /** The jobs of one shard; made by `ShardGroups`. */
 export class ShardJobs {
   readonly ledger: JobLedger;
   readonly steps: JobSteps;
+  readonly clock: JobClock;
+  /** The locks of the jobs in the stream, by offset, for all groups. `JobLocks` has their order. */
+  readonly locks: KeyLocks<number> = new KeyLocks();
   readonly #on: GroupShard;
-  readonly #clock: JobClock;
   readonly #sweeper: EntrySweeper;
   readonly #history: HistorySweeper;
   readonly #mover: JobMover;
   #moving: Promise<void> | null = null;
-  readonly #onUpkeep: () => Promise<void>;
+  readonly #host: JobsHost;
   #pendingBytes = 0;
   #isStarted = false;
   #cancelUpkeep: (() => void) | null = null;
@@ -60,13 +65,12 @@ export class ShardJobs {
   readonly #quiet = { written: -1, intervals: 0 };
   #lastFailure = "";
 
-  /** `onUpkeep` runs after each background cleanup: once a second, or ten if the shard is idle. */
-  constructor(on: GroupShard, groupOf: (name: string) => Group, onUpkeep: () => Promise<void>) {
+  constructor(on: GroupShard, host: JobsHost) {
     this.#on = on;
-    this.#onUpkeep = onUpkeep;
+    this.#host = host;
     this.ledger = new JobLedger(on);
-    this.steps = new JobSteps(on, this.ledger, groupOf);
-    this.#clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
+    this.steps = new JobSteps(on, this.ledger, this.locks, host.groupOf);
+    this.clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
     this.#sweeper = new EntrySweeper(on, this.ledger);
     this.#history = new HistorySweeper(on, () => this.ledger.writeCheckpoint());
     this.#mover = new JobMover(on);
@@ -99,14 +103,14 @@ export class ShardJobs {
 
   /** How many milliseconds overdue the oldest unfired delayed job or schedule is; 0 if none is. */
   get lateMs(): number {
-    return this.#isStarted ? Math.max(0, this.#on.environment.wallMs() - this.#clock.nextMs) : 0;
+    return this.#isStarted ? Math.max(0, this.#on.environment.wallMs() - this.clock.nextMs) : 0;
   }
 
   /** Starts firing due jobs and maintenance, if the shard has jobs. Call it after `recover`. */
   start(): void {
     if (this.#isStarted || this.#on.journal.jobs.checkpoint === null) return;
     this.#isStarted = true;
-    this.#clock.reschedule();
+    this.clock.reschedule();
     this.#planUpkeep();
   }
 
@@ -144,149 +148,70 @@ export class ShardJobs {
   add(request: AddRequest, group: string | null): Promise<AddedJob[]> {
     const bytes = request.jobs.reduce((sum, job) => sum + JOB_BYTES + bodyBytes(job), 0);
     const add = (): Promise<AddedJob[]> => {
-      const added = addJobs(this.#on, this.ledger, this.steps, request);
+      const added = addJobs(this.#on, this.ledger, this.#host.supersede, request);
       const isDelayed = request.jobs.some(({ dueMs }) => dueMs !== null);
-      return isDelayed ? added.finally(() => this.#clock.wake()) : added;
+      return isDelayed ? added.finally(() => this.clock.wake()) : added;
     };
     const isReady = this.isEnabled && !this.lacksKeep && !this.ledger.origins.isOutdated;
-    return this.#bounded(bytes, isReady ? add : () => this.enable(group).then(add));
+    return this.bounded(bytes, isReady ? add : () => this.enable(group).then(add));
   }
 
   /**
-   * Cancels the delayed job with this id, if any. If `request` is given, it must match the hash of
-   * the request that added the job.
+   * Frees the ids of these jobs for reuse, unless another job has taken an id since. The caller
+   * must hold the locks of the ids.
    */
-  async cancelTimer(id: string, request?: number): Promise<void> {
-    await this.#changeTimer(id, request, (key, timer) => this.#cancelled(key, timer));
-  }
-
-  /** Cancels one batch of delayed jobs, and resolves to the number cancelled. */
-  async cancelTimers(): Promise<number> {
-    const { ledger } = this;
-    const { cache, jobs: { timers } } = this.#on.journal;
-    const taken = new Map<string, TimerSlot>();
-    for (let bytes = 0; timers.size > 0 && taken.size < CANCELLED.timers;) {
-      const timer = timers.pop();
-      const entry = ledger.entryOf(timer);
-      if (entry !== undefined) taken.set(entry.key, timer);
-      if ((bytes += entry?.bytes ?? 0) >= CANCELLED.bytes) break;
-    }
-    try {
-      return await this.#change([...taken.keys()], JOB_BYTES, async () => {
-        const values = await cache.valuesOf(
-          [...taken.keys()].filter((key) => ledger.hasTimer(key)),
-        );
-        await allEnded([...values].map(([key, value]) => this.#cancelled(key, decodeTimer(value))));
-        return values.size;
-      });
-    } catch (error) {
-      for (const timer of taken.values()) timers.push(timer);
-      this.#clock.wake();
-      throw error;
-    }
-  }
-
-  /** Makes the delayed job with this id due now; resolves to whether there was one. */
-  promoteTimer(id: string, request?: number): Promise<boolean> {
-    return this.#changeTimer(id, request, async (key, timer) => {
-      const dueMs = Math.min(timer.dueMs, Math.floor(this.#on.environment.wallMs()));
-      await this.ledger.putTimer(key, { ...timer, dueMs }, true);
-      this.#clock.wake();
-    });
-  }
-
-  /**
-   * Frees job ids for reuse. `ids` maps each id to its job's offset; an id that a different job has
-   * since taken is left alone.
-   */
-  releaseIds(ids: ReadonlyMap<string, number>): Promise<void> {
+  freeIds(jobs: readonly (readonly [id: string, offset: number])[]): Promise<void> {
     // Do not free the ids of child jobs. The parent looks a child up by id to learn that it was
     // cancelled.
-    return this.#takeUntil(0, new Map([...ids].filter(([id]) => !id.startsWith(CHILD_ID_PREFIX))));
+    return this.#takeUntil(0, jobs.filter(([id]) => !id.startsWith(CHILD_ID_PREFIX)));
   }
 
   /** Retains the ids and outcomes of child jobs for `holdMs` from now, for their parent to read. */
   holdChildren(ids: readonly string[], holdMs: number): Promise<void> {
     const children = ids.filter((id) => id.startsWith(CHILD_ID_PREFIX));
     const untilMs = Math.floor(this.#on.environment.wallMs()) + holdMs;
-    return this.#takeUntil(untilMs, new Map(children.map((id) => [id, null])));
+    const keys = children.map((id) => PREFIX.id + id);
+    return this.change(keys, () => this.#takeUntil(untilMs, children.map((id) => [id, null])));
   }
 
   /** Stores steps and progress; see `JobSteps.save`. */
   saveSteps(group: Group, claim: Delivery, entries: StepEntries): Promise<string> {
     const bytes = entries.steps.reduce((sum, step) => sum + step.length, JOB_BYTES);
-    return this.#bounded(bytes, async () => await this.steps.save(group, claim, entries));
-  }
-
-  /** Stores a value for a job; see `JobSteps.send`. */
-  sendValue(group: Group, offset: number, name: string, value: Uint8Array): Promise<Sent> {
-    return this.#bounded(JOB_BYTES + value.length, async () => {
-      // Make the stream durable first: a first entry must not outlive its job, for another to get.
-      if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
-      return await this.steps.send(group, offset, name, value);
-    });
+    return this.bounded(bytes, async () => await this.steps.save(group, claim, entries));
   }
 
   /** Replaces a job's progress entry without a claim; see `JobSteps.report`. */
   report(group: Group, offset: number, entry: Uint8Array, version: number): Promise<Reported> {
-    return this.#bounded(JOB_BYTES + entry.length, async () => {
+    return this.bounded(JOB_BYTES + entry.length, async () => {
       if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
       return await this.steps.report(group, offset, entry, version);
     });
   }
 
   /**
-   * Stores a value in a delayed job, which takes it into the stream. Resolves to `null` if the job
-   * is no longer delayed. @throws {GroupRefused}
-   */
-  async sendEarly(
-    group: string,
-    job: { readonly id: string; readonly request?: number | undefined },
-    name: string,
-    value: Uint8Array,
-  ): Promise<Sent | null> {
-    let outcome: Sent | null = null;
-    await this.#changeTimer(job.id, job.request, async (key, timer) => {
-      const values = earlyValuesIn(timer.body.block);
-      const own = values.filter((each) => each.group === group).map(({ entry }) => entry);
-      if (own.some((entry) => headOf(entry).name === name)) return void (outcome = "duplicate");
-      checkValue(values.map(({ entry }) => entry), value);
-      const entry = receivedEntry(name, value, Math.floor(this.#on.environment.wallMs()));
-      const changed = withValues(timer, [...values, { group, entry }]);
-      this.#on.log.checkSpace(changed.body.block.length + timer.body.payload.length);
-      await this.ledger.putTimer(key, changed, true);
-      this.#clock.wake();
-      outcome = "stored";
-    });
-    return outcome;
-  }
-
-  /**
    * Sets the time until which these job ids cannot be reused. If `ids` maps an id to an offset, the
    * id is changed only if it still belongs to the job at that offset.
    */
-  async #takeUntil(takenUntilMs: number, ids: ReadonlyMap<string, number | null>): Promise<void> {
-    if (ids.size === 0) return;
+  async #takeUntil(
+    takenUntilMs: number,
+    ids: readonly (readonly [string, number | null])[],
+  ): Promise<void> {
+    if (ids.length === 0) return;
     const { journal: { jobs: { entries } }, secureStream } = this.#on;
     // Make the stream durable first: an id entry must not name a record that could still be lost.
     await secureStream();
-    await this.#change(
-      [...ids.keys()].map((id) => PREFIX.id + id),
-      JOB_BYTES,
-      () =>
-        allEnded([...ids].map(([id, offset]) => {
-          const entry = entries.get(PREFIX.id + id);
-          if (entry?.type !== "placed" || entry.offset !== (offset ?? entry.offset)) return;
-          return this.ledger.put(PREFIX.id + id, { ...entry, takenUntilMs });
-        })),
-    );
+    await allEnded(ids.map(([id, offset]) => {
+      const entry = entries.get(PREFIX.id + id);
+      if (entry?.type !== "placed" || entry.offset !== (offset ?? entry.offset)) return;
+      return this.ledger.put(PREFIX.id + id, { ...entry, takenUntilMs });
+    }));
   }
 
   /** Creates or updates a schedule; resolves to whether it existed. @throws {GroupRefused} */
   putSchedule(name: string, rule: TickRule, body: JobBody, group: string | null): Promise<boolean> {
     const { journal: { jobs: { schedules } }, environment: { jobs, wallMs } } = this.#on;
     const key = PREFIX.schedule + name;
-    return this.#change([key], JOB_BYTES + bodyBytes(body), async () => {
+    return this.change([key], async () => {
       const before = schedules.get(key);
       const lastMs = before?.lastMs ?? 0;
       // Applications register their schedules at every start. That must not move the next tick of
@@ -308,18 +233,18 @@ export class ShardJobs {
       this.ledger.admit(Math.max(growth, 0));
       await this.enable(group);
       await this.ledger.put(key, schedule);
-      this.#clock.reschedule();
+      this.clock.reschedule();
       return before !== undefined;
-    });
+    }, JOB_BYTES + bodyBytes(body));
   }
 
   /** Deletes a schedule; resolves to whether it existed. */
   deleteSchedule(name: string): Promise<boolean> {
     const key = PREFIX.schedule + name;
-    return this.#change([key], JOB_BYTES, async () => {
+    return this.change([key], async () => {
       if (!this.#on.journal.jobs.schedules.has(key)) return false;
       await this.ledger.put(key, null);
-      this.#clock.reschedule();
+      this.clock.reschedule();
       return true;
     });
   }
@@ -331,7 +256,7 @@ export class ShardJobs {
    */
   configure(group: string, change: QueueSettings, areDefaults = false): Promise<void> {
     const { journal, journal: { jobs: { settings: all } } } = this.#on;
-    return this.#change([PREFIX.settings], JOB_BYTES, async () => {
+    return this.change([PREFIX.settings], async () => {
       if (!all.has(group)) checkCount(all.size, MAX_CONFIGURED_GROUPS, "groups with settings");
       // Setting `retention_ms` also turns on `keep`, so that retention spares the group's
       // unfinished jobs.
@@ -358,7 +283,7 @@ export class ShardJobs {
   async forget(group: string): Promise<boolean> {
     const { journal, journal: { jobs: { settings, rates } } } = this.#on;
     if (!settings.has(group)) return false;
-    await this.#change([PREFIX.settings], JOB_BYTES, async () => {
+    await this.change([PREFIX.settings], async () => {
       await journal.write(PREFIX.settings + group, null);
       if (rates.has(group)) await journal.write(PREFIX.rate + group, null);
     });
@@ -389,38 +314,17 @@ export class ShardJobs {
   /** Stops firing due jobs and running maintenance. */
   close(): void {
     this.ledger.close();
-    this.#clock.wake();
+    this.clock.wake();
     this.#cancelUpkeep?.();
   }
 
-  #changeTimer(
-    id: string,
-    request: number | undefined,
-    write: (key: string, timer: Timer) => Promise<void>,
-  ): Promise<boolean> {
-    const key = PREFIX.id + id;
-    return this.#change([key], JOB_BYTES, async () => {
-      if (!this.ledger.hasTimer(key)) return false;
-      const timer = decodeTimer((await this.#on.journal.cache.valuesOf([key])).get(key)!);
-      if (timer.request !== (request ?? timer.request)) return false;
-      await write(key, timer);
-      return true;
-    });
-  }
-
-  #cancelled(key: string, { request }: Timer): Promise<void> {
-    const offset = this.#on.log.tail;
-    this.#on.changes.add(null, "cancelled", key.slice(PREFIX.id.length));
-    return this.ledger.put(key, { type: "cancelled", offset, request, takenUntilMs: 0 });
-  }
-
   /** Runs a journal write under the locks of `keys`, and makes it as durable as a publish. */
-  #change<Result>(
+  change<Result>(
     keys: readonly string[],
-    bytes: number,
     write: () => Promise<Result>,
+    bytes = JOB_BYTES,
   ): Promise<Result> {
-    return this.#bounded(bytes, () =>
+    return this.bounded(bytes, () =>
       this.ledger.locks.run(keys, async () => {
         // Refuse the change if an append had an unknown outcome. Only the next leader can tell
         // whether that append fired a delayed job.
@@ -432,7 +336,7 @@ export class ShardJobs {
   }
 
   /** Counts `bytes` as pending until `work` has ended. `work` must reject instead of throwing. */
-  #bounded<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
+  bounded<Result>(bytes: number, work: () => Promise<Result>): Promise<Result> {
     if (this.#on.shard.log!.isStalled) return Promise.reject(new NotReadyError());
     if (this.#pendingBytes > MAX_PENDING_BYTES) {
       const message = "too many jobs are waiting to be committed";
@@ -465,7 +369,7 @@ export class ShardJobs {
   async #upkeep(): Promise<void> {
     // Write nothing during a shard move, because the handover waits for the logs to stop growing.
     if (this.#on.shard.log!.moveHoldMs !== null) return;
-    if (this.#clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
+    if (this.clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;
     await this.ledger.checkpoint();
     // Skip the cleanup if job appends have failed: this broker may have stopped being the leader
@@ -475,7 +379,7 @@ export class ShardJobs {
     await this.#history.step();
     await this.steps.sweep();
     await this.#mover.sweep();
-    if (this.ledger.appender.failure === null) await this.#onUpkeep();
+    if (this.ledger.appender.failure === null) await this.#host.onUpkeep();
   }
 
   #failed(error: unknown): void {

@@ -147,7 +147,7 @@ Deno.test("a job outcome that a full disk refused is written once space is free"
   world.disk.capacityBytes = 0;
   const result = encoder.encode("result");
   await assertRejects(() => world.group().ack({ offset: 0, attempts: 1 }, result));
-  await assertRejects(() => world.group().cancel(1));
+  await assertRejects(() => world.groups.actions.cancel(world.group(), 1));
   await assertRejects(() => world.poll(1));
   world.disk.capacityBytes = Infinity;
   await world.poll(1);
@@ -203,7 +203,7 @@ Deno.test("retention spares everything from the oldest unfinished or dead job on
   await world.group().deadLetter({ offset: 1 });
   await world.group().ack({ offset: 2 });
   assertEquals(await floor(), 1);
-  await world.group().cancel(1);
+  await world.groups.actions.cancel(world.group(), 1);
   assertEquals(await floor(), 3);
   await world.groups.delete("workers");
   await world.crash();

@@ -189,7 +189,7 @@ async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
     group.ack({ offset: 2 }),
   ]);
   for (const offset of [3, 4]) await group.deadLetter({ offset }, "bad");
-  await group.redrive(4);
+  await world.groups.actions.redrive(group, 4);
   return world;
 }
 
@@ -200,8 +200,8 @@ Deno.test("a crash after any journal record leaves an operation complete or undo
     [(world) => world.group().ack({ offset: 4 }), "0#2 1#2 | 3#1:bad"],
     [(world) => world.group().nack({ offset: 1 }, 50), "0#2 4#1 | 3#1:bad"],
     [(world) => world.group().deadLetter({ offset: 1 }, "odd"), "0#2 4#1 | 1#1:odd,3#1:bad"],
-    [(world) => world.group().discard(3), "0#2 1#2 4#1 | "],
-    [(world) => world.group().redrive(3), "0#2 1#2 3#1 4#1 | "],
+    [(world) => world.groups.actions.discard(world.group(), 3), "0#2 1#2 4#1 | "],
+    [(world) => world.groups.actions.redrive(world.group(), 3), "0#2 1#2 3#1 4#1 | "],
     [(world) => world.group().seek({ offset: 1 }, false), "1#1 2#1 3#1 4#1 | 3#1:bad"],
     [(world) => world.group().delete(), "0#1 1#1 2#1 3#1 4#1 | "],
   ];
@@ -222,7 +222,7 @@ Deno.test("a journal conversion survives a crash after any record", () =>
     world.mayConvert = false;
   }, async (world) => {
     assertEquals(await observe(world), "0#1 1#1 2#1 3#1 4#1 | 3#1:bad");
-    await world.group().discard(3);
+    await world.groups.actions.discard(world.group(), 3);
     world.mayConvert = true;
     await world.group().seek("latest", false);
     world.mayConvert = false;

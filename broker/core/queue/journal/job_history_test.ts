@@ -113,7 +113,7 @@ Deno.test("history memory grows per 1,024 jobs, not per job, and is freed on exp
   assertEquals(await listed(world, "completed"), []);
   assertEquals(partsIn(world).map(({ from, to }) => [from, to]), [[1500, 1501]]);
   assertEquals((await statusOf(world, 1500)).errors![0]!.text, "boom", "a dead job keeps it");
-  await world.group().discard(1500);
+  await world.groups.actions.discard(world.group(), 1500);
   await sweep(world, 70);
   assertEquals(partsIn(world), []);
 });
@@ -284,8 +284,8 @@ Deno.test("draining a queue cancels jobs that are not running, and frees their i
   await addNumbered(world, 1);
   const drain = (withDelayed: boolean) =>
     world.groups.actions.drain(world.group(), before, withDelayed);
-  assertEquals([(await drain(false)).count, (await drain(false)).hasMore], [2, false]);
-  assertEquals([(await drain(true)).count, (await drain(true)).hasMore], [1, false]);
+  assertEquals([(await drain(false)).count, (await drain(false)).next], [2, undefined]);
+  assertEquals([(await drain(true)).count, (await drain(true)).next], [1, undefined]);
   await world.crash();
   assertEquals([await listed(world, "cancelled"), await listed(world, "waiting")], [[1, 2], [3]]);
   const again = await add(world, ...[...ids, "delayed"].map((id) => withId(id)));

@@ -156,8 +156,6 @@ export interface GroupShard {
     /** See `JobSteps.restartOf`. */
     restartOf(owner: string, offset: number): Promise<Restart | null> | null;
   };
-  /** Frees the id of a job that was cancelled for its expiry. Never rejects. */
-  expired(offset: number, block: Uint8Array): Promise<void>;
   /** Resolves once a majority holds the stream's whole log, fsynced here. @throws {StorageError} */
   secureStream(): Promise<unknown>;
 }

@@ -32,7 +32,7 @@ interface Timer {
   readonly run: () => void;
 }
 
-/** A simulated clock that advances only when the test calls `pass`. */
+/** A simulated clock that advances only when the test calls `pass` or `jump`. */
 export class SimulatedTime {
   nowMs = 0;
   readonly #timers = new Set<Timer>();
@@ -46,6 +46,14 @@ export class SimulatedTime {
     this.#timers.add(timer);
     return () => this.#timers.delete(timer);
   };
+
+  /** Advances the clock by `ms` at once, and starts the timers that are due by then. */
+  jump(ms: number): void {
+    this.nowMs += ms;
+    for (const timer of [...this.#timers]) {
+      if (timer.atMs <= this.nowMs && this.#timers.delete(timer)) timer.run();
+    }
+  }
 
   /** Advances the clock by `ms`, running each timer at its due time. */
   async pass(ms: number): Promise<void> {
@@ -137,8 +145,10 @@ export class GroupWorld {
     disk: SimulatedDisk,
     nowMs: number,
     options: GroupWorldOptions,
+    wallOffsetMs?: number,
   ): Promise<GroupWorld> {
     const world = new GroupWorld(options);
+    world.wallOffsetMs = wallOffsetMs ?? world.wallOffsetMs;
     world.disk = disk;
     world.time.nowMs = nowMs;
     await world.#open();

@@ -3,7 +3,7 @@
 // Rule: no job is cancelled unless its marked entries are returned.
 
 import { STEP_LIMITS } from "../journal/stored_steps.ts";
-import type { JobSteps } from "./job_steps.ts";
+import type { JobSteps } from "../jobs/job_steps.ts";
 
 const NEWLINE = 10;
 const decoder = new TextDecoder();

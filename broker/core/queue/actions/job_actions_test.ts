@@ -1,0 +1,33 @@
+// What single actions do to a job's id, and drains of several batches (spec/jobs.md §4).
+
+import { assertEquals } from "@std/assert";
+import { ACTIONS, NAMED, sceneOf } from "../testing/action_table.ts";
+import { GroupWorld } from "../testing/group_fixture.ts";
+import { add, job } from "../testing/job_fixture.ts";
+
+Deno.test("every way to cancel a dead job frees its id, except a removal", async () => {
+  const isTaken = { "cancel": false, "discard": false, "dead retention": false, "remove": true };
+  for (const [name, expected] of Object.entries(isTaken)) {
+    const scene = await sceneOf("dead", [name]);
+    const { world } = scene;
+    await ACTIONS[name]!.run(world, scene);
+    await world.crash();
+    const { state } = await world.group().refreshJobs().statusOf(0);
+    const [again] = await add(world, job("again", NAMED));
+    assertEquals([name, state, again!.isDuplicate], [name, "cancelled", expected]);
+  }
+});
+
+Deno.test("a drain cancels the timers that fire between its batches", async () => {
+  const world = await GroupWorld.open();
+  const [length, dueMs] = [1500, world.wallMs + 500];
+  await add(world, ...Array.from({ length }, (_, at) => job("", { id: `${at}`, dueMs })));
+  let total = 0;
+  let before: number | undefined;
+  do {
+    const { count, next } = await world.groups.actions.drain(world.group(), before, true);
+    [total, before] = [total + count, next];
+    await world.time.pass(500);
+  } while (before !== undefined);
+  assertEquals([total, await world.poll(1)], [length, ""]);
+});
