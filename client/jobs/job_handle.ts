@@ -172,12 +172,18 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const guard = new CallGuard("job.follow", options, Infinity);
     const call = { signal: guard.signal, timeoutMs: FOLLOW_MS + 10_000 };
     try {
-      let entry = await outlast(guard, () => this.#get({}, call), pauseAfter);
-      const { payload, block, priority = 0, added_ms } = entry ?? {};
-      const content = { priority, ...payload && { payload }, ...block && { block } };
-      const replacements = this.#replacements;
-      for (let seen = ""; entry !== undefined;) {
-        if (replacements !== this.#replacements) return yield* this.follow(options);
+      const read = () => outlast(guard, () => this.#get({}, call), pauseAfter);
+      // Only a full read has the job's data, which a replacement or a restart changes.
+      let full = await read();
+      let replacements = this.#replacements;
+      for (let entry = full, seen = ""; entry !== undefined;) {
+        const { payload, block, priority = 0, added_ms } = full!;
+        if (replacements !== this.#replacements || (entry.added_ms ?? added_ms) !== added_ms) {
+          entry = full = await read();
+          [replacements, seen] = [this.#replacements, ""];
+          continue;
+        }
+        const content = { priority, ...payload && { payload }, ...block && { block } };
         const { state, parked, attempts, progress_version = 0n } = entry;
         const current = [state, parked, attempts, progress_version].join();
         const job = { id: this.id, ...added_ms && { added_ms }, ...entry, ...content };
@@ -242,9 +248,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const entry = await this.#get({ wait_ms: 0 }, call);
     if (entry?.state !== "dead") return false;
     const [shard, offset] = [this.#shard!, entry.offset!];
-    if (names.length === 0) {
-      return await link.group.redrive({ shard, offset }, call).then(() => true);
-    }
+    if (names.length === 0) return await link.redrive({ shard, offset }, call);
     const { found, steps = [] } = await link.ask(shard, "deno.job_rerun", { offset, names }, call)
       .catch((error) => {
         throw error.code === "unsupported" ? tooOld("rerun", operation, JOB_TERMS) : error;

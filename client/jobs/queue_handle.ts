@@ -200,14 +200,16 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   async retryDead(options: CallOptions = {}): Promise<number> {
-    const { group } = this.#link;
-    const dead = await group.deadLetters(options);
+    const link = this.#link;
+    const dead = await link.group.deadLetters(options);
+    let count = 0;
     for (let at = 0; at < dead.length; at += RETRY_BATCH) {
-      const batch = dead.slice(at, at + RETRY_BATCH).map((job) => group.redrive(job, options));
+      const batch = dead.slice(at, at + RETRY_BATCH).map((job) => link.redrive(job, options));
       const all = allWrites("queue.retryDead", batch);
-      await (at === 0 ? all : afterWrite("queue.retryDead", all));
+      const retried = await (count === 0 ? all : afterWrite("queue.retryDead", all));
+      count += retried.filter(Boolean).length;
     }
-    return dead.length;
+    return count;
   }
 
   async schedule(

@@ -6,6 +6,7 @@ import { guarded, outlast } from "../call/call_guard.ts";
 import { NotFoundError, TimeoutError } from "../errors/classes.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
+import type { RecordReference } from "../groups/claim_types.ts";
 import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import type { Jobs } from "./jobs.ts";
@@ -99,6 +100,14 @@ export class QueueLink implements WaitLink {
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;
+  }
+
+  /** Retries a dead job. Resolves to false if the broker finds that the job is not dead. */
+  redrive(job: RecordReference, options: CallOptions): Promise<boolean> {
+    return this.group.redrive(job, options).then(() => true, (error) => {
+      if (error.code !== "invalid_request") throw error;
+      return false;
+    });
   }
 
   /** Runs `call`. If the queue was deleted after its handle created it, creates it again. */

@@ -29,6 +29,28 @@ testsOnOneBroker("job control", { durable: true }, {
     assertEquals(reasons, ["timeout", "timeout"]);
   }),
 
+  "simultaneous retries count each dead job once, and none fails": onQueue(async (queue) => {
+    const jobs = await queue.addMany(
+      Array.from({ length: 20 }, (_, data) => ({ data, attempts: 1 })),
+    );
+    await using worker = queue.work(() => Promise.reject(new Error("down")), { onError() {} });
+    await poll(async () => (await queue.counts()).dead === jobs.length);
+    await worker.stop();
+    const retries = [queue.retryDead(), queue.retryDead(), ...jobs.map((job) => job.retry())];
+    const counts = (await Promise.all(retries)).map(Number);
+    assertEquals(counts.reduce((sum, count) => sum + count), jobs.length);
+  }),
+
+  "follow yields the data that a job has restarted with": onQueue(async (queue) => {
+    const updates = (await queue.add(1)).follow()[Symbol.asyncIterator]();
+    let last = (await updates.next()).value;
+    await using _ = queue.work(async (job) => {
+      if (job.data === 1) await job.restart(2);
+    });
+    for (let next; !(next = await updates.next()).done;) last = next.value;
+    assertEquals([last.state, last.data], ["completed", 2]);
+  }),
+
   "only a forced cancel stops a running job; it aborts job.signal": onQueue(async (queue) => {
     const [started, reason] = [Promise.withResolvers<void>(), Promise.withResolvers<unknown>()];
     await using _ = queue.work(async (job) => {

@@ -55,6 +55,8 @@ export interface JobContent {
   readonly awaited?: boolean;
   /** With `replace`: the job's nonce. If a recent job had it with this id, this is a duplicate. */
   readonly nonce?: number;
+  /** With `replace`: unless the id's delayed job has this `revision`, this is a duplicate. */
+  readonly if_revision?: string;
 }
 
 /** The result of adding one job. */
@@ -99,6 +101,8 @@ export interface JobEntry {
   readonly attempts: number;
   /** Unix time at which a delayed or retrying job is due. */
   readonly due_ms?: bigint;
+  /** Of a delayed job without an offset: changes when the job is replaced or promoted. */
+  readonly revision?: string;
   /** The result sent with the job's ack. */
   readonly result?: Uint8Array;
   /** Why the job's ack carried no result. */

@@ -204,6 +204,7 @@ export const JOB_CONTENT: JsonShape = object(
   optional("expires_in_ms", U64),
   optional("awaited", BOOL),
   optional("nonce", U32),
+  optional("if_revision", TEXT),
 );
 export const JOB_ACK: JsonShape = object(
   required("offset", U64),
@@ -233,6 +234,7 @@ export const JOB_ENTRY: JsonShape = object(
   required("priority", U16),
   required("attempts", U32),
   optional("due_ms", U64),
+  optional("revision", TEXT),
   optional("result", BYTES),
   optional("result_error", TEXT),
   optional("reason", TEXT),

@@ -320,6 +320,7 @@ function jobsOf(
       dedupeMs,
       dueMs,
       replace,
+      ifRevision: job.if_revision,
       schedule,
     };
   });

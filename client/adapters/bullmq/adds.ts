@@ -10,13 +10,13 @@ import type { JobOptions } from "../../jobs/queue_types.ts";
 import { blocksOf } from "../../publish/record_blocks.ts";
 import { type JobOpts, type NewJob, noFlows, unsupported } from "./bullmq_types.ts";
 import * as format from "./job_format.ts";
-import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
+import { mapBounded, type Reference, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const OPERATION = "queue.add";
 /** A `jobId` stays taken at the broker for this long, for adds that looked it up at one time. */
 const TAKEN_MS = 60_000;
-/** A job that is due this soon is not replaced, since it might then run twice. */
-const DUE_MS = 250;
+/** Maximum wait for a job that is due to enter the stream. */
+const FIRING_MS = 1000;
 const POLL_MS = 10;
 
 const OPEN = ["waiting", "active", "retrying"];
@@ -158,7 +158,7 @@ export class Adds {
         if (plan.replaced) await queue.ask("deno.job_cancel", referenceOf(plan.replaced));
         if (plan.options.replace && !plan.options.delayMs) {
           // Only a timer can replace a job, so this one is delayed for a moment.
-          await settled(queue, { id: id!, state: "delayed", due_ms: 0n, priority: 0, attempts: 0 });
+          await untilFired(queue, { id: id! });
         }
         ids.push(
           receipt.duplicate
@@ -178,15 +178,12 @@ export class Adds {
   }
 }
 
-/** Waits until a delayed job that is about to be due has entered the stream. */
-export async function settled(queue: SharedQueue, entry: JobEntry): Promise<JobEntry> {
-  const endMs = Date.now() + 4 * DUE_MS;
-  const isDue = entry.state === "delayed" && entry.due_ms! < Date.now() + DUE_MS;
-  while (isDue && entry.state === "delayed" && Date.now() < endMs) {
-    entry = await queue.entry(referenceOf(entry)) ?? entry;
-    if (entry.state === "delayed") await new Promise((end) => setTimeout(end, POLL_MS));
+/** Waits until a delayed job that is due has entered the stream. */
+export async function untilFired(queue: SharedQueue, job: Reference): Promise<void> {
+  const endMs = Date.now() + FIRING_MS;
+  while ((await queue.entry(job, true))?.state === "delayed" && Date.now() < endMs) {
+    await new Promise((end) => setTimeout(end, POLL_MS));
   }
-  return entry;
 }
 
 /** Removes a job unless it is running, and frees its id; resolves to whether it is gone. */

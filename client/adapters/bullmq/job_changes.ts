@@ -6,10 +6,13 @@ import { JOB_LIMITS, type JobEntry } from "@felix/wire";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
-import { jobContent, settled } from "./adds.ts";
+import { jobContent, untilFired } from "./adds.ts";
 import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
 import { headerOf, jsonOf, type Notes, notesOf } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
+
+/** A broker of 0.5.0 replaces unconditionally, so a job that is due this soon might run twice. */
+const UNCONDITIONAL_MS = 250;
 
 type Change = (notes: Notes) => void;
 type Outlast = <Result>(call: () => Promise<Result>) => Promise<Result>;
@@ -51,20 +54,25 @@ export class JobChanges {
   }
 
   async updateData(id: string, data: string): Promise<void> {
-    if (!this.#queue.held.has(id)) {
-      const entry = await settled(this.#queue, await this.#existing(id, "updateData"));
-      if (entry.state === "delayed") return await this.#replace(entry, data);
+    while (!this.#queue.held.has(id)) {
+      const entry = await this.#toReplace(id, "updateData");
+      if (entry.state !== "delayed") break;
+      if (await this.#replace(entry, data)) return;
     }
     await this.note(id, "updateData", (notes) => notes.data = data);
   }
 
   async changeDelay(id: string, delay: number): Promise<void> {
-    const entry = await settled(this.#queue, await this.#existing(id, "changeDelay"));
-    if (entry.state === "retrying") unsupported("changeDelay on a job that has run", "promote it");
-    if (entry.state !== "delayed") {
-      throw jobError(ErrorCode.notInState, id, "changeDelay", "delayed");
+    for (;;) {
+      const entry = await this.#toReplace(id, "changeDelay");
+      if (entry.state === "retrying") {
+        unsupported("changeDelay on a job that has run", "promote it");
+      }
+      if (entry.state !== "delayed") {
+        throw jobError(ErrorCode.notInState, id, "changeDelay", "delayed");
+      }
+      if (await this.#replace(entry, fromUtf8(entry.payload!), delay)) return;
     }
-    await this.#replace(entry, fromUtf8(entry.payload!), delay);
   }
 
   async promote(id: string): Promise<void> {
@@ -77,7 +85,7 @@ export class JobChanges {
   /** Makes a job due, and waits until it shows that; resolves to whether it was delayed. */
   async promoteEntry(entry: JobEntry): Promise<boolean> {
     const { found } = await this.#queue.ask("deno.job_promote", referenceOf(entry));
-    if (found) await settled(this.#queue, { ...entry, due_ms: 0n });
+    if (found) await untilFired(this.#queue, referenceOf(entry));
     return found;
   }
 
@@ -99,11 +107,7 @@ export class JobChanges {
 
   /** Retries a dead job; resolves to whether it still was one. */
   async redrive(offset: bigint): Promise<boolean> {
-    const { group } = await this.#queue.link();
-    return await group.redrive({ shard: 0, offset }, this.#queue.call).then(() => true, (error) => {
-      if (error.code !== "invalid_request") throw error;
-      return false;
-    });
+    return await (await this.#queue.link()).redrive({ shard: 0, offset }, this.#queue.call);
   }
 
   async #existing(id: string, command: string): Promise<JobEntry> {
@@ -112,19 +116,31 @@ export class JobChanges {
     return entry;
   }
 
-  async #replace(entry: JobEntry, data: string, delay?: number): Promise<void> {
+  /** Reads a job that is replaced if it is delayed. */
+  async #toReplace(id: string, command: string): Promise<JobEntry> {
+    const entry = await this.#existing(id, command);
+    const isUnconditional = entry.state === "delayed" && entry.revision === undefined;
+    if (!isUnconditional || entry.due_ms! >= Date.now() + UNCONDITIONAL_MS) return entry;
+    await untilFired(this.#queue, referenceOf(entry));
+    return await this.#existing(id, command);
+  }
+
+  /** Resolves to false, and changes nothing, if the job has changed since `entry` was read. */
+  async #replace(entry: JobEntry, data: string, delay?: number): Promise<boolean> {
     const [queue, link, old] = [this.#queue, await this.#queue.link(), headerOf(entry.block)];
     if (old.isNative) unsupported("changing a delayed native job", "add it again with `replace`");
     const header = delay === undefined ? old : { ...old, opts: { ...old.opts, delay } };
     const due = delay === undefined ? { at: Number(entry.due_ms) } : { delayMs: delay };
     const dedupeMs = Math.max(0, (old.until ?? 0) - (due.at ?? Date.now() + due.delayMs));
-    const job = jobContent(queue, link, data, header, {
+    const content = jobContent(queue, link, data, header, {
       id: entry.id!,
       replace: true,
       dedupeMs,
       ...due,
     });
-    await link.jobs.add(link.scope, [{ job, to: 0 }], "queue.add", queue.call);
+    const job = { ...content, ...entry.revision && { if_revision: entry.revision } };
+    const [placed] = await link.jobs.add(link.scope, [{ job, to: 0 }], "queue.add", queue.call);
+    return !placed!.receipt.duplicate;
   }
 
   /** Changes the progress entry of a claimed job at once. */

@@ -16,6 +16,7 @@ const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
   ...[
     "counted",
+    "edited",
     "bullmq.bull_a_b.ed63dc9932fdbc751a14a26f",
     "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a",
   ],
@@ -42,6 +43,22 @@ Deno.test("BullMQ on Felix", async (test) => {
           own(new bullmq.Worker(name, handler, { connection: {}, ...opts }, backend)),
       });
     });
+
+  await step("an edit of a delayed job undoes no simultaneous change", async (open) => {
+    const [queue, delay] = [open.queue("edited"), 3_600_000];
+    const afterEditAnd = async (change: (job: Untyped) => Promise<unknown>) => {
+      await queue.drain(true);
+      const job = await queue.add("remind", "old", { delay });
+      const same = await queue.getJob(job.id);
+      await Promise.allSettled([change(same), job.updateData("new")]);
+      return await queue.getJobs(["delayed", "waiting"]);
+    };
+    assertEquals(await afterEditAnd((job) => job.remove()), []);
+    const promoted = await afterEditAnd((job) => job.promote());
+    assertEquals([promoted.length, promoted[0].data, await queue.getDelayedCount()], [1, "new", 0]);
+    const [postponed] = await afterEditAnd((job) => job.changeDelay(2 * delay));
+    assertEquals([postponed.data, postponed.delay], ["new", 2 * delay]);
+  });
 
   await step("a native worker and a BullMQ worker share one queue", async (open) => {
     const [queue, events] = [open.queue("shared"), open.events("shared")];

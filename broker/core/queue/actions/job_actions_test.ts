@@ -31,3 +31,24 @@ Deno.test("a drain cancels the timers that fire between its batches", async () =
   } while (before !== undefined);
   assertEquals([total, await world.poll(1)], [length, ""]);
 });
+
+Deno.test("a conditional replacement adds nothing once its timer has changed", async () => {
+  for (const name of ["send", "cancel", "promote", "replace", "coming due"]) {
+    const scene = await sceneOf("timer", [name]);
+    const { world, world: { groups: { jobs, queries }, source } } = scene;
+    const { revision, dueMs } = (await queries.get(world.group(), NAMED))!;
+    await ACTIONS[name]!.run(world, scene);
+    const edit = job("edited", { ...NAMED, replace: true, dueMs: dueMs!, ifRevision: revision });
+    // A value does not change the revision, because a replacement takes the values over.
+    const isAdded = name === "send";
+    for (const attempt of ["first", "repeated"]) {
+      const added = await jobs.add(
+        { producer: "q", sequence: 1, jobs: [edit, edit], source },
+        null,
+      );
+      assertEquals(added.map((each) => each.isDuplicate), [!isAdded, true], `${name}, ${attempt}`);
+    }
+    const { payload } = (await queries.get(world.group(), NAMED))!;
+    assertEquals(new TextDecoder().decode(payload) === "edited", isAdded, name);
+  }
+});

@@ -13,6 +13,7 @@ import {
   type IdEntry,
   type JobBody,
   PREFIX,
+  revisionOf,
   type Timer,
 } from "../journal/job_format.ts";
 import { chargeOf, type JobLedger } from "./job_ledger.ts";
@@ -36,6 +37,8 @@ export interface NewJob extends JobBody {
    * With `replace`: stands in for the request's hash, so that another request can repeat this job.
    */
   readonly nonce?: number | undefined;
+  /** With `replace`: the job is a duplicate unless its id has a timer with this `revisionOf`. */
+  readonly ifRevision?: string | undefined;
   /** The schedule that this job is an extra run of. Such a job has no id. */
   readonly schedule?: string | undefined;
 }
@@ -133,6 +136,8 @@ export function addJobs(
     const appends: StampedJob[] = [];
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
+    /** The keys of the conditional replacements so far. */
+    const conditional = new Set<string>();
     /** The offsets of the jobs that may be replaced in the delay of a restart, by key. */
     const restarts = new Map<string, number>();
     const replaced: ArchivedId[] = [];
@@ -161,6 +166,13 @@ export function addJobs(
       const [entry, value] = [entries.get(key), values?.get(key)];
       const owner = value === undefined ? entry : decodeTimer(value);
       const isRepeated = owner !== undefined && "request" in owner && owner.request === request;
+      if (body.ifRevision !== undefined) {
+        // Only an id's first job can match, so that a repeated request knows which job it added.
+        const isFirst = !seen.has(key) && !conditional.has(key);
+        conditional.add(key);
+        const matches = value !== undefined && revisionOf(owner as Timer) === body.ifRevision;
+        if (!isFirst || !(matches || isRepeated)) return true;
+      }
       const isTaken = value !== undefined ||
         entry?.type === "placed" && (nowMs < entry.takenUntilMs || journal.isOpen(entry.offset));
       if (!isRepeated && isTaken && !body.replace) {

@@ -11,6 +11,7 @@ import {
   decodeTimer,
   type IdEntry,
   PREFIX,
+  revisionOf,
   type Schedule,
 } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
@@ -30,6 +31,8 @@ export interface JobView extends JobStatus {
    * if the job is not in the stream.
    */
   readonly request?: number;
+  /** Of a timer; see `revisionOf`. */
+  readonly revision?: string;
   readonly offset?: number;
   readonly payload?: Uint8Array;
   readonly block?: Uint8Array;
@@ -157,7 +160,10 @@ export class JobQueries {
         if (!mayWait && waitMs > 0) await this.#expire(group, offset);
         const jobs = group.refreshJobs();
         if (!mayWait || FINAL.includes(jobs.stateOf(offset)) || hasChanged?.(offset)) {
-          return { ...await jobs.statusOf(offset), offset };
+          const status = await jobs.statusOf(offset);
+          // The time of a restart shows a caller who follows the job that its data has changed.
+          const restart = hasChanged && await this.#on.steps.restartOf(group.stepOwner, offset);
+          return { ...status, offset, ...restart && { addedMs: restart.atMs } };
         }
         mayWait = await watchers.wait(offset, endMs - nowMs(), stopWaiting);
         continue;
@@ -336,7 +342,8 @@ export class JobQueries {
       const { dueMs, addedMs, request, body } = decodeTimer(values.get(key)!);
       const [id, { payload, priority }] = [key.slice(PREFIX.id.length), body];
       const block = clientBlockOf(body.block);
-      return { state: "delayed", id, request, dueMs, addedMs, payload, block, priority };
+      const revision = revisionOf({ request, dueMs });
+      return { state: "delayed", id, request, revision, dueMs, addedMs, payload, block, priority };
     });
   }
 

@@ -319,3 +319,8 @@ function readBody(fields: FieldReader): JobBody {
     payload: fields.rest(),
   };
 }
+
+/** Identifies a timer's job and due time, for a conditional replacement (spec/jobs.md §3). */
+export function revisionOf({ request, dueMs }: Pick<Timer, "request" | "dueMs">): string {
+  return `${request}.${dueMs}`;
+}
