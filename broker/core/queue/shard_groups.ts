@@ -42,6 +42,13 @@ export interface QueueReading {
   readonly oldestWaitingMs: number;
 }
 
+/** `GroupJobs.oldestWaiting`, with the append time of the job at `offset`, or `Infinity`. */
+interface OldestWaiting {
+  readonly offset: number | undefined;
+  readonly appendedMs: number;
+  readonly dueMs: number;
+}
+
 interface Slot {
   readonly group: Group;
   touchedMs: number;
@@ -58,8 +65,8 @@ export class ShardGroups {
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
-  /** The offset and append time of each queue's oldest waiting job. Paused queues are left out. */
-  #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
+  /** By queue. Paused queues are left out. */
+  #oldest = new Map<string, OldestWaiting>();
 
   private constructor(parts: Omit<GroupShard, "steps">) {
     const ended = (owner: string, offset: number): void => this.jobs.steps.ended(owner, offset);
@@ -247,8 +254,8 @@ export class ShardGroups {
   }
 
   #waitedMs(name: string): number {
-    const timeMs = this.#oldest.get(name)?.timeMs ?? Infinity;
-    return Math.max(0, this.#on.environment.wallMs() - timeMs);
+    const { appendedMs = Infinity, dueMs = Infinity } = this.#oldest.get(name) ?? {};
+    return Math.max(0, this.#on.environment.wallMs() - Math.min(appendedMs, dueMs));
   }
 
   async #findOldest(): Promise<void> {
@@ -257,16 +264,18 @@ export class ShardGroups {
     // the shard's leadership while it waits.
     const firsts = this.#measured().flatMap((name) => {
       if (journal.jobs.settings.get(name)?.paused) return [];
-      const offset = this.group(name).refreshJobs().firstWaiting;
-      return offset === undefined ? [] : [{ name, offset }];
+      return { name, ...this.group(name).refreshJobs().oldestWaiting() };
     });
-    const oldest = new Map<string, { offset: number; timeMs: number }>();
-    for (const { name, offset } of firsts) {
+    const oldest = new Map<string, OldestWaiting>();
+    for (const { name, offset, dueMs } of firsts) {
       const known = this.#oldest.get(name);
-      if (known?.offset === offset) oldest.set(name, known);
+      if (known !== undefined && known.offset === offset) oldest.set(name, { ...known, dueMs });
       else {
-        const origin = await pages.originOf(offset).catch(nullIfTrimmed);
-        if (origin !== null) oldest.set(name, { offset, timeMs: origin.timestampMicros / 1000 });
+        const origin = offset === undefined
+          ? null
+          : await pages.originOf(offset).catch(nullIfTrimmed);
+        const appendedMs = (origin?.timestampMicros ?? Infinity) / 1000;
+        oldest.set(name, { offset, appendedMs, dueMs });
       }
     }
     this.#oldest = oldest;

@@ -126,10 +126,19 @@ export class GroupJobs {
     return state === "waiting" || state === "retrying";
   }
 
-  /** The offset of the oldest waiting job, if there is one. */
-  get firstWaiting(): number | undefined {
-    return this.#unfinished(this.#progress.tracker.firstUnparked).members(0)
-      .find((offset) => this.stateOf(offset) === "waiting");
+  /**
+   * The two candidates for the longest wait: the first job that has waited since its append, and
+   * the earliest Unix time at which a waiting job became due again, or `Infinity`.
+   */
+  oldestWaiting(): { offset: number | undefined; dueMs: number } {
+    const { tracker, dueAgainMs } = this.#progress;
+    let dueMs = Infinity;
+    dueAgainMs.forEach((timeMs, at) => {
+      if (timeMs < dueMs && this.stateOf(at) === "waiting") dueMs = timeMs;
+    });
+    const offset = this.#unfinished(tracker.firstUnparked).members(0)
+      .find((at) => !dueAgainMs.has(at) && this.stateOf(at) === "waiting");
+    return { offset, dueMs };
   }
 
   /**

@@ -30,6 +30,8 @@ const RESUMED: RetryDetail = {
   isParked: true,
   blocksKey: false,
 };
+/** The transitions after which a ready job has not begun a new wait. */
+const CONTINUES_WAIT: readonly Transition[] = ["withdraw", "refund", "restore", "trim"];
 const encoder = new TextEncoder();
 /** How often a group with waiting polls checks whether the wall clock is trusted by now. */
 const RETIME_MS = 250;
@@ -63,6 +65,11 @@ export class GroupProgress implements TrackerObserver {
   readonly owner: HistoryOwner;
   /** The key under which the journal stores the steps of this group's jobs. */
   readonly stepOwner: string;
+  /**
+   * By offset, the Unix time at which a job became due again. Any other job has waited since its
+   * append. A claim keeps the entry, because a worker may give the job back unstarted.
+   */
+  readonly dueAgainMs = new Map<number, number>();
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #host: ProgressHost;
@@ -127,9 +134,11 @@ export class GroupProgress implements TrackerObserver {
     const committed = this.#cursor = start?.cursor ?? stored?.position?.cursor ?? 0;
     const finished = this.#finished = stored?.finished() ?? new OffsetSet();
     const owed: number[] = [];
-    for (const [offset, { state, epoch, finishes }] of journal.deadLetters(name)) {
+    for (const [offset, { state, epoch, finishes, sinceMs }] of journal.deadLetters(name)) {
       if (offset < committed || finished.has(offset)) {
-        if (state === "redriven") owed.push(offset);
+        if (state !== "redriven") continue;
+        owed.push(offset);
+        this.dueAgainMs.set(offset, sinceMs ?? on.environment.wallMs());
       } else if (finishes && epoch === this.epochs.epoch) this.#finish(offset, true);
     }
     const inheritedBelow = start === undefined ? log.tail : 0;
@@ -264,6 +273,7 @@ export class GroupProgress implements TrackerObserver {
     after: Readonly<TrackedJob>,
     forMs: number,
   ): void {
+    this.#noteDue(offset, event, before, after);
     switch (event) {
       // A poll journals its claims together (`storeClaims`), and wakes the next poll when it ends.
       case "deliver":
@@ -336,6 +346,21 @@ export class GroupProgress implements TrackerObserver {
     if (this.#host.isDurable()) return true;
     const held = this.tracker.held.get(offset);
     return held?.state === "claimed" && held.token !== undefined && this.#isJournaled(offset);
+  }
+
+  #noteDue(
+    offset: number,
+    event: Transition,
+    before: HeldView | undefined,
+    { state }: Readonly<TrackedJob>,
+  ): void {
+    if (state === "claimed") return;
+    if (state !== "ready" && state !== "lost") return void this.dueAgainMs.delete(offset);
+    if (CONTINUES_WAIT.includes(event)) return;
+    const { nowMs, wallMs } = this.#on.environment;
+    // The end of a delay is noticed only by the next request or cleanup.
+    const lateMs = event === "due" && before && "untilMs" in before ? nowMs() - before.untilMs : 0;
+    this.dueAgainMs.set(offset, wallMs() - lateMs);
   }
 
   #finish(offset: number, isAhead: boolean): void {
@@ -423,6 +448,9 @@ export class GroupProgress implements TrackerObserver {
     const { tracker } = this;
     for (const offset of this.#retried.keys()) {
       if (offset < base && tracker.stateOf(offset) === "finished") this.#finish(offset, false);
+    }
+    for (const offset of this.dueAgainMs.keys()) {
+      if (offset < base && tracker.stateOf(offset) === "finished") this.dueAgainMs.delete(offset);
     }
     // Mark the offsets that retention removed as finished in the journal. The cursor may be below
     // them, because an older job can still be unfinished.
@@ -522,6 +550,7 @@ export class GroupProgress implements TrackerObserver {
         continue;
       }
       this.#retried.set(offset, retry);
+      this.dueAgainMs.set(offset, Math.min(retry.dueMs || wall, wall));
       if (retry.limit) this.tracker.setLimit(offset, retry.limit);
       const { attempts, claimMs, detail } = retry;
       if (claimMs) {

@@ -192,6 +192,8 @@ export async function sceneOf(state: string, actions: readonly string[]): Promis
   if (actions.includes("dead retention")) {
     await world.groups.configure("workers", { dead_retention_ms: EXPIRY_MS });
   }
-  world.wallOffsetMs += EXPIRY_MS;
+  if (actions.includes("expiry") || actions.includes("dead retention")) {
+    world.wallOffsetMs += EXPIRY_MS;
+  }
   return scene;
 }
