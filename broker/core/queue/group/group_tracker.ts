@@ -7,6 +7,7 @@ import { invariant } from "../../core_error.ts";
 import type { Claim, Claimed, ClaimRequest, Delivery } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
 import { LostJobs } from "./lost_jobs.ts";
+import { Redeliveries } from "./redeliveries.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
 import { isListed, ParkedJob, wasLost } from "./job_state.ts";
@@ -94,8 +95,15 @@ export class GroupTracker {
   /** Records below this offset may have been delivered before a restart or a change of leader. */
   readonly #inheritedBelow: number;
   readonly #held = new Map<number, Held>();
-  /** The ready offsets that await redelivery, lowest first. */
+  /** The ready offsets that await redelivery. */
   readonly #owed = new OffsetSet();
+  /** The same offsets in the order of delivery, which applies unless the group has lanes. */
+  readonly #redeliveries = new Redeliveries();
+  /**
+   * The log, once a queue's worker has polled. From then on, a job whose back-off ends goes after
+   * the records below the log's tail. In a plain consumer group it goes first.
+   */
+  retriesAfter: { readonly tail: number } | null = null;
   /** Delivery counts of the records in `#owed`; absent if zero. */
   readonly #attempts = new Map<number, number>();
   /** Finished offsets at or above the cursor. */
@@ -368,6 +376,7 @@ export class GroupTracker {
     if (nowMs < this.#nextLapseMs) return;
     let next = Infinity;
     let nextSpent = Infinity;
+    const due: { offset: number; untilMs: number; job: TrackedJob }[] = [];
     for (const [offset, held] of this.#held) {
       if (held.state === "lost" || held.state === "buried") continue;
       if (held.untilMs > nowMs) {
@@ -379,9 +388,12 @@ export class GroupTracker {
       } else {
         // The end of a delay never makes a dead letter. A delayed record can be over the attempt
         // limit, because a poll may raise that limit and a restart resets it.
-        this.#become(offset, "due", ready(held.attempts, held.state === "parked"));
+        const job = ready(held.attempts, held.state === "parked");
+        due.push({ offset, untilMs: held.untilMs, job });
       }
     }
+    due.sort((one, other) => one.untilMs - other.untilMs);
+    for (const { offset, job } of due) this.#become(offset, "due", job);
     // With many records in flight, scan less often, so that each scan expires several claims.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
     this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
@@ -417,7 +429,7 @@ export class GroupTracker {
 
   /**
    * Claims records for a consumer. A member that has reconnected first gets its old claims back.
-   * Next come jobs whose worker stopped responding, then other redeliveries, then new records.
+   * Next come jobs whose worker stopped responding, then the others in the order of `#next`.
    */
   claim(request: ClaimRequest): Claimed {
     const { nowMs, tail, max, holder, token, free = Infinity } = request;
@@ -476,13 +488,14 @@ export class GroupTracker {
       this.#highWater = Math.max(this.#highWater, (offset ?? -1) + 1);
       return offset;
     }
-    if (!this.#owed.empty) return this.#owed.first;
     while (this.#highWater < tail && this.#takesNew) {
       const offset = this.#finished.gapFrom(this.#highWater);
+      const again = this.#redeliveries.before(offset);
+      if (again !== undefined) return again;
       this.#highWater = Math.min(offset + 1, tail);
-      if (offset < tail && !this.#held.has(offset)) return offset;
+      if (offset < tail && !this.#held.has(offset) && !this.#owed.has(offset)) return offset;
     }
-    return undefined;
+    return this.#redeliveries.before(Infinity);
   }
 
   readonly #isReady = (offset: number): boolean => this.stateOf(offset) === "ready";
@@ -643,6 +656,7 @@ export class GroupTracker {
       this.#skippedBefore.set(base, base - skippedFrom);
     }
     trimmed += this.#owed.sizeBelow(committed) - this.#finished.size;
+    this.#redeliveries.deleteAll(removed);
     for (const [from, to] of removed.runs()) {
       this.#owed.delete(from, to);
       if (to > committed) this.#finished.add(Math.max(from, committed), to);
@@ -781,6 +795,7 @@ export class GroupTracker {
     if (before !== undefined) this.#unhold(offset, before);
     else if (from === "ready" && !this.#owed.empty) {
       this.#owed.delete(offset);
+      this.#redeliveries.delete(offset);
       this.#attempts.delete(offset);
     } else if (from === "finished" && next.state !== "finished") this.#finished.delete(offset);
 
@@ -789,8 +804,10 @@ export class GroupTracker {
       this.#resumed.delete(offset);
     }
     if (next.state === "ready") {
+      const tail = event === "due" && from === "delayed" ? this.retriesAfter?.tail : undefined;
       this.#owed.add(offset);
-      this.#lanes?.owed(offset);
+      this.#redeliveries.add(offset, this.#lanes === null ? tail : undefined);
+      this.#lanes?.owed(offset, tail);
       if (next.attempts > 0) this.#attempts.set(offset, next.attempts);
     } else if (next.state === "finished") {
       this.#lanes?.finished(offset);

@@ -34,6 +34,11 @@ interface Lane {
    * stops waiting is not removed until it reaches the top.
    */
   readonly waiting: number[];
+  /**
+   * Only in a lane without a key: the jobs whose back-off has ended, in that order. Each goes after
+   * the jobs in `waiting` whose offset is below its `tail`.
+   */
+  readonly yielding: Ring<{ readonly job: number; readonly tail: number }> | null;
   /** Number of this lane's jobs that are claimed or in back-off. */
   held: number;
   /** Number of delayed jobs that block delivery of the key's other jobs. */
@@ -137,8 +142,8 @@ export class Lanes {
       const lane = this.#ready[at]!.shift()!;
       lane.turns &= at % 2 === 0 ? ~Turn.resuming : ~Turn.ordinary;
       // The lane's other turn may have taken its last job.
-      if (lane.waiting.length === 0 || !this.#hasCapacity(lane)) continue;
-      const job = popLowest(lane.waiting);
+      if (nextOf(lane) === undefined || !this.#hasCapacity(lane)) continue;
+      const job = hasYielded(lane) ? lane.yielding!.shift()!.job : popLowest(lane.waiting);
       this.#waiting--;
       const offset = Math.floor(job / PRIORITIES);
       this.ahead.taken(offset);
@@ -170,12 +175,12 @@ export class Lanes {
     if (lane !== undefined) this.#update(lane);
   }
 
-  /** Returns a job to its lane for redelivery. */
-  owed(offset: number): void {
+  /** Returns a job to its lane for redelivery. For `tail`, see `Lane.yielding`. */
+  owed(offset: number, tail?: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) return void this.unplaced.add(offset);
     this.#release(offset, held);
-    this.#enqueue(held.lane, held.job);
+    this.#enqueue(held.lane, held.job, tail);
   }
 
   finished(offset: number): void {
@@ -189,7 +194,8 @@ export class Lanes {
   #laneOf(id: number): Lane {
     let lane = this.#lanes.get(id);
     if (lane === undefined) {
-      this.#lanes.set(id, lane = { id, waiting: [], held: 0, blocked: 0, turns: 0 });
+      const yielding: Lane["yielding"] = id < 0 ? new Ring() : null;
+      this.#lanes.set(id, lane = { id, waiting: [], yielding, held: 0, blocked: 0, turns: 0 });
     }
     return lane;
   }
@@ -207,8 +213,9 @@ export class Lanes {
     if (blocks) lane.blocked--;
   }
 
-  #enqueue(lane: Lane, job: number): void {
-    push(lane.waiting, job);
+  #enqueue(lane: Lane, job: number, tail?: number): void {
+    if (tail === undefined || lane.yielding === null) push(lane.waiting, job);
+    else lane.yielding.push({ job, tail });
     this.#waiting++;
     this.#update(lane);
   }
@@ -218,7 +225,7 @@ export class Lanes {
   }
 
   #update(lane: Lane): void {
-    const first = lane.waiting[0];
+    const first = nextOf(lane);
     if (first === undefined && lane.held === 0) this.#lanes.delete(lane.id);
     if (first === undefined) return;
     const resumes = this.resumed.has(Math.floor(first / PRIORITIES));
@@ -227,6 +234,16 @@ export class Lanes {
     lane.turns |= turn;
     this.#ready[2 * (PRIORITIES - 1 - first % PRIORITIES) + (resumes ? 0 : 1)]!.push(lane);
   }
+}
+
+/** Whether a lane's first yielding job has no other job left to wait for. */
+function hasYielded({ yielding, waiting }: Lane): boolean {
+  const front = yielding?.front;
+  return front !== undefined && front.tail * PRIORITIES <= (waiting[0] ?? Infinity);
+}
+
+function nextOf(lane: Lane): number | undefined {
+  return hasYielded(lane) ? lane.yielding!.front!.job : lane.waiting[0];
 }
 
 /** Hashes a key to 52 bits. Keys that collide share one limit, so a limit is never exceeded. */

@@ -40,7 +40,7 @@ export interface WorkerPoll {
   readonly token: number;
   /** Number of the worker's idle handlers. Records beyond this number count as prefetched. */
   readonly free: number;
-  /** Whether to journal the worker's claims, if the journal's version supports it. */
+  /** Set by a queue's worker, whose claims are journaled if the journal's version supports it. */
   readonly isDurable: boolean;
 }
 

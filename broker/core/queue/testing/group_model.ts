@@ -20,6 +20,8 @@ interface Entry {
   hasSteps?: boolean;
   /** Whether the job has parked in its current attempt. */
   hasParked?: boolean;
+  /** If its back-off has ended in a queue: the end of the log at that time. */
+  after?: number | undefined;
   /** The attempt whose lapse made the record a dead letter. */
   diedOf?: number | undefined;
 }
@@ -63,6 +65,10 @@ export class GroupModel {
    */
   #inherited: number | null = null;
   #handedOut = 0;
+  /** Whether a worker has polled since the last restart. */
+  #isQueue = false;
+  /** The records in the order in which their latest back-offs began or, later, ended. */
+  readonly #byBackOff = new Set<Entry>();
   /** When a lost job was last delivered or started. */
   #lostMs = -Infinity;
 
@@ -92,33 +98,33 @@ export class GroupModel {
   poll(max: number, nowMs: number, worker?: ModelWorker): string {
     this.#inherited ??= this.tail;
     this.lapse(nowMs);
+    this.#isQueue ||= worker !== undefined;
     const given: string[] = [];
     const isLostDue = nowMs >= this.#lostMs + MAX_GAP_MS;
     const lost = worker?.lost ??
       (isLostDue ? this.#entries.findIndex(({ state }) => state === "lost") : -1);
-    for (const wanted of ["lost", "owed", "unseen"] as const) {
-      for (const [offset, entry] of this.#entries.entries()) {
-        if (given.length >= max || this.#inFlight >= this.#settings.maxInFlight) break;
-        if (entry.state !== wanted || (wanted === "lost" && offset !== lost)) continue;
-        this.#handedOut = Math.max(this.#handedOut, offset + 1);
-        if (entry.attempts >= this.#settings.maxAttempts) {
-          entry.letter = "dead";
-          this.#finish(entry);
-          continue;
-        }
-        entry.state = "claimed";
-        entry.attempts++;
-        entry.untilMs = nowMs + this.#settings.visibilityMs;
-        entry.wakes = 0;
-        entry.claim = worker && {
-          token: worker.token,
-          hasStarted: false,
-          isPrefetched: given.length >= worker.free,
-          wasLost: wanted === "lost",
-        };
-        if (wanted === "lost") this.#lostMs = nowMs;
-        given.push(`${offset}#${entry.attempts}`);
+    for (const entry of this.#inOrder(lost)) {
+      if (given.length >= max || this.#inFlight >= this.#settings.maxInFlight) break;
+      const [offset, wasLost] = [this.#entries.indexOf(entry), entry.state === "lost"];
+      entry.after = undefined;
+      this.#handedOut = Math.max(this.#handedOut, offset + 1);
+      if (entry.attempts >= this.#settings.maxAttempts) {
+        entry.letter = "dead";
+        this.#finish(entry);
+        continue;
       }
+      entry.state = "claimed";
+      entry.attempts++;
+      entry.untilMs = nowMs + this.#settings.visibilityMs;
+      entry.wakes = 0;
+      entry.claim = worker && {
+        token: worker.token,
+        hasStarted: false,
+        isPrefetched: given.length >= worker.free,
+        wasLost,
+      };
+      if (wasLost) this.#lostMs = nowMs;
+      given.push(`${offset}#${entry.attempts}`);
     }
     this.#store();
     return given.sort((one, other) => parseInt(one) - parseInt(other)).join(" ");
@@ -144,6 +150,7 @@ export class GroupModel {
     entry.hasParked = false;
     entry.isRetried = true;
     entry.untilMs = nowMs + delayMs;
+    this.#moveLast(entry);
     return "ok";
   }
 
@@ -214,6 +221,7 @@ export class GroupModel {
     const entry = this.#entries[claim.offset]!;
     const isClaimed = entry.state === "claimed" && this.holds(claim);
     if (!isClaimed && (entry.state !== "owed" || entry.attempts !== claim.attempts)) return STALE;
+    entry.after = undefined;
     entry.state = isClaimed && entry.claim!.wasLost ? "lost" : "owed";
     entry.claim = undefined;
     entry.attempts--;
@@ -230,6 +238,7 @@ export class GroupModel {
     entry.hasSteps = true;
     entry.hasParked = wakes !== undefined || (delayMs === 0 && entry.hasParked === true);
     entry.untilMs = nowMs + delayMs;
+    this.#moveLast(entry);
     if (!wakes) entry.wakes = 0;
     return "ok";
   }
@@ -279,7 +288,9 @@ export class GroupModel {
    */
   restart(nowMs: number): void {
     this.#lostMs = -Infinity;
+    this.#isQueue = false;
     for (const entry of this.#entries) {
+      this.#moveLast(entry);
       if (entry.state === "parked") [entry.wakes, entry.awaited] = [0, 1];
       if (entry.state === "claimed" || entry.state === "lost") entry.hasParked = !!entry.hasSteps;
       if (entry.state !== "claimed") continue;
@@ -312,6 +323,10 @@ export class GroupModel {
 
   /** Releases lapsed claims. */
   lapse(nowMs: number): void {
+    const byEnd = [...this.#byBackOff].sort((one, other) => one.untilMs - other.untilMs);
+    for (const entry of this.#isQueue ? byEnd : []) {
+      if (entry.state === "delayed" && entry.untilMs <= nowMs) this.#moveLast(entry, this.tail);
+    }
     for (const entry of this.#entries) {
       const { state, claim } = entry;
       if (!["claimed", "delayed", "parked"].includes(state) || entry.untilMs > nowMs) continue;
@@ -327,6 +342,28 @@ export class GroupModel {
       }
     }
     this.#store();
+  }
+
+  #moveLast(entry: Entry, after?: number): void {
+    entry.after = after;
+    this.#byBackOff.delete(entry);
+    this.#byBackOff.add(entry);
+  }
+
+  /** The records that a poll may get, in the order of delivery. */
+  #inOrder(lost: number): Entry[] {
+    const all = this.#entries;
+    const placeOf = (entry: Entry): number => entry.after ?? all.indexOf(entry);
+    return [
+      ...all.filter(({ state }, offset) => state === "lost" && offset === lost),
+      ...all.filter(({ state, after }) => state === "owed" && after === undefined),
+      ...[
+        ...[...this.#byBackOff].filter(({ state, after }) =>
+          state === "owed" && after !== undefined
+        ),
+        ...all.filter(({ state }) => state === "unseen"),
+      ].sort((one, other) => placeOf(one) - placeOf(other)),
+    ];
   }
 
   get #inFlight(): number {
@@ -345,6 +382,7 @@ export class GroupModel {
 
   #finish(entry: Entry): void {
     entry.state = "finished";
+    entry.after = undefined;
     entry.hasParked = false;
     entry.isRetried = false;
     entry.attempts = 0;
