@@ -26,6 +26,10 @@ export const LIMITED = "limited";
 export const WORKED = "worked";
 /** The queue of parent and child jobs (`FlowJobs`). */
 export const FLOWS = "flows";
+/** The queue whose jobs get simultaneous actions (`ContestedJobs`). */
+export const CONTESTED = "contested";
+/** The queue whose oldest jobs keep postponing themselves (`PostponedJobs`). */
+export const POSTPONED = "postponed";
 /** The stream whose records have subjects (`FilteredReaders`). */
 export const TAGGED = "tagged";
 /**
@@ -96,7 +100,9 @@ export class SimulatedCluster {
 
   /** Creates the streams and the cache of the random workload. */
   async createResources(): Promise<void> {
-    for (const stream of [...STREAMS, SCRATCH, TIMED, TAGGED]) await this.createStream(stream);
+    for (const stream of [...STREAMS, SCRATCH, TIMED, TAGGED, CONTESTED, POSTPONED]) {
+      await this.createStream(stream);
+    }
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
     await this.createStream(LIMITED, { retention });

@@ -14,11 +14,13 @@ import { poll, sleep, within } from "../../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "../cluster.ts";
 import { KafkaWorkload } from "../kafka/kafka_workload.ts";
+import { ContestedJobs } from "./contested_jobs.ts";
 import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
 import type { JobWorkers } from "./job_workers.ts";
 import { LimitedJobs } from "./limited_jobs.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
+import { PostponedJobs } from "./postponed_jobs.ts";
 import { ROUTINES } from "./routines.ts";
 import { TimedJobs } from "./timed_jobs.ts";
 import { WorkedJobs } from "./worked_jobs.ts";
@@ -46,7 +48,7 @@ export class Workload {
   readonly #replacedVersions = new Set<bigint | string>();
   /** The cache as its watcher has seen it; `null` once the watch has ended. */
   #watched: Map<string, string | null> | null = new Map();
-  #jobs: readonly (TimedJobs | LimitedJobs | WorkedJobs | FlowJobs)[] = [];
+  #jobs: readonly { readonly problems: readonly string[]; finish(): Promise<void> }[] = [];
   #filtered!: FilteredReaders;
   #workers: JobWorkers | null = null;
   #values = 0;
@@ -175,11 +177,18 @@ export class Workload {
     const limited = new LimitedJobs(this.#cluster, client);
     const worked = new WorkedJobs(this.#cluster, client);
     const flows = new FlowJobs(this.#cluster, client);
+    const contested = new ContestedJobs(this.#cluster, [client, this.#consumers[1]!.client]);
+    const postponed = new PostponedJobs(this.#cluster, client);
     this.#workers = worked.workers;
     worked.workers.alsoWork = (client, host) => flows.work(client, host);
-    this.#jobs = [timed, limited, worked, flows];
+    this.#jobs = [timed, limited, worked, flows, contested, postponed];
     const started = timed.start(this.#consumers[0]!.client);
-    await Promise.all([started, limited.start(), worked.start(), flows.start()]);
+    await Promise.all([
+      started,
+      ...[limited, worked, flows, contested, postponed].map((jobs) => jobs.start()),
+    ]);
+    this.#repeat(500, () => contested.step());
+    this.#repeat(3000, () => postponed.add());
     this.#repeat(1500, () => flows.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(400, () => timed.step());

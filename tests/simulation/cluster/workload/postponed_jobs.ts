@@ -1,0 +1,59 @@
+// Checks that retries are fair (spec/jobs.md §4): while a worker runs, every waiting job of the
+// highest priority starts, although older jobs postpone themselves so often that one is always due.
+
+import type { FelixClient, QueueHandle } from "@felix/client";
+import { CALL_MS } from "../../../cluster/campaign/ground.ts";
+import { sleep } from "../../../support/poll.ts";
+import { POSTPONED, type SimulatedCluster } from "../cluster.ts";
+import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
+
+const CALL = { timeoutMs: CALL_MS };
+const POSTPONING = { jobs: 6, runMs: 500, delayMs: 500 };
+
+export class PostponedJobs {
+  /** Always empty, because a job that does not start ends the run as stalled. */
+  readonly problems: string[] = [];
+  readonly #queue: QueueHandle<"postpones" | "runs", void>;
+  /** With a priority, the broker orders the jobs in lanes. */
+  readonly #options: { priority: number; attempts: number };
+  readonly #unstarted = new Set<string>();
+  #worker!: { stop(): Promise<unknown> };
+  #count = 0;
+
+  constructor({ scheduler: { random } }: SimulatedCluster, client: FelixClient) {
+    this.#queue = client.queue(POSTPONED);
+    this.#options = { priority: random.pick([0, 3]), attempts: 1000 };
+  }
+
+  async start(): Promise<void> {
+    const jobs = Array.from(
+      { length: POSTPONING.jobs },
+      (_, at) => ({ data: "postpones" as const, id: `postpones-${at}`, ...this.#options }),
+    );
+    await eventually("no postponing jobs", () => this.#queue.addMany(jobs, CALL).then(() => null));
+    this.#worker = this.#queue.work(async (job) => {
+      if (job.data === "runs") return void this.#unstarted.delete(job.id);
+      await sleep(POSTPONING.runMs);
+      await job.retryAfter(POSTPONING.delayMs);
+    }, { concurrency: 1, visibilityMs: 6000, onError() {} });
+  }
+
+  async add(): Promise<void> {
+    const id = `runs-${this.#count++}`;
+    this.#unstarted.add(id);
+    await this.#queue.add("runs", { ...CALL, ...this.#options, id }).catch(ignoreFailedCall);
+  }
+
+  async finish(): Promise<void> {
+    await this.add();
+    // A job whose claim was lost may be held back for a further minute.
+    await eventually("postponed jobs starve another", async () => {
+      for (const id of this.#unstarted) {
+        if ((await this.#queue.job(id).info(CALL))?.state === "waiting") return id;
+        this.#unstarted.delete(id);
+      }
+      return null;
+    }, LIVENESS_MS);
+    await this.#worker.stop();
+  }
+}
