@@ -21,6 +21,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["sockets", "sockets/main.ts"],
   ["steady-memory", "steady_memory.ts"],
   ["flows", "queue/flows.ts"],
+  ["backlog", "queue/backlog_rates.ts"],
   ["timer-burst", "queue/timer_burst.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["five-million-jobs", "queue/five_million_jobs.ts"],
