@@ -67,20 +67,17 @@ export class JobActions implements GroupActions {
    * even by an earlier call.
    */
   cancel(group: Group, job: JobReference, force = false): Promise<boolean> {
-    return group.forActions.operate(async () => {
-      const place = await this.#queries.offsetOf(job);
-      if (place !== null) {
-        await this.#jobs.enable();
-        // A job that its worker returns is cancelled in that turn, before a poll can claim it.
-        const end = (attempts?: number) =>
-          endAsCancelled(this.#on, group, place, CAUSES.cancel, attempts);
-        await group.forActions.awaitReturn(place, force, end);
-      } else if (typeof job === "number") return false;
-      return await this.#lock.one(group, job, {
+    const decide = () =>
+      this.#lock.one(group, job, {
         timer: (id, timer) => this.#timers.cancel(id, timer).then(() => true),
         stream: (offset, ids) => this.#cancel(group, offset, force, ids),
         gone: (wasCancelled) => wasCancelled,
       });
+    return group.forActions.operate(async () => {
+      if (await this.#awaitWorker(group, job, force)) return await decide();
+      if (await decide()) return true;
+      // A worker may have prefetched the job while this call waited for its locks.
+      return await this.#awaitWorker(group, job, force) && await decide();
     });
   }
 
@@ -295,6 +292,17 @@ export class JobActions implements GroupActions {
         await completeDead(group, offset, attempts, result);
       }
     });
+  }
+
+  /** Lets a worker return a job that is to be cancelled. Resolves to whether it waited for that. */
+  async #awaitWorker(group: Group, job: JobReference, force: boolean): Promise<boolean> {
+    const offset = await this.#queries.offsetOf(job);
+    if (offset === null) return false;
+    await this.#jobs.enable();
+    // A returned job is cancelled in the same turn, before a poll can claim it.
+    const end = (attempts?: number) =>
+      endAsCancelled(this.#on, group, offset, CAUSES.cancel, attempts);
+    return await group.forActions.awaitReturn(offset, force, end);
   }
 
   async #cancel(group: Group, offset: number, force: boolean, ids: LockedIds): Promise<boolean> {

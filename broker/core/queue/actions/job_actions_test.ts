@@ -2,8 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import { ACTIONS, NAMED, sceneOf } from "../testing/action_table.ts";
-import { GroupWorld } from "../testing/group_fixture.ts";
-import { add, job } from "../testing/job_fixture.ts";
+import { GroupWorld, settled } from "../testing/group_fixture.ts";
+import { add, claim, job } from "../testing/job_fixture.ts";
 
 Deno.test("every way to cancel a dead job frees its id, except a removal", async () => {
   const isTaken = { "cancel": false, "discard": false, "dead retention": false, "remove": true };
@@ -51,4 +51,17 @@ Deno.test("a conditional replacement adds nothing once its timer has changed", a
     const { payload } = (await queries.get(world.group(), NAMED))!;
     assertEquals(new TextDecoder().decode(payload) === "edited", isAdded, name);
   }
+});
+
+Deno.test("a cancel waits for a job that was prefetched while its lock was taken", async () => {
+  const { world, delivery } = await sceneOf("waiting", []);
+  const other = Promise.withResolvers<void>();
+  void world.groups.jobs.locks.run([0], () => other.promise);
+  const cancelled = world.groups.actions.cancel(world.group(), NAMED);
+  await settled();
+  const { token } = await claim(world, 1, { free: 0 });
+  other.resolve();
+  await settled();
+  await world.group().refund({ ...delivery, token });
+  assertEquals([await cancelled, await world.poll(1)], [true, ""]);
 });

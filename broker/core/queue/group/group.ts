@@ -68,9 +68,9 @@ interface ForActions {
   /**
    * If a worker has prefetched the job, waits until it starts the job or returns it by `refund`.
    * If the job has resumed, waits without `force` for it to park again: it may only be checking on
-   * its wait. A job that is returned goes to `end`.
+   * its wait. A job that is returned goes to `end`. Resolves to whether it waited.
    */
-  awaitReturn(offset: number, force: boolean, end: EndReturned): Promise<void>;
+  awaitReturn(offset: number, force: boolean, end: EndReturned): Promise<boolean>;
 }
 
 /** One group on one shard; made by `ShardGroups`. */
@@ -495,11 +495,11 @@ export class Group {
     });
   }
 
-  async #awaitReturn(offset: number, force: boolean, end: EndReturned): Promise<void> {
+  async #awaitReturn(offset: number, force: boolean, end: EndReturned): Promise<boolean> {
     const { tracker } = this.#current();
     const held = tracker.held.get(offset);
     const mayPark = !force && tracker.isResumed(offset);
-    if (held?.state !== "claimed" || (held.phase !== "prefetched" && !mayPark)) return;
+    if (held?.state !== "claimed" || (held.phase !== "prefetched" && !mayPark)) return false;
     const { nowMs, after } = this.#on.environment;
     const endMs = held.sinceMs + (mayPark ? RESUMED_MS : REPORTED_MS);
     const cancel = this.#cancels.get(offset) ?? { over: Promise.withResolvers<void>(), end };
@@ -509,6 +509,7 @@ export class Group {
     stop();
     this.#cancels.delete(offset);
     await cancel.ended;
+    return true;
   }
 
   #hasWork(): boolean {
