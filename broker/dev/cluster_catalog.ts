@@ -11,6 +11,8 @@ const REPLICATED = { consistency: "Quorum", replication_factor: 3 };
 const LEDGER = { name: "ledger", shards: 4, ...REPLICATED };
 /** The name of the built-in cache that is replicated. */
 const REPLICATED_CACHE = "sessions";
+/** Its display name while it has one replica, because a single broker has created it. */
+const UNREPLICATED = "sessions of one broker";
 
 /**
  * Waits for `brokers` live brokers, creates the missing resources, and returns all names. With
@@ -24,11 +26,11 @@ export async function createCatalog(
 ): Promise<{ readonly streams: readonly string[]; readonly caches: readonly string[] }> {
   const ask = (method: string, path: string, body?: object) =>
     askControlPlane(urls, token, method, path, body);
-  /** Returns whether it was missing. One that exists keeps its settings. */
-  const create = async (path: string, name: string, body: object): Promise<boolean> => {
-    if ((await ask("GET", `${path}/${name}`)).ok) return false;
+  /** A resource that exists keeps its settings. */
+  const create = async (path: string, name: string, body: object): Promise<void> => {
+    if ((await ask("GET", `${path}/${name}`)).ok) return;
     const { ok, status, text } = await ask("POST", path, body);
-    if (ok || status === 409) return ok;
+    if (ok || status === 409) return;
     throw new ClusterFailed(`the control plane refused ${path}: ${text}`);
   };
   for (let live = 0; live < brokers;) {
@@ -46,18 +48,18 @@ export async function createCatalog(
   const namespaces = `/v1/tenants/${TENANT}/namespaces`;
   const root = `${namespaces}/${NAMESPACE}`;
   await create(namespaces, NAMESPACE, { namespace: NAMESPACE, display_name: "" });
-  let isNewCluster = false;
   for (const { name, ...settings } of streams) {
     const body = { stream: name, kind: "Stream", ...settings, delivery: "AtLeastOnce", durable };
-    if (await create(`${root}/streams`, name, body)) isNewCluster ||= name === LEDGER.name;
+    await create(`${root}/streams`, name, body);
   }
   for (const { name, shards } of caches) {
-    const replication = replicates && name === REPLICATED_CACHE && REPLICATED;
-    const isNew = await create(`${root}/caches`, name, { cache: name, shards, ...replication });
-    // A single broker has created it in this folder, with one replica.
-    if (replication && isNewCluster && !isNew) {
-      await ask("PATCH", `${root}/caches/${name}`, replication);
-    }
+    const own = name === REPLICATED_CACHE &&
+      (replicates ? REPLICATED : { display_name: UNREPLICATED });
+    await create(`${root}/caches`, name, { cache: name, shards, ...own });
+  }
+  const cache = `${root}/caches/${REPLICATED_CACHE}`;
+  if (replicates && JSON.parse((await ask("GET", cache)).text).display_name === UNREPLICATED) {
+    await ask("PATCH", cache, { ...REPLICATED, display_name: REPLICATED_CACHE });
   }
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return { streams: names(streams), caches: names(caches) };
