@@ -179,6 +179,17 @@ test("a restart keeps the value of a wait that lost a race, if asked to", async 
   assertEquals(await (await queue.add(0)).result(SOON), 1);
 });
 
+test("a job that is postponed without a delay lets the others start", async (queue) => {
+  await queue.configure({ concurrency: 1 });
+  const [first] = await queue.addMany([{ data: "postponed" }, { data: "other" }]);
+  const runs: unknown[] = [];
+  await using _ = queue.work(async (job) => {
+    if (runs.push(job.data) === 1) await job.retryAfter(0);
+  });
+  await first!.result(SOON);
+  assertEquals(runs, ["postponed", "other", "postponed"]);
+});
+
 test("a restart with too much data is not tried again", async (queue) => {
   await using _ = queue.work((job) => job.restart("x".repeat(2 ** 20)));
   const job = await queue.add(null);

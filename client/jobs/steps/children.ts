@@ -156,7 +156,7 @@ export function openChildren(store: StepStore): [name: string, set: ChildSet][] 
 export async function retryChildren(jobs: Jobs, set: ChildSet): Promise<void> {
   const link = linkTo(jobs, set);
   await forEachEnded(link, set, async (job, _, shard) => {
-    if (job?.state === "dead") await link.group.redrive({ shard, offset: job.offset! });
+    if (job?.state === "dead") await link.redrive({ shard, offset: job.offset! }, {});
   }).catch((error) => {
     // If their queue is gone, the call itself reports that.
     if (!(error instanceof NotFoundError)) throw error;

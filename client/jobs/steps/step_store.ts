@@ -293,7 +293,9 @@ export class StepStore {
     untilMs: number,
     how: Pick<JobParkMessage, "wakes" | "whole_key">,
   ): Promise<unknown> {
-    const delay_ms = BigInt(Math.max(0, Math.ceil(untilMs - this.nowMs)));
+    // A job without any delay would keep its place, so `retryAfter(0)` would starve the others.
+    const minMs = how.wakes === undefined ? 1 : 0;
+    const delay_ms = BigInt(Math.max(minMs, Math.ceil(untilMs - this.nowMs)));
     return this.#link.jobs.groups.settles.settle({
       ...this.#request(claim),
       answer: "cache_ok",
