@@ -2,6 +2,7 @@
 
 import { connect } from "@felix/client";
 import { assertEquals, assertStringIncludes } from "@std/assert";
+import { startDevCluster } from "../support/clusters/dev_cluster.ts";
 import { done, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -89,4 +90,9 @@ Deno.test("the two tasks provide what the development broker does", async () => 
   const logs = [planes, broker].map(({ stdout, stderr }) => stdout + stderr).join("");
   assertEquals(logs.match(/.*"(level|outcome)":"error".*/g), null);
   assertEquals([await broker.stop(), await planes.stop()], [0, 0]);
+
+  // The guide's failover needs this cache on every broker.
+  await Deno.remove(`${folder.path}/.felix/dev.json`).catch(() => {});
+  await using _cluster = await startDevCluster(`${folder.path}/.felix`);
+  assertStringIncludes(await done(felix, "cache show sessions --json"), '"replication_factor":3');
 });
