@@ -43,10 +43,15 @@ function hasInstance(this: { readonly prototype: object }, value: unknown): bool
   return uncertain.get(value)?.(this.prototype) ? unwatched(test) : test();
 }
 
+/** What `toJSON` returns for a copy. That is for a log, so it does not count as a look. */
+function serialized(copy: object, { toJSON }: { toJSON?: () => unknown }): unknown {
+  return unwatched(() => JSON.parse(JSON.stringify(toJSON?.call(copy) ?? { ...copy })));
+}
+
 /** Watches the copy of one error, with its causes, until `end`. */
 export class ErrorWatch {
-  /** Whether the handler has looked at something that the copy lacks. */
-  hasLooked = false;
+  /** The first thing that the handler has looked at and the copy lacks, for a message. */
+  lookedAt: string | undefined;
   readonly #errors: Error[] = [];
 
   /** Watches the members and the class of `error`. `plain` builds a copy for `console.log`. */
@@ -56,7 +61,10 @@ export class ErrorWatch {
       const value = name === "cause" ? member.value : this.#data(member.value, gaps);
       const set = (value: unknown) => Object.defineProperty(error, name, { ...member, value });
       if (!gaps.lacks(name, value)) set(value);
-      else Object.defineProperty(error, name, { get: () => (this.#look(), value), set });
+      else {Object.defineProperty(error, name, {
+          get: () => (this.#look(`its member "${name}"`), value),
+          set,
+        });}
     }
     const prototype = this.#prototype(Object.getPrototypeOf(error), gaps, plain);
     inserted.add(prototype);
@@ -71,7 +79,7 @@ export class ErrorWatch {
   /** Returns what to throw for a partial copy of a value that is no error. */
   thrown(value: unknown, gaps: Gaps): unknown {
     // Text cannot be watched.
-    if (typeof value === "string") this.#look();
+    if (typeof value === "string") this.#look("its whole text");
     if (value !== undefined) return this.#data(value, gaps);
     const nothing = { lacks: () => true, isRightFor: () => false };
     return Object.create(this.#prototype(Object.prototype, nothing, () => ({})));
@@ -83,8 +91,8 @@ export class ErrorWatch {
     Reflect.deleteProperty(Error, Symbol.hasInstance);
   }
 
-  #look(): void {
-    this.hasLooked ||= !isQuiet;
+  #look(what: string): void {
+    if (!isQuiet) this.lookedAt ??= what;
   }
 
   /** A prototype in front of `real` that sees tests of the class, and reads of absent members. */
@@ -92,13 +100,16 @@ export class ErrorWatch {
     const [traps, isUncertain] = [this.#traps(gaps), gaps.isRightFor !== undefined];
     return new Proxy(Object.create(real), {
       ...traps,
-      getPrototypeOf: () => (isUncertain && this.#look(), real),
+      getPrototypeOf: () => (isUncertain && this.#look("its class"), real),
       get: (target, name, receiver) => {
-        if (name === "constructor" && isUncertain) this.#look();
+        if (name === "constructor" && isUncertain) this.#look("its class");
+        if (name === "toJSON" && (name in real || gaps.lacks(name, undefined))) {
+          return () => serialized(receiver, real);
+        }
         if (name !== INSPECT) return traps.get(target, name, receiver);
         // The runtime reads `constructor` between getting this function and calling it.
-        const { hasLooked } = this;
-        return () => (this.hasLooked = hasLooked, plain());
+        const { lookedAt } = this;
+        return () => (this.lookedAt = lookedAt, plain());
       },
     });
   }
@@ -115,7 +126,7 @@ export class ErrorWatch {
   #traps(gaps: Gaps): Required<Pick<ProxyHandler<object>, "get" | "has">> {
     const seen = (name: string | symbol, value: unknown): unknown => {
       if (typeof name === "string" && !PROBED.includes(name) && gaps.lacks(name, value)) {
-        this.#look();
+        this.#look(`its member "${name}"`);
       }
       return value;
     };

@@ -28,7 +28,7 @@ function onCopy(thrown: unknown, use: Use, listed: any[] = [Declined], isOld = f
   const watch = new ErrorWatch();
   try {
     const seen = use(new StoredErrors(listed, () => {}).decode(bytes, watch).error);
-    return { seen, hasLooked: watch.hasLooked };
+    return { seen, hasLooked: watch.lookedAt !== undefined };
   } finally {
     watch.end();
   }
@@ -90,4 +90,22 @@ Deno.test("a read differs from the original only if it is noticed", () => {
     }),
     { numRuns: 1000 },
   );
+});
+
+Deno.test("a short body is stored whole, and `toJSON` is no look", () => {
+  class ClientError extends HttpError {
+    toJSON() {
+      return { body: this.body, request: this.request };
+    }
+  }
+  const data = { errors: [{ detail: { code: "declined", text: ".".repeat(200) } }] };
+  const original = Object.assign(new ClientError(), {
+    data,
+    response: { data, socket: new Map() },
+  });
+  const use: Use = (error) =>
+    JSON.stringify([error, error.toJSON()]) && JSON.stringify([error.data, error.response.data]);
+  for (const listed of [[], [ClientError]]) {
+    assertEquals(onCopy(original, use, listed), { seen: use(original), hasLooked: false });
+  }
 });

@@ -454,7 +454,7 @@ export class HandlerRun {
     this.#isConcluded = true;
     const { store, worker: { link } } = this;
     this.order.stop();
-    this.failures.endWatches();
+    for (const warning of this.failures.endWatches()) this.worker.warn?.(this.#id, warning);
     for (const span of this.#spans) span.end({ "felix.step.outcome": "unfinished" });
     await this.reports.stored;
     let unneeded: ReturnType<typeof openChildren> = [];

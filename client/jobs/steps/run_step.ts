@@ -66,7 +66,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         before = entry;
         continue;
       }
-      const replayed = thrown ? undefined : failures.watch();
+      const replayed = thrown ? undefined : failures.watch(name);
       const { error } = thrown ?? errors.decode(entry.data!, replayed);
       const failure = failures.add({ call, entry, error, replayed });
       await order.finish(call, entry.position, storing);

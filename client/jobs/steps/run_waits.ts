@@ -18,6 +18,7 @@ import { type Entry, stepLimit } from "./step_store.ts";
 
 export async function runSleep(run: HandlerRun, name: string, delayMs: number): Promise<void> {
   const { store, order } = run;
+  refuse(typeof name === "string" ? null : "sleep takes a name, and then the delay", "job.sleep");
   const checkedMs = delayOf(delayMs, "job.sleep");
   return await run.call(name, "sleep", async (call) => {
     const untilMs = (store.first(name, "sleep") ?? await begin(run, call, name, "sleep", checkedMs))
@@ -160,7 +161,7 @@ async function settle<Result>(
       call,
       entry,
       error,
-      ...isReplayed && { replayed: failures.watch() },
+      ...isReplayed && { replayed: failures.watch(entry.name) },
     });
     await order.finish(call, entry.position, preparing);
     return { error, failure };

@@ -10,6 +10,8 @@ import { isError } from "../../internal/realm.ts";
 
 /** Levels of `cause` that are searched for a call's error. */
 const MAX_CAUSES = 8;
+const CURE = "list its class in the worker's `errors` and give it a `name`, or catch the error " +
+  "inside the step and return what you need";
 
 export interface Failure {
   readonly call: Call;
@@ -28,7 +30,7 @@ export class StepFailures {
   /** The names of the calls that this run has made. */
   readonly #called = new Set<string>();
   readonly #all = new Set<Failure>();
-  readonly #watches: ErrorWatch[] = [];
+  readonly #watches: [name: string, ErrorWatch][] = [];
   #calls = 0;
   /** The failure that the handler got last, unless another call has settled since. */
   #latest: Failure | undefined;
@@ -43,14 +45,21 @@ export class StepFailures {
     return failure;
   }
 
-  /** A watch for an error that is rebuilt; it lasts until `endWatches`. */
-  watch(): ErrorWatch {
-    this.#watches.push(new ErrorWatch());
-    return this.#watches.at(-1)!;
+  /** A watch for the rebuilt error of the call `name`; it lasts until `endWatches`. */
+  watch(name: string): ErrorWatch {
+    const watch = new ErrorWatch();
+    this.#watches.push([name, watch]);
+    return watch;
   }
 
-  endWatches(): void {
-    for (const watch of this.#watches.splice(0)) watch.end();
+  /** Ends the watches, and returns a warning for each that has noticed a look. */
+  endWatches(): string[] {
+    return this.#watches.splice(0).flatMap(([name, watch]) => {
+      watch.end();
+      return watch.lookedAt
+        ? `${lacking(name, watch)}, so it may take another branch: ${CURE}`
+        : [];
+    });
   }
 
   /** Notes that the handler has made a call. */
@@ -88,7 +97,7 @@ export class StepFailures {
    */
   misleading(outer: Call | undefined): Failure | undefined {
     const partial = [...this.#all].filter(({ replayed, callsBefore, call }) =>
-      replayed?.hasLooked && callsBefore !== undefined && call.outer === outer
+      replayed?.lookedAt && callsBefore !== undefined && call.outer === outer
     ).sort((one, other) => one.entry.position - other.entry.position);
     const missed = partial[0] && this.#missedAfter(partial[0].entry)
       .find((each) => each.in === (outer?.name ?? "") && !this.#followsRetried(each));
@@ -101,7 +110,7 @@ export class StepFailures {
    */
   unrecognized(error: unknown, wasLost = false): Failure | undefined {
     return this.#causing(error).find((each) =>
-      each.replayed?.hasLooked && (each === this.misleading(each.call.outer) ||
+      each.replayed?.lookedAt && (each === this.misleading(each.call.outer) ||
         !this.#isPassed(each) && !isFinal(each) &&
           (wasLost || this.#missedAfter(each.entry).length > 0))
     );
@@ -185,12 +194,15 @@ export class StepFailures {
 }
 
 /** The error that ends a job whose handler took another branch on the copy of a step's error. */
-export function strayed({ entry, error: cause }: Failure): InvalidArgumentError {
-  const message = `the handler treats the stored copy of the error of "${entry.name}" unlike the ` +
-    "original: list its class in the worker's `errors` and give it a `name`, or test only a " +
-    "short member such as `code`; then retry the job";
+export function strayed({ entry, replayed, error: cause }: Failure): InvalidArgumentError {
+  const message = `${lacking(entry.name, replayed!)}, and has left its stored path: ${CURE}; ` +
+    "then retry the job";
   const detail = { reason: "step_error" };
   return new InvalidArgumentError({ message, operation: "job.step", detail, cause });
+}
+
+function lacking(name: string, { lookedAt }: ErrorWatch): string {
+  return `the handler uses what the stored copy of the error of "${name}" lacks (${lookedAt})`;
 }
 
 function causesOf(error: Error): unknown[] {

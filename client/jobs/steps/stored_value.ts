@@ -52,12 +52,18 @@ interface KnownClass extends ClassMark {
 class Copier {
   /** The names of the members that were left out or shortened. */
   readonly cut = new Set<string>();
+  #valuesLeft: number;
+
+  constructor(maxValues = Infinity) {
+    this.#valuesLeft = maxValues;
+  }
 
   get isPartial(): boolean {
     return this.cut.size > 0;
   }
 
   copy(value: unknown, depth: number, name = ""): unknown {
+    if (this.#valuesLeft-- <= 0) depth = 0;
     if (typeof value === "bigint") return { [TAG]: "bigint", text: `${value}` };
     if (isDate(value)) return { [TAG]: "Date", text: value.toJSON() };
     if (value === null || !["object", "function", "symbol"].includes(typeof value)) return value;
@@ -71,6 +77,17 @@ class Copier {
       );
     }
     this.cut.add(name);
+    return undefined;
+  }
+}
+
+/** An exact copy of `value`, however deep; `undefined` unless it is plain data that is short. */
+function wholeCopy(value: unknown, maxLength: number): unknown {
+  try {
+    const copier = new Copier(maxLength / 2);
+    const copy = copier.copy(value, 32);
+    return copier.isPartial || JSON.stringify(copy).length > maxLength ? undefined : copy;
+  } catch {
     return undefined;
   }
 }
@@ -172,7 +189,7 @@ export class StoredErrors {
         // JSON has `null` for what was cut from an array.
         : value === null
         ? /^\d+$/.test(name)
-        : name === "errors";
+        : name === "errors" && classes.includes("AggregateError");
     // A listed class is found again, unless a minifier or a rename has changed its name.
     const findsListed = classes.length > 0 &&
       classes.every((name, at) =>
@@ -200,7 +217,7 @@ export class StoredErrors {
       return kept;
     };
     const member = (name: string, value: unknown, maxLength = ERROR.length): unknown => {
-      const copy = copier.copy(value, ERROR.depth, name);
+      const copy = wholeCopy(value, maxLength) ?? copier.copy(value, ERROR.depth, name);
       if ((JSON.stringify(copy)?.length ?? 0) <= maxLength) return copy;
       cut.add(name);
       if (typeof copy === "string") return copy.slice(0, maxLength);
@@ -221,6 +238,12 @@ export class StoredErrors {
       ...first(all).map(([key, value]) => [key, member(key, value)]),
       ["message", member("message", message, ERROR.messageLength)],
     ]);
+    // An HTTP client's `response` is never plain data, but handlers branch on its body.
+    for (const body of isPlain(Object(members["response"] ?? 0)) ? ["data", "body"] : []) {
+      const { response } = thrown as { response?: Record<string, unknown> };
+      const copy = wholeCopy(response?.[body], ERROR.length);
+      if (copy !== undefined) members["response"][body] = copy;
+    }
     const known = [...prototypesOf(thrown), Error.prototype].map((each) => this.#classOf(each));
     const classes = known.map(({ name }) => name);
     const isAggregate = classes.includes("AggregateError");
