@@ -4,6 +4,7 @@
 
 import type { BytesLike } from "../types.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
+import { typeOf } from "./option_names.ts";
 import { isArrayBuffer, isBytes } from "./realm.ts";
 
 const encoder = new TextEncoder();
@@ -16,7 +17,7 @@ export function toBytes(value: BytesLike, operation: string): Uint8Array {
   if (isBytes(value)) return value;
   if (isArrayBuffer(value)) return new Uint8Array(value);
   throw new InvalidArgumentError({
-    message: "bytes must be a Uint8Array, an ArrayBuffer or a string",
+    message: "bytes must be a Uint8Array, an ArrayBuffer or a string, as from JSON.stringify",
     operation,
   });
 }
@@ -37,7 +38,7 @@ const NAME_BYTES = 0xffff;
 /** Requires a well-formed string. @throws {InvalidArgumentError} */
 export function requireText(value: string, what: string, operation: string): string {
   if (typeof value === "string" && value.isWellFormed()) return value;
-  const wrong = typeof value === "string" ? "a string with a lone surrogate" : `a ${typeof value}`;
+  const wrong = typeof value === "string" ? "a string with a lone surrogate" : typeOf(value);
   throw new InvalidArgumentError({ message: `${what} must be text, not ${wrong}`, operation });
 }
 

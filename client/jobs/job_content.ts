@@ -188,6 +188,7 @@ export function contentOf(
   }
   if (attempts !== undefined) job.attempts = whole(attempts, "attempts", 1, 0xffff, operation);
   if (dedupeMs !== undefined) job.dedupe_ms = milliseconds(dedupeMs, "dedupeMs", operation);
+  if (typeof at === "string") refuse("at must be a number or a Date, not a string", operation);
   if (at !== undefined) job.at_ms = milliseconds(at?.valueOf(), "at", operation);
   // Treat a negative delay as 0: one that was computed from a deadline may be negative.
   if (Number.isFinite(delayMs)) delayMs = Math.max(delayMs!, 0);

@@ -183,9 +183,9 @@ export class FelixStream implements StreamHandle {
   ): Promise<PublishResult> {
     this.#parts.core.hooks.optionNames.check("publishBatch", options, known.PUBLISH);
     try {
-      if (payloads.length === 0) {
+      if (!Array.isArray(payloads) || payloads.length === 0) {
         throw new InvalidArgumentError({
-          message: "a batch must not be empty",
+          message: "a batch must be an array, and must not be empty",
           operation: "publishBatch",
         });
       }

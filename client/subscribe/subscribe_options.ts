@@ -115,7 +115,7 @@ export function resolveSubscribe(
       ? start < 0n || start >= 2n ** 64n
       : start !== "latest" && start !== "earliest"
   ) {
-    refuse(`start must be "latest", "earliest" or an offset, not ${start}`);
+    refuse(`start must be "latest", "earliest" or an offset such as 0n, not ${start}`);
   }
   const buffer = { ...defaults.buffer, ...options.buffer };
   const capacity = options.queueCapacity;

@@ -35,7 +35,7 @@ and leave out the two BIND variables:
       --node-id $n --data-dir .felix/member-$n --cluster-id trial --initial-cluster-state new &
   done
 
-controlplane/README.md lists all settings.
+docs/cluster-manual.md shows how brokers join it, and controlplane/README.md lists all settings.
 `;
 
 export type Command =

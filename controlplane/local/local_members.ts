@@ -44,7 +44,8 @@ export function openLocalGroup(
     const group = JSON.parse(Deno.readTextFileSync(path)) as LocalGroup;
     if (group.members.length === count) return group;
     const found = `${directory} holds a control plane of ${group.members.length}, not ${count}`;
-    throw new ConfigError("bad_value", `${found}; use another --state`);
+    const flag = count === 1 ? "add --peers" : "leave out --peers";
+    throw new ConfigError("bad_value", `${found}; ${flag}, or use another --state`);
   } catch (error) {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
   }

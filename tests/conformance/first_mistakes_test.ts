@@ -6,6 +6,7 @@ import { InvalidArgumentError, JobError, NotFoundError } from "@felix/client/err
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
+import { poll } from "../support/poll.ts";
 import type { DevBroker } from "../support/servers.ts";
 
 function withWarnings(run: (client: FelixClient, warnings: string[]) => Promise<void>) {
@@ -81,6 +82,14 @@ testsOnOneBroker("first mistakes", { durable: true }, {
     await assertRejects(() => connect(address), InvalidArgumentError, "not a string");
     assertThrows(() => new AdminClient(address), InvalidArgumentError, "not a string");
     assertThrows(() => client.group("events", "g").consume(wrong({})), InvalidArgumentError);
+    const stream = client.stream("events");
+    const advice: Record<string, () => Promise<unknown>> = {
+      "an array": () => stream.publishBatch(wrong("abc")),
+      "JSON.stringify": () => stream.publish(wrong({ a: 1 })),
+      "0n": () => stream.subscribe({ start: wrong(0) }),
+      "at must be a number or a Date": () => client.queue("events").add(1, { at: wrong("2030") }),
+    };
+    for (const text in advice) await assertRejects(advice[text]!, InvalidArgumentError, text);
   }),
 
   "a missing queue, stream or cache says how to create it": withWarnings(async (client) => {
@@ -89,6 +98,19 @@ testsOnOneBroker("first mistakes", { durable: true }, {
       assertRejects(() => client.stream("none").publish("1"), NotFoundError, "stream create"),
       assertRejects(() => client.cache("none").get("k"), NotFoundError, "cache create"),
     ]);
+  }),
+
+  "a replay that reads what an error's copy lacks warns": withWarnings(async (client, warnings) => {
+    const [queue, error] = [client.queue("events"), Object.assign(new Error(), { socket: wrong })];
+    await using _worker = queue.work(async (job) => {
+      await job.step("call", () => Promise.reject(error)).catch(({ socket }) => socket);
+      await job.waitFor("go");
+    });
+    const job = await queue.add(null);
+    await poll(async () => (await job.info())?.state === "parked");
+    await job.send("go", true);
+    await job.result();
+    assertMatch(warnings.join(), /error of "call" lacks \(its member "socket"\)/);
   }),
 
   "only a worker without onError logs dead jobs": withWarnings(async (client, warnings) => {

@@ -97,7 +97,7 @@ export class GroupTracker {
   readonly #held = new Map<number, Held>();
   /** The ready offsets that await redelivery. */
   readonly #owed = new OffsetSet();
-  /** The same offsets in the order of delivery, which applies unless the group has lanes. */
+  /** The offsets of `#owed` in their order of delivery, unless the group has lanes. */
   readonly #redeliveries = new Redeliveries();
   /**
    * The log, once a queue's worker has polled. From then on, a job whose back-off ends goes after
