@@ -5,6 +5,7 @@ import type { ConnectionSettings } from "../defaults.ts";
 import { endedError } from "../ended.ts";
 import type { ByteStream, CloseInfo, Connection } from "../transport.ts";
 import { Inbox } from "../inbox.ts";
+import { type MemoryLink, PACKET_BYTES } from "./memory_link.ts";
 import { MemoryStream } from "./memory_stream.ts";
 
 const RETRANSMIT_MS = 200;
@@ -19,6 +20,8 @@ export interface MemoryHost {
   after(delayMs: number, task: () => void): void;
   /** Milliseconds that a packet sent now takes to reach `to`; `null` if it is lost. */
   latencyMs(to: MemoryHost): number | null;
+  /** The link that limits the bandwidth to `to`; without one it is unlimited. */
+  linkTo?(to: MemoryHost): MemoryLink | undefined;
 }
 
 /** One side of a connection. */
@@ -46,6 +49,8 @@ export class MemoryConnection implements Connection {
     maxUnidirectionalStreams: new Streams(),
   };
   readonly #open = new Set<MemoryStream>();
+  /** Packets that wait for bandwidth. As over TCP, all streams share this queue. */
+  readonly #queued: { readonly packet: () => void; readonly bytes: number }[] = [];
   readonly #unsent: (() => void)[] = [];
   readonly #inFlight: (() => void)[][] = [];
   #peer: MemoryConnection = this;
@@ -96,12 +101,39 @@ export class MemoryConnection implements Connection {
   }
 
   close(applicationCode = 0, reason = ""): void {
-    this.send(() => this.#peer.#finish({ by: "peer", applicationCode, reason }));
+    this.#depart(() => this.#peer.#finish({ by: "peer", applicationCode, reason }));
     this.#finish({ by: "local", applicationCode, reason });
   }
 
   /** Runs `packet` in the peer's process when it arrives there. */
-  send(packet: () => void): void {
+  send(packet: () => void, bytes = 0): void {
+    if (this.#end !== null) return;
+    if (this.#queued.length === 0 && this.#link === undefined) this.#depart(packet);
+    else if (this.#queued.push({ packet, bytes }) === 1) this.#enterLink();
+  }
+
+  get #link(): MemoryLink | undefined {
+    return this.#local.host.linkTo?.(this.#peer.#local.host);
+  }
+
+  readonly #packetBytes = (): number => this.#link === undefined ? Infinity : PACKET_BYTES;
+
+  /** Queues as many of the waiting packets on the link as fit into one. */
+  #enterLink(): void {
+    const { host } = this.#local;
+    let [count, total] = [0, 0];
+    for (const { bytes } of this.#queued) {
+      if (count > 0 && total + bytes > PACKET_BYTES) break;
+      count++;
+      total += bytes;
+    }
+    host.after(this.#link?.enqueue(total, host.nowMs()) ?? 0, () => {
+      for (const { packet } of this.#queued.splice(0, count)) this.#depart(packet);
+      if (this.#end === null && this.#queued.length > 0) this.#enterLink();
+    });
+  }
+
+  #depart(packet: () => void): void {
     if (this.#end === null && this.#unsent.push(packet) === 1) this.#transmit();
   }
 
@@ -135,7 +167,8 @@ export class MemoryConnection implements Connection {
     // As in QUIC, the peer learns of a stream when its first packet arrives.
     let isAnnounced = false;
     const near: MemoryStream = new MemoryStream({
-      send: (packet) =>
+      packetBytes: this.#packetBytes,
+      send: (packet, bytes) =>
         this.send(() => {
           if (!isAnnounced) {
             isAnnounced = true;
@@ -143,11 +176,12 @@ export class MemoryConnection implements Connection {
             peer.#kinds[kind].incoming.put(far);
           }
           packet(far);
-        }),
+        }, bytes),
       release: () => this.#open.delete(near),
     }, isOneWay ? "write" : "both");
     const far: MemoryStream = new MemoryStream({
-      send: (packet) => peer.send(() => packet(near)),
+      packetBytes: peer.#packetBytes,
+      send: (packet, bytes) => peer.send(() => packet(near), bytes),
       release: () => {
         if (peer.#open.delete(far)) peer.send(() => streams.credits.put(true));
       },

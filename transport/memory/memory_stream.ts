@@ -9,7 +9,9 @@ const WINDOW_BYTES = 1024 * 1024;
 /** A stream's interface to its connection. */
 export interface StreamCarrier {
   /** Delivers a simulated packet: on arrival, `packet` is called with the stream's other end. */
-  send(packet: (remote: MemoryStream) => void): void;
+  send(packet: (remote: MemoryStream) => void, bytes: number): void;
+  /** Maximum payload of a packet. */
+  packetBytes(): number;
   /** Called when both halves have ended, possibly more than once. */
   release(): void;
 }
@@ -65,7 +67,11 @@ export class MemoryStream implements ByteStream {
       if (bytes.length === 0) return;
       const copy = new Uint8Array(bytes);
       this.#creditBytes -= copy.length;
-      this.#send((remote) => remote.#received.push(copy));
+      const packetBytes = this.#carrier.packetBytes();
+      for (let at = 0; at < copy.length; at += packetBytes) {
+        const part = copy.length <= packetBytes ? copy : copy.subarray(at, at + packetBytes);
+        this.#send((remote) => remote.#received.push(part), part.length);
+      }
     });
   }
 
@@ -107,11 +113,11 @@ export class MemoryStream implements ByteStream {
     return into.subarray(0, length);
   }
 
-  #send(packet: (remote: MemoryStream) => void): void {
+  #send(packet: (remote: MemoryStream) => void, bytes = 0): void {
     this.#carrier.send((remote) => {
       packet(remote);
       remote.#changed();
-    });
+    }, bytes);
   }
 
   #nextChange(): Promise<void> {

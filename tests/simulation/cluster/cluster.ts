@@ -186,6 +186,7 @@ export class SimulatedCluster {
     for (const broker of this.brokers) {
       broker.process.resume();
       broker.process.delaysMs.clear();
+      broker.process.links.clear();
       broker.volume.isHung = false;
       broker.volume.disk.capacityBytes = Infinity;
       broker.start();

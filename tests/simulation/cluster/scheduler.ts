@@ -2,7 +2,7 @@
 // of its microtasks; the async context says which process the running code belongs to.
 
 import { MemoryNetwork } from "@felix/transport/memory";
-import type { MemoryHost } from "@felix/transport/memory";
+import type { MemoryHost, MemoryLink } from "@felix/transport/memory";
 import { AsyncLocalStorage } from "node:async_hooks";
 import { createHash } from "node:crypto";
 import { setImmediate } from "node:timers";
@@ -84,6 +84,8 @@ export class SimulatedProcess implements MemoryHost {
   wallOffsetMs = 0;
   /** Extra latency of this process's packets, by receiver name. */
   readonly delaysMs = new Map<string, number>();
+  /** The links that limit this process's bandwidth, by receiver name. */
+  readonly links = new Map<string, MemoryLink>();
   #clock = { rate: 1, offsetMs: 0 };
   #state: "running" | "paused" | "dead" = "running";
   readonly #backlog: (() => void)[] = [];
@@ -128,6 +130,10 @@ export class SimulatedProcess implements MemoryHost {
   latencyMs(to: SimulatedProcess): number | null {
     const usualMs = this.isDead ? null : this.scheduler.latencyMs(this.name, to.name);
     return usualMs === null ? null : usualMs + (this.delaysMs.get(to.name) ?? 0);
+  }
+
+  linkTo(to: SimulatedProcess): MemoryLink | undefined {
+    return this.links.get(to.name);
   }
 
   /** Reports an error that would end a real process. */
