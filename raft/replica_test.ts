@@ -357,3 +357,28 @@ Deno.test("replica: after `everyBytes` of entries, a snapshot replaces the whole
   assertEquals(replica.core.snapshot!.index, replica.applied);
   assertEquals(replica.core.state.log.before.index, replica.applied);
 });
+
+Deno.test("a large probe or snapshot chunk is repeated only once it is known to be lost", () => {
+  for (const snapshots of [NEVER, EVERY_TEN]) {
+    const all = machines(3);
+    const group = new ReplicaGroup(all, snapshots);
+    group.elect(1);
+    group.stop(3);
+    for (let sequence = 1; sequence <= 12; sequence++) {
+      group.propose(1, sealed(put(`${sequence}`, "x".repeat(10_000)), { sequence }));
+    }
+    const late = new KeyValueMachine();
+    group.start(3, late);
+    let large = 0;
+    group.delivers = (message) => {
+      if (message.to !== 3) return true;
+      if ("data" in message || "entries" in message && message.entries.length > 0) large++;
+      return large === 0;
+    };
+    for (let beat = 0; beat < 20; beat++) group.wait();
+    assertEquals(large, 1);
+    group.delivers = () => true;
+    for (let beat = 0; beat < 5; beat++) group.wait();
+    assertEquals(saved(late), saved(all[0]!));
+  }
+});

@@ -26,6 +26,8 @@ export class Progress {
   /** The last entry index of each batch in flight. */
   inflight: number[] = [];
   transfer: SnapshotTransfer | null = null;
+  /** The round in which the last batch or chunk was sent, if it was large; otherwise -1. */
+  largeRound = -1;
   /** When the follower last responded in this term. */
   heardMs: number;
   /** The latest heartbeat round that the follower answered. */
@@ -55,6 +57,14 @@ export class Progress {
     if (this.state === "snapshot") return false;
     const max = full && this.state === "replicate" ? MAX_INFLIGHT : 1;
     return this.inflight.length < max;
+  }
+
+  /**
+   * Whether a large batch or chunk may still be on its way. Once the follower has answered
+   * a later heartbeat, it has arrived or is lost.
+   */
+  get isInTransit(): boolean {
+    return this.round <= this.largeRound;
   }
 
   /** Records that a batch ending at index `last` was sent. */

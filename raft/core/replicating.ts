@@ -15,6 +15,9 @@ export const MESSAGE_LIMITS: MessageLimits = {
   pieceBytes: 256 * 1024,
 };
 
+/** A batch or chunk of this size is sent again only when it is known to be lost. */
+const LARGE_BYTES = 8 * 1024;
+
 /** Starts a heartbeat round, which both asserts and confirms leadership. */
 export function beginRound(state: MemberState): void {
   const leadership = state.leadership!;
@@ -37,7 +40,7 @@ export function feed(state: MemberState, id: MemberId, progress: Progress): void
 }
 
 function heartbeat(state: MemberState, id: MemberId, progress: Progress): void {
-  if (progress.state === "probe") {
+  if (progress.state === "probe" && !(progress.inflight.length > 0 && progress.isInTransit)) {
     progress.inflight = [];
     return sendBatch(state, id, progress);
   }
@@ -52,6 +55,12 @@ function sendBatch(state: MemberState, id: MemberId, progress: Progress): void {
   const entries = log.from(progress.next, state.limits);
   sendAppend(state, id, progress, prevIndex, entries);
   progress.sent(prevIndex + entries.length);
+  if (progress.state !== "probe") return;
+  noteSize(state, progress, entries.reduce((bytes, { data }) => bytes + data.length, 0));
+}
+
+function noteSize(state: MemberState, progress: Progress, bytes: number): void {
+  progress.largeRound = bytes >= LARGE_BYTES ? state.leadership!.round : -1;
 }
 
 function sendAppend(
@@ -70,14 +79,17 @@ function sendAppend(
   progress.sentCommit = commit;
 }
 
-function sendPiece(state: MemberState, id: MemberId, { transfer }: Progress): void {
+function sendPiece(state: MemberState, id: MemberId, progress: Progress): void {
+  const { transfer } = progress;
   const { snapshot, offset, sentMs } = transfer!;
   if (sentMs !== null && state.nowMs - sentMs < state.timing.electionMaxMs) return;
+  if (sentMs !== null && progress.isInTransit) return;
   const { index, term: indexTerm, bytes } = snapshot;
   const data = bytes.subarray(offset, offset + state.limits.pieceBytes);
   const totalBytes = bytes.length;
   send(state, id, { kind: "snapshot_request", index, indexTerm, totalBytes, offset, data });
   transfer!.sentMs = state.nowMs;
+  noteSize(state, progress, data.length);
 }
 
 /**

@@ -32,10 +32,11 @@ export interface PeerLinkOptions {
 
 /** Maximum bytes buffered for the peer. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
+/** Time for each round trip of a connection attempt: TCP, TLS and the upgrade. */
 const CONNECT_MS = 500;
 /** Minimum interval between connection attempts. */
 const RETRY_MS = 100;
-/** Interval between liveness probes of the peer; each times out after `PROOF_WAIT_MS`. */
+/** Interval between liveness probes of the peer; `PROOF_WAIT_MS` of silence ends the connection. */
 const PROOF_MS = 1000;
 const PROOF_WAIT_MS = 3000;
 
@@ -49,7 +50,7 @@ export class PeerLink {
   #closed = false;
   /** When the last connection attempt began. */
   #attemptMs = -RETRY_MS;
-  #nextId = 1;
+  #nextId = 0;
   readonly #questions = new Map<number, (answer: PeerAnswer | null) => void>();
   #proof: ReturnType<typeof setInterval> | null = null;
 
@@ -67,7 +68,7 @@ export class PeerLink {
 
   /** Sends a request; resolves to `null` if no response arrives within `timeoutMs`. */
   request(route: string, body: Uint8Array, timeoutMs: number): Promise<PeerAnswer | null> {
-    const id = this.#nextId++ >>> 0;
+    const id = this.#nextId++ % 0xffff_ffff + 1;
     const { promise, resolve } = Promise.withResolvers<PeerAnswer | null>();
     const timer = setTimeout(() => answer(null), timeoutMs);
     const answer = (value: PeerAnswer | null) => {
@@ -121,6 +122,15 @@ export class PeerLink {
       request = requestStream(this.#options);
       if (request === null) return giveUp();
       timer = setTimeout(giveUp, CONNECT_MS);
+      const progressed = () => {
+        if (this.#giveUp !== giveUp) return;
+        clearTimeout(timer);
+        timer = setTimeout(giveUp, CONNECT_MS);
+      };
+      request.on(
+        "socket",
+        (socket) => socket.once("connect", progressed).once("secureConnect", progressed),
+      );
       request.on("error", giveUp);
       // A plain HTTP response instead of an upgrade means that the peer refused the connection.
       request.on("response", giveUp);
@@ -147,7 +157,9 @@ export class PeerLink {
     socket.on("end", ended);
     socket.setNoDelay(true);
     const frames = new RaftFrameReader();
+    let reads = 0;
     socket.on("data", (piece: Uint8Array) => {
+      reads++;
       try {
         for (const { payload } of frames.push(piece)) {
           const answer = decodeAnswer(payload);
@@ -160,8 +172,10 @@ export class PeerLink {
     });
     this.#socket = socket;
     this.#proof = setInterval(async () => {
+      const readsBefore = reads;
       const answer = await this.request("alive", new Uint8Array(0), PROOF_WAIT_MS);
-      if (answer === null && this.#socket === socket) ended();
+      // The probe may be queued behind a large frame, whose progress the peer reports.
+      if (answer === null && reads === readsBefore && this.#socket === socket) ended();
     }, PROOF_MS);
     if (this.#writer.length > 0) this.#flush();
   }

@@ -2,7 +2,7 @@
 // peer affects only its own connection, and closing leaks nothing.
 
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
-import { poll, within } from "../../tests/support/poll.ts";
+import { poll, sleep, within } from "../../tests/support/poll.ts";
 import type { Message } from "../core/messages.ts";
 import { CountingLink, messageOf, Receiver } from "./testing/peers_fixture.ts";
 
@@ -174,4 +174,26 @@ Deno.test("the send buffer is bounded when the peer does not read", async () => 
   link.close();
   connection.close();
   server.close();
+});
+
+Deno.test("a frame that takes longer than a probe's timeout keeps its connection", async () => {
+  const hearer = new Receiver();
+  const listener = await hearer.listen();
+  using relay = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const link = new CountingLink(relay.addr.port);
+  const piece = { kind: "snapshot_request", index: 9, indexTerm: 1, totalBytes: 9, offset: 0 };
+  link.send([{ ...piece, data: new Uint8Array(50_000), from: 1, to: 2, term: 1 } as Message]);
+  using near = await relay.accept();
+  const far = await Deno.connect({ hostname: "127.0.0.1", port: listener.port });
+  const answers = far.readable.pipeTo(near.writable).catch(() => {});
+  // Relay 10 kB a second.
+  for (const buffer = new Uint8Array(1000); hearer.messages.length + link.lost === 0;) {
+    await far.write(buffer.subarray(0, await near.read(buffer) ?? 0));
+    await sleep(100);
+  }
+  const { lost } = link;
+  link.close();
+  await listener.close();
+  await answers;
+  assertEquals(lost, 0);
 });

@@ -24,6 +24,8 @@ const ROOT = "/internal/raft/";
 const IDLE_MS = 10_000;
 /** Time allowed from connecting to the first authenticated request, regardless of traffic. */
 const PROOF_MS = 10_000;
+/** While bytes arrive, the peer gets an answer at least this often, if need be one with id 0. */
+const NOTE_MS = 1500;
 /** Size at which a request body closes its connection, because TLS sockets have no backpressure. */
 const MAX_BODY_BYTES = MAX_FRAME_BYTES + 4 * 1024 * 1024;
 
@@ -179,9 +181,17 @@ export class PeerListener {
     const from = Number(headers[PeerHeader.from]);
     const frames = new RaftFrameReader();
     const writer = new ByteWriter();
+    let askedMs = performance.now();
     const receive = (piece: Uint8Array) => {
       try {
-        for (const frame of frames.push(piece)) this.#take(frame, from, socket, writer);
+        for (const frame of frames.push(piece)) {
+          if (frame.kind === FrameKind.request) askedMs = performance.now();
+          this.#take(frame, from, socket, writer);
+        }
+        if (performance.now() - askedMs < NOTE_MS || socket.writableLength > 0) return;
+        askedMs = performance.now();
+        encodeAnswer(writer, 0, { status: 102, body: new Uint8Array(0) });
+        socket.write(writer.take());
       } catch {
         // Malformed data or a handler error closes this connection, not the process.
         end();

@@ -5,6 +5,7 @@ import { encodeConfiguration } from "../core/configuration.ts";
 import { EntryKind } from "../core/entry.ts";
 import type { MemberId } from "../core/entry.ts";
 import type { JournalRecord } from "../core/journal_record.ts";
+import type { Message } from "../core/messages.ts";
 import { DEFAULT_TIMING } from "../core/timing.ts";
 import { sealEnvelope } from "../machine/envelope.ts";
 import type { Envelope } from "../machine/envelope.ts";
@@ -40,6 +41,8 @@ export class ReplicaGroup {
   readonly #volumes = new Map<MemberId, Volume>();
   /** Outcomes by ticket; `propose` numbers its tickets from 1. */
   readonly outcomes = new Map<number, Outcome>();
+  /** Returns whether a message is delivered now; a test may replace it. */
+  delivers: (message: Message) => boolean = () => true;
   #nowMs = 0;
   #ticket = 0;
 
@@ -116,7 +119,9 @@ export class ReplicaGroup {
       for (const outcome of outcomes) this.outcomes.set(outcome.ticket, outcome);
       for (const record of write?.records ?? []) this.#volumes.get(id)!.add(record);
       if (write !== null) replica.persisted(write.sequence, this.#nowMs);
-      for (const message of messages) this.running.get(message.to)?.receive(message, this.#nowMs);
+      for (const message of messages.filter(this.delivers)) {
+        this.running.get(message.to)?.receive(message, this.#nowMs);
+      }
       busy ||= write !== null || messages.length > 0 || more;
     }
     return busy;
