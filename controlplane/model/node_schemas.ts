@@ -56,6 +56,12 @@ const Machine = z.object({
   certificate_expires_at_millis: Millis.optional(),
   /** Expiry of the CA that issued the broker's peer certificate. */
   ca_expires_at_millis: Millis.optional(),
+  /** The mean duration of recent fsyncs; present only if they are slow. */
+  slow_fsync_ms: z.number().min(0).optional(),
+  /** The brokers that this broker reaches only with a long delay. */
+  slow_links: z.array(z.object({ node_id: z.string().max(1024), delay_ms: z.number().min(0) })).max(
+    64,
+  ).readonly().optional(),
   /** The largest compact streams, with the bytes of the shards that the broker leads. */
   compact_streams: z.array(z.object({ stream: z.string().max(1024), bytes: Bytes })).max(64)
     .readonly().optional(),

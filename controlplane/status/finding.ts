@@ -26,6 +26,8 @@ export const SEVERITIES = {
   replicas_unreported: "warning",
   replicas_missing: "warning",
   disk_filling: "warning",
+  disk_slow: "warning",
+  link_slow: "warning",
   certificate_expiring: "warning",
   ca_expiring: "warning",
   restore_unfinished: "warning",

@@ -133,6 +133,7 @@ function* ofRunning(
     };
   }
   if (health.disk !== undefined) yield* ofDisk(name, health.disk);
+  yield* ofSlowness(name, health);
   const offsetMs = health.clock?.offset_ms ?? 0;
   if (health.clock?.is_wrong || Math.abs(offsetMs) > CLOCK_TOLERANCE_MS) {
     const amount = `${Math.round(Math.abs(offsetMs) / 1000)} s ${
@@ -159,6 +160,26 @@ function* ofRunning(
       command: what === "ca" ? "felix cluster renew --ca add" : "felix cluster renew",
     };
   }
+}
+
+function* ofSlowness(
+  name: string,
+  { slow_fsync_ms, slow_links = [] }: NodeHealth,
+): Generator<Observation> {
+  if (slow_fsync_ms !== undefined) {
+    yield {
+      code: "disk_slow",
+      problem: `the disk of ${name} is slow: an fsync takes about ${slow_fsync_ms} ms`,
+      advice: "check that volume's I/O limits and what else uses it, or replace it",
+    };
+  }
+  if (slow_links.length === 0) return;
+  const peers = slow_links.map(({ node_id, delay_ms }) => `${node_id} (${delay_ms} ms)`);
+  yield {
+    code: "link_slow",
+    problem: `the link from ${name} to ${listed(peers)} is slow`,
+    advice: "wait if a replica is catching up; otherwise check the network and load of both ends",
+  };
 }
 
 function ofDisk(name: string, disk: NonNullable<NodeHealth["disk"]>): Observation[] {
