@@ -4,9 +4,10 @@
 import type { ReserveStatus } from "@felix/storage";
 import type { CompactStream } from "../catalog/compact_streams.ts";
 import type { ClusterClock } from "./cluster_clock.ts";
+import type { SlowDisk, SlowLink, Syncs } from "./slowness.ts";
 
 /** Interval between checks of the clock and the disk. */
-const WATCH_MS = 500;
+export const WATCH_MS = 500;
 
 export interface HealthSources {
   readonly version: string;
@@ -18,12 +19,16 @@ export interface HealthSources {
   /** When the CA of the broker's peer certificate expires, in milliseconds since the Unix epoch. */
   readonly caEndMs?: () => number;
   readonly compactStreams?: () => readonly CompactStream[];
+  readonly syncs?: Syncs | undefined;
+  readonly slowDisk?: SlowDisk;
+  readonly slowLinks?: () => readonly SlowLink[];
 }
 
 /** The `health` of a heartbeat that is sent when the wall clock reads `wallMs`. */
 export function healthReport(sources: HealthSources, wallMs: number): object {
   const [disk, endMs, caEndMs] = [sources.disk(), sources.certificateEndMs(), sources.caEndMs?.()];
   const compact_streams = sources.compactStreams?.() ?? [];
+  const [slow_fsync_ms, slow_links] = [sources.slowDisk?.fsyncMs, sources.slowLinks?.() ?? []];
   return {
     version: sources.version,
     clock: { wall_millis: wallMs, is_wrong: sources.clock.state === "wrong" },
@@ -38,6 +43,8 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     ...(Number.isFinite(endMs) ? { certificate_expires_at_millis: endMs } : {}),
     ...(Number.isFinite(caEndMs) ? { ca_expires_at_millis: caEndMs } : {}),
     ...(compact_streams.length > 0 ? { compact_streams } : {}),
+    ...(slow_fsync_ms === undefined ? {} : { slow_fsync_ms }),
+    ...(slow_links.length > 0 ? { slow_links } : {}),
   };
 }
 
@@ -46,7 +53,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
  * heartbeat should be sent immediately.
  */
 export async function watchHealth(
-  { clock, disk }: HealthSources,
+  { clock, disk, syncs, slowDisk }: HealthSources,
   sendHeartbeat: () => void,
   sleep: (ms: number, signal: AbortSignal) => Promise<void>,
   signal: AbortSignal,
@@ -54,6 +61,7 @@ export async function watchHealth(
   clock.start();
   for (let reported = ""; !signal.aborted; await sleep(WATCH_MS, signal)) {
     clock.check();
+    if (syncs !== undefined) slowDisk?.sample(syncs);
     const current = `${clock.state} ${disk()?.isLow}`;
     if (current !== reported || clock.needsComparison) sendHeartbeat();
     reported = current;

@@ -71,7 +71,7 @@ function connectOptions(
 }
 
 async function dialTcpFirst(
-  { transport, settings, later, clientCertificate }: PeerSetup,
+  { transport, settings, later, nowMs, clientCertificate }: PeerSetup,
   tcp: TcpSetup,
   node: string,
   options: ConnectOptions,
@@ -81,22 +81,29 @@ async function dialTcpFirst(
   const common = { ...options, signal: AbortSignal.any([signal, losers.signal]) };
   const tryTcp = () =>
     new Attempt(tcp.transport, { ...common, clientCertificate: clientCertificate() });
-  const headStart = ({ done }: Attempt) => {
+  const headStart = ({ done }: Attempt, leastMs = 0) => {
     const { promise, resolve } = Promise.withResolvers<null>();
-    const cancel = later(settings.handshakeTimeoutMs * HEAD_START, () => resolve(null));
+    const cancel = later(
+      Math.max(leastMs, settings.handshakeTimeoutMs * HEAD_START),
+      () => resolve(null),
+    );
     return Promise.race([done, promise]).finally(cancel);
   };
 
   let overTcp = tryTcp();
   const early = await headStart(overTcp);
   if (early !== null) return early;
+  const startMs = nowMs();
   const overQuic = new Attempt(transport, common);
   let winner = await firstConnected(overTcp, overQuic);
   if (winner !== null && !winner.isTcp) {
     // QUIC connected first, but try TCP again: a restarting peer may have refused TCP, and then
     // come up in time to answer a retransmitted QUIC packet.
     if (overTcp.failure !== null) overTcp = tryTcp();
-    winner = await headStart(overTcp) ?? winner;
+    // TCP needs up to three round trips where QUIC needs one. The wait must leave time for the
+    // authentication over QUIC, whose timeout already runs at the peer.
+    const leastMs = Math.min(2 * (nowMs() - startMs), settings.handshakeTimeoutMs / 4);
+    winner = await headStart(overTcp, leastMs) ?? winner;
     if (!winner.isTcp && !signal.aborted) tcp.onFallback(node, overTcp.failure ?? "no answer");
   }
   losers.abort();

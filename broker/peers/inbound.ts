@@ -11,7 +11,7 @@ import { answerMessage, readRequest } from "./replication_messages.ts";
 import { isForward } from "./forward_handler.ts";
 import type { AnswerForward, ForwardMessage } from "./forward_handler.ts";
 import { FrameStream } from "./frame_stream.ts";
-import { CAPABILITIES } from "./link.ts";
+import { CAPABILITIES, PROGRESS_NOTE } from "./link.ts";
 import type { Peer } from "./peer.ts";
 import { correlationOf, decodeFrame, isKnownKind, Kind } from "./protocol/mod.ts";
 import { ProtocolError, refusalOf } from "./protocol/mod.ts";
@@ -58,6 +58,9 @@ const UNPROVEN_BYTES = 1024;
 /** Bytes of in-progress requests on one stream at which reading pauses. */
 const MAX_WORK_BYTES = 64 * 1024 * 1024;
 
+/** Minimum interval between progress notes, and the time that a frame takes before the first. */
+const NOTE_MS = 250;
+
 /** A connection that another broker opened. */
 export class Inbound {
   readonly #setup: InboundSetup;
@@ -98,9 +101,18 @@ export class Inbound {
     const stream = new FrameStream(Promise.resolve(opened), this.#connection.isTcp, maxBodyBytes);
     this.#streams.add(stream);
     const work = new Work();
+    // Reads since the last whole frame, and when the next progress note is due.
+    let reads = 0;
+    let noteMs = 0;
     try {
       for (;;) {
         const frame = stream.reader.next();
+        if (frame !== null) reads = 0;
+        else if (++reads === 2) noteMs = this.#setup.nowMs() + NOTE_MS;
+        else if (reads > 2 && this.#node !== null && this.#setup.nowMs() >= noteMs) {
+          noteMs = this.#setup.nowMs() + NOTE_MS;
+          stream.send(PROGRESS_NOTE, { kind: Kind.pong });
+        }
         if (!(frame === null ? await stream.fill() : this.#take(stream, frame, work))) break;
         if (work.bytes >= MAX_WORK_BYTES) await work.below(MAX_WORK_BYTES);
         if (stream.isBacklogged) await stream.capacity();

@@ -4,10 +4,12 @@
 import type { Connection } from "@felix/transport";
 import type { PeerFailure } from "./counters.ts";
 import { dial } from "./dial.ts";
+import { isForward } from "./forward_handler.ts";
 import { FrameStream } from "./frame_stream.ts";
 import { CONTROL, laneOf } from "./lanes.ts";
 import { decodeFrame, Kind, ProtocolError, READ_LEASE, readableBy } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
+import { FIRST_BATCH_BYTES, SendWindow } from "./send_window.ts";
 import type { PeerSetup } from "./setup.ts";
 import { proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
@@ -24,8 +26,15 @@ export type OnOutcome = (outcome: PeerOutcome) => void;
 /** Interval between checks for timed-out requests. */
 const SWEEP_MS = 100;
 
+/** The correlation id of a progress note, which no request has (spec/replication.md §4.3). */
+export const PROGRESS_NOTE = 0;
+
 interface Waiter {
-  readonly untilMs: number;
+  untilMs: number;
+  /** The time that progress gives the request anew; 0 if its deadline is fixed. */
+  readonly silenceMs: number;
+  /** The window's `sentBytes` that a response shows to have arrived. */
+  readonly sentBytes: number;
   readonly done: OnOutcome;
 }
 
@@ -43,6 +52,11 @@ export class Link {
   wasReset: Promise<boolean> = Promise.resolve(false);
   /** Time of the last request. */
   usedMs: number;
+  /** When a part of a large frame last arrived, at either end. */
+  movedMs = -Infinity;
+  /** The duration of the greeting; 0 until it has ended. */
+  roundTripMs = 0;
+  readonly window: SendWindow = new SendWindow();
   readonly #setup: PeerSetup;
   readonly #node: string;
   readonly #dialling = new AbortController();
@@ -53,6 +67,9 @@ export class Link {
   #connection: Connection | null = null;
   #cancelSweep: (() => void) | null = null;
   #correlation = 0;
+  /** The lowest correlation id that was answered since the last sweep. */
+  #firstAnswered = Infinity;
+  #isProbing = false;
   #peerBits = 0n;
   #hasEnded = false;
   readonly #onEnd: (wasReady: boolean) => void;
@@ -88,22 +105,71 @@ export class Link {
 
   /** Like `ask`, without a promise. If nothing can be sent, `done` is called at once. */
   send(message: PeerMessage, incarnation: number | null, timeoutMs: number, done: OnOutcome): void {
-    const { nowMs, settings } = this.#setup;
+    const lane = laneOf(message, this.#setup.settings.streamsPerConnection);
+    if (!("records" in message && "commit" in message) || this.#hasEnded) {
+      return this.#send(lane, 0, message, incarnation, timeoutMs, done);
+    }
+    const bytes = message.records.size;
+    const isCommitted = message.first + message.records.length <= (message.commit ?? 0);
+    if (this.window.admits(bytes, isCommitted)) {
+      return this.#send(lane, bytes, message, incarnation, timeoutMs, done);
+    }
+    // Closures would make every call of this method allocate their context.
+    const send = this.#send.bind(this, lane, bytes, message, incarnation, timeoutMs, done);
+    const shed = done.bind(null, "shed");
+    this.window.hold({ bytes, sinceMs: this.#setup.nowMs(), send, shed }, isCommitted);
+    this.#probe();
+  }
+
+  /** Sends a request that has `bytes` of records, whatever the window holds. */
+  #send(
+    lane: number,
+    bytes: number,
+    message: PeerMessage,
+    incarnation: number | null,
+    timeoutMs: number,
+    done: OnOutcome,
+  ): void {
     if (this.#hasEnded) return done("unreachable");
     message = readableBy(this.#peerBits, message);
     const correlation = ++this.#correlation;
     let isSent: boolean;
     try {
-      const lane = this.#lane(laneOf(message, settings.streamsPerConnection));
-      isSent = lane.send(correlation, message, incarnation);
+      isSent = this.#lane(lane).send(correlation, message, incarnation);
     } catch (error) {
       if (error instanceof ProtocolError) return done("not_sendable");
       throw error;
     }
     if (!isSent) return done("shed");
-    this.usedMs = nowMs();
-    this.#waiting.set(correlation, { untilMs: this.usedMs + timeoutMs, done });
+    this.usedMs = this.#setup.nowMs();
+    const { window } = this;
+    window.sentBytes += bytes;
+    this.#waiting.set(correlation, {
+      untilMs: this.usedMs + timeoutMs,
+      // A forward's timeout is what is left of its client request's deadline.
+      silenceMs: isForward(message) ? 0 : timeoutMs,
+      sentBytes: bytes > 0 ? window.sentBytes : 0,
+      done,
+    });
     this.#sweepLater();
+    // A full batch ends at a record boundary, so it may have only half of `batchBytes`.
+    if (bytes > 0 && 2 * window.inFlightBytes >= window.batchBytes) this.#probe();
+  }
+
+  /** Measures the link with a ping after the records, which the peer answers without its disk. */
+  #probe(): void {
+    if (this.#isProbing) return;
+    this.#isProbing = true;
+    const { nowMs, settings: { streamsPerConnection, requestTimeoutMs } } = this.#setup;
+    const { window, window: { sentBytes, inFlightBytes } } = this;
+    const sentMs = nowMs();
+    this.#send(streamsPerConnection, 0, { kind: Kind.ping }, null, requestTimeoutMs, (outcome) => {
+      this.#isProbing = false;
+      if (typeof outcome === "string") return window.shed();
+      window.measured(inFlightBytes, nowMs() - sentMs, this.roundTripMs);
+      window.arrived(sentBytes);
+      if (window.heldSinceMs < Infinity) this.#probe();
+    });
   }
 
   close(reason = ""): void {
@@ -125,10 +191,9 @@ export class Link {
   async #open(tickets: Tickets, address: string): Promise<boolean> {
     const { settings, later, counters } = this.#setup;
     const { attempts } = counters;
-    const cancelTimeout = later(
-      settings.handshakeTimeoutMs,
-      () => this.close("peer authentication timed out"),
-    );
+    const watch = () =>
+      later(settings.handshakeTimeoutMs, () => this.close("peer authentication timed out"));
+    let cancelTimeout = watch();
     const ticket = tickets.issue(this.#challenged.resolve);
     try {
       const connection = await this.#dial(address);
@@ -136,6 +201,9 @@ export class Link {
         attempts.unreachable++;
         return false;
       }
+      // The peer has responded, so authentication gets its own time.
+      cancelTimeout();
+      cancelTimeout = watch();
       void connection.closed.then(() => this.close());
       if (connection.isTcp) {
         counters.overTcp++;
@@ -177,7 +245,9 @@ export class Link {
   /** Exchanges broker ids and capabilities; returns whether the peer is the dialled broker. */
   async #greet(): Promise<boolean> {
     const { node } = this.#setup;
+    const sentMs = this.#setup.nowMs();
     const hello = await this.#exchange({ kind: Kind.helloCapable, node, bits: CAPABILITIES });
+    this.roundTripMs = this.#setup.nowMs() - sentMs;
     if (hello?.kind === Kind.helloCapableOk) this.#peerBits = hello.bits;
     return hello?.kind === Kind.helloCapableOk && hello.node === this.#node && !this.#hasEnded;
   }
@@ -199,14 +269,20 @@ export class Link {
   /** Dispatches responses. The end of any stream closes the whole connection. */
   async #read(lane: FrameStream): Promise<void> {
     try {
-      do {
-        for (let frame = lane.reader.next(); frame !== null; frame = lane.reader.next()) {
+      while (await lane.fill()) {
+        let frame = lane.reader.next();
+        if (frame === null) this.movedMs = this.#setup.nowMs();
+        for (; frame !== null; frame = lane.reader.next()) {
           const { correlation, message } = decodeFrame(frame);
           const waiter = this.#waiting.get(correlation);
+          if (correlation === PROGRESS_NOTE) this.movedMs = this.#setup.nowMs();
+          if (waiter === undefined) continue;
           this.#waiting.delete(correlation);
-          waiter?.done(message);
+          this.#firstAnswered = Math.min(this.#firstAnswered, correlation);
+          if (waiter.sentBytes > 0) this.window.arrived(waiter.sentBytes);
+          waiter.done(message);
         }
-      } while (await lane.fill());
+      }
       this.close("the peer ended a request stream");
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -216,13 +292,23 @@ export class Link {
 
   #sweepLater(): void {
     if (this.#cancelSweep !== null || this.#waiting.size === 0) return;
+    const sentBefore = this.window.sentBytes;
     this.#cancelSweep = this.#setup.later(SWEEP_MS, () => {
       this.#cancelSweep = null;
       const now = this.#setup.nowMs();
-      for (const [correlation, { untilMs, done }] of this.#waiting) {
-        if (untilMs > now) continue;
+      for (const [correlation, waiter] of this.#waiting) {
+        // A request may be queued behind earlier ones, so their responses are its progress too.
+        const progressMs = correlation > this.#firstAnswered ? now : this.movedMs;
+        waiter.untilMs = Math.max(waiter.untilMs, progressMs + waiter.silenceMs);
+        if (waiter.untilMs > now) continue;
         this.#waiting.delete(correlation);
-        done("timed_out");
+        waiter.done("timed_out");
+      }
+      this.#firstAnswered = Infinity;
+      // Notice a link that has become slower, although its window is far from full.
+      const { inFlightBytes, sentBytes } = this.window;
+      if (inFlightBytes >= FIRST_BATCH_BYTES && sentBytes - inFlightBytes < sentBefore) {
+        this.#probe();
       }
       this.#sweepLater();
     });

@@ -49,6 +49,11 @@ export class Peer {
     return this.#inFlight;
   }
 
+  /** The current connection, if there is one. */
+  get link(): Pick<Link, "movedMs" | "window"> | null {
+    return this.#link;
+  }
+
   /** Sends a request; never rejects. `timeoutMs` starts when it is sent. */
   ask(
     message: PeerMessage,
@@ -96,7 +101,7 @@ export class Peer {
       this.heard();
       const link = this.#link ?? this.#dial();
       if (link === null || !await link.reached) continue;
-      const answer = await link.ask(message, null, timeoutMs);
+      const answer = await link.ask(message, null, timeoutMs + link.roundTripMs);
       if (typeof answer !== "string") return answer.kind === Kind.proven;
       link.close("no response to the authentication challenge");
     }

@@ -14,6 +14,7 @@ import type { PeerOutcome } from "./link.ts";
 import { Peer } from "./peer.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { LogName } from "./protocol/mod.ts";
+import { FIRST_BATCH_BYTES } from "./send_window.ts";
 import { ALPN, CloseCode, DEFAULT_PEER_SETTINGS, silence } from "./setup.ts";
 import type { PeerCertificate, PeerSettings, PeerSetup } from "./setup.ts";
 import { Tickets } from "./tickets.ts";
@@ -136,6 +137,21 @@ export class Peers {
       return "shed";
     }
     return await peer.ask(message, incarnation, timeoutMs);
+  }
+
+  /** The size of a batch of records that suits the link to `node`. */
+  batchBytes(node: string): number {
+    return this.#peers.get(node)?.link?.window.batchBytes ?? FIRST_BATCH_BYTES;
+  }
+
+  /** When a part of a large frame last crossed the connection to `node`; else `-Infinity`. */
+  movedMs(node: string): number {
+    return this.#peers.get(node)?.link?.movedMs ?? -Infinity;
+  }
+
+  /** When the oldest batch that waits for the link to `node` began to wait; else `Infinity`. */
+  heldSinceMs(node: string): number {
+    return this.#peers.get(node)?.link?.window.heldSinceMs ?? Infinity;
   }
 
   /** Whether `node` answers within `timeoutMs`. */

@@ -265,6 +265,7 @@ async function stopped(
   });
   const machine = {
     disk: () => store?.reserve.status ?? null,
+    syncs: store?.syncs,
     certificateEndMs: () => certificates.firstToExpire?.endMs,
     caEndMs: () => certificates.caEndMs,
     compactStreams: () => compactStreams(catalog),

@@ -35,11 +35,14 @@ export class ReplicationThrottle {
   readonly settling: Semaphore;
   /** Memory that leaders use for records that their followers still need. */
   readonly recent: RecentTotal = { bytes: 0 };
+  /** The size of a batch that suits the link to a broker; absent if links are not measured. */
+  readonly batchBytes?: ((node: string) => number) | undefined;
   rebuilding = 0;
   readonly #limits: ReplicationLimits;
 
   /** With `later`, timers and sockets get a turn between two openings or elections. */
-  constructor(limits: ReplicationLimits, later?: Later) {
+  constructor(limits: ReplicationLimits, later?: Later, batchBytes?: (node: string) => number) {
+    this.batchBytes = batchBytes;
     const handOver = later && ((start: () => void) => void later(0, start));
     this.opening = new Semaphore(OPENING_AT_ONCE, handOver);
     this.settling = new Semaphore(SETTLING_AT_ONCE, handOver);

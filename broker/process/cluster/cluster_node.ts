@@ -34,8 +34,14 @@ import type {
   NodeCredentialOptions,
   RefreshTokenFile,
 } from "../../cluster/control_plane/node_credential.ts";
-import { healthReport, type HealthSources, watchHealth } from "../../cluster/node_health.ts";
+import {
+  healthReport,
+  type HealthSources,
+  WATCH_MS,
+  watchHealth,
+} from "../../cluster/node_health.ts";
 import { HTTP_LOG_IDS } from "../../server/log_identity.ts";
+import { SlowDisk } from "../../cluster/slowness.ts";
 import { SHARED_FSYNC } from "../storage.ts";
 import { RECORD_FORMS } from "../../server/record_forms.ts";
 import { applyCatalog } from "../catalog_reload.ts";
@@ -273,7 +279,10 @@ export class ClusterNode {
    */
   join(
     port: number,
-    machine: Pick<HealthSources, "disk" | "certificateEndMs" | "caEndMs" | "compactStreams">,
+    machine: Pick<
+      HealthSources,
+      "disk" | "syncs" | "certificateEndMs" | "caEndMs" | "compactStreams"
+    >,
     refused: (error: unknown) => void,
     kafkaPort: number | null = this.#settings.kafka.listen?.port ?? null,
   ): void {
@@ -282,7 +291,13 @@ export class ClusterNode {
     const addr = clientAddressOf(this.#settings, port);
     this.map.self = { node_id, addr };
     const storeId = this.#storeId;
-    const health = { ...machine, version: VERSION, clock: this.#clock };
+    const health = {
+      ...machine,
+      version: VERSION,
+      clock: this.#clock,
+      slowDisk: new SlowDisk(WATCH_MS),
+      slowLinks: () => this.#peers?.slowLinks.list(performance.now()) ?? [],
+    };
     const membership = this.#membership = new Membership({
       controlPlane: this.#controlPlane,
       registration: {

@@ -18,6 +18,7 @@ import type { KnownLease, ReplicationDriver, ReportedShard } from "../../replica
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 import type { ControlPlane } from "../../cluster/control_plane/control_plane_client.ts";
 import { ReplicaReporter } from "../../cluster/replica_reporter.ts";
+import { SlowLinks } from "../../cluster/slowness.ts";
 import { readPeerFiles } from "../certificates.ts";
 import type { PeerIdentity } from "../certificates.ts";
 import { Forwarding } from "./forward_link.ts";
@@ -63,6 +64,7 @@ export class PeerService {
   readonly #reporter: ReplicaReporter | null;
   /** Client requests forwarded to and from other brokers. */
   readonly forwarding: Forwarding;
+  readonly slowLinks: SlowLinks = new SlowLinks();
   /** `null` until the peer listener has started. */
   #peers: Peers | null = null;
   /** Reports a dead broker. Set only while `watchLeaders` runs. */
@@ -135,17 +137,27 @@ export class PeerService {
       report(watch.suspects(performance.now()));
     };
     while (!signal.aborted) {
-      const dueMs = performance.now() + checkMs;
+      const sentMs = performance.now();
+      const dueMs = sentMs + checkMs;
       const nodes = this.replicas.peers();
       watch.watch(nodes, performance.now());
       for (const node of nodes) {
         // Count any response within the suspicion timeout as alive, because a busy broker may
         // respond late.
         void this.#peers!.ping(node, suspectAfterMs).then((isThere) => {
-          if (isThere) watch.heard(node, performance.now());
+          if (!isThere) return;
+          const nowMs = performance.now();
+          watch.heard(node, nowMs);
+          const sinceMs = Math.min(sentMs, this.#peers!.heldSinceMs(node));
+          this.slowLinks.sample(node, nowMs - sinceMs, nowMs);
         });
       }
       await interruptibleSleep(checkMs, signal);
+      for (const node of nodes) {
+        // Over TCP a ping waits behind a large frame, whose progress shows that the peer is alive.
+        const movedMs = this.#peers!.movedMs(node);
+        if (movedMs > sentMs) watch.heard(node, movedMs);
+      }
       watch.excuse(performance.now() - dueMs, performance.now());
       report(watch.suspects(performance.now()));
     }
@@ -184,6 +196,7 @@ export class PeerService {
       map,
       shards: catalog.shards,
       log,
+      batchBytes: (node) => this.#peers?.batchBytes(node) ?? Infinity,
       askAbout: (shard, leader, log) =>
         askingWith((node, request, done) => {
           if (this.#peers === null) done(null);

@@ -33,6 +33,8 @@ export interface ReplicationOptions
   readonly map: ClusterMap;
   readonly shards: ServedShards;
   readonly log: Logger;
+  /** The size of a batch that suits the link to a broker. */
+  readonly batchBytes?: (node: string) => number;
 }
 
 export interface Replication {
@@ -42,10 +44,10 @@ export interface Replication {
 
 /** Starts replication; replicas are created as the driver receives assignments. */
 export function startReplication(options: ReplicationOptions): Replication {
-  const { settings: { internal }, storage, map, shards, ...rest } = options;
+  const { settings: { internal }, storage, map, shards, batchBytes, ...rest } = options;
   const { later, clocks, log } = rest;
   const timeout = sharedTimers(later, clocks?.nowMs ?? (() => performance.now()));
-  const throttle = new ReplicationThrottle(internal.copies, later);
+  const throttle = new ReplicationThrottle(internal.copies, later, batchBytes);
   const failed = { timed_out: 0, not_leading: 0 };
   const cacheReads = { lease: 0, round: 0 };
   let opened = 0;

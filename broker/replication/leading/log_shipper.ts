@@ -15,7 +15,7 @@ import { afterBootstrap, afterRefusal, afterStored, freshCursor } from "../rules
 import type { Cursor } from "../rules/cursor.ts";
 import { highWatermark } from "../rules/high_watermark.ts";
 
-/** Payload bytes of one batch, unless one record is larger. */
+/** Maximum payload bytes of one batch, unless one record is larger. */
 const BATCH_BYTES = 1024 * 1024;
 /** Back-off for a follower that did not respond, or has no rebuild slot yet. */
 const RETRY_MS = 50;
@@ -93,6 +93,7 @@ interface Reading {
   readonly from: number;
   readonly until: number;
   readonly isWhole: boolean;
+  readonly maxBytes: number;
   readonly batch: ReplicationBatch | Promise<ReplicationBatch>;
 }
 
@@ -396,10 +397,15 @@ export class LogShipper {
     }
     const until = copy.log.tail;
     const isWhole = confirmed === 0;
+    const maxBytes = Math.min(
+      BATCH_BYTES,
+      this.#setup.pace.batchBytes?.(follower.node) ?? Infinity,
+    );
     const known = this.#read;
-    const isKnown = known?.from === next && known.until === until && known.isWhole === isWhole;
-    const batch = isKnown ? known.batch : this.#batchAt(next, until, isWhole);
-    this.#read = { from: next, until, isWhole, batch };
+    const isKnown = known?.from === next && known.until === until && known.isWhole === isWhole &&
+      suits(known, maxBytes);
+    const batch = isKnown ? known.batch : this.#batchAt(next, until, isWhole, maxBytes);
+    this.#read = { from: next, until, isWhole, maxBytes, batch };
     if (!(batch instanceof Promise)) return { kind: "records", batch };
     return batch.then((batch) => ({ kind: "records", batch }), (error) => {
       // Forget the failed read, or other followers at this offset would reuse it and fail too.
@@ -409,13 +415,13 @@ export class LogShipper {
     });
   }
 
-  #batchAt(from: number, until: number, isWhole: boolean): Reading["batch"] {
+  #batchAt(from: number, until: number, isWhole: boolean, maxBytes: number): Reading["batch"] {
     const { copy } = this.#setup;
     // Read from the log instead of the in-memory records if the log has failed, because only its
     // reads withhold the records that were not fsynced.
-    const records = copy.log.failure === null ? this.#recent.read(from, BATCH_BYTES) : null;
+    const records = copy.log.failure === null ? this.#recent.read(from, maxBytes) : null;
     return records === null
-      ? copy.read(from, BATCH_BYTES, { until, isWhole })
+      ? copy.read(from, maxBytes, { until, isWhole })
       : copy.batchOf(from, records, isWhole);
   }
 
@@ -494,6 +500,13 @@ export class LogShipper {
     this.#watermark = watermark;
     onHighWatermark(watermark);
   }
+}
+
+/** Whether a read with the limit `wantedBytes` would return the same records. */
+function suits({ from, until, maxBytes, batch }: Reading, wantedBytes: number): boolean {
+  if (maxBytes === wantedBytes) return true;
+  if (batch instanceof Promise) return false;
+  return from + batch.records.length === until && batch.records.size <= wantedBytes;
 }
 
 function movedBy(cursor: Cursor, request: LogRequest, durable: number): Cursor {
