@@ -42,6 +42,8 @@ export class CallGuard {
   readonly startedMs: number = monotonicMs();
   /** Whether the call changes nothing, which makes its timeout retryable. */
   isRead = false;
+  /** If set, the timeout counts from when this transfer last received a part of a frame. */
+  transfer: { readonly partMs: number } | null = null;
   readonly #operation: string;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
@@ -63,7 +65,7 @@ export class CallGuard {
     this.#cancelled.catch(() => undefined);
     this.#signal?.addEventListener("abort", this.#onAbort, { once: true });
     if (this.#timeoutMs !== Infinity) {
-      this.#stopTimer = startTimeout(() => this.cancel(this.#expired()), this.#timeoutMs);
+      this.#stopTimer = startTimeout(() => this.#onTimeout(), this.#timeoutMs);
     }
   }
 
@@ -119,6 +121,12 @@ export class CallGuard {
   }
 
   readonly #onAbort = (): void => this.cancel(this.#signal?.reason);
+
+  #onTimeout(): void {
+    const leftMs = (this.transfer?.partMs ?? -Infinity) + this.#timeoutMs - monotonicMs();
+    if (leftMs > 0) this.#stopTimer = startTimeout(() => this.#onTimeout(), leftMs);
+    else this.cancel(this.#expired());
+  }
 
   #expired(): TimeoutError {
     return new TimeoutError(this.#timeoutMs, {

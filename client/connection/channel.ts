@@ -15,7 +15,7 @@ import { ConnectionError, InvalidArgumentError, ProtocolError } from "../errors/
 import { FelixError } from "../errors/felix_error.ts";
 import type { Negotiated } from "../config/features.ts";
 import { microtask } from "../internal/microtask.ts";
-import { backgroundTimeout } from "../runtime/runtime.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import type { Carrier } from "./shared_connections.ts";
 import { errorFromRefusal, type FailureContext } from "../errors/broker_failure.ts";
 
@@ -23,6 +23,8 @@ import { errorFromRefusal, type FailureContext } from "../errors/broker_failure.
 const KEEP_BYTES = 1024 * 1024;
 /** How long to keep reading after a failed write, in case the broker sent the reason. */
 const STOP_GRACE_MS = 250;
+/** A write of this size is an upload: a slow link may need longer for it than a stall takes. */
+export const UPLOAD_BYTES: number = 64 * 1024;
 
 /** Receives a channel's frames and events. */
 export interface ChannelUser {
@@ -50,6 +52,8 @@ export class Channel {
   credential: { readonly token: string; renewAtMs: number } | null = null;
   /** Whether the channel's token expired and was replaced; new requests use another stream. */
   isSuperseded = false;
+  /** How long the latest frame took to arrive, from its first part to its last. */
+  downloadMs = 0;
   /** Address of the broker. */
   readonly broker: string;
   /** The connection that carries the stream. */
@@ -66,6 +70,10 @@ export class Channel {
   #filling = new ByteWriter(1024);
   #writing: ByteWriter | null = null;
   #spare: ByteWriter | null = null;
+  /** On the monotonic clock: the stream's start, its last read and its last upload. */
+  readonly #openedMs = monotonicMs();
+  #readMs = -Infinity;
+  #uploadMs = -Infinity;
   #scheduled = false;
   #ended = false;
   #finishing = false;
@@ -174,6 +182,22 @@ export class Channel {
     if (code === undefined || code === "draining") this.distrust();
   }
 
+  /** When bytes last arrived on the stream, or a part of a large frame on its connection. */
+  get progressMs(): number {
+    return Math.max(this.#readMs, this.carrier.router.progress.partMs);
+  }
+
+  /**
+   * When the stream counts as stalled if nothing more arrives, given its oldest pending request.
+   * The transport's buffers hide the progress of an upload, so that has until `deadlineMs`; the
+   * connection's idle timeout notices a dead broker meanwhile.
+   */
+  stallsAtMs(sentMs: number, stallMs: number, deadlineMs = 0): number {
+    const { roundTripMs } = this.carrier.router.progress;
+    const silentMs = Math.max(sentMs + roundTripMs, this.progressMs) + stallMs;
+    return this.#uploadMs >= sentMs ? Math.max(silentMs, deadlineMs) : silentMs;
+  }
+
   /** Aborts the stream and retires its connection, because a response is overdue. */
   stalled(operation: string, stallMs: number): void {
     const message = `a request was not answered within ${stallMs} ms`;
@@ -223,6 +247,7 @@ export class Channel {
     this.#spare = null;
     this.#writing = out;
     this.#user.onFlush?.();
+    if (out.length >= UPLOAD_BYTES) this.#uploadMs = monotonicMs();
     this.#stream.write(out.written()).then(this.#onWritten, this.#onBroken);
   }
 
@@ -248,12 +273,25 @@ export class Channel {
 
   async #read(): Promise<void> {
     const reader = this.#reader;
+    const { progress } = this.carrier.router;
+    let firstPartMs = Infinity;
     try {
       while (!this.#ended) {
         const view = await this.#stream.read(reader.space());
         if (view === null) return this.#end(null);
         reader.filled(view);
-        for (let frame = reader.next(); frame !== null; frame = reader.next()) {
+        const nowMs = monotonicMs();
+        progress.roundTripMs = Math.min(progress.roundTripMs, nowMs - this.#openedMs);
+        this.#readMs = nowMs;
+        let frame = reader.next();
+        if (frame === null) {
+          progress.partMs = nowMs;
+          firstPartMs = Math.min(firstPartMs, nowMs);
+          continue;
+        }
+        this.downloadMs = Math.max(0, nowMs - firstPartMs);
+        firstPartMs = Infinity;
+        for (; frame !== null; frame = reader.next()) {
           assertKnownFlags(frame.flags);
           this.#user.onFrame(frame.flags, frame.payload);
           if (this.#ended) return;

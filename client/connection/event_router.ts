@@ -5,9 +5,11 @@ import { decodeMessage, FrameReader } from "@felix/wire";
 import type { ReceiveStream } from "@felix/transport";
 import { ConnectionError, ProtocolError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import { ConnectionProgress } from "./progress.ts";
 
 /** An event stream whose `event_stream_hello` frame has been read. */
 export interface EventStream {
+  readonly progress?: ConnectionProgress;
   readonly stream: ReceiveStream;
   /** The stream's frame reader, which holds the bytes that were read after the hello frame. */
   readonly reader: FrameReader;
@@ -26,6 +28,8 @@ interface Waiting {
 const UNMATCHED_MS = 30_000;
 
 export class EventRouter {
+  /** Shared by all streams of the connection. */
+  readonly progress: ConnectionProgress = new ConnectionProgress();
   readonly #broker: string;
   readonly #maxFrameBytes: number;
   readonly #maxPending: number;
@@ -132,11 +136,11 @@ export class EventRouter {
     const waiting = this.#waiting.get(id);
     if (waiting !== undefined) {
       this.#waiting.delete(id);
-      waiting.resolve({ stream, reader });
+      waiting.resolve({ stream, reader, progress: this.progress });
     } else if (this.#closed || this.#unmatched.has(id)) {
       throw this.#protocol(`duplicate event_stream_hello for subscription ${id}`);
     } else {
-      this.#unmatched.set(id, { stream, reader, sinceMs: monotonicMs() });
+      this.#unmatched.set(id, { stream, reader, progress: this.progress, sinceMs: monotonicMs() });
     }
   }
 

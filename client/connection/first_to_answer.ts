@@ -1,4 +1,4 @@
-// Finds a reachable broker with staggered attempts, as in RFC 8305: each starts shortly after the
+// Finds a reachable server with staggered attempts, as in RFC 8305: each starts shortly after the
 // previous one, or when that fails. The first success wins; a rejected token ends the search.
 
 import { AuthError, ClosedError } from "../errors/classes.ts";
@@ -9,11 +9,12 @@ const STAGGER_MS = 250;
 /**
  * Tries `candidates` (at least one) in order and resolves with the first success. `isLate` returns
  * whether another attempt has already won. Rejects at once if a token is refused, otherwise with
- * the last failure.
+ * the last failure. The options replace the delay, and the test for an error that ends the search.
  */
 export function firstToAnswer<Candidate, Result>(
   candidates: readonly Candidate[],
   ask: (candidate: Candidate, isLate: () => boolean) => Promise<Result>,
+  { staggerMs = STAGGER_MS, endsSearch = isRefusedOrClosed } = {},
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     let next = 0;
@@ -29,7 +30,7 @@ export function firstToAnswer<Candidate, Result>(
       if (isOver || next === candidates.length) return;
       const candidate = candidates[next++]!;
       inflight++;
-      if (next < candidates.length) timer = setTimeout(tryNext, STAGGER_MS);
+      if (next < candidates.length) timer = setTimeout(tryNext, staggerMs);
       ask(candidate, () => isOver).then((result) => {
         if (isOver) return;
         end();
@@ -37,7 +38,7 @@ export function firstToAnswer<Candidate, Result>(
       }, (error) => {
         inflight--;
         if (isOver) return;
-        const isFinal = error instanceof AuthError || error instanceof ClosedError;
+        const isFinal = endsSearch(error);
         if (!isFinal && next < candidates.length) return tryNext();
         if (!isFinal && inflight > 0) return;
         end();
@@ -46,4 +47,8 @@ export function firstToAnswer<Candidate, Result>(
     };
     tryNext();
   });
+}
+
+function isRefusedOrClosed(error: unknown): boolean {
+  return error instanceof AuthError || error instanceof ClosedError;
 }

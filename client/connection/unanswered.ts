@@ -21,6 +21,8 @@ export interface PipelinedCall {
   readonly requestId: number;
   /** When the request was sent, on the monotonic clock. */
   readonly sentMs: number;
+  /** When the request's call times out, on the monotonic clock. */
+  readonly deadlineMs?: number | undefined;
 }
 
 /** Requests of one stream that wait for their answer, in the order they were sent. */
@@ -93,15 +95,16 @@ export class Unanswered<C extends PipelinedCall> {
   }
 
   /**
-   * Visits each request. Ends the stream if a request has waited `stallMs`, or if the stream is
+   * Visits each request. Ends the stream if it has made no progress for `stallMs`, or if it is
    * retired and idle.
    */
   sweep(nowMs: number, stallMs: number, visit: (call: C) => void): void {
     if (!this.usable && this.size === 0) void this.#channel.finish();
-    for (const call of this.#calls) {
-      if (nowMs - call.sentMs >= stallMs) return this.#channel.stalled(call.operation, stallMs);
-      visit(call);
+    const oldest = this.#calls.peek();
+    if (oldest && nowMs >= this.#channel.stallsAtMs(oldest.sentMs, stallMs, oldest.deadlineMs)) {
+      return this.#channel.stalled(oldest.operation, stallMs);
     }
+    for (const call of this.#calls) visit(call);
   }
 
   /** Takes the requests still pending when the stream ends; `untouched` if the broker ran none. */

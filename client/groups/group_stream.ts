@@ -81,6 +81,10 @@ class GroupCall implements PipelinedCall {
     return this.write?.attempts ?? 1;
   }
 
+  get deadlineMs(): number | undefined {
+    return this.write?.deadlineMs;
+  }
+
   get operation(): string {
     return this.request.operation;
   }
@@ -122,9 +126,8 @@ export class GroupStream implements ChannelUser {
     return serves(this.#channel.negotiated!, feature);
   }
 
-  /** Call when a response is overdue: the connection then accepts no new requests. */
-  distrust(): void {
-    this.#channel.distrust();
+  get channel(): Channel {
+    return this.#channel;
   }
 
   /** Whether the stream's connection appears healthy. */

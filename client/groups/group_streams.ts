@@ -11,7 +11,7 @@ import { GroupStream } from "./group_stream.ts";
 import type { StreamRequest } from "./group_stream.ts";
 
 /**
- * Milliseconds without a response after which a stream counts as stalled. Shorter on a connection
+ * Milliseconds without progress after which a stream counts as stalled. Shorter on a connection
  * that may be broken, because unanswered requests keep the group's position from advancing.
  */
 const STALL_MS = { trusted: 10_000, suspect: 500 };

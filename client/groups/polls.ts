@@ -25,10 +25,12 @@ import { PollStreams } from "./poll_streams.ts";
 import { releaseRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 
-/** Time allowed for a response, beyond the poll's own wait. */
+/** Silence after which a poll fails, beyond the poll's own wait. */
 const ANSWER_MS = 10_000;
 /** Minimum and maximum time beyond a poll's wait after which the poll is overdue. */
 const OVERDUE_MS = { least: 1000, most: 8000 };
+/** A worker asks for as many records as arrive in this time, because their claims already run. */
+const DOWNLOAD_MS = 1000;
 const OPERATION = "group.poll";
 
 export interface PollRequest {
@@ -75,7 +77,17 @@ export interface PollAnswer {
   readonly origin: string | undefined;
 }
 
+interface AwaitedPoll {
+  readonly channel: Channel;
+  /** When the broker's wait for records ends. */
+  readonly waitedMs: number;
+  readonly toleranceMs: number;
+  late(): void;
+}
+
 export class Polls {
+  /** Limits a worker's polls of a group whose records have arrived slowly. */
+  readonly #maxRecords = new WeakMap<GroupScope, number>();
   readonly #context: LeaderContext;
   readonly #settles: Settles;
   readonly #streams = new PollStreams();
@@ -86,7 +98,7 @@ export class Polls {
    * Polls that are not overdue yet. `sweep` checks them periodically, because a timer per poll
    * would add a tenth to a poll's cost.
    */
-  readonly #awaited = new Set<{ readonly dueMs: number; late(): void }>();
+  readonly #awaited = new Set<AwaitedPoll>();
   /**
    * Time beyond its wait until a poll is overdue. It grows on late responses and shrinks on timely
    * ones, so that a slow broker is not mistaken for a dead one.
@@ -103,7 +115,8 @@ export class Polls {
   /** Detects overdue polls, and ends unusable streams. */
   sweep(nowMs: number): void {
     for (const awaited of this.#awaited) {
-      if (awaited.dueMs <= nowMs && this.#awaited.delete(awaited)) awaited.late();
+      const dueMs = awaited.channel.stallsAtMs(awaited.waitedMs, awaited.toleranceMs);
+      if (dueMs <= nowMs && this.#awaited.delete(awaited)) awaited.late();
     }
     this.#streams.sweep();
   }
@@ -115,6 +128,8 @@ export class Polls {
   async poll(request: PollRequest, options: CallOptions): Promise<PollAnswer> {
     const { core } = this.#context;
     const { scope, shard, policy } = request;
+    const maxRecords = this.#maxRecords.get(scope) ?? Infinity;
+    if (request.worker && maxRecords < request.maxRecords) request = { ...request, maxRecords };
     const isPlain = options.signal === undefined && options.timeoutMs === undefined;
     const ready = isPlain ? await this.#askAtOnce(request) : null;
     if (ready !== null) {
@@ -130,7 +145,7 @@ export class Polls {
       const call = { operation: OPERATION, resource, guard, policy };
       const answer = await withRetries(core, call, (attempt) => {
         const ask = (broker: Broker): Promise<PollAnswer | Redirect> =>
-          this.#ask(broker, request, guard, attempt.attempts);
+          this.#ask(broker, request, guard, attempt.attempts, options);
         const question = { operation: OPERATION, resource, route: scope.route, shard, ask };
         return asked = askLeader(this.#context, question, attempt);
       });
@@ -162,7 +177,7 @@ export class Polls {
         await this.#shared.take(broker, request);
       if (!neededFeatures(request).every((feature) => stream.serves(feature))) return null;
       const sentAtMs = monotonicMs();
-      const watch = this.#watch(stream, request, 0);
+      const watch = this.#watch(stream.channel, request, 0);
       const answer = await stream.ask({
         operation: OPERATION,
         scope,
@@ -174,6 +189,7 @@ export class Polls {
       }).finally(watch.stop);
       watch.answered();
       if (answer instanceof Redirect || answer.type !== "group_records") return null;
+      this.#fitToLink(scope, answer, stream.channel);
       const found = this.#answerOf(answer, sentAtMs);
       this.#note(request, found);
       return found.records.length === 0 && waitMs > 0 ? null : found;
@@ -181,6 +197,12 @@ export class Polls {
       if (error instanceof FelixError) return null;
       throw error;
     }
+  }
+
+  #fitToLink(scope: GroupScope, { records }: GroupRecordsMessage, { downloadMs }: Channel): void {
+    if (records.length === 0) return;
+    if (downloadMs < DOWNLOAD_MS / 10) this.#maxRecords.delete(scope);
+    else this.#maxRecords.set(scope, Math.ceil(records.length * DOWNLOAD_MS / downloadMs));
   }
 
   #note({ scope, shard }: PollRequest, { records }: PollAnswer): void {
@@ -206,6 +228,7 @@ export class Polls {
     request: PollRequest,
     guard: CallGuard,
     attempts: number,
+    { timeoutMs }: CallOptions,
   ): Promise<PollAnswer | Redirect> {
     const stream = await this.#streams.take(broker);
     const { channel } = stream;
@@ -219,6 +242,7 @@ export class Polls {
     const message = pollMessage(request, requestId, guard.elapsedMs);
     const context = { operation: OPERATION, resource, attempts };
     const sentAtMs = monotonicMs();
+    if (timeoutMs === undefined) guard.transfer = channel.carrier.router.progress;
     const watch = this.#watch(channel, request, Number(message.wait_ms));
     const answer = await exchange(channel, message, context, guard.signal).finally(watch.stop);
     watch.answered();
@@ -228,6 +252,7 @@ export class Polls {
     }
     if (answer.type === "group_records" && answer.request_id === requestId) {
       this.#streams.giveBack(broker, stream);
+      this.#fitToLink(request.scope, answer, channel);
       return this.#answerOf(answer, sentAtMs);
     }
     const error = new ProtocolError({
@@ -241,13 +266,15 @@ export class Polls {
 
   /** Tracks a poll, and marks its connection as suspect if the response is overdue. */
   #watch(
-    channel: Pick<Channel, "distrust">,
+    channel: Channel,
     { overdue }: PollRequest,
     waitMs: number,
   ): { stop(): void; answered(): void } {
     let late = false;
     const awaited = {
-      dueMs: this.#context.core.clock.now() + waitMs + this.#toleranceMs,
+      channel,
+      waitedMs: this.#context.core.clock.now() + waitMs,
+      toleranceMs: this.#toleranceMs,
       late(): void {
         late = true;
         channel.distrust();

@@ -12,6 +12,7 @@ import type { StreamRequest } from "../groups/group_stream.ts";
 import type { Groups } from "../groups/groups.ts";
 import { explainStrict, isStrict } from "./job_content.ts";
 import { microtask } from "../internal/microtask.ts";
+import { UPLOAD_BYTES } from "../connection/channel.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
@@ -204,6 +205,10 @@ export class JobProducer {
         return { type, ...fields, ...group !== "" && { group }, ...body };
       },
     };
+    if (!scope.route.ownersLoaded && batch.items.some(({ job }) => sizeOf(job) >= UPLOAD_BYTES)) {
+      // Find the leader first, because a redirect would repeat the upload.
+      await this.#groups.context.routes.prepare(scope.route, false);
+    }
     const call = batch.request = settles.begin(request, {}, MAX_RETRY_MS);
     settles.send(call);
     try {

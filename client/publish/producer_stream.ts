@@ -41,7 +41,6 @@ export class ProducerStream implements ChannelUser {
   readonly #binary: boolean;
   readonly #shardCount: DeclaredShardCount | null;
   #nextId = 1;
-  #progressMs = 0;
   #stopStallTimer: (() => void) | null = null;
   #left = false;
 
@@ -107,6 +106,7 @@ export class ProducerStream implements ChannelUser {
     const sequence = batch.sequence!;
     batch.call.attempts++;
     batch.call.sent();
+    batch.call.sentMs = monotonicMs();
     batch.call.requestId = this.#nextId++;
     if (key !== null) this.#shardCount?.declare(out, this.#scope);
     if (this.#binary && shard === 0) {
@@ -161,7 +161,6 @@ export class ProducerStream implements ChannelUser {
       });
     }
     this.unanswered.shift();
-    this.#progressMs = monotonicMs();
     if (this.unanswered.length === 0) this.#stopStallTimer?.();
     this.#user.answered(batch, answer, this);
   }
@@ -174,15 +173,15 @@ export class ProducerStream implements ChannelUser {
     this.#user.lost(cause, this);
   }
 
-  /** Aborts the stream if no response arrives for `#stallMs`. */
-  #watch(sinceMs: number = monotonicMs()): void {
-    this.#progressMs = sinceMs;
-    const leftMs = this.#stallMs - (monotonicMs() - sinceMs);
+  /** Aborts the stream if it makes no progress for `#stallMs`. */
+  #watch(delayMs: number = this.#stallMs): void {
     this.#stopStallTimer?.();
     this.#stopStallTimer = backgroundTimeout(() => {
       if (this.unanswered.length === 0) return;
-      if (monotonicMs() - this.#progressMs < this.#stallMs) return this.#watch(this.#progressMs);
+      const { sentMs, deadlineMs } = this.unanswered[0]!.call;
+      const leftMs = this.#channel.stallsAtMs(sentMs, this.#stallMs, deadlineMs) - monotonicMs();
+      if (leftMs > 0) return this.#watch(Math.min(leftMs, this.#stallMs));
       this.#channel.stalled("publish", this.#stallMs);
-    }, Math.max(1, leftMs));
+    }, Math.max(1, delayMs));
   }
 }

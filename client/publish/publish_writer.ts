@@ -118,10 +118,11 @@ export class PublishWriter implements ChannelUser {
     if (!this.usable && this.#isIdle) void this.#channel.finish();
     for (const call of this.#queue) call.expire(nowMs);
     const { stallMs } = this.#host;
-    for (const call of this.#pending) {
-      if (nowMs - call.sentMs >= stallMs) return this.#channel.stalled(call.operation, stallMs);
-      call.expire(nowMs);
+    const [oldest] = this.#pending;
+    if (oldest && nowMs >= this.#channel.stallsAtMs(oldest.sentMs, stallMs, oldest.deadlineMs)) {
+      return this.#channel.stalled(oldest.operation, stallMs);
     }
+    for (const call of this.#pending) call.expire(nowMs);
   }
 
   onFrame(flags: number, payload: Uint8Array): void {

@@ -5,6 +5,7 @@ import { assertKnownFlags } from "@felix/wire";
 import type { Message, ShardMovedMessage } from "@felix/wire";
 import { errorFromRefusal } from "../errors/broker_failure.ts";
 import { ProtocolError } from "../errors/classes.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { EventStream } from "../connection/event_router.ts";
 import { refusalOf } from "../connection/refusal.ts";
@@ -40,14 +41,16 @@ export async function readEventStream(
   context: StreamContext,
   receiver: FrameReceiver,
 ): Promise<StreamEnd> {
-  const { stream, reader } = source;
+  const { stream, reader, progress } = source;
   const stop = (end: StreamEnd): StreamEnd => {
     stream.cancel();
     return end;
   };
   try {
     for (;;) {
-      for (let frame = reader.next(); frame !== null; frame = reader.next()) {
+      let frame = reader.next();
+      if (frame === null && progress && !reader.inHeader) progress.partMs = monotonicMs();
+      for (; frame !== null; frame = reader.next()) {
         assertKnownFlags(frame.flags);
         const end = receiver.frame(frame.flags, frame.payload);
         if (end !== null) return stop(end);

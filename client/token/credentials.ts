@@ -4,6 +4,7 @@
 
 import { AdminError } from "../admin/http/admin_error.ts";
 import { receive } from "../admin/http/receive.ts";
+import { firstToAnswer } from "../connection/first_to_answer.ts";
 import { AuthError, ConnectionError, InvalidArgumentError } from "../errors/classes.ts";
 import { fetchTrusting, readLocalFile } from "../runtime/fetch.ts";
 import { refreshingToken } from "./refreshing_token.ts";
@@ -161,7 +162,7 @@ interface Exchange {
 
 /**
  * Exchanges the secret for a token, trying each control plane member once. An exchange changes no
- * state, so it is safe to retry.
+ * state, so it is safe to ask the next member while one is silent.
  */
 async function exchange(
   { name, secret, tenant, controlPlanes, ca }: Credentials,
@@ -176,26 +177,40 @@ async function exchange(
     redirect: "manual",
   };
   const reasons: string[] = [];
+  const losers = new AbortController();
+  const sending = {
+    request,
+    fetch: send ?? trusting?.fetch ?? fetch,
+    signal: AbortSignal.any([signal, losers.signal]),
+    timeoutMs: MEMBER_TIMEOUT_MS,
+    isRepeatable: true,
+  };
+  const order = controlPlanes.map((_, turn) => (member.at + turn) % controlPlanes.length);
   try {
-    for (; reasons.length < controlPlanes.length; member.at++) {
-      const url = new URL(
-        controlPlanes[member.at % controlPlanes.length]!.replace(/\/+$/, "") + path,
-      );
-      const sending = { url, request, signal, timeoutMs: MEMBER_TIMEOUT_MS, isRepeatable: true };
+    return await firstToAnswer(order, async (at, isLate) => {
+      const url = new URL(controlPlanes[at]!.replace(/\/+$/, "") + path);
       try {
-        const answer = await receive({ ...sending, fetch: send ?? trusting?.fetch ?? fetch });
+        const answer = await receive({ ...sending, url });
+        if (!isLate()) member.at = at;
         return (answer as { readonly felix_token: string }).felix_token;
       } catch (error) {
-        signal.throwIfAborted();
-        if (error instanceof AdminError && error.status < 500) throw refusal(name, error);
         reasons.push((error as Error).message);
+        throw error;
       }
-    }
+    }, { endsSearch: (error) => signal.aborted || isRefusal(error) });
+  } catch (error) {
+    signal.throwIfAborted();
+    if (isRefusal(error)) throw refusal(name, error);
   } finally {
+    losers.abort();
     trusting?.close();
   }
   const message = `no control plane gave a token for credential ${name}: ${reasons.join("; ")}`;
   throw new ConnectionError("auth", { message, operation: "credentials" });
+}
+
+function isRefusal(error: unknown): error is AdminError {
+  return error instanceof AdminError && error.status < 500;
 }
 
 function refusal(name: string, cause: AdminError): Error {

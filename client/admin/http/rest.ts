@@ -2,6 +2,7 @@
 // member. A write is sent once, to a member that has just responded, so that a dead member never
 // leaves its outcome unknown.
 
+import { firstToAnswer } from "../../connection/first_to_answer.ts";
 import { InvalidArgumentError } from "../../errors/classes.ts";
 import { OptionNames } from "../../internal/option_names.ts";
 import { claimsOf } from "../../token/token_life.ts";
@@ -14,6 +15,8 @@ import { receive } from "./receive.ts";
 const PAGE_ITEMS = 1000;
 /** Base of the linear backoff after every member has failed. */
 const PAUSE_MS = 100;
+/** Time without a response after which a read is sent to the next member as well. */
+const STAGGER_MS = 1000;
 
 export interface RestOptions {
   /** One or more members, as `https://10.0.0.4:8443`. */
@@ -95,18 +98,46 @@ export class Rest {
   /** Sends a read-only request to each member in turn until one responds. */
   async repeatable<Answer>(method: "GET" | "POST", path: string, ask: Ask): Promise<Answer> {
     const { retries, pause } = this.#options;
-    for (let attempt = 1;; attempt++) {
+    for (let attempts = 0;;) {
+      const urls = this.#urls;
+      const maxAttempts = Math.max(retries + 1, urls.length);
+      // A long poll is silent on purpose, so it goes to one member at a time.
+      const length = ask.waitMs ? 1 : Math.max(1, Math.min(urls.length, maxAttempts - attempts));
+      const order = Array.from({ length }, (_, turn) => (this.#at + turn) % urls.length);
       try {
-        return await this.#send<Answer>(method, path, ask, true);
+        return await this.#askAny<Answer>(order, method, path, ask);
       } catch (error) {
-        const mayHelp = error instanceof Error && "retryable" in error && error.retryable;
-        if (!mayHelp) throw error;
-        if (this.#followMove()) attempt = 0;
-        if (attempt >= Math.max(retries + 1, this.#urls.length)) throw error;
+        if (!isRetryable(error)) throw error;
+        attempts = this.#urls === urls ? attempts + length : 0;
+        if (attempts >= maxAttempts) throw error;
       }
-      this.#at = (this.#at + 1) % this.#urls.length;
-      if (attempt % this.#urls.length === 0) await pause(PAUSE_MS * attempt);
+      this.#at = (this.#at + length) % this.#urls.length;
+      if (attempts % this.#urls.length === 0) await pause(PAUSE_MS * attempts);
     }
+  }
+
+  /** Asks the members in `order` with staggered starts, and prefers the first that responds. */
+  async #askAny<Answer>(
+    order: readonly number[],
+    method: "GET" | "POST",
+    path: string,
+    ask: Ask,
+  ): Promise<Answer> {
+    const urls = this.#urls;
+    const losers = new AbortController();
+    const signal = AbortSignal.any([losers.signal, ask.signal ?? losers.signal]);
+    const endsSearch = (error: unknown) => !isRetryable(error) || this.#followMove();
+    return await firstToAnswer(order, async (at, isLate) => {
+      let hasResponded = true;
+      try {
+        return await this.#send<Answer>(urls[at]!, method, path, { ...ask, signal }, true);
+      } catch (error) {
+        hasResponded = error instanceof AdminError && !error.retryable;
+        throw error;
+      } finally {
+        if (hasResponded && !isLate() && urls === this.#urls) this.#at = at;
+      }
+    }, { staggerMs: STAGGER_MS, endsSearch }).finally(() => losers.abort());
   }
 
   /** Switches to the members that the token provider names now; returns whether they differ. */
@@ -121,7 +152,7 @@ export class Rest {
   /** Sends a write; it is sent again only if its token was refused. */
   async change<Answer>(method: Change, path: string, ask: Ask = {}): Promise<Answer> {
     await this.#findMember();
-    return await this.#send<Answer>(method, path, ask);
+    return await this.#send<Answer>(this.#urls[this.#at]!, method, path, ask);
   }
 
   /** Iterates over all pages of a listing. */
@@ -148,6 +179,7 @@ export class Rest {
   }
 
   async #send<Answer>(
+    member: string,
     method: "GET" | Change,
     path: string,
     ask: Ask,
@@ -157,7 +189,7 @@ export class Rest {
     ask.signal?.throwIfAborted();
     const token = await provider.token();
     try {
-      return await this.#sendWith(token, method, path, ask, isRepeatable);
+      return await this.#sendWith(member, token, method, path, ask, isRepeatable);
     } catch (error) {
       if (!(error instanceof AdminError) || error.status !== 401 || !provider.invalidate) {
         throw error;
@@ -166,11 +198,12 @@ export class Rest {
       provider.invalidate(token);
       const other = await Promise.resolve(provider.token()).catch(() => token);
       if (other === token) throw error;
-      return await this.#sendWith(other, method, path, ask, isRepeatable);
+      return await this.#sendWith(member, other, method, path, ask, isRepeatable);
     }
   }
 
   async #sendWith<Answer>(
+    member: string,
     token: string,
     method: "GET" | Change,
     path: string,
@@ -180,7 +213,7 @@ export class Rest {
     const { timeoutMs, fetch, warn } = this.#options;
     const { query = {}, body, headers = {}, waitMs = 0, signal, isVerbatim } = ask;
     const tenant = path.includes("{tenant}") ? encodeURIComponent(await this.tenant()) : "";
-    const url = new URL(this.#urls[this.#at]! + path.replace("{tenant}", () => tenant));
+    const url = new URL(member + path.replace("{tenant}", () => tenant));
     for (const [name, value] of Object.entries(query)) {
       if (value !== undefined) url.searchParams.set(name, String(value));
     }
@@ -222,6 +255,10 @@ export function pathOf(base: string, ...names: readonly (string | number)[]): st
     });
   }
   return [base, ...names.map((name) => encodeURIComponent(name))].join("/");
+}
+
+function isRetryable(error: unknown): boolean {
+  return error instanceof Error && "retryable" in error && Boolean(error.retryable);
 }
 
 function trimmed(url: string): string {

@@ -9,6 +9,7 @@ import {
   OutcomeUnknownError,
   TimeoutError,
 } from "../../errors/classes.ts";
+import { credentialTokens } from "../../token/credentials.ts";
 import { AdminClient } from "../admin_client.ts";
 import { AdminError } from "./admin_error.ts";
 import { Rest } from "./rest.ts";
@@ -189,4 +190,23 @@ Deno.test("path-altering names and non-URL addresses are rejected", async () => 
   assertThrows(make([]), InvalidArgumentError);
   const nameless = new AdminClient({ url: "http://a", token: "" });
   await assertRejects(() => nameless.keys.list(), InvalidArgumentError, "no tenant");
+});
+
+Deno.test("a silent member is not waited for, and the next read skips it", async () => {
+  const asked: { host: string; signal: AbortSignal }[] = [];
+  const respond: typeof fetch = (url, init) => {
+    const [{ host }, signal] = [new URL(String(url)), (init as RequestInit).signal!];
+    asked.push({ host, signal });
+    if (host === "a") return new Promise((_, reject) => signal.addEventListener("abort", reject));
+    assertEquals(asked[0]!.signal.aborted, asked.length > 2);
+    return Promise.resolve(Response.json({ items: [], felix_token: TOKEN }));
+  };
+  const url = ["http://a", "http://b"];
+  const client = new AdminClient({ url, token: TOKEN, fetch: respond });
+  for (let read = 0; read < 2; read++) await Array.fromAsync(client.streams.list());
+  assertEquals(asked.splice(0).map(({ host }) => host), ["a", "b", "b"]);
+
+  const credentials = { name: "n", tenant: "acme", secret: "s", controlPlanes: url, brokers: [] };
+  assertEquals(await credentialTokens(credentials, "felix-broker", respond).token(), TOKEN);
+  assertEquals(asked.map(({ host }) => host), ["a", "b"]);
 });
