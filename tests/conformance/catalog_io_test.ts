@@ -90,7 +90,7 @@ Deno.test("clients of any worker learn why another shard count is not served", a
   await using broker = await DevBroker.start({ catalog: file, launcher: true, durable: true, env });
   {
     await using felix = await connectTo(broker);
-    await felix.stream("extra").publish("one");
+    await felix.stream("extra").publish("one", { subject: "orders.7" });
     await felix.cache("extra").put("key", "value");
   }
   await define(4);

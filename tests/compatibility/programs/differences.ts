@@ -31,4 +31,18 @@ export const DIFFERENCES: readonly Difference[] = [
     why: "It waits until the broker's `restoring` directory is empty. With the shared fsync, " +
       "which a new data directory now uses, that directory keeps one entry.",
   },
+  {
+    release: "9c3673e",
+    test: "clients of any worker learn why another shard count is not served",
+    why: "A higher shard count was refused for a stream without keys, although it hides nothing.",
+  },
+  ...[
+    "a worker reports the steps that a completed job has left unfinished",
+    "`run` reports unfinished calls, except those seen to lose a race",
+  ].map((test) => ({
+    release: "9c3673e",
+    test,
+    isInClient: true as const,
+    why: "`onError` was called for a job that had completed. The worker now logs a warning.",
+  })),
 ];

@@ -138,6 +138,8 @@ export class SimulatedCluster {
       namespace: NAMESPACE,
       token: () => this.#token(),
       transport: this.scheduler.network.transport(currentProcess()!),
+      // Jobs die on purpose here, and their warnings would bury the report.
+      logger: { debug() {}, info() {}, warn() {}, error() {} },
       ...options,
     });
   }
