@@ -308,7 +308,7 @@ async function isJob(site: Site, original: Row): Promise<void> {
 /** The keys of one of the broker's tables of requests, which no entry point exports. */
 function keysOf(file: string, table: string): string[] {
   const source = Deno.readTextFileSync(new URL(`broker/server/${file}`, REPOSITORY_ROOT));
-  const body = source.split(`\nconst ${table}`)[1]!.split("\n};")[0]!;
+  const body = source.split(`const ${table}`)[1]!.split("\n};")[0]!;
   return body.match(/(?<=^ {2}"?)[\w.]+/gm)!;
 }
 
