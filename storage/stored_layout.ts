@@ -60,8 +60,8 @@ export class StoredLayout {
   }
 
   /**
-   * Whether a change from the layout `stored` to `wanted` hides a record: one in a shard that
-   * `wanted` lacks, or one that `isKeyed`, which gets the index of the record's log in its shard.
+   * Whether a change from the layout `stored` to `wanted` hides a shard, or a record that
+   * `isKeyed`, which gets the index of the record's log in its shard.
    * It reads the logs up to the first such record; what cannot be read may be one.
    */
   async hides(
@@ -69,8 +69,8 @@ export class StoredLayout {
     wanted: ShardLayout,
     isKeyed: (record: LogRecord, log: number) => boolean,
   ): Promise<boolean> {
+    if (wanted.shards < stored.shards) return true;
     const { used } = this.#survey(stored.shards);
-    if (used > wanted.shards) return true;
     for (let shard = 0; shard < used; shard++) {
       for (const [log, directory] of this.#directoriesOf(shard).entries()) {
         if (this.#disk.list(directory) === null) continue;

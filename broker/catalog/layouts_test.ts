@@ -92,15 +92,15 @@ Deno.test("the layout may change until there is a record", async () => {
   assertEquals([await refusedAt(disk, 4), await refusedAt(disk, 2)], [NAMES, []]);
 });
 
-Deno.test("a stream without keys takes any layout that has the shards of its records", async () => {
+Deno.test("a stream without keys takes more shards or another routing, but not fewer", async () => {
   const disk = new SimulatedDisk();
   await withCatalog(disk, async (catalog, store) => {
     await catalog.apply(list(2));
     const log = await store.openLog("streams", { ...SCOPE, name: "log", shard: 1 });
     await log.append([{ payload: new Uint8Array(1) }]);
   });
-  assertEquals([await refusedAt(disk, 4), await refusedAt(disk, 2, "jump_hash")], [[], []]);
-  assertEquals(await refusedAt(disk, 1), [NAMES[0]]);
+  assertEquals([await refusedAt(disk, 4), await refusedAt(disk, 4, "jump_hash")], [[], []]);
+  assertEquals(await refusedAt(disk, 2), [NAMES[0]]);
 });
 
 Deno.test("the shard directories of an earlier release show its count", async () => {

@@ -51,7 +51,7 @@ tenants:
 whatever the retention. On SIGHUP the file is reloaded: new entries are
 added, missing ones are removed, and a changed shard count, routing or durability is refused and
 logged. After a restart, or when an entry is listed again, another shard count or routing is
-accepted unless it would hide stored data: a cache's entries, the records of a removed shard,
+accepted unless it would hide something: a cache's entries, a shard of a stream that has records,
 commits, or records and jobs with a key or an id. Otherwise the stream or cache is not served, and
 the log and its clients get the cause; set the earlier values again. To discard the data instead,
 stop the broker and delete its [shard directories](../spec/storage.md#2-directory-tree).
