@@ -31,7 +31,7 @@ export const PROGRESS_NOTE = 0;
 
 interface Waiter {
   untilMs: number;
-  /** The time that progress gives the request anew; 0 if its deadline is fixed. */
+  /** The timeout that restarts with any progress; 0 if the deadline is fixed. */
   readonly silenceMs: number;
   /** The window's `sentBytes` that a response shows to have arrived. */
   readonly sentBytes: number;
