@@ -147,7 +147,7 @@ class Producer implements IdempotentProducer, ShardHost {
     this.budget = host.budget;
     this.window = host.window;
     this.stallMs = host.stallMs;
-    this.reinitialises = options.onUnknownProducer === "reinitialise";
+    this.reinitialises = options.onUnknownProducer !== "throw";
     this.#host = host;
     this.#scope = scope;
     this.#id = id;

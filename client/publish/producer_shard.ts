@@ -184,8 +184,9 @@ export class ProducerShard implements RetryState {
       }
       return this.#host.stop(new ProducerError("producer_stopped", init));
     }
-    const once = this.#numbered.every(({ call }) => call.attempts <= 1);
-    if (reason === "unknown_producer" && this.#host.reinitialises && once) {
+    // A shard writes batches in order, so only the oldest one can tell whether any was written.
+    const isUnwritten = this.#numbered[0]!.call.inDoubt === 0;
+    if (reason === "unknown_producer" && this.#host.reinitialises && isUnwritten) {
       // Continue under a new producer id, which is safe because the broker wrote none of these
       // batches. The old id is unusable: the broker now accepts only sequence 0 for it.
       return void this.#reinitialise();

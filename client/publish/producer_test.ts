@@ -244,7 +244,7 @@ for (
     const world = new World();
     await using broker = await world.start();
     await using client = await connectTo(broker);
-    await using producer = await client.stream("orders").producer();
+    await using producer = await client.stream("orders").producer({ onUnknownProducer: "throw" });
     await producer.publish("a");
     world.next.push(reason);
     const results = await Promise.allSettled([producer.publish("b"), producer.publish("c")]);
@@ -258,13 +258,11 @@ for (
   });
 }
 
-test("a producer that the shard no longer knows gets a new id, if configured to", async () => {
+test("a producer that the shard no longer knows gets a new id", async () => {
   const world = new World();
   await using broker = await world.start();
   await using client = await connectTo(broker);
-  await using producer = await client.stream("orders").producer({
-    onUnknownProducer: "reinitialise",
-  });
+  await using producer = await client.stream("orders").producer();
   await producer.publish("a");
   world.next.push("unknown_producer", "unknown_producer");
   assertEquals((await producer.publishBatches([["b"], ["c"]])).length, 2);

@@ -11,7 +11,7 @@ export interface ProducerOptions extends CallOptions {
   readonly window?: number;
   /**
    * What to do if a shard no longer knows the producer, for example because retention removed all
-   * its batches: fail (default), or continue with a new id provided that no batch is in doubt.
+   * its batches: continue with a new id provided that no batch is in doubt (default), or fail.
    */
   readonly onUnknownProducer?: "throw" | "reinitialise";
 }

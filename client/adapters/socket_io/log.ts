@@ -244,7 +244,7 @@ export class MessageLog {
       async (guard) => {
         // Closing resends the batch in doubt, which must not follow newer ones.
         await guard.wait(this.#producer?.close() ?? Promise.resolve());
-        const options = { onUnknownProducer: "reinitialise", signal: guard.signal } as const;
+        const options = { signal: guard.signal };
         return this.#producer = await this.#stream.producer(options);
       },
     );
