@@ -193,7 +193,12 @@ interface Newest {
   start: Offset;
   /** Its records that were not chosen, oldest first. */
   rest: WireRecord[];
+  /** The offset before which it has not been read; `null` if it has no earlier record. */
+  before: Offset | null;
 }
+
+/** Each shard is first asked for this much more than its even share of the newest records. */
+const SPARE = { factor: 1.25, records: 16 };
 
 const sizeOf = ({ payload, block }: WireRecord) => payload.length + (block?.length ?? 0);
 
@@ -215,38 +220,35 @@ async function chooseNewest(
   if (shards.length > 1 && (end ?? options.logId) !== undefined) {
     refuse("end and logId belong to one shard: give shard", route);
   }
-  const parts = await Promise.all(shards.map(async (shard) => {
-    const pages: WireRecord[][] = [];
-    let part: Newest | undefined;
-    for (let before = end, count = 0, bytes = 0;;) {
-      const answer = await ask(context, route, 0n, {
-        ...options,
-        ...before !== undefined && { end: before },
-        shard,
-        logId: part?.logId ?? options.logId,
-        maxRecords: Math.min(last - count, 2 ** 31),
-        timeoutMs: leftMs(),
-      });
-      part ??= { shard, end: answer.end!, start: answer.end!, logId: answer.log_id!, rest: [] };
-      pages.unshift(answer.records.map(keep));
-      for (const record of answer.records) bytes += sizeOf(record);
-      count += answer.records.length;
-      before = answer.next_offset;
-      if (answer.is_end || count >= last || bytes > maxBytes) {
-        return { ...part, rest: pages.flat(), hasMore: !answer.is_end };
-      }
-    }
-  }));
+  const readBack = async (shard: number, count: number, known?: Newest): Promise<Newest> => {
+    const before = known?.before ?? end;
+    const answer = await ask(context, route, 0n, {
+      ...options,
+      ...before !== undefined && { end: before },
+      shard,
+      logId: known?.logId ?? options.logId,
+      maxRecords: Math.min(count, 2 ** 31),
+      timeoutMs: leftMs(),
+    });
+    const part = {
+      ...known ?? { shard, end: answer.end!, start: answer.end!, logId: answer.log_id! },
+      rest: answer.records.map(keep),
+      before: answer.is_end ? null : answer.next_offset,
+    };
+    return isUsedUp(part) ? await readBack(shard, count, part) : part;
+  };
+  const isUsedUp = ({ rest, before }: Newest): boolean => rest.length === 0 && before !== null;
+  const share = Math.min(last, Math.ceil(SPARE.factor * last / shards.length) + SPARE.records);
+  const parts = await Promise.all(shards.map((shard) => readBack(shard, share)));
   const chosen: (readonly [WireRecord, shard: number])[] = [];
   const timeIn = ({ rest }: Newest) => rest.at(-1)?.timestamp_micros ?? -1n;
   let isCut = false;
   for (let bytes = 0; chosen.length < last;) {
+    const at = parts.findIndex(isUsedUp);
+    if (at >= 0) parts[at] = await readBack(parts[at]!.shard, last - chosen.length, parts[at]);
     const part = parts.reduce((newest, each) => timeIn(each) >= timeIn(newest) ? each : newest);
     const record = part.rest.pop();
-    // A record that alone exceeds `maxBytes` ends the reading of its shard.
-    isCut = record === undefined
-      ? parts.some(({ hasMore }) => hasMore)
-      : (bytes += sizeOf(record)) > maxBytes && chosen.length > 0;
+    isCut = record !== undefined && (bytes += sizeOf(record)) > maxBytes && chosen.length > 0;
     if (isCut || record === undefined) break;
     chosen.push([record, part.shard]);
     part.start = record.offset;
