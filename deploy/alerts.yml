@@ -232,6 +232,16 @@ groups:
             due but have not fired.
           description: >-
             Check the broker's log, its disk and the shard's replicas.
+      - alert: FelixMemoryLow
+        expr: felix_jobs_memory_bytes > 0.7 * felix_jobs_memory_limit_bytes or process_heap_bytes > 0.85 * process_heap_limit_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            {{ $labels.instance }}: The job memory or the heap is nearly full, so new jobs may soon
+            be refused.
+          description: >-
+            Retry or discard dead jobs, or give the broker more memory (docs/sizing.md#memory).
       - alert: FelixClockWrong
         expr: felix_clock_offset_seconds != 0
         for: 1m

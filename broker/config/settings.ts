@@ -40,7 +40,7 @@ export interface BrokerSettings
     Values<typeof PUBLISH_SETTINGS>,
     Values<typeof LIMIT_SETTINGS>,
     Values<typeof QUOTA_SETTINGS>,
-    Values<typeof DELIVERY_SETTINGS>,
+    Omit<Values<typeof DELIVERY_SETTINGS>, "streamMemoryBytes">,
     Values<typeof LIFECYCLE_SETTINGS> {
   /** Whether clients can connect over QUIC; absent: `on`. */
   readonly quicListener?: "auto" | "on" | "off";
@@ -48,6 +48,8 @@ export interface BrokerSettings
   readonly fsyncMode: "none" | "periodic" | "on_commit";
   /** Whether the small appends of many shards share one fsync in mode `on_commit`. */
   readonly sharesFsync?: boolean;
+  /** Memory for the recent records of all durable streams; absent: unlimited. */
+  readonly streamMemoryBytes?: number;
   readonly kafka: KafkaSettings;
   /** Connections to the other brokers. */
   readonly internal: InternalSettings;

@@ -13,6 +13,7 @@ import {
   setting,
 } from "@felix/service";
 import type { Kind } from "@felix/service";
+import { heapShare } from "./heap_share.ts";
 
 /** A number of seconds, capped at a round value below the maximum timer delay. */
 const TIMER_SECONDS: Kind<number> = {
@@ -138,9 +139,10 @@ export const GROUP_SETTINGS = {
       summary: "Maximum claimed, unacknowledged records per group and shard.",
     }),
   },
-  jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "536870912", {
+  jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "half the heap limit, at most 512 MiB", {
     key: "groups.job_memory_bytes",
-    summary: "Memory for delayed jobs, job ids and schedules, at 350 bytes each, and for steps.",
+    derive: heapShare(1 / 2, 512),
+    summary: "Memory for delayed, retrying and dead jobs, job ids, schedules and steps.",
   }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {
     key: "groups.ack_fsync",

@@ -13,6 +13,7 @@ import {
   MILLISECONDS_OR_ZERO,
   setting,
 } from "@felix/service";
+import { heapShare } from "./heap_share.ts";
 
 /** The publish path (spec/operations.md §3.3). */
 export const PUBLISH_SETTINGS = {
@@ -196,10 +197,26 @@ export const DELIVERY_SETTINGS = {
     key: "stream_ring_bytes",
     summary: "Maximum bytes of records that a stream shard keeps in memory.",
   }),
-  cacheMemoryBytes: setting("FELIX_CACHE_MEMORY_BYTES", BYTES, "268435456", {
-    key: "cache_memory_bytes",
-    summary: "Memory for all caches together. Above it, in-memory caches evict the least " +
-      "recently used entries; durable caches only drop values from memory and read them from " +
-      "the log.",
-  }),
+  streamMemoryBytes: setting(
+    "FELIX_STREAM_MEMORY_BYTES",
+    BYTES,
+    "an eighth of the heap limit, at most 128 MiB",
+    {
+      key: "stream_memory_bytes",
+      derive: heapShare(1 / 8, 128),
+      summary: "Memory for the recent records of all durable streams; older ones come from disk.",
+    },
+  ),
+  cacheMemoryBytes: setting(
+    "FELIX_CACHE_MEMORY_BYTES",
+    BYTES,
+    "a quarter of the heap limit, at most 256 MiB",
+    {
+      derive: heapShare(1 / 4, 256),
+      key: "cache_memory_bytes",
+      summary: "Memory for all caches together. Above it, in-memory caches evict the least " +
+        "recently used entries; durable caches only drop values from memory and read them from " +
+        "the log.",
+    },
+  ),
 };

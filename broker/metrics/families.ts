@@ -22,6 +22,7 @@ import type { ClusterMetrics } from "./cluster_families.ts";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
+import { heapLimitBytes } from "../config/heap_share.ts";
 import { jobFamilies } from "./job_families.ts";
 import { compactFamily, kafkaFamilies } from "./kafka_families.ts";
 import { queueFamilies } from "./queue_families.ts";
@@ -36,6 +37,8 @@ export interface ProcessReadings {
   readonly startedSeconds: number;
   /** Memory now, in bytes. */
   memory(): { readonly rss: number; readonly heapUsed: number; readonly external: number };
+  /** The memory of recent records, in durable and in in-memory streams. */
+  readonly recentBytes?: { readonly durable: number; readonly memory: number };
   /** Durable storage; `null`: there is none. */
   readonly store?: LogStore | null;
   /** Certificate expiry metrics; `null` if another worker reports them. */
@@ -416,6 +419,14 @@ function processFamilies({ process }: BrokerMetrics, readings: ProcessReadings):
     ),
     processGauge("process_resident_memory_bytes", "Resident memory", () => readings.memory().rss),
     gauge("process_heap_bytes", "JavaScript heap in use", () => readings.memory().heapUsed),
+    gauge("process_heap_limit_bytes", "Size at which the heap is exhausted", heapLimitBytes),
+    labelled(
+      "felix_stream_memory_bytes",
+      "Memory of the recent records of streams",
+      "storage",
+      () => Object.entries(readings.recentBytes ?? {}),
+      "gauge",
+    ),
     gauge(
       "process_external_memory_bytes",
       "Memory of buffers outside the heap",

@@ -22,8 +22,13 @@ export function jobFamilies(groups: DurableGroups | null): Family[] {
     counter("felix_jobs_refused_total", "Requests refused for lack of memory", total("refused")),
     gauge(
       "felix_jobs_memory_bytes",
-      "Memory used for delayed jobs, job ids and schedules",
+      "Memory used for delayed, retrying and dead jobs, job ids, schedules and steps",
       () => groups?.jobs.usedBytes ?? 0,
+    ),
+    gauge(
+      "felix_jobs_memory_limit_bytes",
+      "The budget for the memory of jobs",
+      () => groups?.jobs.budgetBytes ?? 0,
     ),
     byShard(
       "felix_jobs_delayed",

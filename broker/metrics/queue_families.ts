@@ -51,6 +51,15 @@ export function queueFamilies(groups: DurableGroups | null): Family[] {
           { queue: labelOf(stream), value }
         )),
     ),
+    gauge(
+      "felix_queue_held_back_bytes",
+      "Estimated bytes past their retention that stay because of a queue's unfinished or dead jobs",
+      () =>
+        [...groups?.open() ?? []].filter(([shard, { jobs }]) => shard.active && jobs.isEnabled)
+          .map(([{ stream }, { jobs }]) => (
+            { queue: labelOf(stream.definition), value: jobs.heldBackBytes }
+          )),
+    ),
   ];
 }
 

@@ -67,6 +67,7 @@ export function makeParts(
     streams: {
       ringRecords: settings.streamRingRecords,
       ringBytes: settings.streamRingBytes,
+      memoryBytes: (settings.streamMemoryBytes ?? Infinity) / settings.workers,
       encodeStats: metrics.encodes,
       deliveryCounters: metrics.delivery,
     },
@@ -115,6 +116,7 @@ export function metricsOf(
     commit: COMMIT,
     startedSeconds: Date.now() / 1000,
     memory: () => Deno.memoryUsage(),
+    recentBytes: catalog.streams.memory.usedBytes,
     caches: catalog.caches.memory,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,
     groups: catalog.groups,

@@ -100,6 +100,7 @@ export const REQUESTS: RequestTable = {
   "deno.job_finished": { ...LIST, handle: finished.finished },
   "deno.job_prune": { ...REMOVE_JOBS, handle: finished.prune },
   "deno.job_remove": { ...REMOVE_JOBS, handle: finished.remove },
+  "deno.job_retry": { ...MANAGE, bytes: LIST.bytes, handle: finished.retry },
   "deno.job_report": { ...RUN_STEPS, bytes: finished.reportBytes, handle: finished.report },
   "deno.job_wait": { ...INSPECT, bytes: waitBytes, ...AWAIT, handle: waitForJobs },
   "deno.job_save": { ...RUN_STEPS, bytes: steps.saveBytes, handle: steps.save },

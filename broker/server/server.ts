@@ -78,6 +78,8 @@ export interface RunningBroker {
 
 /** The interval of the sweep for expired cache entries, dropped events and closed readers. */
 const SWEEP_MS = 1000;
+/** One of this many sweeps frees the memory that idle shards hold. */
+const TIDY_SWEEPS = 10;
 /** The most cache entries examined per sweep. */
 const SWEEP_ENTRIES = 1000;
 /**
@@ -166,7 +168,12 @@ class BrokerServer implements RunningBroker {
       this.#storageFailed("storage failed to persist a publish", failure, { shard });
     };
     metrics.publish.queueDepth = (): number => this.#pipeline.queuedJobs;
+    let sweeps = 0;
     this.#sweep = setInterval(() => {
+      if (++sweeps % TIDY_SWEEPS === 0) {
+        catalog.streams.memory.dropIdle();
+        for (const [, groups] of catalog.groups?.open() ?? []) groups.tidy();
+      }
       const isClockTrusted = options.clock?.isTrusted() ?? true;
       this.#kafka?.sweep(isClockTrusted);
       if (isClockTrusted) {

@@ -27,7 +27,7 @@ import type {
 } from "./group_types.ts";
 import type { Groups } from "./groups.ts";
 import type { PollRequest } from "./polls.ts";
-import { readDeadLetters } from "./read_dead_letters.ts";
+import { deadOffsets, readDeadLetters } from "./read_dead_letters.ts";
 import type { Delivery } from "./settle_request.ts";
 import { RemovalWatch } from "./worker/removal_watch.ts";
 import { ClaimWorker, type WorkerHandler } from "./worker/worker.ts";
@@ -184,16 +184,12 @@ export class FelixGroup implements GroupHandle {
 
   async deadLetters(options: CallOptions = {}): Promise<RecordReference[]> {
     this.#claims.optionNames.check("group.deadLetters", options, known.CALL);
-    const lists = await this.#askAll({
-      operation: "group.deadLetters",
-      feature: "groupDeadLetters",
-      answer: "group_dead_letter_list",
-      effect: "read",
-      message: (fields, request_id) => ({ type: "group_dead_letters", ...fields, request_id }),
-    }, options);
-    return lists.flatMap(({ shard, answer }) =>
-      answer.offsets.map((offset) => ({ shard, offset }))
+    this.#groups.checkOpen("group.deadLetters");
+    const lists = (await this.#allShards(options)).map(async (shard) =>
+      (await deadOffsets(this.#groups, this.#scope, shard, options))
+        .map((offset) => ({ shard, offset }))
     );
+    return (await Promise.all(lists)).flat();
   }
 
   async *readDeadLetters(options: CallOptions = {}): AsyncGenerator<DeadLetter> {

@@ -1,4 +1,4 @@
-// The dead letters of one shard with their records, a page at a time (spec/client.md §11.1).
+// The dead letters of one shard, a page at a time (spec/client.md §11.1).
 
 import { fromJson, fromUtf8 } from "../internal/bytes.ts";
 import { UnsupportedError } from "../errors/classes.ts";
@@ -7,6 +7,33 @@ import type { DeadLetter } from "./claim_types.ts";
 import { askGroup } from "./group_requests.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { Groups } from "./groups.ts";
+
+/** Reads the offsets of a shard's dead letters, ascending. */
+export async function deadOffsets(
+  groups: Groups,
+  scope: GroupScope,
+  shard: number,
+  options: CallOptions,
+): Promise<bigint[]> {
+  const pages: (readonly bigint[])[] = [];
+  for (let from = 0n;;) {
+    const { answer: { offsets, next } } = await askGroup(groups.context, scope, shard, {
+      operation: "group.deadLetters",
+      feature: "groupDeadLetters",
+      answer: "group_dead_letter_list",
+      effect: "read",
+      message: (fields, request_id) => ({
+        type: "group_dead_letters",
+        ...fields,
+        request_id,
+        offsets_from: from,
+      }),
+    }, options);
+    pages.push(offsets);
+    if (next === undefined || next <= from) return pages.flat();
+    from = next;
+  }
+}
 
 /** Reads the dead letters of a shard. @throws {UnsupportedError} the broker returns only offsets */
 export async function* readDeadLetters(

@@ -10,6 +10,8 @@ import { tooOld } from "./queue_settings.ts";
 import type { JobInfo, JobListOptions, JobState } from "./queue_types.ts";
 
 const OPERATION = "job.list";
+/** The jobs in a full page. */
+const PAGE_JOBS = 100;
 /** A shard's part of a cursor: the broker's cursor, and the jobs to pass over from there. */
 const PLACE = /^([\d.]*)(?:-(\d{1,4}))?$/;
 /** A shard's part of a cursor once the shard has no further job. */
@@ -58,13 +60,16 @@ export async function* listJobs<Data, Result>(
   };
 
   async function* jobsOf(shard: number): AsyncGenerator<JobInfo<Data, Result>> {
-    while (places[shard] !== ENDED) {
+    // A merged list needs the start of every shard, so its pages begin small.
+    let limit = isMerged ? Math.ceil(PAGE_JOBS / shards.length) : PAGE_JOBS;
+    for (; places[shard] !== ENDED; limit *= 2) {
       const [, after = "", taken = "0"] = PLACE.exec(places[shard]!)!;
       const skip = isMerged || taken !== "0" ? 0 : Math.min(toSkip, 2 ** 32 - 1);
       const body: { state: WireJobState } = {
         ...wanted,
         ...after && { after },
         ...skip && { skip },
+        ...limit < PAGE_JOBS && taken === "0" && { limit },
       };
       const page = await link.ask(shard, "deno.job_list", body, options);
       if (newestFirst && !page.descending) throw tooOld("newestFirst", OPERATION);

@@ -38,6 +38,7 @@ import type { ChildQueue } from "./steps/children.ts";
 import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
 import { followQueue } from "./queue_events.ts";
 import { request } from "./request.ts";
+import { retryDead } from "./retry_dead.ts";
 import { batching } from "./work_batch.ts";
 import { afterWrite, allWrites } from "../call/call.ts";
 
@@ -52,8 +53,6 @@ export const JOB_STATES: readonly types.JobState[] = [
   "cancelled",
   "expired",
 ];
-/** Maximum dead jobs that are retried concurrently. */
-const RETRY_BATCH = 64;
 
 type NewJob<Data> = types.JobOptions<types.JobName> & { readonly data: Data };
 
@@ -201,15 +200,12 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async retryDead(options: CallOptions = {}): Promise<number> {
     const link = this.#link;
-    const dead = await link.group.deadLetters(options);
-    let count = 0;
-    for (let at = 0; at < dead.length; at += RETRY_BATCH) {
-      const batch = dead.slice(at, at + RETRY_BATCH).map((job) => link.redrive(job, options));
-      const all = allWrites("queue.retryDead", batch);
-      const retried = await (count === 0 ? all : afterWrite("queue.retryDead", all));
-      count += retried.filter(Boolean).length;
+    const dead: bigint[][] = [];
+    for (const { shard, offset } of await link.group.deadLetters(options)) {
+      (dead[shard] ??= []).push(offset);
     }
-    return count;
+    const retried = dead.flatMap((offsets, shard) => retryDead(link, shard, offsets, options));
+    return (await allWrites("queue.retryDead", retried)).reduce((sum, count) => sum + count, 0);
   }
 
   async schedule(

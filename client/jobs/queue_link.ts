@@ -23,6 +23,7 @@ const ANSWERS = {
   "deno.job_finished": ["deno.job_offsets", "read"],
   "deno.job_prune": ["deno.job_offsets", "repeatable"],
   "deno.job_remove": ["deno.job_offsets", "repeatable"],
+  "deno.job_retry": ["deno.job_offsets", "repeatable"],
   "deno.job_get": ["deno.job_page", "read"],
   "deno.job_promote": ["deno.job_changed", "repeatable"],
   "deno.queue_drain": ["deno.queue_drained", "repeatable"],

@@ -25,6 +25,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["timer-burst", "queue/timer_burst.ts"],
   ["million-timers", "queue/million_timers.ts"],
   ["five-million-jobs", "queue/five_million_jobs.ts"],
+  ["bad-day", "queue/bad_day.ts"],
   ["cache-memory", "../cluster/cache_memory.ts"],
   ["cache-start", "../cluster/cache_start.ts"],
   ["failover", "../cluster/replication/fail_over.ts"],

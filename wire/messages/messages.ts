@@ -128,6 +128,7 @@ import type {
   JobRemoveMessage,
   JobReportedMessage,
   JobReportMessage,
+  JobRetryMessage,
 } from "./messages_job_finished.ts";
 import type {
   JobCancelManyMessage,
@@ -290,6 +291,7 @@ export type Message =
   | JobOffsetsMessage
   | JobPruneMessage
   | JobRemoveMessage
+  | JobRetryMessage
   | JobReportedMessage
   | JobReportMessage
   | QueueEventsMessage

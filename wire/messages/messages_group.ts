@@ -129,6 +129,8 @@ export interface GroupDeadLettersMessage extends AboutGroup, WithRequestId {
   readonly type: "group_dead_letters";
   /** This implementation only: also requests the dead letters' records, from this offset on. */
   readonly records_from?: bigint;
+  /** This implementation only: requests one page of the offsets, from this offset on. */
+  readonly offsets_from?: bigint;
 }
 
 /** Discards a dead letter. */
@@ -205,6 +207,8 @@ export interface GroupDeadLetterListMessage extends WithRequestId {
   readonly offsets: readonly bigint[];
   /** Replaces `offsets` if `records_from` was given; empty after the last page. */
   readonly records?: readonly DeadLetterRecord[];
+  /** The `offsets_from` of the next page; absent on the last page. */
+  readonly next?: bigint;
 }
 
 /** The group's position. */

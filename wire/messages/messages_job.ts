@@ -413,6 +413,10 @@ export interface JobListMessage extends AboutGroup, WithRequestId {
   readonly cursors?: boolean;
   /** Asks to pass over up to this many jobs, if that needs no reading; see `skipped`. */
   readonly skip?: number;
+  /** Asks for a page of at most this many jobs. */
+  readonly limit?: number;
+  /** With the state `delayed`: includes the retrying and parked jobs. Echoed in the response. */
+  readonly with_retrying?: boolean;
 }
 
 /** A page of jobs, ordered by offset or due time. */
@@ -427,6 +431,8 @@ export interface JobPageMessage extends WithRequestId {
   readonly descending?: boolean;
   /** How many of the jobs that `skip` asked for were passed over; absent: none. */
   readonly skipped?: number;
+  /** Confirms that the list includes the retrying and parked jobs, as requested. */
+  readonly with_retrying?: boolean;
 }
 
 /** Changes the settings of a group; answered by `deno.queue_info`. */

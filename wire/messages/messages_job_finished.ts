@@ -10,7 +10,7 @@ export interface JobFinishedMessage extends AboutGroup, WithRequestId {
   readonly state: "completed" | "dead";
   /** How many to name; at most 10,000. */
   readonly limit: number;
-  /** How many to pass over first; at most 100,000. */
+  /** How many to pass over first; for brokers of 0.5.0 and earlier, at most 100,000. */
   readonly skip?: number;
   /** Starts with the job that ended last, instead of first. */
   readonly descending?: boolean;
@@ -44,7 +44,15 @@ export interface JobRemoveMessage extends AboutGroup, WithRequestId {
   readonly log_id?: string;
 }
 
-/** The finished jobs that a request has selected or removed. */
+/** Requeues dead jobs with their attempts reset; answered by `deno.job_offsets`. */
+export interface JobRetryMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.job_retry";
+  /** The jobs; at most 1,024. Those in other states stay as they are. */
+  readonly offsets: readonly bigint[];
+}
+
+/** The finished jobs that a request has selected, removed or requeued. */
 export interface JobOffsetsMessage extends WithRequestId {
   /** Message type. */
   readonly type: "deno.job_offsets";

@@ -121,6 +121,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("group", TEXT),
     required("request_id", U64),
     optional("records_from", U64),
+    optional("offsets_from", U64),
   ),
   message(
     "group_discard",
@@ -188,6 +189,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("offsets", list(U64)),
     required("request_id", U64),
     optional("records", list(DEAD_LETTER_RECORD)),
+    optional("next", U64),
   ),
   message(
     "group_position",

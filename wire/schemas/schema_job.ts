@@ -148,6 +148,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("preview_bytes", U32),
     optional("cursors", BOOL),
     optional("skip", U32),
+    optional("limit", U32),
+    optional("with_retrying", BOOL),
   ),
   message(
     "deno.job_page",
@@ -156,6 +158,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("next", TEXT),
     optional("descending", BOOL),
     optional("skipped", U32),
+    optional("with_retrying", BOOL),
   ),
   message(
     "deno.queue_configure",

@@ -21,6 +21,7 @@ export const JOB_FINISHED_MESSAGES: readonly MessageSchema[] = [
     optional("as_of", U64),
     optional("min_age_ms", U64),
   ),
+  message("deno.job_retry", ...GROUP, required("offsets", list(U64))),
   message("deno.job_remove", ...GROUP, required("offsets", list(U64)), optional("log_id", TEXT)),
   message(
     "deno.job_offsets",

@@ -20,6 +20,7 @@ import { pageOf } from "./journal/journal_format.ts";
 import { RecordPages } from "./shared/record_pages.ts";
 import { Watchers } from "./shared/watchers.ts";
 import { JobChanges } from "./shared/job_changes.ts";
+import { CHARGES, JobMemory } from "./shared/job_memory.ts";
 
 /** A group without a request for this long is evicted from memory. */
 const IDLE_MS = 10 * 60_000;
@@ -105,7 +106,9 @@ export class ShardGroups {
     const watchers = new Watchers(environment.after);
     const changes = new JobChanges(shard, watchers, environment);
     const on = { shard, log, pages, journal, environment, watchers, changes, secureStream };
-    const groups = new ShardGroups({ ...on, history: new JobHistory(journal), waiting: new Set() });
+    const history = new JobHistory(journal);
+    const memory = new JobMemory(log.label, journal, environment);
+    const groups = new ShardGroups({ ...on, history, memory, waiting: new Set() });
     const { jobs } = groups;
     await jobs.recover().catch((error) => {
       jobs.close();
@@ -123,7 +126,7 @@ export class ShardGroups {
 
   /** The lowest offset that retention and trims must spare, or `Infinity`. */
   get oldestRetained(): number {
-    return this.#on.journal.oldestRetained;
+    return this.#on.journal.oldestRetained(this.#on.shard.base);
   }
 
   /** Age of the oldest waiting job in any group with settings; 0 if none. Refreshed each second. */
@@ -225,6 +228,17 @@ export class ShardGroups {
       origins.push(await this.#on.pages.originOf(offset).catch(nullIfTrimmed));
     }
     return origins;
+  }
+
+  /** Frees what only speeds up a busy shard, and measures the rest. Call it every few seconds. */
+  tidy(): void {
+    const { pages, history, changes, memory, environment: { nowMs } } = this.#on;
+    for (const cache of [pages, history, this.jobs.ledger.archive]) cache.dropCache();
+    changes.dropOld(memory.isScarce);
+    if (nowMs() - this.#sweptMs >= SWEEP_MS) this.#sweep(nowMs());
+    let bytes = changes.size * CHARGES.change;
+    for (const { group } of this.#slots.values()) bytes += group.laneBytes;
+    memory.measured("delivery", bytes);
   }
 
   /** Ends every waiting poll with an empty result. */
@@ -346,7 +360,7 @@ async function clamp(
       await journal.setClaims(name, first, runs.length === 0 ? null : { ...batch, runs });
     }
     await Promise.all(
-      past(group.letters).map((offset) => {
+      group.letters.keys(tail).toArray().map((offset) => {
         report(`a dead letter of group ${name} is past the end of the log: ${offset}`);
         return journal.setLetter(name, offset, null);
       }),

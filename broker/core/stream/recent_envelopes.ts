@@ -1,10 +1,38 @@
 // The newest appended batches (envelopes) of a shard, in memory for subscribers that start shortly
-// before the tail. Bounded in records and in bytes.
+// before the tail. Bounded in records and in bytes. On a durable stream they are only a cache of
+// the log, which all shards share one budget for, and which an idle shard gives up.
 
 import { EnvelopeTail, HEADROOM_BYTES } from "./envelope.ts";
 import type { Delivery, Envelope } from "./envelope.ts";
 import { recordsAt } from "./record_batch.ts";
 import { Ring } from "../ring.ts";
+import { Slab } from "../slab.ts";
+
+/** Estimated heap bytes of a batch, apart from its records. */
+const ENVELOPE_BYTES = 300;
+
+/** The memory of a broker's recent batches. */
+export class RecentMemory {
+  /** The bytes of durable streams, which `budgetBytes` limits, and of in-memory streams. */
+  readonly usedBytes = { durable: 0, memory: 0 };
+  /** The durable shards that hold batches, in the order in which they began to. */
+  readonly caches: Set<RecentEnvelopes> = new Set();
+
+  constructor(readonly budgetBytes: number = Infinity) {}
+
+  /** Empties the caches that have had no append since the previous call. */
+  dropIdle(): void {
+    for (const cache of this.caches) {
+      if (cache.isIdle) cache.clear();
+      cache.isIdle = true;
+    }
+  }
+
+  /** Empties caches until the others fit the budget. */
+  makeRoom(): void {
+    while (this.usedBytes.durable > this.budgetBytes) this.caches.values().next().value!.clear();
+  }
+}
 
 /** Limits on the recent batches that a shard holds in memory. */
 export interface RecentBounds {
@@ -12,12 +40,14 @@ export interface RecentBounds {
   readonly ringRecords: number;
   /** Maximum bytes of recent batches. */
   readonly ringBytes: number;
+  readonly recentMemory: RecentMemory;
 }
 
 /** The records of one envelope. */
 export interface RecentRecords {
   /** Offset of the first record. */
   readonly first: number;
+  readonly bytes: number;
   readonly payloads: Uint8Array[];
   /** Key and headers of each record; `null` if no record has them. */
   readonly blocks: Uint8Array[] | null;
@@ -29,11 +59,19 @@ export interface RecentRecords {
 /** The newest appended batches of a shard, oldest first. */
 export class RecentEnvelopes {
   bytes = 0;
+  /** Whether there has been no append since the last `RecentMemory.dropIdle`. */
+  isIdle = false;
+  /** The memory for the shard's next batches. */
+  slab: Slab = new Slab();
   readonly #bounds: RecentBounds;
+  readonly #kind: "durable" | "memory";
   readonly #ring = new Ring<Envelope>();
+  /** The last result of `at`. */
+  #split: RecentRecords | null = null;
 
-  constructor(bounds: RecentBounds) {
+  constructor(bounds: RecentBounds, isDurable: boolean) {
     this.#bounds = bounds;
+    this.#kind = isDurable ? "durable" : "memory";
   }
 
   /** Offset of the oldest record held; `tail`, where the shard ends, if there is none. */
@@ -44,8 +82,11 @@ export class RecentEnvelopes {
 
   /** Adds the newest batch and evicts those over the limits. `tail`: the shard's new end offset. */
   keep(envelope: Envelope, tail: number): void {
-    const { ringRecords, ringBytes } = this.#bounds;
+    const { ringRecords, ringBytes, recentMemory } = this.#bounds;
     const ring = this.#ring;
+    const before = this.#chargedBytes;
+    if (ring.length === 0 && this.#kind === "durable") recentMemory.caches.add(this);
+    this.isIdle = false;
     ring.push(envelope);
     this.bytes += bytesOf(envelope);
     const oldest = tail - ringRecords;
@@ -53,7 +94,10 @@ export class RecentEnvelopes {
       if (first.base + first.count > oldest && this.bytes <= ringBytes) break;
       ring.shift();
       this.bytes -= bytesOf(first);
+      if (this.#split?.first === first.base) this.#split = null;
     }
+    recentMemory.usedBytes[this.#kind] += this.#chargedBytes - before;
+    recentMemory.makeRoom();
   }
 
   /** The records of the batch that contains `offset` (at least `oldest`); `null` if none does. */
@@ -69,9 +113,11 @@ export class RecentEnvelopes {
     // An offset between two batches holds a generation-start or trim record, which is only in the
     // log.
     if (offset >= first + count) return null;
+    if (this.#split?.first === first) return this.#split;
     const payloads = recordsAt(storage, HEADROOM_BYTES, count);
     const blocks = envelope.blocks && recordsAt(envelope.blocks, 0, count);
-    return { first, payloads, blocks, timestampMicros, publisher };
+    const bytes = bytesOf(envelope);
+    return this.#split = { first, bytes, payloads, blocks, timestampMicros, publisher };
   }
 
   /** Calls `take` with the records from offset `first`, for each batch that starts below `end`. */
@@ -86,8 +132,17 @@ export class RecentEnvelopes {
   }
 
   clear(): void {
+    const { recentMemory } = this.#bounds;
+    recentMemory.usedBytes[this.#kind] -= this.#chargedBytes;
+    recentMemory.caches.delete(this);
     this.#ring.clear();
+    this.#split = null;
+    this.slab = new Slab();
     this.bytes = 0;
+  }
+
+  get #chargedBytes(): number {
+    return this.bytes + this.#ring.length * ENVELOPE_BYTES;
   }
 }
 

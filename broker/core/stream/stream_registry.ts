@@ -8,6 +8,7 @@ import { CoreError, invariant } from "../core_error.ts";
 import type { EncodeStats } from "./envelope.ts";
 import type { Committer } from "../committer.ts";
 import { checkScope, checkShards, scopeKey } from "../scope.ts";
+import { RecentMemory } from "./recent_envelopes.ts";
 import type { RegisteredStream, StreamDefinition } from "./stream_definition.ts";
 import { StreamShard } from "./stream_shard.ts";
 import type { ShardOptions } from "./stream_shard.ts";
@@ -29,6 +30,8 @@ export interface StreamRegistryOptions {
   readonly ringRecords?: number;
   /** Maximum bytes that a shard holds in memory (8 MiB). */
   readonly ringBytes?: number;
+  /** Maximum bytes of recent records that all durable shards hold together (unlimited). */
+  readonly memoryBytes?: number;
   readonly encodeStats?: EncodeStats;
   readonly deliveryCounters?: DeliveryCounters;
 }
@@ -45,9 +48,15 @@ export class StreamRegistry {
     this.#options = {
       ringRecords: options.ringRecords ?? 1024,
       ringBytes: options.ringBytes ?? 8 * 1024 * 1024,
+      recentMemory: new RecentMemory(options.memoryBytes),
       encodeStats: options.encodeStats ?? { encodes: 0, shares: 0 },
       deliveryCounters: options.deliveryCounters ?? noDeliveries(),
     };
+  }
+
+  /** The memory that the shards' recent records take. */
+  get memory(): RecentMemory {
+    return this.#options.recentMemory;
   }
 
   /**

@@ -9,13 +9,12 @@ import type { Delivery, EncodeStats, Envelope } from "./envelope.ts";
 import type { StoredForm } from "./stored_records.ts";
 import type { Committer } from "../committer.ts";
 import { RecentEnvelopes } from "./recent_envelopes.ts";
-import type { RecentRecords } from "./recent_envelopes.ts";
+import type { RecentBounds, RecentRecords } from "./recent_envelopes.ts";
 import type { RecordBatch } from "./record_batch.ts";
 import { ProducerTable } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import { ShardLog } from "./shard_log.ts";
 import type { AppendDone } from "./shard_log.ts";
-import { Slab } from "../slab.ts";
 import type { RegisteredStream } from "./stream_definition.ts";
 import { SubjectReaders } from "./subject_readers.ts";
 import { Subscriber } from "./subscriber.ts";
@@ -42,11 +41,7 @@ export type SubscribeResult =
   };
 
 /** What the shards of one broker share. */
-export interface ShardOptions {
-  /** Maximum recent records that a shard holds; 1 or more. */
-  readonly ringRecords: number;
-  /** Maximum bytes of recent records that a shard holds in memory. */
-  readonly ringBytes: number;
+export interface ShardOptions extends RecentBounds {
   readonly encodeStats: EncodeStats;
   readonly deliveryCounters: DeliveryCounters;
 }
@@ -71,7 +66,6 @@ export class StreamShard implements SubscribedShard {
   served = true;
 
   readonly #options: ShardOptions;
-  readonly #slab = new Slab();
   readonly #recent: RecentEnvelopes;
   /** The live subscribers without subject filters. */
   #subscribers: Subscriber[] = [];
@@ -108,7 +102,7 @@ export class StreamShard implements SubscribedShard {
     committer: Committer | null = log,
   ) {
     this.#options = options;
-    this.#recent = new RecentEnvelopes(options);
+    this.#recent = new RecentEnvelopes(options, log !== null);
     if (log === null) {
       this.log = null;
       return;
@@ -224,7 +218,7 @@ export class StreamShard implements SubscribedShard {
   #envelopeOf(batches: readonly RecordBatch[], length: number, base: number): Envelope {
     invariant(this.#full === 0, "B6: nothing is appended while a `block` subscriber is full");
     invariant(!this.#fanningOut, "B1: an append ends before the next one begins");
-    return envelopeOf(batches, length, base, this.#slab, this.#options.encodeStats);
+    return envelopeOf(batches, length, base, this.#recent.slab, this.#options.encodeStats);
   }
 
   /** Makes an append visible: buffers it and offers it to every subscriber, synchronously. */

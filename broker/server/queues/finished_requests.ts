@@ -8,7 +8,6 @@ import { check } from "./job_requests.ts";
 
 export async function finished(request: wire.JobFinishedMessage, { groups }: JournalCall): Reply {
   const { group: name, skip = 0, descending: isDescending } = request;
-  check(skip > JOB_LIMITS.skip ? `pass over at most ${JOB_LIMITS.skip} jobs` : null);
   const selection = { ...selectionOf(request), skip, isDescending };
   return answer(request, await groups.finished.select(name, groups.group(name), selection));
 }
@@ -27,6 +26,13 @@ export async function remove(request: wire.JobRemoveMessage, { groups }: Journal
   await groups.jobs.enable();
   const removed = await groups.actions.remove(groups.group(name), offsets.map(Number));
   return { type: "deno.job_offsets", request_id, offsets: removed.map(BigInt) };
+}
+
+export async function retry(request: wire.JobRetryMessage, { groups }: JournalCall): Reply {
+  const { group: name, offsets, request_id } = request;
+  check(offsets.length > JOB_LIMITS.batch ? `retry at most ${JOB_LIMITS.batch} jobs` : null);
+  const retried = await groups.actions.redriveMany(groups.group(name), offsets.map(Number));
+  return { type: "deno.job_offsets", request_id, offsets: retried.map(BigInt) };
 }
 
 /** Bytes charged for a pending `deno.job_report` and its response. */

@@ -24,6 +24,7 @@ import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
 import { submitWrite } from "../streams/write_steps.ts";
+import { chargeRequest } from "./job_charges.ts";
 import { hasOrigin, nameNewJobs, resolveId } from "./job_identity.ts";
 import { listGroups } from "./list_groups.ts";
 import { forOwner } from "./own_requests.ts";
@@ -291,7 +292,9 @@ export class GroupRequests {
       if (request.type === "group_poll") {
         this.#connection.activity.polled(request, this.#context.nowMs());
       }
-      return row.handle(resolveId(request, call), call);
+      const resolved = resolveId(request, call);
+      const overQuota = quota && chargeRequest(quota, resolved, call);
+      return overQuota ? Promise.resolve(overQuota) : row.handle(resolved, call);
     } catch (error) {
       return Promise.reject(error);
     }

@@ -25,9 +25,8 @@ import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts"
 import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
 import { forbidden, REFUSAL } from "../refusal.ts";
-import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
-import { chargeWrite, countWrite } from "../streams/write_steps.ts";
+import { countWrite } from "../streams/write_steps.ts";
 import { originOf, spelledOut } from "./job_identity.ts";
 import { ownerOf } from "./own_requests.ts";
 
@@ -58,8 +57,7 @@ export async function add(
   const jobs = jobsOf(request, call);
   const { context, client, shard, groups, source } = call;
   const startedMs = context.nowMs();
-  const refusal = shard.log!.isOverfull ? REFUSAL.overfull : chargeJobs(jobs, call);
-  if (refusal !== null) return refusal;
+  if (shard.log!.isOverfull) return REFUSAL.overfull;
   const added = await groups.jobs.add({ producer, sequence, jobs, source }, retainedGroup(request));
   let records = 0;
   let payloadBytes = 0;
@@ -139,7 +137,7 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
 }
 
 export async function list(request: wire.JobListMessage, call: JournalCall): Reply {
-  const [{ groups }, { cursors, skip }] = [call, request];
+  const [{ groups }, { cursors, skip, limit, with_retrying }] = [call, request];
   const { group, parked, after, descending, preview_bytes = Infinity, request_id } = request;
   const state = parked && request.state === "retrying" ? "parked" : request.state;
   const { items, next, ...skipped } = await groups.queries.list(
@@ -148,12 +146,14 @@ export async function list(request: wire.JobListMessage, call: JournalCall): Rep
     after,
     descending,
     skip,
+    { limit, withRetrying: with_retrying },
   );
   const jobs = items.map(({ next, ...job }) =>
     previewOf(entryOf(cursors && next ? { ...job, next } : job, call), preview_bytes)
   );
   const page = { jobs, ...next !== null && { next }, ...skipped };
-  return { type: "deno.job_page", request_id, ...page, ...descending && { descending } };
+  const echoed = { ...descending && { descending }, ...with_retrying && { with_retrying } };
+  return { type: "deno.job_page", request_id, ...page, ...echoed };
 }
 
 export async function configure(request: wire.QueueConfigureMessage, call: JournalCall): Reply {
@@ -220,8 +220,6 @@ export async function putSchedule(
   check(cronProblem(rest.cron));
   check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
   const [body] = jobsOf(request, call);
-  const overQuota = chargeJobs([body!], call);
-  if (overQuota !== null) return overQuota;
   const rule: TickRule = { ...rest, ...converted({ every_ms, start_ms, end_ms }, Number) };
   return changed(
     request,
@@ -268,14 +266,6 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
 export function retainedGroup({ group }: { readonly group?: string }): string | null {
   if (group !== undefined) check(nameProblem("the name of a group with settings", group));
   return group ?? null;
-}
-
-function chargeJobs(
-  jobs: readonly NewJob[],
-  { context, client, shard }: JournalCall,
-): Refusal | null {
-  const bytes = jobs.reduce((sum, { payload, block }) => sum + payload.length + block.length, 0);
-  return chargeWrite(context, client.grants, shard, jobs.length, bytes);
 }
 
 /** The jobs of an add, or the job of a schedule. */

@@ -17,6 +17,9 @@ import { forbidden, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { retainedGroup } from "./job_requests.ts";
 
+/** Maximum offsets in a page of dead letters. */
+const PAGE = 10_000;
+
 /** An administrative group request, as opposed to one that claims, acks or nacks records. */
 export type ManageRequest =
   | GroupDeadLettersMessage
@@ -37,6 +40,11 @@ export async function manageGroup(request: ManageRequest, call: JournalCall): Re
         const letters = await group.readDeadLetters(Number(request.records_from));
         const records = letters.map((letter) => ({ ...letter, offset: BigInt(letter.offset) }));
         return { type: "group_dead_letter_list", offsets: [], request_id, records };
+      }
+      if (request.offsets_from !== undefined) {
+        const offsets = group.deadLetters(Number(request.offsets_from), PAGE + 1).map(BigInt);
+        const next = offsets.length > PAGE && { next: offsets.pop()! };
+        return { type: "group_dead_letter_list", offsets, request_id, ...next };
       }
       return {
         type: "group_dead_letter_list",

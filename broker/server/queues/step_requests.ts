@@ -5,7 +5,6 @@ import type * as wire from "@felix/wire";
 import { deliveryOf, GroupRefused, parseStepOwner } from "../../core/mod.ts";
 import { writes } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
-import { chargeWrite } from "../streams/write_steps.ts";
 import { originOf, spelledOut } from "./job_identity.ts";
 import { check, referenceOf } from "./job_requests.ts";
 
@@ -16,13 +15,8 @@ export function saveBytes({ steps, progress, load_bytes = 0 }: wire.JobSaveMessa
 }
 
 export async function save(request: wire.JobSaveMessage, call: JournalCall): Reply {
-  const { context, client, groups, groups: { jobs } } = call;
+  const { context, groups, groups: { jobs } } = call;
   const { steps, load_bytes, request_id } = request;
-  if (steps.length > 0) {
-    const bytes = steps.reduce((sum, step) => sum + step.length, 0);
-    const overQuota = chargeWrite(context, client.grants, call.shard, steps.length, bytes);
-    if (overQuota !== null) return overQuota;
-  }
   if (!jobs.isEnabled) await jobs.enable();
   const claim = deliveryOf(request);
   const group = groups.group(request.group);
@@ -42,21 +36,19 @@ export async function save(request: wire.JobSaveMessage, call: JournalCall): Rep
 }
 
 export async function send(request: wire.JobSendMessage, call: JournalCall): Reply {
-  const { context, client, groups, groups: { jobs } } = call;
+  const { context, groups, groups: { jobs } } = call;
   const { name, value, request_id } = request;
   const isValid = value.length > 0 && value.length <= JOB_LIMITS.resultBytes;
   check(nameProblem("a value's name", name));
   check(isValid ? null : `a value has 1 to ${JOB_LIMITS.resultBytes} bytes`);
   const job = referenceOf(request);
   const toTimers = writes(context, "deno_job_terms");
-  // A sender asks every shard, so charge it only where the value can be stored.
+  // A sender asks every shard, and only the one that has the job may write.
   const place = await groups.queries.locate(job);
   if (typeof place !== "number" && !(place === "delayed" && toTimers)) {
     const outcome = place === "cancelled" ? "late" : place ?? "unknown";
     return { type: "deno.job_sent", request_id, outcome };
   }
-  const overQuota = chargeWrite(context, client.grants, call.shard, 1, value.length);
-  if (overQuota !== null) return overQuota;
   if (!jobs.isEnabled) await jobs.enable();
   const group = groups.group(request.group);
   const outcome = await groups.actions.send(group, job, name, value, toTimers);
@@ -64,13 +56,11 @@ export async function send(request: wire.JobSendMessage, call: JournalCall): Rep
 }
 
 export async function restart(request: wire.JobRestartMessage, call: JournalCall): Reply {
-  const { context, client, groups, groups: { jobs } } = call;
+  const { groups, groups: { jobs } } = call;
   const { data, awaited, request_id } = request;
   const { restartBytes, steps, timeMs } = JOB_LIMITS;
   check(data.length > restartBytes ? `a job restarts with at most ${restartBytes} bytes` : null);
   check(awaited.length > steps ? `a job has at most ${steps} waits` : null);
-  const overQuota = chargeWrite(context, client.grants, call.shard, 1, data.length);
-  if (overQuota !== null) return overQuota;
   if (!jobs.isEnabled) await jobs.enable();
   const restart = { data, awaited, delayMs: Math.min(Number(request.delay_ms), timeMs) };
   await jobs.steps.restart(groups.group(request.group), deliveryOf(request), restart);

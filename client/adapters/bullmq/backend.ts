@@ -352,8 +352,7 @@ export class Backend {
 
   async retryFinishedJobs(state = "failed", _count?: number, beforeMs = Date.now()): Promise<0> {
     if (state !== "failed") noSecondRun();
-    const offsets = await this.#lists.finished("dead", true, 0, Infinity, Date.now() - beforeMs);
-    await mapBounded(offsets, (offset) => this.#changes.redrive(offset));
+    await this.#lists.retryFailed(beforeMs);
     return 0;
   }
 

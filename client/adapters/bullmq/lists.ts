@@ -1,14 +1,17 @@
 // Counts, lists and removes the jobs of a queue by BullMQ's states.
 
-import { JOB_LIMITS, type JobEntry } from "@felix/wire";
+import { JOB_LIMITS, type JobEntry, type JobListMessage } from "@felix/wire";
+import { retryDead } from "../../jobs/retry_dead.ts";
 import { discard } from "./adds.ts";
-import { rangeOf } from "./bullmq_types.ts";
 import { headerOf, idOf, jsonOf } from "./job_format.ts";
 import type { Finished } from "./removals.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const FINISHED: Readonly<Record<string, Finished>> = { completed: "completed", failed: "dead" };
 const UNFINISHED = ["wait", "waiting", "active"];
+const DELAYED: Which = { state: "delayed", with_retrying: true };
+
+type Which = Pick<JobListMessage, "state" | "parked" | "with_retrying">;
 
 export class Lists {
   readonly #queue: SharedQueue;
@@ -34,7 +37,12 @@ export class Lists {
     };
     return await Promise.all(types.map(async (type) => {
       if (type === "delayed" && beforeMs !== undefined) {
-        return (await this.delayed()).filter(({ due_ms }) => due_ms! < beforeMs).length;
+        let count = 0;
+        for await (const { due_ms } of this.#each(DELAYED)) {
+          if (due_ms! >= beforeMs) break;
+          count++;
+        }
+        return count;
       }
       if (type !== "completed") return Number(counts[type as keyof typeof counts] ?? 0);
       return Number((await ask("deno.job_finished", { state: type, limit: 0 })).count);
@@ -43,20 +51,19 @@ export class Lists {
 
   /** The ids from `start` to `end`, in the order in which BullMQ expects them from Redis. */
   async range(type: string, start: number, end: number, isAscending: boolean): Promise<string[]> {
-    const skip = start < 0 || end < -1 ? 0 : start;
-    const max = start < 0 || end < 0 ? Infinity : end - start + 1;
+    const [count = 0] = start < 0 || end < -1 ? await this.counts([type]) : [];
+    const skip = start < 0 ? Math.max(0, count + start) : start;
+    const max = end === -1 ? Infinity : Math.max(0, (end < 0 ? count + end : end) - skip + 1);
     const entries = Object.hasOwn(FINISHED, type)
       ? await this.#entriesAt(await this.finished(FINISHED[type]!, isAscending, skip, max))
       : type === "delayed"
-      ? (await this.delayed(isAscending, skip + max)).slice(skip)
+      ? await this.list(DELAYED, isAscending, skip, max)
       : type === "active"
       ? (await this.#active(isAscending)).slice(skip, skip + max)
       : UNFINISHED.includes(type)
       ? await this.list({ state: "waiting" }, isAscending, skip, max)
       : [];
-    const ids = (start < 0 || end < -1 ? rangeOf(entries, start, end) : entries).map((at) =>
-      idOf(at)
-    );
+    const ids = entries.map((entry) => idOf(entry));
     // BullMQ reverses the states that Redis keeps in lists.
     return isAscending && UNFINISHED.includes(type) ? ids.reverse() : ids;
   }
@@ -84,38 +91,22 @@ export class Lists {
   }
 
   /** The jobs that wait for a time, by that time. */
-  async delayed(isAscending = true, max = Infinity): Promise<JobEntry[]> {
-    const lists = await Promise.all([
-      this.list({ state: "delayed" }, isAscending, 0, max),
-      // These come in the order of their offsets, so any of them may be the first.
-      this.list({ state: "retrying" }),
-      this.list({ state: "retrying", parked: true }),
-    ]);
-    const sign = isAscending ? 1 : -1;
-    return lists.flat().sort((one, other) => sign * Number(one.due_ms! - other.due_ms!)).slice(
-      0,
-      max,
-    );
+  delayed(): Promise<JobEntry[]> {
+    return this.list(DELAYED);
   }
 
   /** Jobs without their payloads. */
-  async list(
-    which: { readonly state: JobEntry["state"]; readonly parked?: boolean },
-    isAscending = true,
-    skip = 0,
-    max = Infinity,
-  ): Promise<JobEntry[]> {
+  async list(which: Which, isAscending = true, skip = 0, max = Infinity): Promise<JobEntry[]> {
     const found: JobEntry[] = [];
-    for (let after: string | undefined = ""; after !== undefined && found.length < max;) {
-      const body: typeof which = {
-        ...{ ...which, descending: !isAscending, preview_bytes: 0, skip },
-        ...after && { after },
-      };
-      const { jobs, next, skipped = 0 } = await this.#queue.ask("deno.job_list", body);
-      found.push(...jobs.slice(skip - skipped));
-      [skip, after] = [Math.max(0, skip - skipped - jobs.length), next];
-    }
-    return found.slice(0, max);
+    for await (const job of this.#each(which, isAscending, skip, max)) found.push(job);
+    return found;
+  }
+
+  /** Retries the jobs that failed at `beforeMs` or earlier. */
+  async retryFailed(beforeMs: number): Promise<void> {
+    // Select all jobs first, because a retried job may fail again at once.
+    const dead = await this.finished("dead", true, 0, Infinity, Date.now() - beforeMs);
+    await retryDead(await this.#queue.link(), 0, dead, this.#queue.call);
   }
 
   /** Removes up to `max` jobs from before `timestamp`; resolves to their ids. */
@@ -129,15 +120,12 @@ export class Lists {
       await this.cancel(entries.filter(({ block }) => headerOf(block).until! > Date.now()));
       return entries.map((entry) => idOf(entry));
     }
-    const entries = type === "delayed"
-      ? await this.delayed()
-      : type === "wait"
-      ? await this.list({ state: "waiting" })
-      : [];
-    const old = entries.filter((entry) => {
+    const which = type === "delayed" ? DELAYED : type === "wait" && { state: "waiting" as const };
+    const old: JobEntry[] = [];
+    for await (const entry of which ? this.#each(which) : []) {
       const { processedOn, timestamp: addedMs } = jsonOf(entry);
-      return (processedOn ?? addedMs) <= timestamp;
-    }).slice(0, max);
+      if ((processedOn ?? addedMs) <= timestamp && old.push(entry) >= max) break;
+    }
     const gone = await mapBounded(old, (entry) => discard(this.#queue, entry));
     return old.filter((_, at) => gone[at]).map((entry) => idOf(entry));
   }
@@ -159,6 +147,40 @@ export class Lists {
   async cancel(entries: readonly JobEntry[], force = false): Promise<void> {
     const { ask } = this.#queue;
     await mapBounded(entries, (entry) => ask("deno.job_cancel", { ...referenceOf(entry), force }));
+  }
+
+  async *#each(
+    which: Which,
+    isAscending = true,
+    skip = 0,
+    max = Infinity,
+  ): AsyncGenerator<JobEntry> {
+    for (let after: string | undefined = ""; after !== undefined && max > 0;) {
+      const body: Which = {
+        ...{ ...which, descending: !isAscending, preview_bytes: 0, skip },
+        ...max < JOB_LIMITS.batch && { limit: max },
+        ...after && { after },
+      };
+      const page = await this.#queue.ask("deno.job_list", body);
+      if (which.with_retrying && !page.with_retrying) {
+        return yield* (await this.#sortDelayed(isAscending, skip + max)).slice(skip, skip + max);
+      }
+      skip -= page.skipped ?? 0;
+      const jobs = page.jobs.slice(skip, skip + max);
+      yield* jobs;
+      [skip, max, after] = [Math.max(0, skip - page.jobs.length), max - jobs.length, page.next];
+    }
+  }
+
+  /** Brokers of 0.5.0 and earlier list retrying jobs by offset, so any of them may be the first. */
+  async #sortDelayed(isAscending: boolean, max: number): Promise<JobEntry[]> {
+    const lists = await Promise.all([
+      this.list({ state: "delayed" }, isAscending, 0, max),
+      this.list({ state: "retrying" }),
+      this.list({ state: "retrying", parked: true }),
+    ]);
+    const sign = isAscending ? 1 : -1;
+    return lists.flat().sort((one, other) => sign * Number(one.due_ms! - other.due_ms!));
   }
 
   /** The active jobs, by the time at which they started. */

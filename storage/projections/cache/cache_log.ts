@@ -397,9 +397,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Whether any live entry's record is below offset `cut`, which compaction would remove. */
   holdsBelow(cut: number): boolean {
-    if (this.#table !== null) return this.#table.holdsBelow(cut);
-    for (const { offset } of this.#entries.all()) if (offset < cut) return true;
-    return false;
+    return this.#entries.holdsBelow(cut);
   }
 
   /** Resolves when the reads in flight have finished. For compaction. */

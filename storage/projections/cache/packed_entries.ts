@@ -111,6 +111,14 @@ export class PackedEntries {
     }
   }
 
+  /** Whether any entry's record is below offset `cut`. */
+  holdsBelow(cut: number): boolean {
+    for (let slot = 0; slot <= this.#mask; slot++) {
+      if (this.#isUsed(slot) && this.#doubles[slot * WORDS / 2 + OFFSET]! < cut) return true;
+    }
+    return false;
+  }
+
   reset(): void {
     this.#words.fill(0);
     this.#expiries.clear();

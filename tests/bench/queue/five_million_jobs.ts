@@ -6,6 +6,7 @@
 import { connectTo } from "../../support/dev_client.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
+import { bytesIn, mebibytes } from "./disk_use.ts";
 import { bulks, type Job, JobsLost } from "./job.ts";
 
 const [ROUNDS, ROUND_JOBS, DEAD_EVERY] = [5, 1_000_000, 1000];
@@ -13,14 +14,6 @@ const RETENTION_MS = 5000;
 /** The producer waits while the worker is this far behind. */
 const MAX_BACKLOG = 50_000;
 
-function bytesIn(directory: string): number {
-  return Deno.readDirSync(directory).reduce((sum, { name, isDirectory }) => {
-    const path = `${directory}/${name}`;
-    return sum + (isDirectory ? bytesIn(path) : Deno.statSync(path).size);
-  }, 0);
-}
-
-const mebibytes = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 const env = { FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "2" };
 await using broker = await DevBroker.start({ durable: true, env });
 

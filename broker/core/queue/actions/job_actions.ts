@@ -12,7 +12,7 @@ import type { Sent } from "../jobs/job_steps.ts";
 import { allEnded } from "../jobs/key_locks.ts";
 import type { ShardJobs } from "../jobs/shard_jobs.ts";
 import type { EarlyValue } from "../journal/job_terms.ts";
-import type { Letter } from "../journal/journal_format.ts";
+import { type LettersView, UNDATED } from "../journal/stored_letters.ts";
 import type { Delivery } from "../shared/claim.ts";
 import { invalid, notHandedOut } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
@@ -23,11 +23,10 @@ import { type Cause, CAUSES, completeDead, deleteLetter } from "./job_writes.ts"
 import { endAsCancelled, makeDue, requeue } from "./job_writes.ts";
 import { cancelWithSteps, type MarkedSteps } from "./marked_steps.ts";
 import { TimerWrites } from "./timer_writes.ts";
+import { CAPS } from "../shared/job_caps.ts";
 
-/** Maximum waiting jobs, and maximum retrying jobs, that one `drain` call cancels. */
-const DRAIN_JOBS = 8192;
-/** Maximum dead jobs that one `discardOld` call discards. */
-const OLD_JOBS = 1024;
+/** Maximum batches of one `discardOld` call. */
+const OLD_BATCHES = 16;
 /** The `next` of a drain that is still cancelling timers, and so has no end offset yet. */
 const OPEN_END = Number.MAX_SAFE_INTEGER;
 const NO_IDS: LockedIds = new Map();
@@ -183,6 +182,18 @@ export class JobActions implements GroupActions {
     return this.#lock.jobs(group, [offset], () => this.#redrive(group, offset));
   }
 
+  /** Requeues those of `offsets` that are dead, and returns them. */
+  redriveMany(group: Group, offsets: readonly number[]): Promise<number[]> {
+    const unique = [...new Set(offsets)];
+    return this.#lock.jobs(group, unique, async () => {
+      await group.committed();
+      const jobs = group.refreshJobs();
+      const dead = unique.filter((offset) => jobs.stateOf(offset) === "dead");
+      await requeue(this.#on, group, dead);
+      return dead;
+    });
+  }
+
   /**
    * Removes the calls and values with these names from a dead job, and requeues it. Resolves to the
    * removed entries that locate children; to `null` if the job is not dead, unless this repeats
@@ -208,18 +219,27 @@ export class JobActions implements GroupActions {
     });
   }
 
-  /** Discards one batch of the jobs that have been dead for `retentionMs`. */
+  /** Discards the first of the jobs that have been dead for `retentionMs`. */
   async discardOld(group: Group, retentionMs: number): Promise<void> {
     const horizonMs = this.#on.environment.wallMs() - retentionMs;
-    const isOld = (letter: Letter | undefined): boolean =>
-      letter?.state === "dead" && (letter.sinceMs ?? this.#openedWallMs) <= horizonMs;
-    const found = this.#letters(group).entries().filter(([, letter]) => isOld(letter))
-      .take(OLD_JOBS).map(([offset]) => offset).toArray();
-    if (found.length === 0) return;
-    await this.#lock.jobsAndIds(group, found, (ids) => {
-      const old = found.filter((offset) => isOld(this.#letters(group).get(offset)));
-      return this.#discard(group, old, CAUSES.deadRetention, ids);
-    });
+    const isOld = (offset: number): boolean => {
+      const letter = this.#letters(group).get(offset);
+      return letter?.state === "dead" && (letter.sinceMs ?? this.#openedWallMs) <= horizonMs;
+    };
+    const fromMs = this.#openedWallMs <= horizonMs ? UNDATED : 0;
+    for (let batch = 0; batch < OLD_BATCHES; batch++) {
+      const found: number[] = [];
+      for (const [, offset] of this.#letters(group).dead.byTime.from(fromMs).take(CAPS.oldJobs)) {
+        if (!isOld(offset)) break;
+        found.push(offset);
+      }
+      if (found.length === 0) return;
+      await this.#lock.jobsAndIds(
+        group,
+        found.sort((one, other) => one - other),
+        (ids) => this.#discard(group, found.filter(isOld), CAUSES.deadRetention, ids),
+      );
+    }
   }
 
   /** Removes those of `offsets` that are completed or dead, and returns them. */
@@ -278,6 +298,7 @@ export class JobActions implements GroupActions {
     const progress = group.forActions.progress();
     return this.#lock.jobs(group, [offset], async () => {
       await progress.commitWithLetter(offset);
+      const [reason] = await this.#on.journal.reasonsOf(group.name, [offset]);
       // A seek has made all earlier claims invalid.
       if (progress !== group.forActions.progress()) return;
       const [letter, state] = [this.#letters(group).get(offset), progress.tracker.stateOf(offset)];
@@ -287,8 +308,8 @@ export class JobActions implements GroupActions {
       if (letter?.state === "redriven" && state === "finished") {
         return await deleteLetter(group, offset);
       }
-      const hasLapsed = letter?.reason === WORKER_LOST || letter?.reason === TIMED_OUT;
-      if (hasLapsed && letter.attempts === attempts) {
+      const hasLapsed = reason === WORKER_LOST || reason === TIMED_OUT;
+      if (hasLapsed && letter !== undefined && letter.attempts === attempts) {
         await completeDead(group, offset, attempts, result);
       }
     });
@@ -340,7 +361,7 @@ export class JobActions implements GroupActions {
       });
     // Other actions may take all jobs of a batch, so only an empty selection ends the drain.
     for (;;) {
-      const offsets = group.refreshJobs().drainable(before, withDelayed, DRAIN_JOBS);
+      const offsets = group.refreshJobs().drainable(before, withDelayed, CAPS.drainedJobs);
       if (offsets.length === 0) return { count };
       const first = (length: number) => cancel(offsets.slice(0, length));
       const stored = this.#jobs.steps;
@@ -359,7 +380,7 @@ export class JobActions implements GroupActions {
     const place = group.forActions.progress().tracker.whereIs(offset, this.#on.log.tail);
     if (place === "not_handed_out") throw notHandedOut(offset);
     if (place !== "finished") throw invalid(`offset ${offset} has not been delivered yet`);
-    await requeue(this.#on, group, offset);
+    await requeue(this.#on, group, [offset]);
   }
 
   /**
@@ -425,7 +446,7 @@ export class JobActions implements GroupActions {
     await this.#jobs.freeIds(offsets.filter((at) => ids.has(at)).map((at) => [ids.get(at)!, at]));
   }
 
-  #letters(group: Group): ReadonlyMap<number, Letter> {
+  #letters(group: Group): LettersView {
     return this.#on.journal.deadLetters(group.name);
   }
 

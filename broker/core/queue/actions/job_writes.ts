@@ -2,6 +2,7 @@
 // leaves a valid state. Only `JobActions` calls these functions, once it has decided (B18).
 
 import type { Group } from "../group/group.ts";
+import { allEnded } from "../jobs/key_locks.ts";
 import { EventKind } from "../journal/history_format.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 
@@ -74,16 +75,19 @@ export async function deleteLetter(group: Group, offset: number): Promise<void> 
   await group.forActions.removeLetter(offset);
 }
 
-/** Requeues a dead job with its attempts reset. The group's progress must be committed. */
+/** Requeues dead jobs with their attempts reset. The group's progress must be committed. */
 export async function requeue(
   { journal }: GroupShard,
   group: Group,
-  offset: number,
+  offsets: readonly number[],
 ): Promise<void> {
-  await group.forActions.progress().setLetter(offset, REDRIVEN);
-  // A seek takes no job's lock, and may have reopened the record meanwhile.
-  const { tracker } = group.forActions.progress();
-  if (tracker.stateOf(offset) === "finished") tracker.redrive(offset);
+  await allEnded(offsets.map(async (offset) => {
+    await group.forActions.progress().setLetter(offset, REDRIVEN);
+    // A seek takes no job's lock, and may have reopened the record meanwhile.
+    const { tracker } = group.forActions.progress();
+    if (tracker.stateOf(offset) !== "finished") return;
+    tracker.redrive(offset, group.policy.settings.keep && journal.jobs.moved.has(offset));
+  }));
   await journal.fsynced();
 }
 

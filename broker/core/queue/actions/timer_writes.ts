@@ -8,7 +8,7 @@ import type { ShardJobs } from "../jobs/shard_jobs.ts";
 import { decodeTimer, PREFIX, type Timer } from "../journal/job_format.ts";
 import { earlyValuesIn } from "../journal/job_terms.ts";
 import { headOf, receivedEntry } from "../journal/step_entries.ts";
-import type { TimerSlot } from "../journal/timer_heap.ts";
+import type { TimerSlot } from "../journal/timer_queue.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 
 /** Maximum timers cancelled, and bytes read, in one batch. */
@@ -79,7 +79,7 @@ export class TimerWrites {
    */
   async drain(): Promise<CancelledTimers> {
     let count = 0;
-    // A timer that is being fired or rewritten is not in the heap. Wait for those writes, and
+    // A timer that is being fired or rewritten is not in the queue. Wait for those writes, and
     // look again for the timers that they have put back.
     for (let pass = 0; pass < 2; pass++) {
       const batch = await this.#cancelBatch();

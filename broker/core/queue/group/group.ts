@@ -9,6 +9,7 @@ import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
 import { GroupProgress, type ProgressHost, TIMED_OUT, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
+import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
 import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
 import type { GroupTracker, Parking } from "./group_tracker.ts";
 import { wasLost } from "./job_state.ts";
@@ -27,6 +28,7 @@ import { type ClaimedRecord, readClaims } from "../shared/read_claims.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { scanLanes } from "./scan_lanes.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
+import { CAPS } from "../shared/job_caps.ts";
 
 /** Maximum records in one response (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
@@ -126,6 +128,11 @@ export class Group {
   /** Number of records that are claimed, delayed or being dead-lettered. */
   get inFlight(): number {
     return this.#state?.tracker.inFlight ?? 0;
+  }
+
+  /** The bytes that the order of the group's waiting jobs counts against the job memory. */
+  get laneBytes(): number {
+    return this.#state?.tracker.lanes?.bytes ?? 0;
   }
 
   /** Whether the group can be evicted from memory, because the journal has all its state. */
@@ -384,10 +391,9 @@ export class Group {
     await this.#operate(() => this.#writeDeadLetters(state, [offset], reason));
   }
 
-  /** The offsets of the dead letters, ascending. */
-  deadLetters(): number[] {
-    const dead = [...this.#letters].filter(([, { state }]) => state === "dead");
-    return dead.map(([offset]) => offset).sort((one, other) => one - other);
+  /** The offsets of up to `max` dead letters from offset `from` on, ascending. */
+  deadLetters(from = 0, max = Infinity): number[] {
+    return this.#letters.dead.byOffset.keys(from).take(max).toArray();
   }
 
   /**
@@ -395,7 +401,7 @@ export class Group {
    * @throws {StorageError}
    */
   readDeadLetters(from: number): Promise<DeadLetter[]> {
-    return readDeadLetters(this.#on, this.name, this.deadLetters().filter((at) => at >= from));
+    return readDeadLetters(this.#on, this.name, from);
   }
 
   /**
@@ -435,7 +441,7 @@ export class Group {
       finishedAhead: tracker.finishedAhead,
       inFlight: tracker.inFlight,
       owed: tracker.owed,
-      deadLetters: this.deadLetters().length,
+      deadLetters: this.#letters.dead.byOffset.size,
       oldestClaimMs: nowMs - (tracker.oldestClaimMs ?? nowMs),
       highestAttempts: tracker.highestAttempts,
       waiting: this.#waiting.size,
@@ -488,10 +494,10 @@ export class Group {
   #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
     if (isOpen) state.tracker.finish(offset);
     this.#cancels.get(offset)?.over.resolve();
-    if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
+    if (this.#letters.stateOf(offset) !== "redriven") return state.commit();
     return this.#operate(async () => {
       await state.commit();
-      if (this.#letters.get(offset)?.state === "redriven") await this.#removeLetter(offset);
+      if (this.#letters.stateOf(offset) === "redriven") await this.#removeLetter(offset);
     });
   }
 
@@ -773,16 +779,22 @@ export class Group {
   /** Finishes the records that retention has removed, and deletes their dead letters. */
   async #trim(state: GroupProgress): Promise<void> {
     const { tracker } = state;
-    const { shard: { base }, journal: { jobs: { moved } }, environment: { counters } } = this.#on;
+    const { shard: { base }, journal, environment: { counters } } = this.#on;
     this.#trimmedTo = base;
-    const spared = this.policy.settings.keep ? moved : new Map<number, number>();
-    const letters = [...this.#letters].filter(([offset]) => offset < base && !spared.has(offset));
-    const dead = letters.filter(([, { state }]) => state === "dead");
-    counters.trimmed += tracker.trim(base, spared.keys()) + dead.length;
-    await Promise.all([
-      ...letters.map(([offset]) => this.#on.journal.setLetter(this.name, offset, null)),
-      state.commit(),
-    ]);
+    const spared = (from: number, to: number) =>
+      this.policy.settings.keep ? journal.jobs.moved.runs(from, to) : [];
+    const lost = OffsetSet.of(
+      this.#letters.runs(0, base).flatMap((run) => gapsBetween(spared(...run), ...run)),
+    );
+    const open = OffsetSet.of(tracker.unfinishedRuns(0, base).flatMap((run) => spared(...run)));
+    counters.trimmed += tracker.trim(base, open.members(0));
+    do {
+      const batch = lost.members(0).take(CAPS.deletes).toArray();
+      lost.deleteBelow((batch.at(-1) ?? 0) + 1);
+      counters.trimmed += batch.filter((at) => this.#letters.stateOf(at) === "dead").length;
+      const deleted = batch.map((offset) => journal.setLetter(this.name, offset, null));
+      await Promise.all([...deleted, state.commit()]);
+    } while (!lost.empty);
   }
 }
 

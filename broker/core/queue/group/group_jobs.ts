@@ -1,13 +1,15 @@
 // A read-only view of a shard's records as the jobs of one group: their states, counts and outcomes
 // (spec/jobs.md §1). A job is reported as finished only once that is committed.
 
+import { SortedRows } from "../../sorted_rows.ts";
 import { EventKind, type JobEvent } from "../journal/history_format.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import type { JobRecord } from "../journal/job_history.ts";
 import type { GroupProgress } from "./group_progress.ts";
 import { isPrefetched, type OpenState, reportedStateOf } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
-import { OffsetSet } from "../journal/offset_set.ts";
+import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
+import type { LettersView } from "../journal/stored_letters.ts";
 
 /**
  * The job states that are known without a disk read. `finished` stands for completed, cancelled or
@@ -35,10 +37,10 @@ export class GroupJobs {
     if (state !== "finished") {
       return this.#on.pages.has(offset) ? reportedStateOf(tracker.held.get(offset)) : "finished";
     }
-    const letter = this.#on.journal.deadLetters(this.#name).get(offset);
+    const letter = this.#letters.stateOf(offset);
     // A job that an operator requeued from the dead letters counts as finished only once its ack
     // has deleted the dead-letter entry. Until then, report it as active.
-    return letter === undefined ? state : letter.state === "dead" ? "dead" : "active";
+    return letter === undefined ? state : letter === "dead" ? "dead" : "active";
   }
 
   /**
@@ -52,8 +54,14 @@ export class GroupJobs {
     // Include the failed attempts that are not journaled yet. An unfinished job's state comes from
     // memory, and its errors must match that state.
     const pending = progress.pendingFailuresOf(offset);
-    const { history, shard } = this.#on;
-    const record = await history.recordOf(progress.owner.key, offset, pending);
+    const { history, shard, journal } = this.#on;
+    const reading = history.recordOf(progress.owner.key, offset, pending);
+    if (open?.state === "dead") {
+      const reasons = journal.reasonsOf(this.#name, [offset]);
+      const [record, [reason]] = await Promise.all([reading, reasons]);
+      return { ...failuresOf(record), ...open, reason: reason! };
+    }
+    const record = await reading;
     if (open !== null) return { ...failuresOf(record), ...open };
     const { outcome, removed } = record;
     if (outcome === undefined) {
@@ -78,17 +86,34 @@ export class GroupJobs {
 
   /** Counts the unfinished and dead jobs, by state. */
   counts(): Record<Exclude<RecordState, "finished">, number> {
-    const counts = { waiting: this.#unfinished().size, active: 0, retrying: 0, parked: 0, dead: 0 };
-    for (const held of this.#progress.tracker.held.values()) {
-      const state = reportedStateOf(held);
-      if (state !== "waiting") counts[state]++;
+    const { active, timed: { delayed, parked } } = this.#progress.tracker;
+    return {
+      waiting: Math.max(0, this.#unfinished().size - active - delayed.size - parked.size),
+      active,
+      retrying: delayed.size,
+      parked: parked.size - this.restarting().length,
+      dead: this.#letters.dead.byOffset.size,
+    };
+  }
+
+  /**
+   * The jobs in the stream that wait for a time, by their due times and from the given one on. With
+   * `onlyRestarts`, these are the jobs that are reported as `delayed`.
+   */
+  byDue(
+    dueMs: number,
+    offset: number,
+    isDescending: boolean,
+    onlyRestarts: boolean,
+  ): IteratorObject<readonly [dueMs: number, offset: number]> {
+    const { tracker, skewMs } = this.#progress;
+    if (!onlyRestarts) {
+      return tracker.timed.byDue.from(dueMs - skewMs, offset, isDescending)
+        .map(([untilMs, at]) => [untilMs + skewMs, at] as const);
     }
-    counts.waiting = Math.max(0, counts.waiting - counts.active - counts.retrying - counts.parked);
-    counts.parked -= this.restarting().length;
-    for (const { state } of this.#on.journal.deadLetters(this.#name).values()) {
-      if (state === "dead") counts.dead++;
-    }
-    return counts;
+    const restarts = new SortedRows<readonly [number, number]>(2, 2);
+    for (const [at, untilMs] of this.restarting()) restarts.set([untilMs, at]);
+    return restarts.from(dueMs, offset, isDescending);
   }
 
   /** The jobs in the delay of a restart, with their due times. They are reported as `delayed`. */
@@ -136,9 +161,14 @@ export class GroupJobs {
     dueAgainMs.forEach((timeMs, at) => {
       if (timeMs < dueMs && this.stateOf(at) === "waiting") dueMs = timeMs;
     });
-    const offset = this.#unfinished(tracker.firstUnparked).members(0)
-      .find((at) => !dueAgainMs.has(at) && this.stateOf(at) === "waiting");
-    return { offset, dueMs };
+    const isFirstWait = (at: number) => !dueAgainMs.has(at) && this.stateOf(at) === "waiting";
+    const { byTime, byOffset } = this.#letters.redriven;
+    const [redrivenMs = Infinity] = byTime.from(0).find(([, at]) => isFirstWait(at)) ?? [];
+    const unfinished = this.#unfinished(tracker.firstUnparked).runs(tracker.committed);
+    const offset = unfinished.values()
+      .flatMap((run) => OffsetSet.of(gapsBetween(byOffset.runs(...run), ...run)).members(0))
+      .find(isFirstWait);
+    return { offset, dueMs: Math.min(dueMs, redrivenMs) };
   }
 
   /**
@@ -151,16 +181,28 @@ export class GroupJobs {
     }
     const isInState = (offset: number): boolean =>
       this.stateOf(offset) === state && !this.#progress.isRestarting(offset);
+    const { tracker } = this.#progress;
     if (state === "waiting") {
-      return this.#unfinished().members(from, isDescending).filter(isInState);
+      return this.#unfinished(tracker.firstUnparked).members(from, isDescending).filter(isInState);
     }
-    const all = state === "dead"
-      ? this.#on.journal.deadLetters(this.#name)
-      : this.#progress.tracker.held;
-    const sign = isDescending ? -1 : 1;
-    return [...all.keys()]
-      .filter((at) => sign * at >= sign * from && this.#on.pages.has(at) && isInState(at))
-      .sort((one, other) => sign * (one - other)).values();
+    const offsets = state === "dead"
+      ? this.#letters.dead.byOffset.keys(from, isDescending)
+      : state === "active"
+      ? this.#claimed().members(from, isDescending)
+      : tracker.timed[state === "retrying" ? "delayed" : "parked"].keys(from, isDescending);
+    return offsets.filter((at) => this.#on.pages.has(at) && isInState(at));
+  }
+
+  #claimed(): OffsetSet {
+    const runs: [number, number][] = [];
+    this.#progress.tracker.held.forEach((held, offset) => {
+      if (reportedStateOf(held) === "active") runs.push([offset, offset + 1]);
+    });
+    return OffsetSet.of(runs);
+  }
+
+  get #letters(): LettersView {
+    return this.#on.journal.deadLetters(this.#name);
   }
 
   /** Expiry cutoff: the outcome of a job that ended at or before this Unix time has expired. */
@@ -176,8 +218,8 @@ export class GroupJobs {
     const [state, held] = [this.stateOf(offset), tracker.held.get(offset)];
     if (state === "finished") return null;
     if (state === "dead") {
-      const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
-      return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
+      const { attempts, sinceMs } = this.#letters.get(offset)!;
+      return { state, attempts, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
     if (this.#progress.isRestarting(offset)) {
       const dueMs = journal.jobs.steps.delays.get(this.#progress.stepOwner)!.get(offset)!;
@@ -200,20 +242,13 @@ export class GroupJobs {
    */
   #unfinished(first = 0): OffsetSet {
     const { shard: { base, tail }, journal, log: { generations, landmarks } } = this.#on;
-    const { tracker, tracker: { committed } } = this.#progress;
+    const { tracker } = this.#progress;
     const open = new OffsetSet();
-    const start = Math.max(base, first);
-    if (start < tail) open.add(start, tail);
-    for (const [from, to] of tracker.finishedRuns(start, tail)) {
-      if (from < to) open.delete(from, to);
+    for (const [from, to] of tracker.unfinishedRuns(first, tail)) {
+      const moved = from < base ? journal.jobs.moved.runs(from, Math.min(to, base)) : [];
+      for (const run of moved) open.add(...run);
+      if (to > base) open.add(Math.max(from, base), to);
     }
-    const addIfOpen = (offset: number): void => {
-      if (tracker.stateOf(offset) !== "finished" && this.#on.pages.has(offset)) open.add(offset);
-    };
-    for (const [offset, { state }] of journal.deadLetters(this.#name)) {
-      if (state === "redriven") addIfOpen(offset);
-    }
-    if (Math.max(committed, first) < base) journal.jobs.moved.keys().forEach(addIfOpen);
     // Leave out internal records, which mark the start of a generation or a trim of the log.
     for (const at of [...generations.history.map(({ start }) => start), landmarks.trim?.offset]) {
       if (at && !tracker.held.has(at)) open.delete(at);

@@ -7,15 +7,17 @@ import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_
 import type { HistoryOwner } from "../journal/job_history.ts";
 import { expiryIn } from "../journal/job_terms.ts";
 import type { Claim } from "../shared/claim.ts";
+import { CHARGES } from "../shared/job_memory.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
 import { reportedStateOf, wasLost } from "./job_state.ts";
-import type { ClaimedJob, HeldView, TrackedJob, Transition } from "./job_state.ts";
+import type { ClaimedJob, HeldView, ParkedJob, TrackedJob, Transition } from "./job_state.ts";
 import type { GroupShard, WorkerPoll } from "../shared/group_types.ts";
 import { pageOf } from "../journal/journal_format.ts";
 import type { Epochs, Letter, Position, Retry, RetryDetail } from "../journal/journal_format.ts";
 import type { StoredGroup } from "../journal/journal_state.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
+import { UNDATED } from "../journal/stored_letters.ts";
 import { PROGRESS_SLOT, stepOwner } from "../journal/stored_steps.ts";
 
 const COMMITTED = Promise.resolve();
@@ -35,6 +37,10 @@ const CONTINUES_WAIT: readonly Transition[] = ["withdraw", "refund", "restore", 
 const encoder = new TextEncoder();
 /** How often a group with waiting polls checks whether the wall clock is trusted by now. */
 const RETIME_MS = 250;
+/** A larger step of the wall clock shortens sleeps. A group with waiting polls looks this often. */
+const JUMP_MS = 1000;
+/** Two readings of the distance between the clocks can differ by this much. */
+const JITTER_MS = 5;
 
 /** The error text recorded for an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
@@ -67,7 +73,7 @@ export class GroupProgress implements TrackerObserver {
   readonly stepOwner: string;
   /**
    * By offset, the Unix time at which a job became due again. Any other job has waited since its
-   * append. A claim keeps the entry, because a worker may give the job back unstarted.
+   * redrive or append. A claim keeps the entry, because a worker may give the job back unstarted.
    */
   readonly dueAgainMs = new Map<number, number>();
   readonly #name: string;
@@ -116,6 +122,11 @@ export class GroupProgress implements TrackerObserver {
    * The cached result of `wallOf`: a claim's monotonic start time and the same time as Unix time.
    */
   #converted = { sinceMs: NaN, wallMs: 0 };
+  #skewMs = -Infinity;
+  /** The lowest `skewMs` since the sleeps were last adjusted to it. */
+  #sleepSkewMs: number;
+  /** What the group's failed jobs took when the job memory became full; `null` if it is not. */
+  #failedBytesAtFull: number | null = null;
 
   /**
    * Restores the group's state from the journal. If `start` is given, the group starts afresh at
@@ -133,13 +144,17 @@ export class GroupProgress implements TrackerObserver {
     this.#hasPosition = (start?.cursor ?? stored?.position ?? null) !== null;
     const committed = this.#cursor = start?.cursor ?? stored?.position?.cursor ?? 0;
     const finished = this.#finished = stored?.finished() ?? new OffsetSet();
-    const owed: number[] = [];
-    for (const [offset, { state, epoch, finishes, sinceMs }] of journal.deadLetters(name)) {
-      if (offset < committed || finished.has(offset)) {
-        if (state !== "redriven") continue;
-        owed.push(offset);
-        this.dueAgainMs.set(offset, sinceMs ?? on.environment.wallMs());
-      } else if (finishes && epoch === this.epochs.epoch) this.#finish(offset, true);
+    this.#sleepSkewMs = this.skewMs;
+    const letters = journal.deadLetters(name);
+    const isFinished = (offset: number): boolean => offset < committed || finished.has(offset);
+    const owed = letters.redriven.byOffset.keys().filter(isFinished).toArray();
+    for (const [sinceMs, offset] of letters.redriven.byTime.from(UNDATED)) {
+      if (sinceMs !== UNDATED) break;
+      if (isFinished(offset)) this.dueAgainMs.set(offset, on.environment.wallMs());
+    }
+    for (const offset of letters.keys(committed).filter((offset) => !isFinished(offset))) {
+      const { finishes, epoch } = letters.get(offset)!;
+      if (finishes && epoch === this.epochs.epoch) this.#finish(offset, true);
     }
     const inheritedBelow = start === undefined ? log.tail : 0;
     const options = { committed, inheritedBelow, finished, owed, maxAttempts, maxInFlight };
@@ -157,6 +172,31 @@ export class GroupProgress implements TrackerObserver {
   /** Whether outcomes are held in memory because their write failed. */
   get hasFailedOutcomes(): boolean {
     return this.#hasFailedOutcomes;
+  }
+
+  /** How far the wall clock is ahead of the monotonic one. It stays the same until that changes. */
+  get skewMs(): number {
+    const { nowMs, wallMs } = this.#on.environment;
+    const skewMs = Math.round(wallMs() - nowMs());
+    return Math.abs(skewMs - this.#skewMs) > JITTER_MS ? this.#skewMs = skewMs : this.#skewMs;
+  }
+
+  /** While the job memory is full, only a group whose failed jobs keep growing is held back. */
+  hasRoom(): boolean {
+    const { memory, journal } = this.#on;
+    if (!memory.isFull) {
+      this.#failedBytesAtFull = null;
+      return true;
+    }
+    const bytes = journal.deadLetters(this.#name).dead.byOffset.size * CHARGES.deadLetter +
+      this.tracker.timed.delayed.size * CHARGES.retry;
+    if (bytes - (this.#failedBytesAtFull ??= bytes) <= memory.slackBytes) return true;
+    memory.warnHeldBack(this.#name);
+    return false;
+  }
+
+  mayPostpone(): boolean {
+    return !this.#on.memory.isScarce;
   }
 
   get #isDirty(): boolean {
@@ -357,6 +397,8 @@ export class GroupProgress implements TrackerObserver {
     if (state === "claimed") return;
     if (state !== "ready" && state !== "lost") return void this.dueAgainMs.delete(offset);
     if (CONTINUES_WAIT.includes(event)) return;
+    // The dead letter has the time of the redrive.
+    if (event === "redrive" && this.#on.journal.stores("history")) return;
     const { nowMs, wallMs } = this.#on.environment;
     // The end of a delay is noticed only by the next request or cleanup.
     const lateMs = event === "due" && before && "untilMs" in before ? nowMs() - before.untilMs : 0;
@@ -519,19 +561,34 @@ export class GroupProgress implements TrackerObserver {
     return written === undefined ? this.commit() : written.then(() => this.commit());
   }
 
-  /** When `retime` should be called next, on the monotonic clock; `Infinity` if never. */
+  /** When waiting polls should next check the clock and the job memory; `Infinity` if never. */
   get nextRetimeMs(): number {
-    return this.#untimed.length === 0 ? Infinity : this.#on.environment.nowMs() + RETIME_MS;
+    const { nowMs } = this.#on.environment;
+    if (this.#untimed.length > 0) return nowMs() + RETIME_MS;
+    const isWatching = this.tracker.timed.parked.size > 0 || this.#failedBytesAtFull !== null;
+    return isWatching ? nowMs() + JUMP_MS : Infinity;
   }
 
-  /** Once the wall clock is trusted, ends the delays restored before that at their due times. */
+  /**
+   * Ends delays at their due times by the wall clock: those that were restored before that clock
+   * was trusted, and sleeps after it has jumped ahead. After a step back, a handler parks again.
+   */
   retime(): void {
-    if (this.#untimed.length === 0) return;
+    const { tracker, tracker: { timed: { parked } } } = this;
+    if (this.#untimed.length + parked.size === 0) return;
     const { nowMs, wallMs, isClockTrusted } = this.#on.environment;
     if (isClockTrusted?.() === false) return;
     const [now, wall] = [nowMs(), wallMs()];
     for (const { offset, dueMs, untilMs } of this.#untimed.splice(0)) {
-      this.tracker.retime(offset, untilMs, Math.min(untilMs, now + dueMs - wall));
+      tracker.retime(offset, untilMs, Math.min(untilMs, now + dueMs - wall));
+    }
+    this.#sleepSkewMs = Math.min(this.#sleepSkewMs, wall - now);
+    if (wall - now - this.#sleepSkewMs <= JUMP_MS) return;
+    this.#sleepSkewMs = wall - now;
+    for (const offset of parked.keys().toArray()) {
+      const { untilMs } = tracker.held.get(offset) as ParkedJob;
+      const dueMs = this.#retried.get(offset)?.dueMs ?? Infinity;
+      tracker.retime(offset, untilMs, Math.min(untilMs, now + dueMs - wall));
     }
   }
 

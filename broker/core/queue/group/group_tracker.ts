@@ -6,11 +6,12 @@
 import { invariant } from "../../core_error.ts";
 import type { Claim, Claimed, ClaimRequest, Delivery } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
+import { HeldIndex } from "./held_index.ts";
 import { LostJobs } from "./lost_jobs.ts";
 import { Redeliveries } from "./redeliveries.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
-import { isListed, ParkedJob, wasLost } from "./job_state.ts";
+import { isListed, isPrefetched, ParkedJob, wasLost } from "./job_state.ts";
 import type {
   ClaimedJob,
   Held,
@@ -64,6 +65,10 @@ export interface TrackerObserver {
    * journal may still be unfinished.
    */
   trimmed(base: number): void;
+  /** Whether the memory allows further records to be started, each of which may fail. */
+  hasRoom?(): boolean;
+  /** Whether the memory allows a failed job to wait behind the backlog for its next attempt. */
+  mayPostpone?(): boolean;
 }
 
 /** The group settings that `GroupTracker` enforces. */
@@ -114,10 +119,11 @@ export class GroupTracker {
   readonly #reclaims = new Map<string, number>();
   /** Number of claims that are reserved for the new connection of a member that has reconnected. */
   #reserved = 0;
-  /** Number of records in back-off. They do not count against the in-flight limit. */
-  #delayed = 0;
-  /** Number of jobs that sleep or await children. They do not count against the in-flight limit. */
-  #parked = 0;
+  /** The records in back-off and the parked jobs, which the in-flight limit does not count. */
+  readonly timed: HeldIndex = new HeldIndex();
+  #prefetched = 0;
+  /** The unfinished offsets below the cursor, which an operator has redriven. */
+  readonly #reopened = new OffsetSet();
   /** Caches `firstUnparked`: all jobs below this offset are finished or suspended (parked). */
   #parkedBelow = 0;
   /** Offsets of jobs that were parked in their current attempt, and are ready, claimed or lost. */
@@ -176,6 +182,19 @@ export class GroupTracker {
   /** Number of records that are claimed, delayed or being dead-lettered. */
   get inFlight(): number {
     return this.#held.size - this.#lost.size;
+  }
+
+  /** Number of jobs that clients see as `active`. */
+  get active(): number {
+    return this.inFlight - this.#delayed - this.#parked - this.#prefetched;
+  }
+
+  get #delayed(): number {
+    return this.timed.delayed.size;
+  }
+
+  get #parked(): number {
+    return this.timed.parked.size;
   }
 
   /** Number of records that await redelivery. */
@@ -301,6 +320,11 @@ export class GroupTracker {
     return runs.map(([start, end]) => [Math.max(start, from), Math.min(end, to)]);
   }
 
+  /** The ranges of unfinished offsets in [from, to), after all those below the cursor. */
+  unfinishedRuns(from: number, to: number): [from: number, to: number][] {
+    return this.#reopened.runs().concat(this.#finished.gaps(Math.max(from, this.committed), to));
+  }
+
   /** Restores a claim that a previous leader journaled. */
   restoreClaim(
     offset: number,
@@ -348,6 +372,8 @@ export class GroupTracker {
       ? new ParkedJob(held.attempts, untilMs, held.wakesNeeded)
       : { ...held, untilMs };
     this.#held.set(offset, retimed);
+    this.timed.delete(offset, held);
+    this.timed.add(offset, retimed);
     this.#lapsesAt(offset, retimed);
   }
 
@@ -362,7 +388,7 @@ export class GroupTracker {
   }
 
   get #takesNew(): boolean {
-    return this.#delayed < MAX_DELAYED;
+    return this.#delayed < MAX_DELAYED && this.#observer?.hasRoom?.() !== false;
   }
 
   /** Raises the maximum number of delivery attempts per record to at least `maxAttempts`. */
@@ -659,6 +685,7 @@ export class GroupTracker {
     this.#redeliveries.deleteAll(removed);
     for (const [from, to] of removed.runs()) {
       this.#owed.delete(from, to);
+      this.#reopened.delete(from, to);
       if (to > committed) this.#finished.add(Math.max(from, committed), to);
     }
     trimmed += this.#finished.size - this.#owed.sizeBelow(committed);
@@ -704,6 +731,7 @@ export class GroupTracker {
     const held = this.#held.get(offset);
     if (held?.state !== "claimed" || !isCurrentClaim(held, delivery, nowMs)) return false;
     if (hasStarted && held.phase !== "started") {
+      if (isPrefetched(held)) this.#prefetched--;
       held.phase = "started";
       this.#lost.started(offset, nowMs);
     }
@@ -730,11 +758,14 @@ export class GroupTracker {
     }
   }
 
-  /** Requeues a finished record with its attempts reset. The cursor does not move back. */
-  redrive(offset: number): void {
+  /**
+   * Requeues a finished record with its attempts reset. The cursor does not move back. `isSpared`
+   * tells that a trim would spare the record, so that none has to be repeated for it.
+   */
+  redrive(offset: number, isSpared = false): void {
     this.#become(offset, "redrive", ready(0));
     this.#parkedBelow = Math.min(this.#parkedBelow, offset);
-    if (offset < this.#trimmedTo) this.#trimmedTo = 0;
+    if (offset < this.#trimmedTo && !isSpared) this.#trimmedTo = 0;
   }
 
   /** Checks B14, B16 and B17 for every record. It takes linear time, so only tests call it. */
@@ -758,6 +789,14 @@ export class GroupTracker {
     for (const offset of this.#resumed) {
       invariant(RESUMABLE.includes(this.stateOf(offset)), "B14: a resumed job is runnable");
     }
+    const open = [...this.#held.keys(), ...this.#owed.members(0)];
+    const reopened = open.filter((offset) => offset < this.committed);
+    invariant(
+      reopened.length === this.#reopened.size && reopened.every((at) => this.#reopened.has(at)) &&
+        this.#held.values().filter(isPrefetched).toArray().length === this.#prefetched &&
+        this.timed.byDue.size === counts.delayed + counts.parked,
+      "B17: the indexes match the records",
+    );
     const isAtGap = (this.#finished.first ?? Infinity) > this.committed;
     invariant(isAtGap, "B16: the cursor is at the first unfinished record");
     invariant(
@@ -797,14 +836,18 @@ export class GroupTracker {
       this.#owed.delete(offset);
       this.#redeliveries.delete(offset);
       this.#attempts.delete(offset);
-    } else if (from === "finished" && next.state !== "finished") this.#finished.delete(offset);
+    } else if (from === "finished" && next.state !== "finished") {
+      if (offset < this.committed) this.#reopened.add(offset);
+      else this.#finished.delete(offset);
+    }
 
     if (next.state === "ready" && next.resumes) this.#resumed.add(offset);
     else if (this.#resumed.size > 0 && (event === "nack" || !RESUMABLE.includes(next.state))) {
       this.#resumed.delete(offset);
     }
     if (next.state === "ready") {
-      const tail = event === "due" && from === "delayed" ? this.retriesAfter?.tail : undefined;
+      const yields = event === "due" && from === "delayed" && this.#mayYield(next.attempts);
+      const tail = yields ? this.retriesAfter?.tail : undefined;
       this.#owed.add(offset);
       this.#redeliveries.add(offset, this.#lanes === null ? tail : undefined);
       this.#lanes?.owed(offset, tail);
@@ -816,8 +859,18 @@ export class GroupTracker {
       // Most acks arrive in order, and move the cursor without changing a set.
       if (offset === this.committed) this.#advance(offset + 1);
       else if (offset > this.committed) this.#finished.add(offset);
+      else this.#reopened.delete(offset);
     } else this.#hold(offset, next);
     this.#observer?.changed(offset, event, before, next, forMs);
+  }
+
+  /**
+   * Whether a job whose back-off has ended may wait behind the backlog. If a whole backlog fails,
+   * its retries would otherwise all be in memory at once.
+   */
+  #mayYield(attempts: number): boolean {
+    return attempts === 0 ||
+      (this.#attempts.size < MAX_DELAYED && this.#observer?.mayPostpone?.() !== false);
   }
 
   /** Moves the deadline of a claim, which stays the same object. */
@@ -836,10 +889,11 @@ export class GroupTracker {
   #hold(offset: number, held: Held): void {
     const { size } = this.#held;
     invariant(this.#held.set(offset, held).size > size, "B14: a record is in one state");
-    if (held.state === "parked") this.#parked++;
+    if (isPrefetched(held)) this.#prefetched++;
+    else if (held.state === "parked") this.timed.add(offset, held);
     else if (held.state === "lost") this.#lost.add(offset);
     else if (held.state === "delayed") {
-      this.#delayed++;
+      this.timed.add(offset, held);
       if (held.blocksKey) this.#blocking.add(offset);
       this.needsKeys ||= held.blocksKey;
     }
@@ -849,12 +903,13 @@ export class GroupTracker {
 
   #unhold(offset: number, held: Held): void {
     this.#held.delete(offset);
+    if (isPrefetched(held)) this.#prefetched--;
     if (held.state === "claimed" && held.reservedFor !== null) this.#reserved--;
     else if (held.state === "delayed") {
-      this.#delayed--;
+      this.timed.delete(offset, held);
       this.#blocking.delete(offset);
     } else if (held.state === "parked") {
-      this.#parked--;
+      this.timed.delete(offset, held);
       this.#parkedBelow = Math.min(this.#parkedBelow, offset);
     }
     if (wasLost(held)) this.#lost.delete(offset);

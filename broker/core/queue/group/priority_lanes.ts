@@ -4,6 +4,7 @@
 // priority are served round-robin, except that a lane whose next job resumes after parking does not
 // wait for its turn. Lanes are rebuilt from the log and do no I/O.
 
+import { CHARGES } from "../shared/job_memory.ts";
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
 import type { KeyRate } from "./key_rate.ts";
@@ -99,6 +100,11 @@ export class Lanes {
   /** Whether the queues are at their memory limit, so that the log scan has to pause. */
   get isFull(): boolean {
     return this.#waiting >= this.#limits.waiting || this.#lanes.size >= this.#limits.lanes;
+  }
+
+  /** The bytes that the lanes count against the job memory. */
+  get bytes(): number {
+    return this.#lanes.size * CHARGES.lane + this.#waiting * CHARGES.jobInLane;
   }
 
   /** Whether `take` may find a job. */

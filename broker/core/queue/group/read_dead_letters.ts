@@ -11,22 +11,21 @@ const MAX_RECORDS = 256;
 export type DeadLetter = ClaimedRecord & DeadLetterCause;
 
 /**
- * Reads the dead letters at `offsets`, as many as fit in one response. Skips those whose record
- * retention has removed.
+ * Reads the dead letters from offset `from` on, as many as fit in one response. Skips those whose
+ * record retention has removed.
  * @throws {StorageError}
  */
 export async function readDeadLetters(
   { journal, pages, shard }: GroupShard,
   group: string,
-  offsets: readonly number[],
+  from: number,
 ): Promise<DeadLetter[]> {
-  const held = offsets.filter((offset) => pages.has(offset) && offset < shard.tail).slice(
-    0,
-    MAX_RECORDS,
-  );
+  const held = journal.deadLetters(group).dead.byOffset.keys(from)
+    .filter((offset) => pages.has(offset) && offset < shard.tail).take(MAX_RECORDS).toArray();
   const { records } = await readClaims(pages, held.map((offset) => ({ offset, attempts: 0 })));
-  return records.map((record) => {
-    const { attempts = 0, reason = "" } = journal.deadLetters(group).get(record.offset) ?? {};
-    return { ...record, attempts, reason };
+  const reasons = await journal.reasonsOf(group, records.map(({ offset }) => offset));
+  return records.map((record, at) => {
+    const attempts = journal.deadLetters(group).get(record.offset)?.attempts ?? 0;
+    return { ...record, attempts, reason: reasons[at]! };
   });
 }

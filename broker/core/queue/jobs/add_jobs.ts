@@ -6,6 +6,7 @@ import { CommitUnknownError, NotReadyError } from "../../committer.ts";
 import type { WriteSource } from "../../publish/publish_job.ts";
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
+import { SHARES } from "../shared/job_memory.ts";
 import type { ArchivedId } from "../journal/id_block.ts";
 import type { StampedJob } from "./job_appender.ts";
 import {
@@ -67,14 +68,6 @@ export interface AddedJob {
   readonly request?: number;
 }
 
-/**
- * Fraction of the job memory budget up to which new producers are accepted. It is higher than the
- * fraction for delayed jobs, so that ordinary jobs can still be added when delayed ones are
- * refused.
- */
-const PRODUCER_SHARE = 0.9;
-/** Children are work that was already accepted: their parents free memory only after them. */
-const CHILDREN_SHARE = 0.85;
 /** Maximum size of a delayed job with its values; `JOB_LIMITS.jobBytes` of `@felix/wire`. */
 const MAX_JOB_BYTES = 8_000_000;
 const encoder = new TextEncoder();
@@ -204,8 +197,9 @@ export function addJobs(
       on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
     }
     const areChildren = newBytes > 0 && jobs.every(({ id }) => id?.startsWith(CHILD_ID_PREFIX));
-    ledger.admit(newBytes, areChildren ? CHILDREN_SHARE : undefined);
-    if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
+    on.memory.admit(newBytes, areChildren ? SHARES.children : SHARES.timersAndIds);
+    if (!entries.has(producerKey)) on.memory.admit(chargeOf(), SHARES.plainJobs);
+    if (appends.length > 0 && plainOffsets().length === 0) on.memory.admitPlainJobs();
     if (restarts.size > 0) {
       // Cancel first, so that no crash leaves two jobs under one id.
       await allEnded(

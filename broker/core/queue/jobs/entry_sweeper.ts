@@ -6,6 +6,7 @@ import type { GroupShard } from "../shared/group_types.ts";
 import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
+import { CAPS } from "../shared/job_caps.ts";
 
 /**
  * Interval between sweeps. An entry is deleted once two consecutive sweeps find it unneeded and
@@ -14,9 +15,8 @@ import { allEnded } from "./key_locks.ts";
 export const PASS_MS = 60_000;
 /** Maximum job outcomes in a version 3 journal. Those closest to expiry are evicted first. */
 export const MAX_OUTCOMES = 100_000;
-/** Maximum journal entries that one `step` call examines, in chunks of `TURN_ENTRIES`. */
+/** Maximum journal entries that one `step` call examines. */
 const STEP_ENTRIES = 32_768;
-const TURN_ENTRIES = 1024;
 
 export class EntrySweeper {
   readonly #on: GroupShard;
@@ -47,9 +47,9 @@ export class EntrySweeper {
     await archive.flush(environment.wallMs());
     if (!isTrusted || environment.nowMs() < this.#nextPassMs) return;
     if (this.#pass === null) [this.#pass, this.#left] = [entries.keys(), entries.size];
-    for (let done = 0; done < STEP_ENTRIES && this.#left > 0; done += TURN_ENTRIES) {
-      const keys = this.#pass.take(Math.min(TURN_ENTRIES, this.#left)).toArray();
-      this.#left -= TURN_ENTRIES;
+    for (let done = 0; done < STEP_ENTRIES && this.#left > 0; done += CAPS.entries) {
+      const keys = this.#pass.take(Math.min(CAPS.entries, this.#left)).toArray();
+      this.#left -= CAPS.entries;
       const doomed = keys.filter((key) => !this.#ledger.locks.has(key) && this.#isDoomed(key));
       await this.#ledger.locks.run(doomed, () => this.#remove(doomed));
     }

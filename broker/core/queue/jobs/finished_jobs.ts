@@ -6,7 +6,11 @@ import type { Group } from "../group/group.ts";
 import { EventKind, ownerKey, type Part } from "../journal/history_format.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import { pageOf } from "../journal/journal_format.ts";
+import { invalid } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
+
+/** Maximum completed jobs that a request reads and sorts only to pass over them. */
+const MAX_SORTED = 100_000;
 
 /** A finished job. */
 interface Ended {
@@ -55,18 +59,32 @@ export class FinishedJobs {
   }
 
   async select(name: string, group: Group, selection: Selection): Promise<Selected> {
-    const { state, skip = 0, isDescending, keep = 0, asOf, minAgeMs } = selection;
+    const { state, isDescending, keep = 0, asOf, minAgeMs } = selection;
     await group.committed();
-    const pages = state === "dead" ? [this.#dead(name)] : await this.#completed(name);
-    const count = pages.reduce((sum, page) => sum + page.count, 0);
-    const counted = asOf === undefined ? count : await this.#countAsOf(name, state, pages, asOf);
-    const end = Math.min(skip + selection.limit, counted - keep);
     const untilMs = minAgeMs ? this.#on.environment.wallMs() - minAgeMs : Infinity;
+    if (state === "dead") return this.#selectDead(name, selection, untilMs);
+    const pages = await this.#completed(name);
+    const count = pages.reduce((sum, page) => sum + page.count, 0);
+    const counted = asOf === undefined ? count : await this.#countAsOf(name, pages, asOf);
+    const limit = Math.min(selection.limit, counted - keep - (selection.skip ?? 0));
+    if (limit <= 0) return { count, offsets: [] };
     const sign = isDescending ? -1 : 1;
     const edgeOf = (page: Page): number => isDescending ? -page.newestMs : page.oldestMs;
-    const wanted = end <= skip ? [] : pages.filter(({ oldestMs }) => oldestMs <= untilMs);
+    const sorted = pages.filter(({ oldestMs }) => oldestMs <= untilMs)
+      .sort((one, other) => edgeOf(one) - edgeOf(other));
+    // Fewer than `skip` jobs come before the page `first`. Pages that end earlier need no reading.
+    let [skip, passed] = [selection.skip ?? 0, 0];
+    const first = sorted.find((page) => (passed += page.count) > skip);
+    const wanted = sorted.filter((page) => {
+      const farMs = isDescending ? -page.oldestMs : page.newestMs;
+      const isPassed = page.newestMs <= untilMs && (first === undefined || farMs < edgeOf(first));
+      if (isPassed) skip -= page.count;
+      return !isPassed;
+    });
+    if (skip > MAX_SORTED) throw invalid(`cannot pass over ${selection.skip} of these jobs`);
+    const end = skip + limit;
     let found: Ended[] = [];
-    for (const page of wanted.sort((one, other) => edgeOf(one) - edgeOf(other))) {
+    for (const page of wanted) {
       if (found.length === end && sign * found.at(-1)!.endedMs < edgeOf(page)) break;
       found = found.concat((await page.read()).filter(({ endedMs }) => endedMs <= untilMs))
         .sort((one, other) => sign * (one.endedMs - other.endedMs || one.offset - other.offset))
@@ -87,15 +105,9 @@ export class FinishedJobs {
     return attempts;
   }
 
-  /** Counts the jobs that ended no later than the one at `offset`; 0 if that is not in `state`. */
-  async #countAsOf(
-    name: string,
-    state: Selection["state"],
-    pages: readonly Page[],
-    offset: number,
-  ): Promise<number> {
-    const near =
-      await (state === "dead" ? pages[0]!.read() : this.#completedIn(name, pageOf(offset)));
+  /** Counts the jobs that completed no later than the one at `offset`; 0 if that has not. */
+  async #countAsOf(name: string, pages: readonly Page[], offset: number): Promise<number> {
+    const near = await this.#completedIn(name, pageOf(offset));
     const untilMs = near.find((job) => job.offset === offset)?.endedMs ?? -1;
     let count = 0;
     for (const page of pages.filter(({ oldestMs }) => oldestMs <= untilMs)) {
@@ -106,12 +118,18 @@ export class FinishedJobs {
     return count;
   }
 
-  #dead(name: string): Page {
-    const jobs: Ended[] = [];
-    for (const [offset, { state, attempts, sinceMs = 0 }] of this.#on.journal.deadLetters(name)) {
-      if (state === "dead") jobs.push({ offset, attempts, endedMs: sinceMs });
-    }
-    return { ...summaryOf(jobs), read: () => Promise.resolve(jobs) };
+  #selectDead(name: string, selection: Selection, untilMs: number): Selected {
+    const { skip = 0, isDescending, keep = 0, asOf } = selection;
+    const { byOffset, byTime } = this.#on.journal.deadLetters(name).dead;
+    const asOfMs = asOf === undefined ? Infinity : byOffset.get(asOf)?.[1] ?? -Infinity;
+    const end = Math.min(
+      skip + selection.limit,
+      byTime.rankOf(asOfMs, Infinity) - keep,
+      byTime.rankOf(untilMs, Infinity),
+    );
+    const rows = byTime.from(isDescending ? untilMs : -Infinity, Infinity, isDescending, skip);
+    const offsets = rows.take(Math.max(0, end - skip)).map(([, offset]) => offset).toArray();
+    return { count: byTime.size, offsets };
   }
 
   async #completed(name: string): Promise<Page[]> {

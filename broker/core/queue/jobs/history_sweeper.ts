@@ -10,6 +10,7 @@ import type { JobEvent, Part } from "../journal/history_format.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import { MAX_ERRORS, PART_BYTES } from "../journal/job_history.ts";
 import { allEnded } from "./key_locks.ts";
+import { CAPS } from "../shared/job_caps.ts";
 
 /** Limits for one `step` call: offset ranges examined, bytes read, and history entries deleted. */
 const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
@@ -28,6 +29,7 @@ export class HistorySweeper {
   /** Journals `expiredBelow`, the offset below which job outcomes may have been deleted. */
   readonly #checkpoint: () => Promise<void>;
   #pass: Iterator<Page> | null = null;
+  #passes = 0;
 
   constructor(on: GroupShard, checkpoint: () => Promise<void>) {
     this.#on = on;
@@ -44,8 +46,11 @@ export class HistorySweeper {
     let bytes = 0;
     for (let seen = 0; seen < STEP.pages && bytes < STEP.bytes; seen++) {
       const { done, value } = pass.next();
-      if (done) this.#pass = null;
-      if (done) break;
+      if (done) {
+        this.#pass = null;
+        this.#passes++;
+        break;
+      }
       for (const run of this.#plan(value, doomed)) {
         bytes += run.reduce((sum, part) => sum + part.bytes, 0);
         await this.#rewrite(value.owner, run, Infinity);
@@ -114,8 +119,13 @@ export class HistorySweeper {
       runBytes += part.bytes;
     }
     const isQuiet = parts.every(({ newestMs }) => Math.abs(wallMs() - newestMs) > QUIET_MS);
-    const isPinned = ({ pinnedBy }: Part): boolean =>
-      pinnedBy?.every((offset) => this.#keepsErrors(page.owner, offset)) ?? false;
+    const isPinned = ({ pinnedBy }: Part): boolean => {
+      if (pinnedBy === null) return false;
+      // An outage can pin millions of errors, so each pass checks the next few.
+      const from = this.#passes % Math.ceil(pinnedBy.length / CAPS.pinChecks) * CAPS.pinChecks;
+      const checked = pinnedBy.slice(from, from + CAPS.pinChecks);
+      return checked.every((offset) => this.#keepsErrors(page.owner, offset));
+    };
     return runs.filter((run) =>
       run.length >= (isQuiet ? 2 : CROWDED_PARTS) ||
       run.some((part) => part.newestMs <= horizonMs && !isPinned(part))

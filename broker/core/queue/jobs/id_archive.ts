@@ -83,6 +83,10 @@ export class IdArchive {
     return undefined;
   }
 
+  dropCache(): void {
+    this.#cached = null;
+  }
+
   async #writePending(wallMs: number): Promise<void> {
     const { jobs } = this.#journal;
     for (let left = this.#pending.length; left > 0;) {

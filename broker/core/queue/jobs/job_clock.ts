@@ -8,7 +8,7 @@ import { decodeTimer, PREFIX, type Schedule } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
 import { allEnded } from "./key_locks.ts";
-import type { TimerSlot } from "../journal/timer_heap.ts";
+import type { TimerSlot } from "../journal/timer_queue.ts";
 import { nextTickOf } from "./next_tick.ts";
 
 /**

@@ -5,7 +5,7 @@
 
 import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../../stream/event_of.ts";
-import { GroupRefused } from "../shared/group_refused.ts";
+import { CHARGES } from "../shared/job_memory.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { IdArchive } from "./id_archive.ts";
 import { JobAppender } from "./job_appender.ts";
@@ -26,25 +26,22 @@ import {
   type Schedule,
   type Timer,
 } from "../journal/job_format.ts";
+import { idHash, mayHold } from "../journal/id_block.ts";
 import { type Stamp, stampIn, StampKind } from "../journal/job_stamp.ts";
 import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { StoredJobs } from "../journal/stored_jobs.ts";
-import type { TimerSlot } from "../journal/timer_heap.ts";
+import type { TimerSlot } from "../journal/timer_queue.ts";
 
-/** Estimated memory per entry: its key, the object and its slot in the journal's index. */
-const ENTRY_BYTES = 350;
 /** Journal entries that a checkpoint writes per event-loop turn. */
 const WRITES_PER_TURN = 1024;
 /** Maximum unfinished jobs, besides its latest, that a schedule remembers for `skip_overlap`. */
 const MAX_EARLIER = 16;
-/** Minimum interval between a shard's warnings that the job memory is full. */
-const WARN_MS = 60_000;
 /** Journal key prefixes, indexed by `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
 /** The bytes that `entry` counts against the job memory budget. Omit `entry` for a delayed job. */
 export function chargeOf(entry?: Entry): number {
-  return ENTRY_BYTES + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
+  return CHARGES.entry + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
 }
 
 /** Tracks the delayed jobs, job ids, producers and schedules of one shard. */
@@ -64,9 +61,6 @@ export class JobLedger {
   #flushing = new Map<string, Entry>();
   #applied: number;
   #timerCount = 0;
-  #bytes = 0;
-  #warnedMs = -Infinity;
-  #isClosed = false;
 
   constructor(on: GroupShard) {
     this.#on = on;
@@ -94,9 +88,9 @@ export class JobLedger {
     if (checkpoint === null) return;
     const versions = journal.cache.versions!;
     timers.prune(({ hash, version }) => versions.hasVersion(hash, version));
-    this.charge(timers.size * chargeOf());
+    this.#on.memory.charge(timers.size * chargeOf());
     this.#timerCount = timers.size;
-    for (const entry of entries.values()) this.charge(chargeOf(entry));
+    for (const entry of entries.values()) this.#on.memory.charge(chargeOf(entry));
     for (let from = Math.max(this.#applied, log.base); from < log.tail;) {
       const { records, next } = await log.readSome(from, { until: log.tail });
       for (const record of records) {
@@ -123,6 +117,19 @@ export class JobLedger {
     return this.#timerAt(key) !== undefined;
   }
 
+  /** The size of the delayed job with this id; 0 if there is none. */
+  timerBytes(id = ""): number {
+    return this.#timerAt(PREFIX.id + id)?.bytes ?? 0;
+  }
+
+  /** Whether a job of this shard may have had the id. Reads nothing. */
+  mayKnow(id = ""): boolean {
+    const { entries, idBlocks } = this.#stored;
+    if (entries.has(PREFIX.id + id) || this.hasTimer(PREFIX.id + id)) return true;
+    const hash = idHash(id);
+    return idBlocks.values().some(({ filter }) => mayHold(filter, hash));
+  }
+
   /** The journal entry of a delayed job; `undefined` if it fired or was replaced or cancelled. */
   entryOf({ hash, version }: TimerSlot): CacheEntry | undefined {
     const entry = this.#on.journal.cache.versions!.withVersion(hash, version);
@@ -138,32 +145,6 @@ export class JobLedger {
   }
 
   /**
-   * Throws unless the shard may use `bytes` more of the broker's job memory budget. A shard may use
-   * the fraction `share` of whatever the other shards are not using.
-   * @throws {GroupRefused}
-   */
-  admit(bytes: number, share = 0.75): void {
-    const { budgetBytes, usedBytes, counters } = this.#on.environment.jobs;
-    const freeBytes = budgetBytes - usedBytes + this.#bytes;
-    if (bytes === 0 || this.#bytes + bytes <= share * freeBytes) return;
-    counters.refused++;
-    const message = "too many delayed jobs, ids, steps and schedules; raise FELIX_JOB_MEMORY_BYTES";
-    const { log, environment: { nowMs, warn } } = this.#on;
-    if (nowMs() - this.#warnedMs >= WARN_MS) {
-      this.#warnedMs = nowMs();
-      warn(`${log.label}: new jobs are refused and first steps wait: ${message}`);
-    }
-    throw new GroupRefused("limit_exceeded", "fatal", message, "job_memory");
-  }
-
-  /** Counts `bytes` against the broker's job memory budget. A negative value releases them. */
-  charge(bytes: number): void {
-    if (this.#isClosed) return;
-    this.#bytes += bytes;
-    this.#on.environment.jobs.usedBytes += bytes;
-  }
-
-  /**
    * Journals a delayed job. The caller must hold the lock on `key`. `hadTimer` tells whether the
    * job replaces another delayed job.
    * @throws {StorageError}
@@ -174,10 +155,8 @@ export class JobLedger {
       this.#written(key, null, hadTimer);
       this.#timerCount++;
       this.#on.changes.add(null, "delayed", key.slice(PREFIX.id.length));
-      this.charge(chargeOf());
-      const { timers } = this.#stored;
-      timers.push({ dueMs, version: version!, hash: keyHash(key) });
-      if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.entryOf(each));
+      this.#on.memory.charge(chargeOf());
+      this.#stored.timers.push({ dueMs, version: version!, hash: keyHash(key) });
     });
   }
 
@@ -233,8 +212,8 @@ export class JobLedger {
       const { checkpoint: before, expiredBelow: expired, hasPriorities: priorities } = this.#stored;
       if (before === null) this.#applied = this.#on.shard.tail;
       const applied = this.#applied;
-      const { journal, shard: { tail } } = this.#on;
-      const floor = Math.min(applied, journal.oldestRetained);
+      const { journal, shard: { base, tail } } = this.#on;
+      const floor = Math.min(applied, journal.oldestRetained(base));
       const retentionMs = retentionMsOf(this.#stored.settings.values());
       const origins = this.origins.plan(tail);
       const checkpoint: Checkpoint = {
@@ -251,11 +230,9 @@ export class JobLedger {
     });
   }
 
-  /** Fails pending appends and returns the shard's memory to the budget. */
+  /** Fails pending appends. */
   close(): void {
     this.appender.close(new StorageError("stale_generation", "the shard is no longer served"));
-    this.charge(-this.#bytes);
-    this.#isClosed = true;
   }
 
   /**
@@ -311,12 +288,14 @@ export class JobLedger {
     this.#dirty.delete(key);
     this.#flushing.delete(key);
     this.#set(key, entry, hadTimer);
+    const { timers } = this.#stored;
+    if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.entryOf(each));
   }
 
   #set(key: string, entry: Entry | null, hadTimer: boolean): void {
     const before = this.#stored.entries.get(key);
-    if (hadTimer || before !== undefined) this.charge(-chargeOf(before));
-    if (entry !== null) this.charge(chargeOf(entry));
+    if (hadTimer || before !== undefined) this.#on.memory.charge(-chargeOf(before));
+    if (entry !== null) this.#on.memory.charge(chargeOf(entry));
     // A new job is taking over this id. Archive the old entry, so that clients can still look up
     // the previous job.
     if (before !== undefined && "request" in before && isReused(before, entry)) {

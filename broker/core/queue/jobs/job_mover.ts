@@ -1,27 +1,29 @@
 // Copies dead and stuck jobs from the stream into the journal, so that retention can remove the
-// finished jobs around them (spec/jobs.md §4). These copies are called "moved jobs". A backlog of
-// consecutive unfinished jobs is never copied. A copy is deleted once no group with the `keep`
-// setting needs it.
+// finished jobs around them (spec/jobs.md §4). These copies are called "moved jobs". Jobs are
+// copied only if that frees as many bytes again, so a backlog stays where it is. A copy is deleted
+// once no group with the `keep` setting needs it.
 
 import { TrimmedError } from "@felix/storage";
 import type { GroupShard } from "../shared/group_types.ts";
+import { CHARGES, SHARES } from "../shared/job_memory.ts";
 import { blockAt } from "../shared/record_pages.ts";
 import { encodeMoved, PREFIX } from "../journal/job_format.ts";
+import type { OffsetSet } from "../journal/offset_set.ts";
 import { allEnded } from "./key_locks.ts";
+import { CAPS } from "../shared/job_caps.ts";
 
-/** Maximum jobs and bytes that one `move` call copies. */
-const STEP = { jobs: 16_384, bytes: 64 * 1024 * 1024 };
-/** Bytes that are written per event-loop turn. */
+/** Maximum bytes that are written per event-loop turn. */
 const TURN_BYTES = 1024 * 1024;
-/** Maximum number of job copies that one `sweep` call checks for deletion. */
-const SWEEP_JOBS = 4096;
-/** Unfinished jobs are copied to the journal only if that frees this many log records per job. */
+/** Maximum turns of one `sweep` call. */
+const SWEEP_TURNS = 32;
+/** Jobs are copied only if the log then shrinks by this many times their bytes. */
 const MIN_GAIN = 2;
 
 /** Copies the jobs that block retention on one shard into its journal. */
 export class JobMover {
   readonly #on: GroupShard;
-  #pass: MapIterator<number> | null = null;
+  /** The offset at which the next sweep continues. */
+  #sweptTo = 0;
 
   constructor(on: GroupShard) {
     this.#on = on;
@@ -33,55 +35,69 @@ export class JobMover {
    * @throws {StorageError}
    */
   async move(until: number, maxBytes: number): Promise<void> {
-    const { journal, pages } = this.#on;
-    let leftBytes = maxBytes;
-    for (const bytes of journal.jobs.moved.values()) leftBytes -= bytes;
-    leftBytes = Math.min(leftBytes, STEP.bytes);
+    const { journal, pages, shard, log } = this.#on;
     let turn: [key: string, value: Uint8Array][] = [];
-    let turnBytes = 0;
+    let [turnBytes, isFirstTurn] = [0, true];
     const write = (): Promise<void> => {
+      // The disk's reserve is for a few jobs in front of much data, and not for a long copy.
+      if (!isFirstTurn) log.checkSpace(turnBytes);
       const writes = turn.map((entry) => journal.write(...entry));
-      [turn, turnBytes] = [[], 0];
+      [turn, turnBytes, isFirstTurn] = [[], 0, false];
       return allEnded(writes);
     };
     try {
-      for (const offset of this.#worthMoving(until)) {
-        if (leftBytes <= 0) break;
+      for (const offset of this.#worthMoving(until).members(0)) {
+        // A shard's handover waits for its logs to stop growing.
+        if (shard.log!.moveHoldMs !== null) return;
+        if (journal.jobs.movedBytes + turnBytes >= maxBytes) break;
         const page = await pages.at(offset);
         const payload = page.payloads[offset - page.first] ?? null;
-        const origin = await pages.originOf(offset);
-        const value = encodeMoved({ ...origin, payload, block: blockAt(page, offset) });
+        const { publisher, timestampMicros } = await pages.originOf(offset);
+        const block = blockAt(page, offset);
+        const value = encodeMoved({ publisher, timestampMicros, payload, block });
         turn.push([PREFIX.moved + offset, value]);
-        leftBytes -= value.length;
-        if ((turnBytes += value.length) >= TURN_BYTES) await write();
+        if ((turnBytes += value.length) >= TURN_BYTES || turn.length === CAPS.movedJobs) {
+          await write();
+        }
       }
     } catch (error) {
       // Ignore `TrimmedError`: the job finished and retention removed it in the meantime.
       if (!(error instanceof TrimmedError)) throw error;
     }
-    await write();
+    if (turn.length > 0) await write();
   }
 
-  /** Deletes some of the copies that are no longer needed. @throws {StorageError} */
+  /** Deletes copies that are no longer needed, for as long as it finds some. */
   async sweep(): Promise<void> {
     const { journal } = this.#on;
-    const offsets = (this.#pass ??= journal.jobs.moved.keys()).take(SWEEP_JOBS).toArray();
-    if (offsets.length < SWEEP_JOBS) this.#pass = null;
-    const doomed = offsets.filter((offset) => !journal.isNeeded(offset));
-    await allEnded(doomed.map((offset) => journal.write(PREFIX.moved + offset, null)));
+    for (let turn = 0; turn < SWEEP_TURNS; turn++) {
+      const offsets = journal.jobs.moved.keys(this.#sweptTo).take(CAPS.movedJobs).toArray();
+      this.#sweptTo = offsets.length < CAPS.movedJobs ? 0 : offsets.at(-1)! + 1;
+      const doomed = offsets.filter((offset) => !journal.isNeeded(offset));
+      if (doomed.length === 0) return;
+      await allEnded(doomed.map((offset) => journal.write(PREFIX.moved + offset, null)));
+    }
   }
 
   /**
-   * Chooses the jobs to copy into the journal: as many of the oldest unfinished and dead jobs as
-   * possible, provided that retention can then remove `MIN_GAIN` stream records per copied job.
+   * Chooses the jobs to copy: as many of the oldest unfinished and dead jobs as fit the job memory,
+   * provided that retention can then remove `MIN_GAIN` times their bytes.
    */
-  #worthMoving(until: number): number[] {
-    const { journal, shard: { base, tail } } = this.#on;
+  #worthMoving(until: number): OffsetSet {
+    const { journal, log, memory, shard: { base, tail } } = this.#on;
     const end = Math.min(until, tail);
-    const offsets = journal.needed(base, end).members(0).take(STEP.jobs + 1).toArray();
-    for (let count = Math.min(offsets.length, STEP.jobs); count > 0; count--) {
-      if ((offsets[count] ?? end) - base >= MIN_GAIN * count) return offsets.slice(0, count);
+    const needed = journal.needed(base, end);
+    const runs = needed.runs();
+    const allBytes = log.bytesFrom(base);
+    let [count, bytes, chosenBelow] = [0, 0, 0];
+    for (const [at, [from, to]] of runs.entries()) {
+      count += to - from;
+      if (count > CAPS.movedJobs && !memory.fits(count * CHARGES.movedJob, SHARES.children)) break;
+      bytes += log.bytesFrom(from) - log.bytesFrom(to);
+      const freedBytes = allBytes - log.bytesFrom(runs[at + 1]?.[0] ?? end);
+      if (freedBytes >= MIN_GAIN * bytes) chosenBelow = to;
     }
-    return [];
+    needed.delete(chosenBelow, Infinity);
+    return needed;
   }
 }

@@ -110,3 +110,18 @@ Deno.test("a queue's retention is the longest of the groups that retain their jo
   await world.groups.configure("audit", { retention_ms: 900 });
   assertEquals(retentionMs(), 1000);
 });
+
+Deno.test("many small dead jobs make way for a few large finished ones", async () => {
+  const world = await GroupWorld.open();
+  const dead = await addNumbered(world, 100);
+  await world.poll(100);
+  await Promise.all(dead.map(({ offset }) => world.group().deadLetter({ offset: offset! })));
+  await retain(world);
+  assert(world.log.base === 0 && world.groups.jobs.heldBackBytes > 1000);
+  await add(world, keyed("x".repeat(100_000), "a"));
+  await world.poll(1);
+  await world.group().ack({ offset: 100 });
+  await retain(world);
+  assertEquals([world.log.base, (await listed(world, "dead", true)).length], [101, 100]);
+  assertEquals(world.groups.jobs.heldBackBytes, world.journal.jobs.movedBytes);
+});

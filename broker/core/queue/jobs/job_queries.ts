@@ -5,7 +5,6 @@ import type { Group } from "../group/group.ts";
 import { invalid } from "../shared/group_refused.ts";
 import type { GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { blockAt } from "../shared/record_pages.ts";
-import { Smallest } from "../../smallest.ts";
 import {
   bodyBytes,
   decodeTimer,
@@ -17,8 +16,7 @@ import {
 import type { JobLedger } from "./job_ledger.ts";
 import { stampIn, StampKind } from "../journal/job_stamp.ts";
 import { clientBlockOf, termsIn } from "../journal/job_terms.ts";
-import { FIRST_SLOT } from "../journal/stored_steps.ts";
-import { compareTimers, type TimerSlot } from "../journal/timer_heap.ts";
+import { compareTimers, type TimerPlace, type TimerSlot } from "../journal/timer_queue.ts";
 import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 
 /** A job's status and data. A field is absent if it does not apply or is no longer stored. */
@@ -58,6 +56,17 @@ export interface ListPage<Item> {
   readonly next: string | null;
 }
 
+/** How a page of jobs is chosen. */
+export interface ListOptions {
+  /** Maximum jobs in the page. */
+  readonly limit?: number | undefined;
+  /** In a list of delayed jobs: includes the retrying and parked ones. */
+  readonly withRetrying?: boolean | undefined;
+}
+
+/** A page of jobs, after `skipped` jobs that were passed over. */
+type JobPage = ListPage<JobView> & { readonly skipped?: number };
+
 /** Maximum number of items and of bytes in one page of a list. */
 export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 
@@ -66,9 +75,9 @@ const MAX_EXAMINED = 1024;
 /** Maximum number of jobs that one request passes over. */
 const MAX_SKIPPED = 100_000;
 /** The states whose jobs cannot be told, or counted, without reading them. */
-const READ_STATES: readonly JobState[] = ["delayed", "completed", "cancelled", "expired"];
-/** In the list of delayed jobs, a restart's version is this plus its offset: above any timer's. */
-const RESTART_VERSIONS = 2 ** 48;
+const READ_STATES: readonly JobState[] = ["completed", "cancelled", "expired"];
+/** In the list of delayed jobs, a job in the stream has this version plus its offset. */
+const STREAM_VERSIONS = 2 ** 48;
 const FINAL = ["dead", "finished"];
 
 /** Where a job was found: its offset, or for a job not in the stream, its state and identity. */
@@ -187,32 +196,33 @@ export class JobQueries {
     after: string | undefined,
     isDescending = false,
     skip = 0,
-  ): Promise<ListPage<JobView> & { readonly skipped?: number }> {
+    { limit = PAGE.items, withRetrying = false }: ListOptions = {},
+  ): Promise<JobPage> {
     if (after !== undefined && !/^\d{1,15}(\.\d{1,15})?$/.test(after)) {
       throw invalid("`after` is not a valid cursor");
     }
     const start = isDescending ? Infinity : 0;
     const [from = start, version = -1] = after?.split(".").map(Number) ?? [];
+    const maxItems = Math.max(1, Math.min(limit, PAGE.items));
     if (state === "delayed") {
-      return await this.#listDelayed(group, { dueMs: from, version }, isDescending);
+      const place = { dueMs: from, version: version + (isDescending ? -1 : 1) };
+      const slots = this.#byDue(group, place, isDescending, withRetrying);
+      const passed = passOver(slots, skip);
+      return { ...await this.#readDue(group, slots, maxItems, withRetrying), ...passed };
     }
     const items: JobView[] = [];
     let bytes = 0;
     const candidates = group.refreshJobs().candidates(state, from, isDescending);
-    const maxSkipped = READ_STATES.includes(state) ? 0 : Math.min(skip, MAX_SKIPPED);
-    let skipped = 0;
-    while (skipped < maxSkipped && !candidates.next().done) skipped++;
+    const passed = passOver(candidates, READ_STATES.includes(state) ? 0 : skip);
     const offsets = candidates.take(MAX_EXAMINED + 1).toArray();
-    const passed = skipped > 0 && { skipped };
     for (const [index, offset] of offsets.entries()) {
-      const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
+      const isFull = items.length === maxItems || bytes >= PAGE.bytes;
       if (isFull || index === MAX_EXAMINED) return { items, next: `${offset}`, ...passed };
       const job = await this.#inStream(group, offset, state);
       if (job === null) continue;
       const next = offset + (isDescending ? -1 : 1);
       items.push(next < 0 ? job : { ...job, next: `${next}` });
-      for (const part of [job.payload, job.block, job.result]) bytes += part?.length ?? 0;
-      for (const { text } of job.errors ?? []) bytes += text.length;
+      bytes += bytesOf(job);
     }
     return { items, next: null, ...passed };
   }
@@ -293,47 +303,56 @@ export class JobQueries {
     return read;
   }
 
-  async #listDelayed(
+  /** Merges the timers with the group's jobs that wait for a time. Do not await meanwhile. */
+  *#byDue(
     group: Group,
-    after: Omit<TimerSlot, "hash">,
+    from: TimerPlace,
     isDescending: boolean,
+    withRetrying: boolean,
+  ): Generator<TimerSlot> {
+    const held = group.refreshJobs()
+      .byDue(from.dueMs, from.version - STREAM_VERSIONS, isDescending, !withRetrying)
+      .map(([dueMs, offset]) => ({ dueMs, version: STREAM_VERSIONS + offset, hash: 0 }));
+    let next = held.next().value;
+    for (const timer of this.#on.journal.jobs.timers.from(from, isDescending)) {
+      for (; next && compareTimers(next, timer) > 0 === isDescending; next = held.next().value) {
+        yield next;
+      }
+      if (this.#ledger.entryOf(timer) !== undefined) yield timer;
+    }
+    if (next) yield next;
+    yield* held;
+  }
+
+  async #readDue(
+    group: Group,
+    slots: IteratorObject<TimerSlot>,
+    maxItems: number,
+    withRetrying: boolean,
   ): Promise<ListPage<JobView>> {
-    const { timers, steps } = this.#on.journal.jobs;
-    const compare: typeof compareTimers = isDescending
-      ? (one, other) => compareTimers(other, one)
-      : compareTimers;
-    const first = new Smallest<TimerSlot>(PAGE.items + 1, compare);
-    for (let at = 0; at < timers.size; at++) {
-      const timer = timers.at(at);
-      const isWanted = compare(timer, after) > 0 && first.wants(timer);
-      if (isWanted && this.#ledger.entryOf(timer) !== undefined) first.offer(timer);
-    }
-    for (const [offset, dueMs] of group.refreshJobs().restarting()) {
-      const slot = { dueMs, version: RESTART_VERSIONS + offset, hash: 0 };
-      if (compare(slot, after) > 0 && first.wants(slot)) first.offer(slot);
-    }
-    const found = first.sorted();
-    const entries = found.map((slot) => {
-      const offset = slot.version - RESTART_VERSIONS;
-      if (offset < 0) return this.#ledger.entryOf(slot)!;
-      return { offset, bytes: steps.sizesOf(group.stepOwner, offset)![FIRST_SLOT]! };
-    });
+    const found = slots.take(maxItems + 1).toArray();
+    const keys: string[] = [];
     let count = 0;
-    for (let bytes = 0; count < Math.min(found.length, PAGE.items) && bytes < PAGE.bytes;) {
-      bytes += entries[count++]!.bytes;
+    for (let bytes = 0; count < Math.min(found.length, maxItems) && bytes < PAGE.bytes; count++) {
+      if (found[count]!.version >= STREAM_VERSIONS) continue;
+      const entry = this.#ledger.entryOf(found[count]!)!;
+      keys.push(entry.key);
+      bytes += entry.bytes;
     }
-    const page = entries.slice(0, count);
-    const jobs = (await this.#delayed(page.flatMap((each) => "key" in each ? each.key : [])))
-      .values();
+    const timers = (await this.#delayed(keys)).values();
     const cursorOf = (at: number): string => `${found[at]!.dueMs}.${found[at]!.version}`;
     const items: JobView[] = [];
-    for (const [at, entry] of page.entries()) {
-      const job = "key" in entry
-        ? jobs.next().value
-        : await this.#inStream(group, entry.offset, "delayed");
-      if (job) items.push({ ...job, next: cursorOf(at) });
+    let at = 0;
+    for (let bytes = 0; at < count && bytes < PAGE.bytes; at++) {
+      const offset = found[at]!.version - STREAM_VERSIONS;
+      const job = offset < 0
+        ? timers.next().value
+        : await this.#inStream(group, offset, withRetrying ? undefined : "delayed");
+      if (job?.dueMs === undefined) continue;
+      items.push({ ...job, next: cursorOf(at) });
+      bytes += bytesOf(job);
     }
-    return { items, next: count < found.length ? cursorOf(count - 1) : null };
+    return { items, next: at < found.length ? cursorOf(at - 1) : null };
   }
 
   async #delayed(keys: readonly string[]): Promise<JobView[]> {
@@ -377,4 +396,16 @@ export class JobQueries {
       throw error;
     }
   }
+}
+
+/** Advances `items` by up to `skip` places. */
+function passOver(items: Iterator<unknown>, skip: number): Pick<JobPage, "skipped"> {
+  let skipped = 0;
+  while (skipped < Math.min(skip, MAX_SKIPPED) && !items.next().done) skipped++;
+  return skipped > 0 ? { skipped } : {};
+}
+
+function bytesOf({ payload, block, result, errors = [] }: JobView): number {
+  const parts = [payload, block, result, ...errors.map(({ text }) => text)];
+  return parts.reduce((sum, part) => sum + (part?.length ?? 0), 0);
 }

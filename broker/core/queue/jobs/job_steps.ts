@@ -16,21 +16,16 @@ import { blockAt } from "../shared/record_pages.ts";
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { Delivery } from "../shared/claim.ts";
 import type { GroupShard } from "../shared/group_types.ts";
-import type { JobLedger } from "./job_ledger.ts";
+import { CHARGES, SHARES } from "../shared/job_memory.ts";
 import { allEnded, type KeyLocks } from "./key_locks.ts";
 
-/** Bytes charged to the job memory budget per job with steps, and per step or progress entry. */
-const CHARGE = { job: 800, slot: 50 };
 /** Maximum finished jobs per shard whose steps stay readable. */
 const MAX_FINISHED = 1000;
 /** Maximum jobs checked for having finished per sweep, and whose steps are deleted per batch. */
 const SWEEP = { checks: 64, deletes: 1024 };
 
-/**
- * The shares of the free job memory up to which a job may start its first step, and store it. A
- * child's are higher, because parents free their memory only after their children.
- */
-const SHARES = { job: { start: undefined, store: 0.9 }, child: { start: 0.9, store: 0.95 } };
+/** While job memory is scarce, a finished job's steps stay only for its cancel to read. */
+const SCARCE_TTL_MS = 2000;
 /** Limits on the values that are sent to one job, which leave its handler room for its steps. */
 const VALUES = { count: 500, bytes: STEP_LIMITS.stepBytes / 2 };
 
@@ -64,7 +59,6 @@ interface StepJob {
 
 export class JobSteps {
   readonly #on: GroupShard;
-  readonly #ledger: JobLedger;
   /** See `ShardJobs.locks`. */
   readonly #locks: KeyLocks<number>;
   readonly #groupOf: (name: string) => Group;
@@ -73,16 +67,13 @@ export class JobSteps {
   /** The keys of the first entries of the jobs whose restart is being written. */
   readonly #restarting = new Set<string>();
   #pass: Iterator<StepJob, undefined> | null = null;
-  #chargedBytes = 0;
 
   constructor(
     on: GroupShard,
-    ledger: JobLedger,
     locks: KeyLocks<number>,
     groupOf: (name: string) => Group,
   ) {
     this.#on = on;
-    this.#ledger = ledger;
     this.#locks = locks;
     this.#groupOf = groupOf;
   }
@@ -352,8 +343,10 @@ export class JobSteps {
       if (groups.get(group)?.position?.epoch === epoch) continue;
       for (const offset of jobs.keys()) doomed.push({ owner, offset });
     }
+    const maxTtlMs = this.#on.memory.isScarce ? SCARCE_TTL_MS : Infinity;
     for (const [key, job] of this.#ended) {
-      const ttlMs = resultTtlMsOf(settings.get(parseStepOwner(job.owner).group));
+      const { group } = parseStepOwner(job.owner);
+      const ttlMs = Math.min(resultTtlMsOf(settings.get(group)), maxTtlMs);
       if (this.#ended.size <= MAX_FINISHED && job.endedMs + ttlMs > nowMs()) break;
       this.#ended.delete(key);
       doomed.push(job);
@@ -398,7 +391,7 @@ export class JobSteps {
       journal.write(stepKey(owner, offset, FIRST_SLOT + at), steps[at] ?? null);
     const length = Math.max(stored, steps.length) - 1;
     await allEnded(Array.from({ length }, (_, at) => write(at + 1)))
-      .then(() => write(0)).finally(() => this.#recharge());
+      .then(() => write(0));
   }
 
   async #appendedMs(offset: number): Promise<number> {
@@ -421,8 +414,10 @@ export class JobSteps {
     // job from finishing, and finishing is what frees its memory. A worker's load, which saves
     // nothing, is refused first, also on a full disk, so that no step runs whose result would be.
     if (sizes.length === 0) {
-      const { start, store } = SHARES[journal.jobs.children.has(offset) ? "child" : "job"];
-      this.#ledger.admit(CHARGE.job, steps.length > 0 && reason === "step_limit" ? store : start);
+      const isChild = journal.jobs.children.has(offset);
+      const { start, store } = isChild ? SHARES.firstStepOfChild : SHARES.firstStep;
+      const isResult = steps.length > 0 && reason === "step_limit";
+      this.#on.memory.admit(CHARGES.jobWithSteps, isResult ? store : start);
     }
     if (steps.length === 0 && progress === undefined) return log.checkSpace(1);
     const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
@@ -435,7 +430,7 @@ export class JobSteps {
     await allEnded([
       progress && journal.write(stepKey(owner, offset, PROGRESS_SLOT), progress),
       ...steps.map((step, at) => journal.write(stepKey(owner, offset, first + at), step)),
-    ]).finally(() => this.#recharge());
+    ]);
     if (log.isSynced && steps.length > 0) await journal.durableAsPublish();
     if (progress !== undefined) {
       watchers.notify(offset);
@@ -486,14 +481,7 @@ export class JobSteps {
         size > 0 ? stepKey(owner, offset, slot) : []
       )
     );
-    await allEnded(keys.map((key) => journal.write(key, null))).finally(() => this.#recharge());
-  }
-
-  #recharge(): void {
-    const { jobCount, slotCount } = this.#on.journal.jobs.steps;
-    const bytes = jobCount * CHARGE.job + slotCount * CHARGE.slot;
-    this.#ledger.charge(bytes - this.#chargedBytes);
-    this.#chargedBytes = bytes;
+    await allEnded(keys.map((key) => journal.write(key, null)));
   }
 }
 

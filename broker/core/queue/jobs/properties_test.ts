@@ -1,4 +1,4 @@
-// Property tests for job encodings, the timer heap, rate limits and per-key queues.
+// Property tests for job encodings, the timer queue, rate limits and per-key queues.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -15,7 +15,7 @@ import {
   withoutStamp,
   writeStamped,
 } from "../journal/job_stamp.ts";
-import { compareTimers, TimerHeap } from "../journal/timer_heap.ts";
+import { compareTimers, TimerQueue } from "../journal/timer_queue.ts";
 
 const time = fc.integer({ min: 0, max: NEVER_MS });
 const name = fc.string({ unit: "grapheme", minLength: 1 });
@@ -56,7 +56,7 @@ Deno.test("a delayed job round-trips through its journal encoding", () => {
 Deno.test("the timer heap pops in due order, and Smallest finds the lowest items", () => {
   fc.assert(fc.property(fc.array(fc.nat(20), { size: "medium" }), fc.nat(5), (times, pruned) => {
     const timers = times.map((dueMs, version) => ({ dueMs, version, hash: -version }));
-    const [heap, smallest] = [new TimerHeap(), new Smallest(3, compareTimers)];
+    const [heap, smallest] = [new TimerQueue(), new Smallest(3, compareTimers)];
     for (const timer of timers) {
       heap.push(timer);
       smallest.offer(timer);

@@ -56,6 +56,8 @@ export class ShardJobs {
   readonly #history: HistorySweeper;
   readonly #mover: JobMover;
   #moving: Promise<void> | null = null;
+  /** Retention would remove the records below this offset if no job needed them. */
+  #expiredBelow = 0;
   readonly #host: JobsHost;
   #pendingBytes = 0;
   #isStarted = false;
@@ -69,7 +71,7 @@ export class ShardJobs {
     this.#on = on;
     this.#host = host;
     this.ledger = new JobLedger(on);
-    this.steps = new JobSteps(on, this.ledger, this.locks, host.groupOf);
+    this.steps = new JobSteps(on, this.locks, host.groupOf);
     this.clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
     this.#sweeper = new EntrySweeper(on, this.ledger);
     this.#history = new HistorySweeper(on, () => this.ledger.writeCheckpoint());
@@ -91,7 +93,7 @@ export class ShardJobs {
   async recover(): Promise<void> {
     const { journal, log: { tail } } = this.#on;
     const { moved, idBlocks } = journal.jobs;
-    const lost = [...moved.keys()].filter((offset) => offset >= tail);
+    const lost = moved.keys(tail).toArray();
     const blocks = idBlocks.size;
     await allEnded(lost.map((offset) => journal.write(PREFIX.moved + offset, null)));
     await this.ledger.archive.remove(({ end }) => end > tail);
@@ -104,6 +106,14 @@ export class ShardJobs {
   /** How many milliseconds overdue the oldest unfired delayed job or schedule is; 0 if none is. */
   get lateMs(): number {
     return this.#isStarted ? Math.max(0, this.#on.environment.wallMs() - this.clock.nextMs) : 0;
+  }
+
+  /** Estimated bytes that are past their retention, and stay because of unfinished or dead jobs. */
+  get heldBackBytes(): number {
+    const { log, journal: { jobs: { checkpoint, movedBytes } } } = this.#on;
+    const isBlocked = checkpoint !== null && checkpoint.floor < this.#expiredBelow;
+    const bytes = isBlocked ? log.bytesFrom(0) - log.bytesFrom(this.#expiredBelow) : 0;
+    return Math.round(bytes) + movedBytes;
   }
 
   /** Starts firing due jobs and maintenance, if the shard has jobs. Call it after `recover`. */
@@ -230,7 +240,7 @@ export class ShardJobs {
       const own = { ...body, payload: body.payload.slice(), block: body.block.slice() };
       const schedule: Schedule = { type: "schedule", rule, lastMs, nextMs, body: own, ...fired };
       const growth = chargeOf(schedule) - (before === undefined ? 0 : chargeOf(before));
-      this.ledger.admit(Math.max(growth, 0));
+      this.#on.memory.admit(growth);
       await this.enable(group);
       await this.ledger.put(key, schedule);
       this.clock.reschedule();
@@ -302,6 +312,7 @@ export class ShardJobs {
    */
   makeRoom(until: number, maxBytes: number): Promise<void> {
     const { journal, shard } = this.#on;
+    this.#expiredBelow = until;
     const mayMove = this.#isStarted && journal.stores("moved_jobs") &&
       shard.log!.moveHoldMs === null;
     if (!mayMove || journal.jobs.checkpoint!.floor >= until) return Promise.resolve();
@@ -314,6 +325,7 @@ export class ShardJobs {
   /** Stops firing due jobs and running maintenance. */
   close(): void {
     this.ledger.close();
+    this.#on.memory.close();
     this.clock.wake();
     this.#cancelUpkeep?.();
   }

@@ -9,6 +9,7 @@ import { parseOwner } from "./history_format.ts";
 import { StoredJobs } from "./stored_jobs.ts";
 import { transientBytes } from "../../slab.ts";
 import {
+  decodeLetter,
   encodeClaims,
   encodeLetter,
   encodePage,
@@ -22,8 +23,10 @@ import {
 import type { ClaimBatch, Epochs, Letter, Position, Retry } from "./journal_format.ts";
 import { JournalState, type StoredGroup } from "./journal_state.ts";
 import { LegacyDeadLetters } from "./legacy_dead_letters.ts";
-import { OffsetSet } from "./offset_set.ts";
+import { gapsBetween, OffsetSet } from "./offset_set.ts";
+import { type LettersView, StoredLetters } from "./stored_letters.ts";
 import { parseStepOwner } from "./stored_steps.ts";
+import { CAPS } from "../shared/job_caps.ts";
 
 /** The names of a journal's logs. Only the legacy format uses `group_dead_letters`. */
 export type JournalLogName = "group_cursors" | "group_dead_letters";
@@ -76,13 +79,15 @@ export type Storable =
   | "moved_jobs"
   | "added_times";
 
-/** Dead-letter reasons are truncated to this length, because they are held in memory. */
+/** Dead-letter reasons are truncated to this length. The job's history has the whole error. */
 const MAX_REASON_LENGTH = 256;
-const NONE: ReadonlyMap<number, Letter> = new Map();
+const NONE: LettersView = new StoredLetters();
 
 /** The journal of one shard of a stream; made by `GroupJournal.open`. */
 export class GroupJournal {
   readonly jobs: StoredJobs = new StoredJobs();
+  /** Called after each committed change. */
+  onChange: (() => void) | null = null;
   readonly #storage: JournalStorage;
   readonly #state = new JournalState();
   #main!: OpenLog;
@@ -97,6 +102,8 @@ export class GroupJournal {
    * write, to share its fsync.
    */
   readonly #obsolete = new Map<string, number>();
+  /** Number of those deletes that are in flight. */
+  #deleting = 0;
 
   private constructor(storage: JournalStorage) {
     this.#storage = storage;
@@ -115,7 +122,10 @@ export class GroupJournal {
       throw new StorageError("corruption", `${label}: ${what}`);
     };
     const { cache } = journal.#main = await journal.#openLog("group_cursors", replay);
-    cache.observe((key, value) => journal.jobs.apply(key, value) || state.apply(key, value));
+    cache.observe((key, value) => {
+      if (!journal.jobs.apply(key, value)) state.apply(key, value);
+      journal.onChange?.();
+    });
     state.endReplay((key) => journal.#obsolete.set(key, cache.entryOf(key)!.version));
     // Raise `lastEpoch` above the epochs of leftover job history. Otherwise a new group could
     // inherit the history of a deleted group with the same name.
@@ -163,41 +173,44 @@ export class GroupJournal {
     return this.#main.cache;
   }
 
-  /** The oldest offset that retention must spare as an unfinished or dead job, or `Infinity`. */
-  get oldestRetained(): number {
-    if (this.jobs.moved.size > 0) return this.needed(0, Infinity).first ?? Infinity;
-    let oldest = Infinity;
-    for (const [name, { keep }] of this.jobs.settings) {
+  /** Numbers of entries over all groups. */
+  get counts(): Readonly<JournalState["counts"]> {
+    return this.#state.counts;
+  }
+
+  /**
+   * The oldest offset that retention must spare as an unfinished or dead job, or `Infinity`. `base`
+   * is the start of the stream.
+   */
+  oldestRetained(base: number): number {
+    const { settings, moved } = this.jobs;
+    // The search can end after the last moved job, as it does at once if there is none.
+    const end = (moved.keys(Infinity, true).next().value ?? -1) + 1;
+    let oldest = end > base ? this.needed(base, end).first ?? Infinity : Infinity;
+    const from = end === 0 ? 0 : Math.max(base, end);
+    for (const [name, { keep }] of settings) {
       if (!keep) continue;
-      oldest = Math.min(oldest, this.cursor(name) ?? 0);
-      for (const offset of this.deadLetters(name).keys()) oldest = Math.min(oldest, offset);
+      const cursor = this.cursor(name) ?? 0;
+      const open = cursor >= from ? cursor : this.groups.get(name)?.finished().gapFrom(from);
+      const { dead, redriven } = this.deadLetters(name);
+      const letters = [dead, redriven].flatMap(({ byOffset }) => [...byOffset.keys(from).take(1)]);
+      oldest = Math.min(oldest, open ?? from, ...letters);
     }
     return oldest;
   }
 
   /**
    * The offsets in [from, to) that retention must not remove. These are the unfinished and dead
-   * jobs of groups with the `keep` setting. Jobs that were copied into the journal may be left out.
+   * jobs of groups with the `keep` setting, except those that were copied into the journal.
    */
   needed(from: number, to: number): OffsetSet {
-    const needed = new OffsetSet();
     const { settings, moved } = this.jobs;
-    const add = (start: number, end: number): void => {
-      [start, end] = [Math.max(start, from), Math.min(end, to)];
-      while (start < end && moved.has(start)) start++;
-      if (start < end) needed.add(start, end);
-    };
-    for (const [name, { keep }] of settings) {
-      if (!keep) continue;
-      let start = this.cursor(name) ?? 0;
-      for (const [gapEnd, next] of this.groups.get(name)?.finished().runs(start) ?? []) {
-        add(start, gapEnd);
-        start = next;
-      }
-      add(start, to);
-      for (const offset of this.deadLetters(name).keys()) add(offset, offset + 1);
-    }
-    return needed;
+    const runs = [...settings].filter(([, { keep }]) => keep).flatMap(([name]) => {
+      const finished = this.groups.get(name)?.finished() ?? new OffsetSet();
+      const open = finished.gaps(Math.max(from, this.cursor(name) ?? 0), to);
+      return open.concat(this.deadLetters(name).runs(from, to));
+    });
+    return OffsetSet.of(runs.flatMap((run) => gapsBetween(moved.runs(...run), ...run)));
   }
 
   /** Whether the record at `offset` is unfinished or dead in a group with the `keep` setting. */
@@ -237,9 +250,20 @@ export class GroupJournal {
     return this.groups.get(group)?.position?.cursor ?? null;
   }
 
-  /** Dead and redriven records by offset, in no order. */
-  deadLetters(group: string): ReadonlyMap<number, Letter> {
+  /** A group's dead and redriven records. */
+  deadLetters(group: string): LettersView {
     return this.groups.get(group)?.letters ?? NONE;
+  }
+
+  /** Reads the reasons that these dead letters have now; empty for none. @throws {StorageError} */
+  async reasonsOf(group: string, offsets: readonly number[]): Promise<string[]> {
+    if (this.#legacy !== null) {
+      const { letters } = await this.#legacy;
+      return offsets.map((offset) => letters.causeOf(group, offset).reason);
+    }
+    const keys = offsets.map((offset) => entryKey("letter", group, offset));
+    const values = await this.cache.valuesOf(keys);
+    return keys.map((key) => values.has(key) ? decodeLetter(values.get(key)!)!.reason : "");
   }
 
   /**
@@ -303,8 +327,7 @@ export class GroupJournal {
 
   /** Writes or deletes a dead letter. @throws {StorageError} */
   setLetter(group: string, offset: number, given: Letter | null): Promise<unknown> {
-    // Copy the characters: a V8 string slice would retain the whole of a long reason in memory.
-    const reason = [...given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? ""].join("");
+    const reason = given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? "";
     const letter = given &&
       { ...given, reason, sinceMs: this.#hasRecords ? given.sinceMs : undefined };
     if (this.#isUnified) {
@@ -313,6 +336,7 @@ export class GroupJournal {
     const written = this.#openLegacy().then(async ({ cache, letters }) => {
       await letters.write(cache, group, offset, letter);
       this.#state.applyLegacy(group, offset, letter && { ...letter, finishes: false });
+      this.onChange?.();
     }).finally(() => this.#legacyWrites.delete(written));
     this.#legacyWrites.add(written);
     return written;
@@ -324,6 +348,8 @@ export class GroupJournal {
     const letters = this.#isUnified ? [] : [...this.deadLetters(group).keys()];
     const removed = letters.map((offset) => this.setLetter(group, offset, null));
     await Promise.all([...removed, this.write(group, null)]);
+    // The next write deletes one batch of the group's entries, and there may be no further write.
+    while (this.#obsolete.size > CAPS.deletes && !this.#isClosed) await this.#deleteObsolete();
     return existed;
   }
 
@@ -419,15 +445,17 @@ export class GroupJournal {
       return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
     }
     const { cache } = this.#main;
-    const cleaned = this.#obsolete.size === 0 ? null : this.#deleteObsolete();
+    const mayClean = this.#obsolete.size > 0 && this.#deleting < CAPS.deletes;
+    const cleaned = mayClean ? this.#deleteObsolete() : null;
     const nowMs = ttlMs === null ? 0 : this.#storage.environment.nowMs();
     const written = value === null ? cache.erase(key) : cache.putIf(key, value, ttlMs, null, nowMs);
     return cleaned === null ? written : Promise.all([cleaned, written]).then(() => written);
   }
 
   #deleteObsolete(): Promise<unknown> {
-    const obsolete = [...this.#obsolete];
-    this.#obsolete.clear();
+    const obsolete = this.#obsolete.entries().take(CAPS.deletes).toArray();
+    for (const [key] of obsolete) this.#obsolete.delete(key);
+    this.#deleting += obsolete.length;
     // Delete each key only if it still has the obsolete version. The group may be writing a new
     // value to it.
     return Promise.all(
@@ -437,7 +465,7 @@ export class GroupJournal {
           throw error;
         })
       ),
-    );
+    ).finally(() => this.#deleting -= obsolete.length);
   }
 
   /** Converts a legacy journal by copying its dead letters. Safe to repeat after a crash. */
@@ -450,9 +478,10 @@ export class GroupJournal {
       const unmoved = encodePosition({ ...LEGACY_EPOCHS, cursor: null });
       await Promise.all([...this.groups].flatMap(([name, { position, letters }]) => [
         ...position === null ? [this.#append(name, unmoved)] : [],
-        ...[...letters].map(([offset, letter]) =>
-          this.#append(entryKey("letter", name, offset), encodeLetter(letter))
-        ),
+        ...letters.keys().toArray().map((offset) => {
+          const letter = { ...legacy.letters.causeOf(name, offset), ...letters.get(offset)! };
+          return this.#append(entryKey("letter", name, offset), encodeLetter(letter));
+        }),
       ]));
     }
     await this.#append(VERSION_KEY, Uint8Array.of(Version.unified));

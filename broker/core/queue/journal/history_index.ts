@@ -12,6 +12,8 @@ export class HistoryIndex {
   readonly owners: Map<string, Map<number, Part[]>> = new Map();
   /** The highest sequence number given to a history entry, including entries not yet committed. */
   lastSequence = 0;
+  /** Number of history entries. */
+  size = 0;
 
   /** The journal key for a new history entry of group `owner` in offset range `page`. */
   nextKey(owner: string, page: number): string {
@@ -36,6 +38,7 @@ export class HistoryIndex {
     let at = parts.length;
     while (at > 0 && parts[at - 1]!.sequence >= sequence) at--;
     const replaced = parts[at]?.sequence === sequence ? 1 : 0;
+    this.size += (value === null ? 0 : 1) - replaced;
     if (value === null) parts.splice(at, replaced);
     else parts.splice(at, replaced, describePart(key, sequence, value));
     if (parts.length > 0) pages.set(page, parts);

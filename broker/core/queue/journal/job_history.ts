@@ -228,6 +228,10 @@ export class JobHistory {
     return Promise.all(parts.map((part) => this.#cached.get(part) ?? this.#reading.get(part)!));
   }
 
+  dropCache(): void {
+    this.#cached.clear();
+  }
+
   #writeOldOutcome(
     { name, epoch }: HistoryOwner,
     { kind, offset, data }: JobEvent,

@@ -2,6 +2,7 @@
 
 import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals } from "@std/assert";
+import { CHARGES } from "../shared/job_memory.ts";
 import fc from "fast-check";
 import { GroupWorld } from "../testing/group_fixture.ts";
 import { Version, VERSION_KEY } from "./journal_format.ts";
@@ -221,7 +222,7 @@ Deno.test("an archived id finds its job for the whole result TTL", async () => {
   await Promise.all(range(1000).map((offset) => world.group().ack({ offset })));
   await world.time.pass(3 * PASS_MS);
   await world.crash();
-  assertEquals(world.jobEnvironment.usedBytes, 0);
+  assertEquals(world.jobEnvironment.usedBytes, CHARGES.idBlock + CHARGES.historyPart);
   const { queries } = world.groups;
   for (const at of [0, 517, 999]) assertEquals(await queries.locate({ id: `id ${at}` }), at);
   assertEquals(await queries.locate({ id: "id 1000" }), null);

@@ -18,17 +18,24 @@ import {
 } from "./journal_format.ts";
 import type { ClaimBatch, EntryType, Letter, Page, Position, Retry } from "./journal_format.ts";
 import { OffsetSet } from "./offset_set.ts";
+import { StoredLetters } from "./stored_letters.ts";
+
+/** A group's entries of one type, by offset or page number. */
+interface Entries<Entry> {
+  set(index: number, entry: Entry): unknown;
+  delete(index: number): boolean;
+}
 
 /** The committed journal entries of one group. */
 export class StoredGroup {
   position: Position | null = null;
   readonly pages = new Map<number, Page>();
   readonly retries = new Map<number, Retry>();
-  readonly letters = new Map<number, Letter>();
+  readonly letters: StoredLetters = new StoredLetters();
   readonly claims = new Map<number, ClaimBatch>();
 
   isFinished(offset: number): boolean {
-    if (this.letters.get(offset)?.state === "redriven") return false;
+    if (this.letters.stateOf(offset) === "redriven") return false;
     if (offset < (this.position?.cursor ?? 0)) return true;
     const [own, bit] = [pageOf(offset), offset % PAGE_OFFSETS];
     if ((this.pages.get(own)?.bitmap[bit >> 3] ?? 0) & 1 << (bit & 7)) return true;
@@ -50,6 +57,8 @@ export class JournalState {
   /** The highest group epoch (version number) seen in any entry, including obsolete entries. */
   lastEpoch = 0;
   readonly groups = new Map<string, StoredGroup>();
+  /** Numbers of entries over all groups. */
+  readonly counts = { letters: 0, retries: 0 };
   /**
    * Called with the key of each entry that becomes obsolete. It is `null` during replay, when an
    * entry may look obsolete only because its group's cursor entry has not been read yet.
@@ -66,7 +75,7 @@ export class JournalState {
     const [, type, name, digits] = key.split(SEPARATOR);
     const index = Number(digits);
     if (name === undefined || !Number.isSafeInteger(index)) return false;
-    const group = this.#group(name);
+    const group = this.#beginChange(name);
     const isKnown = type === "page"
       ? this.#set(group.pages, index, value, decodePage)
       : type === "retry"
@@ -75,44 +84,45 @@ export class JournalState {
       ? this.#set(group.claims, index, value, decodeClaims)
       : type === "letter" && this.#set(group.letters, index, value, decodeLetter);
     if (type === "page") this.#dropCovered(name, group, index);
-    this.#dropIfEmpty(name, group);
+    this.#endChange(name, group);
     return isKnown;
   }
 
   /** Applies a change of the legacy dead-letter log. */
   applyLegacy(name: string, offset: number, letter: Letter | null): void {
-    const group = this.#group(name);
+    const group = this.#beginChange(name);
     if (letter === null) group.letters.delete(offset);
     else group.letters.set(offset, letter);
-    this.#dropIfEmpty(name, group);
+    this.#endChange(name, group);
   }
 
   /** Ends the replay. From now on obsolete entries are dropped, and their keys reported. */
   endReplay(onObsolete: (key: string) => void): void {
     this.#onObsolete = onObsolete;
-    for (const [name, group] of this.groups) {
+    for (const name of this.groups.keys()) {
+      const group = this.#beginChange(name);
       this.#dropVoided(name, group);
       this.#dropPages(name, group, 0, pageOf(group.position?.cursor ?? 0));
       for (const index of group.pages.keys()) this.#dropCovered(name, group, index);
-      this.#dropIfEmpty(name, group);
+      this.#endChange(name, group);
     }
   }
 
   #applyPosition(name: string, value: Uint8Array | null): boolean {
     const position = value === null ? null : decodePosition(value);
     if (value !== null && position === null) return false;
-    const group = this.#group(name);
+    const group = this.#beginChange(name);
     const before = group.position;
     group.position = position;
     this.lastEpoch = Math.max(this.lastEpoch, position?.epoch ?? 0);
     if (position?.epoch !== before?.epoch) this.#dropVoided(name, group);
     this.#dropPages(name, group, pageOf(before?.cursor ?? 0), pageOf(position?.cursor ?? 0));
-    this.#dropIfEmpty(name, group);
+    this.#endChange(name, group);
     return true;
   }
 
   #set<Entry extends { readonly epoch: number }>(
-    entries: Map<number, Entry>,
+    entries: Entries<Entry>,
     index: number,
     value: Uint8Array | null,
     decode: (value: Uint8Array) => Entry | null,
@@ -124,13 +134,18 @@ export class JournalState {
     return value === null || entry !== null;
   }
 
-  #group(name: string): StoredGroup {
+  /** Returns a group, whose entries are left out of `counts` until `#endChange`. */
+  #beginChange(name: string): StoredGroup {
     let group = this.groups.get(name);
     if (group === undefined) this.groups.set(name, group = new StoredGroup());
+    this.counts.letters -= group.letters.size;
+    this.counts.retries -= group.retries.size;
     return group;
   }
 
-  #dropIfEmpty(name: string, { position, pages, retries, letters, claims }: StoredGroup): void {
+  #endChange(name: string, { position, pages, retries, letters, claims }: StoredGroup): void {
+    this.counts.letters += letters.size;
+    this.counts.retries += retries.size;
     const entries = pages.size + retries.size + letters.size + claims.size;
     if (position === null && entries === 0) this.groups.delete(name);
   }
@@ -147,8 +162,8 @@ export class JournalState {
     for (const [first, { epoch }] of claims) {
       if (epoch !== position?.epoch) this.#drop("claims", name, claims, first);
     }
-    for (const [offset, { epoch }] of letters) {
-      if (epoch < (position?.created ?? Infinity)) this.#drop("letter", name, letters, offset);
+    for (const offset of letters.before(position?.created ?? Infinity)) {
+      this.#drop("letter", name, letters, offset);
     }
   }
 
@@ -168,7 +183,7 @@ export class JournalState {
     }
   }
 
-  #drop(type: EntryType, name: string, entries: Map<number, unknown>, index: number): void {
+  #drop(type: EntryType, name: string, entries: Entries<never>, index: number): void {
     if (entries.delete(index)) this.#onObsolete!(entryKey(type, name, index));
   }
 }

@@ -3,7 +3,7 @@
 
 import { StorageError } from "@felix/storage";
 import type { CacheLog } from "@felix/storage";
-import { type Letter, SEPARATOR } from "./journal_format.ts";
+import { type DeadLetterCause, type Letter, SEPARATOR } from "./journal_format.ts";
 
 const DEAD = new Uint8Array(0);
 const REDRIVEN = new TextEncoder().encode("redriven");
@@ -39,11 +39,16 @@ export class LegacyDeadLetters {
   *takeReplayed(): Generator<[group: string, offset: number, letter: Letter]> {
     for (const [key, state] of this.#states) {
       const [group, offset] = key.split(SEPARATOR);
-      const [, attempts = 0, reason = ""] = /^(\d+):(.*)$/s.exec(this.#causes.get(key) ?? "") ?? [];
-      const letter = { epoch: 0, finishes: false, state, attempts: Number(attempts), reason };
+      const letter = { epoch: 0, finishes: false, state, ...this.causeOf(group!, Number(offset)) };
       yield [group!, Number(offset), letter];
     }
     this.#states.clear();
+  }
+
+  causeOf(group: string, offset: number): DeadLetterCause {
+    const cause = this.#causes.get(keyOf(group, offset)) ?? "";
+    const [, attempts = 0, reason = ""] = /^(\d+):(.*)$/s.exec(cause) ?? [];
+    return { attempts: Number(attempts), reason };
   }
 
   /** Writes or deletes a dead letter. @throws {StorageError} */

@@ -1,10 +1,24 @@
 // A set of offsets stored as contiguous ranges, so memory grows with the number of gaps, not of
 // offsets: a million finished records after one stuck record take two numbers.
 
+/** From this many bounds on, a deletion near the front does not move the later ones. */
+const MANY_BOUNDS = 64;
+
 /** A sorted set of offsets, stored as ranges. */
 export class OffsetSet {
   /** Alternating starts and exclusive ends of the ranges, strictly ascending. */
   #bounds: number[] = [];
+  /** Number of unused places at the front of `#bounds`; even, and less than half of all. */
+  #unused = 0;
+
+  /** The set of the offsets that are in any of `runs`. */
+  static of(runs: readonly (readonly [from: number, to: number])[]): OffsetSet {
+    const set = new OffsetSet();
+    for (const [from, to] of runs.toSorted((one, other) => one[0] - other[0])) {
+      if (from < to) set.add(from, to);
+    }
+    return set;
+  }
 
   get empty(): boolean {
     return this.#bounds.length === 0;
@@ -17,7 +31,7 @@ export class OffsetSet {
 
   /** The lowest member. */
   get first(): number | undefined {
-    return this.#bounds[0];
+    return this.#bounds[this.#unused];
   }
 
   has(offset: number): boolean {
@@ -33,12 +47,12 @@ export class OffsetSet {
   /** The exclusive end of the last range that ends at or before `offset`; 0 if there is none. */
   lastEnd(offset: number): number {
     const at = this.#boundsTo(offset);
-    return at < 2 ? 0 : this.#bounds[at % 2 === 0 ? at - 1 : at - 2]!;
+    return at < this.#unused + 2 ? 0 : this.#bounds[at % 2 === 0 ? at - 1 : at - 2]!;
   }
 
   sizeBelow(offset: number): number {
     let size = 0;
-    for (let at = 0; at < this.#bounds.length && this.#bounds[at]! < offset; at += 2) {
+    for (let at = this.#unused; at < this.#bounds.length && this.#bounds[at]! < offset; at += 2) {
       size += Math.min(this.#bounds[at + 1]!, offset) - this.#bounds[at]!;
     }
     return size;
@@ -68,16 +82,23 @@ export class OffsetSet {
     return runs;
   }
 
+  /** The ranges within [from, to) that are not in the set, ascending. */
+  gaps(from: number, to: number): [from: number, to: number][] {
+    return gapsBetween(this.runs(from, to), from, to);
+  }
+
   /** Iterates over the members from `from` on. The set must not change meanwhile. */
   *members(from: number, isDescending = false): Generator<number> {
+    const bounds = this.#bounds;
+    const place = this.#boundsTo(from);
     if (!isDescending) {
-      for (const [start, end] of this.runs(from)) {
-        for (let at = Math.max(start, from); at < end; at++) yield at;
+      for (let run = place & ~1; run < bounds.length; run += 2) {
+        for (let at = Math.max(bounds[run]!, from); at < bounds[run + 1]!; at++) yield at;
       }
       return;
     }
-    for (const [start, end] of this.runs(0, from + 1).reverse()) {
-      for (let at = Math.min(end - 1, from); at >= start; at--) yield at;
+    for (let run = place - 1 & ~1; run >= this.#unused; run -= 2) {
+      for (let at = Math.min(bounds[run + 1]! - 1, from); at >= bounds[run]!; at--) yield at;
     }
   }
 
@@ -92,13 +113,25 @@ export class OffsetSet {
     const needsTo = last % 2 === parity;
     if (needsFrom && needsTo) this.#bounds.splice(first, last - first, from, to);
     else if (needsFrom || needsTo) this.#bounds.splice(first, last - first, needsFrom ? from : to);
-    else this.#bounds.splice(first, last - first);
+    else if (first < last) this.#removeBounds(first, last);
+    if (this.#unused === 0 || 2 * this.#unused < this.#bounds.length) return;
+    this.#bounds = this.#bounds.slice(this.#unused);
+    this.#unused = 0;
+  }
+
+  /** Jobs finish roughly in order, which must not take quadratic time if they are scattered. */
+  #removeBounds(first: number, last: number): void {
+    const bounds = this.#bounds;
+    const isNearFront = MANY_BOUNDS * (first - this.#unused + 1) < bounds.length;
+    if (!isNearFront) return void bounds.splice(first, last - first);
+    for (let at = first - 1; at >= this.#unused; at--) bounds[at + last - first] = bounds[at]!;
+    this.#unused += last - first;
   }
 
   /** Counts the bounds at or below `offset`. The count is odd exactly if `offset` is in the set. */
   #boundsTo(offset: number): number {
     const bounds = this.#bounds;
-    let low = 0;
+    let low = this.#unused;
     let high = bounds.length;
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -107,4 +140,19 @@ export class OffsetSet {
     }
     return low;
   }
+}
+
+/** The ranges within [from, to) that lie outside of `runs`, which must be ascending. */
+export function gapsBetween(
+  runs: readonly (readonly [from: number, to: number])[],
+  from: number,
+  to: number,
+): [from: number, to: number][] {
+  const gaps: [number, number][] = [];
+  for (const [start, end] of runs) {
+    if (from < Math.min(start, to)) gaps.push([from, Math.min(start, to)]);
+    from = Math.max(from, end);
+  }
+  if (from < to) gaps.push([from, to]);
+  return gaps;
 }

@@ -2,13 +2,14 @@
 // disk.
 
 import { keyHash } from "@felix/storage";
+import { SortedRows } from "../../sorted_rows.ts";
 import { SEPARATOR } from "./journal_format.ts";
 import type { StoredRate } from "./rate_window.ts";
 import { HistoryIndex } from "./history_index.ts";
 import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts";
-import { TimerHeap } from "./timer_heap.ts";
+import { TimerQueue } from "./timer_queue.ts";
 import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
 
 /** The journal key prefix of child jobs' ids. */
@@ -29,8 +30,9 @@ export class StoredJobs {
   /** Blocks of archived ids, by block number. */
   readonly idBlocks = new Map<number, IdBlock>();
   lastIdBlock = 0;
-  /** The size in bytes of each job that was copied from the stream into the journal, by offset. */
-  readonly moved = new Map<number, number>();
+  /** The jobs that were copied from the stream into the journal. */
+  readonly moved: SortedRows<readonly [offset: number, bytes: number]> = new SortedRows(2);
+  movedBytes = 0;
   readonly steps: StoredSteps = new StoredSteps();
   /** The journal entries that record recent deliveries for per-key rate limits, by journal key. */
   readonly deliveries = new Map<string, Uint8Array>();
@@ -40,7 +42,7 @@ export class StoredJobs {
    * The delayed jobs. Replay fills `timers`, `entries` and `schedules`. After that, `JobLedger`
    * updates them directly, so they can be ahead of the journal.
    */
-  readonly timers: TimerHeap = new TimerHeap();
+  readonly timers: TimerQueue = new TimerQueue();
   readonly entries = new Map<string, Entry>();
   readonly schedules = new Map<string, Schedule>();
 
@@ -82,9 +84,13 @@ export class StoredJobs {
       if (value === null) this.deliveries.delete(key);
       else this.deliveries.set(key, value.slice());
     } else if (key.startsWith(PREFIX.moved)) {
-      setNumbered(this.moved, key, value?.length);
+      const offset = numberIn(key);
+      this.movedBytes += (value?.length ?? 0) - (this.moved.delete(offset)?.[1] ?? 0);
+      if (value !== null) this.moved.set([offset, value.length]);
     } else if (key.startsWith(PREFIX.ids)) {
-      const number = setNumbered(this.idBlocks, key, value ? describeBlock(value) : undefined);
+      const number = numberIn(key);
+      if (value === null) this.idBlocks.delete(number);
+      else this.idBlocks.set(number, describeBlock(value));
       this.lastIdBlock = Math.max(this.lastIdBlock, number);
     } else if (key.startsWith(PREFIX.rate)) {
       setJson(this.rates, key.slice(PREFIX.rate.length), value);
@@ -121,13 +127,6 @@ export class StoredJobs {
 export function numberIn(key: string): number {
   const number = Number(key.slice(key.lastIndexOf(SEPARATOR) + 1));
   if (!Number.isSafeInteger(number)) throw new SyntaxError("the key does not end with a number");
-  return number;
-}
-
-function setNumbered<Value>(map: Map<number, Value>, key: string, value?: Value): number {
-  const number = numberIn(key);
-  if (value === undefined) map.delete(number);
-  else map.set(number, value);
   return number;
 }
 

@@ -11,6 +11,7 @@ import type { ClaimedRecord } from "./read_claims.ts";
 import type { RecordPages } from "./record_pages.ts";
 import type { Watchers } from "./watchers.ts";
 import type { JobChanges } from "./job_changes.ts";
+import type { JobMemory } from "./job_memory.ts";
 
 export interface PollRequest {
   /** Maximum number of records to return. */
@@ -145,6 +146,7 @@ export interface GroupShard {
   readonly pages: RecordPages;
   readonly journal: GroupJournal;
   readonly history: JobHistory;
+  readonly memory: JobMemory;
   readonly environment: GroupEnvironment;
   /** The groups with a waiting poll, which are notified of appends. */
   readonly waiting: Set<Appendable>;

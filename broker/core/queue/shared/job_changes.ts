@@ -1,6 +1,7 @@
 // The recent state changes of a shard's jobs, for clients that follow a queue (spec/jobs.md §9).
 // They are recorded in memory, and only while a client reads them.
 
+import { Ring } from "../../ring.ts";
 import type { GroupEnvironment } from "./group_environment.ts";
 import type { Watchers } from "./watchers.ts";
 
@@ -8,6 +9,9 @@ import type { Watchers } from "./watchers.ts";
 const CAPACITY = 65_536;
 /** Recording stops when no client has read for this long. */
 const IDLE_MS = 90_000;
+/** A change that one reader has received stays this long for the slower ones. */
+const READ_MS = 600_000;
+const SCARCE_MS = 5000;
 const WATCHED = "changes";
 
 /** A change of a job's state, or a progress report from the job. */
@@ -46,9 +50,11 @@ interface Recording {
    * recording was restarted.
    */
   readonly id: string;
-  /** A circular buffer: change number n is at `n % CAPACITY`. */
-  readonly ring: JobChange[];
+  /** The newest changes. `end` is the number of the next one. */
+  readonly ring: Ring<JobChange>;
   end: number;
+  /** Some reader has received the changes below this number. */
+  readEnd: number;
   /** The next stream offset to report as a newly added job. */
   tail: number;
   readMs: number;
@@ -64,6 +70,21 @@ export class JobChanges {
     this.#shard = shard;
     this.#watchers = watchers;
     this.#environment = environment;
+  }
+
+  /** Number of changes in memory. */
+  get size(): number {
+    return this.#recording?.ring.length ?? 0;
+  }
+
+  /** Drops the old changes that have been read, and sooner if the job memory `isScarce`. */
+  dropOld(isScarce: boolean): void {
+    this.appended();
+    if (this.#recording === null) return;
+    const { ring, end, readEnd } = this.#recording;
+    const beforeMs = this.#environment.wallMs() - (isScarce ? SCARCE_MS : READ_MS);
+    while (end - ring.length < readEnd && ring.front!.atMs < beforeMs) ring.shift();
+    if (ring.length === 0) ring.clear();
   }
 
   /** Records a change, if a client is reading. */
@@ -104,7 +125,8 @@ export class JobChanges {
     const { nowMs, wallMs } = this.#environment;
     const recording = this.#recording ??= {
       id: `${Math.floor(wallMs())}-${Math.floor(nowMs())}`,
-      ring: [],
+      ring: new Ring(),
+      readEnd: 0,
       end: 0,
       tail: this.#shard.tail,
       readMs: 0,
@@ -116,10 +138,12 @@ export class JobChanges {
     if (isKnown && wanted === recording.end) {
       await this.#watchers.wait(WATCHED, Math.min(waitMs, IDLE_MS / 2), stopWaiting);
     }
-    const from = Math.max(wanted, recording.end - CAPACITY);
+    const first = recording.end - recording.ring.length;
+    const from = Math.max(wanted, first);
     const length = Math.min(max, recording.end - from);
+    recording.readEnd = Math.max(recording.readEnd, from + length);
     return {
-      changes: Array.from({ length }, (_, at) => recording.ring[(from + at) % CAPACITY]!),
+      changes: Array.from({ length }, (_, at) => recording.ring.at(from - first + at)!),
       next: `${recording.id}.${from + length}`,
       hasGap: from > wanted || (after !== undefined && !isKnown),
     };
@@ -128,7 +152,9 @@ export class JobChanges {
   #push(change: JobChange): void {
     const recording = this.#recording;
     if (recording === null) return;
-    recording.ring[recording.end++ % CAPACITY] = change;
+    if (recording.ring.length === CAPACITY) recording.ring.shift();
+    recording.ring.push(change);
+    recording.end++;
     this.#watchers.notify(WATCHED);
   }
 }

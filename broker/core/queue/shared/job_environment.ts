@@ -13,7 +13,7 @@ export interface JobCounters {
 
 /** The job memory budget, counters and schedule evaluator that all shards of a broker share. */
 export interface JobEnvironment {
-  /** The broker's memory budget for delayed jobs, job ids, schedules and steps. */
+  /** The broker's memory budget for jobs; `JobMemory` has what is charged to it. */
   readonly budgetBytes: number;
   usedBytes: number;
   readonly counters: JobCounters;

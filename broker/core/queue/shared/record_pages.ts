@@ -2,8 +2,8 @@
 // ones are read a page at a time, and the page is cached for later polls. A job that retention has
 // removed from the stream is read from its copy in the journal.
 
-import { StorageError, TrimmedError } from "@felix/storage";
-import type { LogRecord, SegmentLog } from "@felix/storage";
+import { StorageError } from "@felix/storage";
+import type { LogRecord, ReadLimits, SegmentLog } from "@felix/storage";
 import { blockOf, eventOf, originOf } from "../../stream/event_of.ts";
 import type { RecordOrigin } from "../../stream/event_of.ts";
 import { decodeMoved, PREFIX } from "../journal/job_format.ts";
@@ -16,19 +16,26 @@ import type { GroupJournal } from "../journal/group_journal.ts";
 const PAGE_BYTES = 64 * 1024;
 /** Number of pages to cache. There are several because groups read at different offsets. */
 const MAX_PAGES = 4;
+/** Moved jobs are read in aligned blocks of up to this many offsets. */
+const MOVED_BLOCK = 64;
 /**
- * If a read in flight starts fewer than this many records before a wanted one, wait for that read
+ * If a read in flight starts fewer than this many records from a wanted one, wait for that read
  * instead of starting another.
  */
 const NEAR_RECORDS = 1024;
 /** Maximum size of a cached page. */
 const MAX_CACHED_BYTES = 512 * 1024;
 
-/** Consecutive records, either from a recent append or read from the log. */
+/** Consecutive records, from a recent append, the log or the journal. */
 export type RecordPage =
-  & (Omit<RecentRecords, "payloads"> | { readonly stored: readonly LogRecord[] })
+  & (
+    | Omit<RecentRecords, "payloads">
+    | { readonly stored: readonly LogRecord[] }
+    | { readonly origins: readonly RecordOrigin[]; readonly blocks: readonly Uint8Array[] }
+  )
   & {
     readonly first: number;
+    readonly bytes: number;
     /** The payloads, which must not be modified; `null` for an internal record. */
     readonly payloads: readonly (Uint8Array | null)[];
   };
@@ -73,47 +80,76 @@ export class RecordPages {
   /** The publisher and time of the committed record at `offset`. @throws {StorageError} */
   async originOf(offset: number): Promise<RecordOrigin> {
     const page = await this.at(offset);
+    if ("origins" in page) return page.origins[offset - page.first]!;
     return "stored" in page ? originOf(page.stored[offset - page.first]!) : page;
+  }
+
+  dropCache(): void {
+    this.#pages = [];
   }
 
   /** Coalesces reads, since concurrent polls tend to reach the end of a page together. */
   async #readOnce(first: number): Promise<RecordPage> {
     const running = this.#reading;
-    if (running !== null && running.first <= first && first < running.first + NEAR_RECORDS) {
+    if (running !== null && Math.abs(first - running.first) < NEAR_RECORDS) {
       // If the shared read fails, start a new one: its error may concern other records.
       const page = await running.page.catch(() => null);
       return page !== null && holds(page, first) ? page : await this.at(first);
     }
-    const page: Promise<RecordPage> = this.#read(first).finally(() => {
+    const page: Promise<RecordPage> = this.#readAround(first).finally(() => {
       if (this.#reading?.page === page) this.#reading = null;
     });
     this.#reading = { first, page };
     return await page;
   }
 
-  async #read(first: number): Promise<RecordPage> {
-    const { records } = await this.#log.read(first, { maxBytes: PAGE_BYTES });
+  /** Reads on from `offset`; or, for a reader that goes backwards, the page that ends there. */
+  async #readAround(offset: number): Promise<RecordPage> {
+    const later = this.#pages[0];
+    const span = later ? Math.floor(PAGE_BYTES * later.payloads.length / (later.bytes + 1)) : 0;
+    const first = Math.max(this.#shard.base, offset + 1 - Math.min(span, NEAR_RECORDS));
+    if (later && first < offset && offset < later.first && later.first - offset <= span) {
+      // An error may concern the earlier records, and those may be larger than the later ones.
+      const limits = { until: offset + 1, maxBytes: 2 * PAGE_BYTES };
+      const page = await this.#read(first, limits).catch(() => null);
+      if (page !== null && holds(page, offset)) return page;
+    }
+    return await this.#read(offset, { maxBytes: PAGE_BYTES });
+  }
+
+  async #read(first: number, limits: ReadLimits): Promise<RecordPage> {
+    const { records } = await this.#log.read(first, limits);
     if (records.length === 0) {
       throw new StorageError("io", `${this.#log.label}: no record can be read at offset ${first}`);
     }
     const payloads = records.map((record) => eventOf(record, this.#log.label));
-    const page = { first, payloads, stored: records };
     const bytes = records.reduce(
       (sum, { payload, extension }) => sum + payload.length + (extension?.length ?? 0),
       0,
     );
-    return bytes > MAX_CACHED_BYTES ? page : this.#keep(page);
+    return this.#keep({ first, bytes, payloads, stored: records });
   }
 
-  async #readMoved(first: number): Promise<RecordPage> {
-    const key = PREFIX.moved + first;
-    const value = (await this.#journal.cache.valuesOf([key])).get(key);
-    if (value === undefined) throw new TrimmedError(this.#log.label, first, this.#shard.base);
-    const { payload, block, publisher, timestampMicros } = decodeMoved(value);
-    return { first, payloads: [payload], blocks: [block], publisher, timestampMicros };
+  /** Reads a moved job, with its neighbours if they are small. */
+  async #readMoved(offset: number): Promise<RecordPage> {
+    const { cache, jobs: { moved } } = this.#journal;
+    let [first, end, bytes] = [offset, offset + 1, moved.get(offset)![1]];
+    const take = (at: number): boolean => {
+      const total = bytes + (moved.get(at)?.[1] ?? Infinity);
+      if (total <= PAGE_BYTES) bytes = total;
+      return total <= PAGE_BYTES;
+    };
+    while (end % MOVED_BLOCK !== 0 && take(end)) end++;
+    while (first % MOVED_BLOCK !== 0 && take(first - 1)) first--;
+    const keys = Array.from({ length: end - first }, (_, at) => PREFIX.moved + (first + at));
+    const values = await cache.valuesOf(keys);
+    const origins = keys.map((key) => decodeMoved(values.get(key)!));
+    const [payloads, blocks] = [origins.map((job) => job.payload), origins.map((job) => job.block)];
+    return this.#keep({ first, bytes, payloads, blocks, origins });
   }
 
   #keep(page: RecordPage): RecordPage {
+    if (page.bytes > MAX_CACHED_BYTES) return page;
     this.#pages.unshift(page);
     if (this.#pages.length > MAX_PAGES) this.#pages.pop();
     return page;

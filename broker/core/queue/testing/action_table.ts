@@ -146,6 +146,10 @@ export const ACTIONS: Readonly<Record<string, Action>> = {
     requests: ["group_discard"],
     run: (world) => world.groups.actions.discard(world.group(), 0),
   },
+  "retry many": {
+    requests: ["deno.job_retry"],
+    run: (world) => world.groups.actions.redriveMany(world.group(), [0]),
+  },
   "remove": {
     requests: ["deno.job_remove"],
     run: (world) => world.groups.actions.remove(world.group(), [0]),

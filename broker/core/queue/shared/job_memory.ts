@@ -1,0 +1,146 @@
+// One shard's account in the broker's job memory (spec/jobs.md §3). Everything that grows with the
+// number of jobs is charged here. At the limit, new work is refused, but nothing that finishes,
+// retries or removes a job is.
+
+import type { GroupJournal } from "../journal/group_journal.ts";
+import type { GroupEnvironment } from "./group_environment.ts";
+import { GroupRefused } from "./group_refused.ts";
+
+/** Estimated bytes in the heap and in the journal's index for each item. */
+export const CHARGES = {
+  /** A timer, id, producer or schedule. */
+  entry: 350,
+  /** A job with steps or progress, including its retry entry. */
+  jobWithSteps: 800,
+  step: 50,
+  deadLetter: 140,
+  movedJob: 90,
+  retry: 700,
+  historyPart: 300,
+  idBlock: 2300,
+  lane: 300,
+  jobInLane: 12,
+  change: 100,
+} as const;
+
+/**
+ * How much of the memory that the other shards leave a shard may take for each kind of work. Work
+ * that was already accepted gets more, since finishing it is what frees memory.
+ */
+export const SHARES = {
+  timersAndIds: 0.75,
+  firstStep: { start: 0.75, store: 0.9 },
+  children: 0.85,
+  firstStepOfChild: { start: 0.9, store: 0.95 },
+  plainJobs: 0.9,
+} as const;
+
+/** Above this part of the budget, shards delete what they keep only for inspection. */
+const SCARCE = 0.7;
+/** Minimum interval between a shard's warnings that the job memory is full. */
+const WARN_MS = 60_000;
+const ADVICE = "raise FELIX_JOB_MEMORY_BYTES";
+const FAILURES = `too many dead and retrying jobs; retry or discard them, or ${ADVICE}`;
+
+export class JobMemory {
+  readonly #label: string;
+  readonly #journal: GroupJournal;
+  readonly #environment: GroupEnvironment;
+  #bytes = 0;
+  /** The parts of `#bytes` that are measured as a whole. */
+  readonly #measured = { journal: 0, delivery: 0 };
+  #warnedMs = -Infinity;
+  #isClosed = false;
+
+  constructor(label: string, journal: GroupJournal, environment: GroupEnvironment) {
+    this.#label = label;
+    this.#journal = journal;
+    this.#environment = environment;
+    journal.onChange = () => this.#measureJournal();
+    this.#measureJournal();
+  }
+
+  /** Whether the broker is close to refusing work on some shard. */
+  get isScarce(): boolean {
+    const { budgetBytes, usedBytes } = this.#environment.jobs;
+    return usedBytes > SCARCE * budgetBytes;
+  }
+
+  get isFull(): boolean {
+    return !this.fits(0, SHARES.plainJobs);
+  }
+
+  /** The bytes of failed jobs that a healthy queue may have, or gain, while the memory is full. */
+  get slackBytes(): number {
+    return Math.max(64 * 1024, this.#environment.jobs.budgetBytes / 1024);
+  }
+
+  /** Whether the shard may use `bytes` more, within `share` of what the other shards leave. */
+  fits(bytes: number, share: number): boolean {
+    const { budgetBytes, usedBytes } = this.#environment.jobs;
+    return this.#bytes + bytes <= share * (budgetBytes - usedBytes + this.#bytes);
+  }
+
+  /** Throws unless `bytes` more fit. @throws {GroupRefused} */
+  admit(bytes: number, share: number = SHARES.timersAndIds): void {
+    if (bytes > 0 && !this.fits(bytes, share)) this.#refuse();
+  }
+
+  /** Throws if failed jobs have filled the memory, since any new job may fail too. */
+  admitPlainJobs(): void {
+    if (this.isFull && this.#failedBytes > this.slackBytes) this.#refuse();
+  }
+
+  /** Reports that a group delivers no new jobs, because too many of its jobs have failed. */
+  warnHeldBack(group: string): void {
+    this.#warn(`group ${group} starts no new jobs: ${FAILURES}`);
+  }
+
+  /** Counts `bytes` against the budget. A negative value releases them. */
+  charge(bytes: number): void {
+    if (this.#isClosed) return;
+    this.#bytes += bytes;
+    this.#environment.jobs.usedBytes += bytes;
+  }
+
+  /** Replaces the charge for a part of the shard's memory. */
+  measured(part: "journal" | "delivery", bytes: number): void {
+    this.charge(bytes - this.#measured[part]);
+    this.#measured[part] = bytes;
+  }
+
+  /** Returns the shard's memory to the budget. */
+  close(): void {
+    this.charge(-this.#bytes);
+    this.#isClosed = true;
+  }
+
+  get #failedBytes(): number {
+    const { counts: { letters, retries }, jobs: { steps } } = this.#journal;
+    return letters * CHARGES.deadLetter + Math.max(0, retries - steps.jobCount) * CHARGES.retry;
+  }
+
+  #measureJournal(): void {
+    const { steps, moved, history, idBlocks } = this.#journal.jobs;
+    const bytes = steps.jobCount * CHARGES.jobWithSteps + steps.slotCount * CHARGES.step +
+      moved.size * CHARGES.movedJob + history.size * CHARGES.historyPart +
+      idBlocks.size * CHARGES.idBlock;
+    this.measured("journal", bytes + this.#failedBytes);
+  }
+
+  #refuse(): never {
+    this.#environment.jobs.counters.refused++;
+    const message = 5 * this.#failedBytes > this.#bytes
+      ? FAILURES
+      : `too many delayed jobs, ids, steps and schedules; ${ADVICE}`;
+    this.#warn(`new jobs are refused and first steps wait: ${message}`);
+    throw new GroupRefused("limit_exceeded", "fatal", message, "job_memory");
+  }
+
+  #warn(what: string): void {
+    const { nowMs, warn } = this.#environment;
+    if (nowMs() - this.#warnedMs < WARN_MS) return;
+    this.#warnedMs = nowMs();
+    warn(`${this.#label}: ${what}`);
+  }
+}
