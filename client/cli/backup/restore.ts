@@ -25,6 +25,9 @@ interface PlannedReplica {
   readonly addr: string;
 }
 
+/** The replicas of each shard, the leader first. */
+type Placement = readonly (readonly PlannedReplica[])[];
+
 /** One run of `felix backup restore`. */
 export class Restore {
   readonly #site: Site;
@@ -182,29 +185,69 @@ export class Restore {
   ): Promise<void> {
     const { tenant_id, namespace, incarnation } = target;
     const key = { tenant_id, namespace, stream: nameOf(target), kind: kindOf(target) };
-    const { shards } = await this.#site.ask<{ shards: PlannedReplica[][] }>(
-      "GET",
-      `/v1/restore/plan?${new URLSearchParams(key)}`,
-    );
-    let generation = 0;
-    for (const [shard, replicas] of shards.entries()) {
-      const logs = this.#logsOf(source, shard);
-      for (const { epochs } of logs) {
-        generation = Math.max(generation, epochs.at(-1)?.generation ?? 0);
-      }
-      await Promise.all(replicas.map(({ addr }) => this.#upload(target, shard, logs, addr)));
-      this.#progress.shardsDone++;
-    }
+    const path = `/v1/restore/plan?${new URLSearchParams(key)}`;
+    const plan = async () => (await this.#site.ask<{ shards: Placement }>("GET", path)).shards;
+    const shards = await this.#distribute({ source, target }, plan);
+    const generation = shards.flatMap((_, shard) => this.#logsOf(source, shard))
+      .reduce((highest, { epochs }) => Math.max(highest, epochs.at(-1)?.generation ?? 0), 0);
     await beforeFinish?.();
     await this.#site.ask("POST", "/v1/restore/finish", { key, incarnation, generation, shards });
   }
 
-  /** Uploads a shard's logs. If `logs` is `null`, only checks that the broker would accept them. */
+  /**
+   * Uploads each shard to its planned replicas, and returns them. If a broker fails and a new plan
+   * leaves it out, the shards that were planned for that broker follow the new plan.
+   */
+  async #distribute(
+    { source, target }: Selected,
+    plan: () => Promise<Placement>,
+  ): Promise<Placement> {
+    let shards = await plan();
+    const holders = shards.map((): PlannedReplica[] => []);
+    const lacking = (shard: number) =>
+      shards[shard]!.filter((each) => !includes(holders[shard]!, each));
+    const dropped: PlannedReplica[] = [];
+    const dropIfUnplanned = async (replica: PlannedReplica): Promise<boolean> => {
+      // A broker is dropped only once, so one that keeps returning cannot prolong the run forever.
+      const next = includes(dropped, replica) ? null : await plan().catch(() => null);
+      if (!next?.every((replicas) => replicas.length > 0 && !includes(replicas, replica))) {
+        return false;
+      }
+      dropped.push(replica);
+      shards = shards.map((replicas, at) => includes(replicas, replica) ? next[at]! : replicas);
+      return true;
+    };
+    const doneBefore = this.#progress.shardsDone;
+    for (let shard = 0; shard < shards.length;) {
+      const droppedBefore = dropped.length;
+      await Promise.all(
+        lacking(shard).map(async (replica) => {
+          let isDropped = false;
+          const givesUp = async () => isDropped = await dropIfUnplanned(replica);
+          try {
+            await this.#upload(target, shard, this.#logsOf(source, shard), replica.addr, givesUp);
+            holders[shard]!.push(replica);
+          } catch (error) {
+            if (!isDropped) throw error;
+          }
+        }),
+      );
+      shard = dropped.length > droppedBefore ? 0 : shard + 1;
+      this.#progress.shardsDone = doneBefore + shard;
+    }
+    return shards;
+  }
+
+  /**
+   * Uploads a shard's logs. If `logs` is `null`, only checks that the broker would accept them.
+   * `givesUp` is asked after each transient failure.
+   */
   #upload(
     target: Resource,
     shard: number,
     logs: readonly SavedLog[] | null,
     address?: string,
+    givesUp?: () => Promise<boolean>,
   ): Promise<void> {
     let furthestBytes = 0;
     const pieces = (logs ?? []).flatMap(({ pieces }) => pieces);
@@ -216,7 +259,8 @@ export class Restore {
       timeoutMs: this.#isHurried ? SHORT_TIMEOUT_MS : undefined,
       // Do not retry on a full disk: each attempt would refill it and block other streams' writes.
       isWorthRetrying: async ({ code, detail }) =>
-        code === "not_found" ? !await this.#isReplaced(target) : detail?.reason !== "disk_full",
+        detail?.reason !== "disk_full" &&
+        !(code === "not_found" && await this.#isReplaced(target)) && !await givesUp?.(),
       run: async (stream, _, progressed) => {
         if (logs === null || logs.length === 0) return;
         let sentBytes = 0;
@@ -271,6 +315,13 @@ export class Restore {
       throw new FelixError("restore_incomplete", { message, operation: "restore" });
     }
   }
+}
+
+function includes(
+  replicas: readonly PlannedReplica[],
+  { store_id, addr }: PlannedReplica,
+): boolean {
+  return replicas.some((each) => each.store_id === store_id && each.addr === addr);
 }
 
 function isInMemory({ source }: Selected): boolean {

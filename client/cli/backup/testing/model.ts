@@ -301,6 +301,7 @@ class Sequence {
     if (backup === undefined) return;
     const { manifest, acknowledged } = backup;
     const [cluster, line] = [this.#newCluster(), `restore DIR --backup ${manifest.number}`];
+    if (this.#random.chance(0.3)) cluster.uploadsUntilDeath = this.#random.below(5);
     const plan = this.#random.chance(0.3) ? await this.#felix(`${line} --dry-run`, cluster) : null;
     if (cluster.streams.size + cluster.entries.size > 0) {
       throw new Violation("dry run writes", line);

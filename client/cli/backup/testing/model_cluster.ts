@@ -18,6 +18,8 @@ export interface ModelLog {
   /** By offset. A restored log has none below its first base. */
   records: Buffer[];
   isDown?: boolean;
+  /** The broker to which a restore has sent the log. */
+  holder?: string | undefined;
 }
 
 export interface ModelStream {
@@ -31,6 +33,9 @@ export type Counter = () => number;
 export class ModelCluster {
   readonly streams = new Map<string, ModelStream>();
   readonly entries = new Map<string, Metadata["entries"][number]>();
+  /** The uploads that the first broker receives before it dies, and a spare one takes over. */
+  uploadsUntilDeath = Infinity;
+  #broker = "first";
   readonly #unique: Counter;
 
   constructor(unique: Counter) {
@@ -92,6 +97,7 @@ export class ModelCluster {
       resource: Resource;
       key: Resource;
       incarnation: number;
+      shards: { addr: string }[][];
     },
   ): unknown {
     if (path === "/v1/backup/complete") return null;
@@ -109,9 +115,13 @@ export class ModelCluster {
     }
     if (route === "plan") {
       if (!held?.resource.restoring) throw failure("unknown_shard");
-      return { shards: held.logs.map(() => [{ addr: "broker" }]) };
+      return { shards: held.logs.map(() => [{ addr: this.#broker }]) };
     }
     if (held?.resource.incarnation !== body.incarnation) throw failure("conflict");
+    for (const [shard, log] of held.logs.entries()) {
+      const isServed = log.holder === this.#broker && log.holder === body.shards[shard]![0]!.addr;
+      if (!isServed) log.records = [];
+    }
     const { restoring: _, ...resource } = held.resource;
     return held.resource = resource;
   }
@@ -129,7 +139,12 @@ export class ModelCluster {
     const run = (stream: object, opened: object) =>
       plan.run(stream as never, opened as never, () => {});
     const check = async () => void (await step(), this.#logOf(request.shard));
-    if (request.type === "deno.restore_open") return run(upload(log, check), {});
+    if (request.type === "deno.restore_open") {
+      if (this.uploadsUntilDeath-- === 0) this.#broker = "spare";
+      if (plan.address !== this.#broker) throw failure("connection", true);
+      log.holder = plan.address;
+      return run(upload(log, check), {});
+    }
     const [{ base, records }, next, [held]] = [log, log.records.length, request.held];
     const fingerprintAt = (end: number) => records[end - 1]!.readUInt32BE(RECORD_BYTES - 4);
     const known = Number(held?.next ?? 0);
