@@ -134,6 +134,11 @@ export class Replica {
     this.core.snapshotTaken(snapshot, isSmall ? snapshot.index - keptEntries : snapshot.index);
   }
 
+  /** Reports that a part of a message from `id` has arrived. */
+  arriving(id: MemberId, nowMs: number): void {
+    this.core.arriving(id, nowMs);
+  }
+
   /** Reports that a message to `id` could not be delivered. */
   unreachable(id: MemberId): void {
     this.core.unreachable(id);

@@ -25,6 +25,17 @@ function hearLeader(state: MemberState, leader: number): void {
   awaitLeader(state);
 }
 
+/**
+ * Treats a part of a large message from the leader as a heartbeat, because the real ones wait
+ * behind it. The response names no snapshot, so the leader only records the contact.
+ */
+export function onArriving(state: MemberState, from: number): void {
+  const { role, leader, nowMs, leaderHeardMs, timing, journalId } = state;
+  if (role !== "follower" || from !== leader || nowMs - leaderHeardMs < timing.heartbeatMs) return;
+  hearLeader(state, from);
+  send(state, from, { kind: "snapshot_response", index: 0, nextOffset: 0, done: false, journalId });
+}
+
 /** Appends the entries, or rejects them with a hint of where the leader should retry. */
 export function onAppendRequest(state: MemberState, request: Message & AppendRequest): void {
   hearLeader(state, request.from);

@@ -6,7 +6,7 @@ import type { Configuration } from "./configuration.ts";
 import { advanceCommit } from "./commitment.ts";
 import { electionTimeout, onVoteRequest, onVoteResponse } from "./election.ts";
 import type { Entry, MemberId } from "./entry.ts";
-import { onAppendRequest, onSnapshotRequest } from "./following.ts";
+import { onAppendRequest, onArriving, onSnapshotRequest } from "./following.ts";
 import type { Restored, Snapshot } from "./journal_record.ts";
 import { MemberLog } from "./member_log.ts";
 import { changeMembership, settleMembership } from "./membership.ts";
@@ -179,6 +179,12 @@ export class RaftCore {
       default:
         kind satisfies never;
     }
+  }
+
+  /** Reports that a part of a message from `id` has arrived. */
+  arriving(id: MemberId, nowMs: number): void {
+    this.#advance(nowMs);
+    onArriving(this.#state, id);
   }
 
   /** Reports that a message to `id` could not be delivered. */

@@ -100,6 +100,7 @@ export class RaftMember {
           member.#isExpected = true;
           member.#loop?.receive(message);
         },
+        arriving: (from: MemberId) => member.#loop?.arriving(from),
         request: (route: string, body: Uint8Array) => answerRequest(member, route, body),
       };
       const refused = (reason: AccessReason) => {

@@ -75,6 +75,11 @@ export class ReplicaLoop {
     this.#do(() => this.replica.receive(message, performance.now()));
   }
 
+  /** Reports that a part of a message from `id` has arrived. */
+  arriving(id: MemberId): void {
+    this.#do(() => this.replica.arriving(id, performance.now()));
+  }
+
   /** Reports that a message to `id` was not delivered. */
   unreachable(id: MemberId): void {
     this.#do(() => this.replica.unreachable(id));

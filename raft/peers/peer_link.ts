@@ -32,8 +32,10 @@ export interface PeerLinkOptions {
 
 /** Maximum bytes buffered for the peer. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
-/** Time for each round trip of a connection attempt: TCP, TLS and the upgrade. */
-const CONNECT_MS = 500;
+/** Silence in a connection attempt (TCP, TLS, the upgrade) after which messages are lost. */
+const SILENCE_MS = 500;
+/** Silence after which the attempt itself ends. Until then, a distant peer can complete it. */
+const CONNECT_MS = 2000;
 /** Minimum interval between connection attempts. */
 const RETRY_MS = 100;
 /** Interval between liveness probes of the peer; `PROOF_WAIT_MS` of silence ends the connection. */
@@ -117,15 +119,22 @@ export class PeerLink {
       this.#giveUp = null;
       this.#lose();
     };
+    const watch = (silentMs: number) => {
+      timer = setTimeout(() => {
+        if (silentMs + SILENCE_MS >= CONNECT_MS) return giveUp();
+        watch(silentMs + SILENCE_MS);
+        this.#lose();
+      }, SILENCE_MS);
+    };
     const attempt = () => {
       this.#attemptMs = performance.now();
       request = requestStream(this.#options);
       if (request === null) return giveUp();
-      timer = setTimeout(giveUp, CONNECT_MS);
+      watch(0);
       const progressed = () => {
         if (this.#giveUp !== giveUp) return;
         clearTimeout(timer);
-        timer = setTimeout(giveUp, CONNECT_MS);
+        watch(0);
       };
       request.on(
         "socket",

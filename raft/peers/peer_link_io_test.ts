@@ -2,6 +2,7 @@
 // peer affects only its own connection, and closing leaks nothing.
 
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
+import { delayRelay } from "../../tests/support/delay_relay.ts";
 import { poll, sleep, within } from "../../tests/support/poll.ts";
 import type { Message } from "../core/messages.ts";
 import { CountingLink, messageOf, Receiver } from "./testing/peers_fixture.ts";
@@ -196,4 +197,17 @@ Deno.test("a frame that takes longer than a probe's timeout keeps its connection
   await listener.close();
   await answers;
   assertEquals(lost, 0);
+  assertLess(10, hearer.parts, "the member learns that the frame is arriving");
+});
+
+Deno.test("a connection attempt completes over a long round trip", async () => {
+  const hearer = new Receiver();
+  await using resources = new AsyncDisposableStack();
+  const listener = resources.adopt(await hearer.listen(), (open) => open.close());
+  const relay = resources.use(await delayRelay(listener.port, 600));
+  const link = resources.adopt(new CountingLink(relay.port), (open) => open.close());
+  await poll(() => {
+    link.send([messageOf(1)]);
+    return hearer.messages.length > 0;
+  });
 });

@@ -184,10 +184,13 @@ export class PeerListener {
     let askedMs = performance.now();
     const receive = (piece: Uint8Array) => {
       try {
+        let isPartial = piece.length > 0;
         for (const frame of frames.push(piece)) {
+          isPartial = false;
           if (frame.kind === FrameKind.request) askedMs = performance.now();
           this.#take(frame, from, socket, writer);
         }
+        if (isPartial) this.#options.handler.arriving?.(from);
         if (performance.now() - askedMs < NOTE_MS || socket.writableLength > 0) return;
         askedMs = performance.now();
         encodeAnswer(writer, 0, { status: 102, body: new Uint8Array(0) });

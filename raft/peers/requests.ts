@@ -23,6 +23,8 @@ export interface PeerAnswer {
 /** Handles incoming messages and requests. */
 export interface PeerHandler {
   message(message: Message): void;
+  /** Called when bytes from a member arrive that do not complete a frame. */
+  arriving?(from: MemberId): void;
   /** Handles a request; `from` is 0 if an operator sent it. */
   request(route: string, body: Uint8Array, from: MemberId): Promise<PeerAnswer>;
 }

@@ -16,6 +16,8 @@ export function identityOf(memberId: number): PeerIdentity {
 
 /** A fake member 2 that records received messages and rejections. */
 export class Receiver {
+  /** Reads that completed no frame. */
+  parts = 0;
   readonly messages: Message[] = [];
   readonly refusals: string[] = [];
   /** The request handler; echoes the body unless replaced. */
@@ -34,6 +36,7 @@ export class Receiver {
         this.messages.push(message);
         this.hear(message);
       },
+      arriving: () => void this.parts++,
       request: (route: string, body: Uint8Array, from: number) => this.answer(route, body, from),
     };
     const refused = (reason: string) => void this.refusals.push(reason);
