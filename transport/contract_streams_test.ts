@@ -289,3 +289,10 @@ eachPair(
     server: { connectionWindowBytes: 2 * 1024 * 1024, streamWindowBytes: 1024 * 1024 },
   },
 );
+
+eachPair("a transfer completes with BBR", async ({ client, server }) => {
+  const [near, far] = await opened(client, server);
+  const sending = near.write(pattern(3_000_000)).then(() => near.finish());
+  assertEquals((await readAll(far)).length, 3_000_000);
+  await sending;
+}, { client: { congestionControl: "bbr" }, server: { congestionControl: "bbr" } });

@@ -59,6 +59,8 @@ export interface Connection {
    * over QUIC.
    */
   readonly isTcp?: boolean;
+  /** `true` if the engine ignores the window sizes in the options, as the native one does. */
+  readonly hasFixedWindows?: boolean;
   /** Peer address as `host:port`. */
   readonly remoteAddress: string;
   /** The verified certificate that the peer presented, in DER; `null` where there is none. */
@@ -125,6 +127,13 @@ export interface CommonOptions {
   readonly connectionWindowBytes?: number;
   /** Receive window of a stream in bytes. The native engine does not support it. */
   readonly streamWindowBytes?: number;
+  /**
+   * Size to which a stream's receive window grows while the window, and not the reader, limits the
+   * stream. TCP and WebSocket only; by default windows do not grow.
+   */
+  readonly maxStreamWindowBytes?: number;
+  /** Congestion control of the data that this side sends. QUIC only; default `cubic`. */
+  readonly congestionControl?: "cubic" | "bbr";
   /** Bytes that may be queued for the socket before writes block. TCP only; default 512 KiB. */
   readonly sendWindowBytes?: number;
 }

@@ -19,6 +19,7 @@ const WAIT = { waitUntilAvailable: true } as const;
 export class NativeConnection implements Connection {
   readonly remoteAddress: string;
   readonly peerCertificate = null;
+  readonly hasFixedWindows = true;
   readonly closed: Promise<CloseInfo>;
   readonly #quic: Deno.QuicConn;
   readonly #live = new Set<NativeStream>();

@@ -16,8 +16,12 @@ import {
   type RenewableTransport,
   TransportError,
 } from "../transport.ts";
+import { IdleEndpoints } from "./idle_endpoints.ts";
 import { NativeConnection } from "./native_connection.ts";
 import { NativeListener } from "./native_listener.ts";
+
+/** Shared by all clients of the process, because a program may create one for each task. */
+const IDLE_ENDPOINTS = new IdleEndpoints();
 
 /** Deno's built-in QUIC. Needs `--unstable-net` and `--allow-net`. */
 export const nativeTransport: RenewableTransport & QuicTransport = {
@@ -34,6 +38,7 @@ function transportOptions(options: CommonOptions): Deno.QuicTransportOptions & {
   const settings = connectionSettings(options);
   return {
     alpnProtocols: [...settings.alpn],
+    congestionControl: options.congestionControl === "bbr" ? "low-latency" : "default",
     keepAliveInterval: settings.keepAliveMs,
     maxIdleTimeout: settings.idleTimeoutMs,
     maxConcurrentBidirectionalStreams: settings.maxBidirectionalStreams,
@@ -77,7 +82,8 @@ function bound(hostname: string, port: number): Deno.QuicEndpoint {
 
 async function connect(options: ConnectOptions): Promise<Connection> {
   assertAvailable();
-  const endpoint = dialingEndpoint(options);
+  const purpose = purposeOf(options);
+  const endpoint = IDLE_ENDPOINTS.take(purpose) ?? dialingEndpoint(options);
   const dialing = Deno.connectQuic<false>({
     hostname: options.hostname,
     port: options.port,
@@ -87,7 +93,20 @@ async function connect(options: ConnectOptions): Promise<Connection> {
     ...(endpoint === null ? {} : { endpoint }),
     ...transportOptions(options),
   });
-  return new NativeConnection(await withinTime(dialing, endpoint, options));
+  const release = () => endpoint !== null && IDLE_ENDPOINTS.put(purpose, endpoint);
+  const connection = new NativeConnection(await withinTime(dialing, endpoint, options, release));
+  void connection.closed.then(release);
+  return connection;
+}
+
+/**
+ * What two dials must have in common to use one endpoint. An endpoint stores TLS sessions, and a
+ * resumed session would skip the verification of certificates (T6).
+ */
+function purposeOf(
+  { hostname, localHostname, caCerts, clientCertificate }: ConnectOptions,
+): string {
+  return JSON.stringify([hostname, localHostname, caCerts, clientCertificate?.cert]);
 }
 
 /**
@@ -106,10 +125,12 @@ function dialingEndpoint({ hostname, localHostname }: ConnectOptions): Deno.Quic
   }
 }
 
+/** Closes `endpoint` to abandon the handshake. Calls `onRefused` if it fails by itself. */
 function withinTime(
   dialing: Promise<Deno.QuicConn>,
   endpoint: Deno.QuicEndpoint | null,
   options: ConnectOptions,
+  onRefused: () => void,
 ): Promise<Deno.QuicConn> {
   const target = formatAddress(options.hostname, options.port);
   const timeoutMs = options.handshakeTimeoutMs ?? DEFAULT_HANDSHAKE_TIMEOUT_MS;
@@ -141,6 +162,7 @@ function withinTime(
     }, (error) => {
       if (abandoned) return;
       settle();
+      onRefused();
       reject(dialError(error, target));
     });
   });

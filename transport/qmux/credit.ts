@@ -10,7 +10,7 @@ export class Credit {
   released = 0;
   #limit: number;
 
-  constructor(readonly window: number) {
+  constructor(public window: number) {
     this.#limit = window;
   }
 

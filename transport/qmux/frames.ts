@@ -67,7 +67,7 @@ export type Frame =
   | { kind: "reset"; id: number; code: number; finalSize: number }
   | { kind: "stop"; id: number; code: number }
   | { kind: "maxData"; limit: number }
-  | { kind: "maxStreamData"; id: number; limit: number }
+  | { kind: "maxStreamData" | "streamBlocked"; id: number; limit: number }
   | { kind: "maxStreams"; isUnidirectional: boolean; limit: number }
   | { kind: "close"; isApplication: boolean; code: number; reason: string }
   | { kind: "parameters"; parameters: TransportParameters }
@@ -120,7 +120,7 @@ class Cursor {
   }
 }
 
-/** The frames of a record, without padding and the advisory BLOCKED frames. */
+/** The frames of a record, without padding and the BLOCKED frames of the connection. */
 export function parseRecord(record: Uint8Array): Frame[] {
   const cursor = new Cursor(record);
   const frames: Frame[] = [];
@@ -155,8 +155,7 @@ function parseFrame(from: Cursor): Frame | null {
     case FRAME.maxUnidirectional:
       return { kind: "maxStreams", isUnidirectional: true, limit: from.number() };
     case FRAME.streamDataBlocked:
-      from.number();
-      // falls through
+      return { kind: "streamBlocked", id: from.number(), limit: from.number() };
     case FRAME.dataBlocked:
     case FRAME.bidirectionalBlocked:
     case FRAME.unidirectionalBlocked:

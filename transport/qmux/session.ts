@@ -17,8 +17,11 @@ const DEFAULT_STREAM_WINDOW_BYTES = 2 * 1024 * 1024;
 const DEFAULT_SEND_WINDOW_BYTES = 512 * 1024;
 /** Largest window; small enough that flow-control limits stay exact as `number`s. */
 const MAX_WINDOW_BYTES = 2 ** 40;
-/** A stream gets at most this share of the connection's window, so it cannot block others (T11). */
+/** A stream starts with at most this share of the connection's window (T11). */
 const MAX_STREAM_SHARE = 1 / 8;
+/** The windows of all streams together grow by at most this share, and this many bytes (T14). */
+const MAX_GROWTH_SHARE = 1 / 2;
+const MAX_GROWTH_BYTES = 256 * 1024 * 1024;
 const MAX_REASON_BYTES = 1024;
 /** Minimum ping interval, however short an idle timeout the peer announces. */
 const MIN_PEER_TICK_MS = 100;
@@ -114,6 +117,8 @@ export class QmuxSession {
     this.#owner = {
       credit: new Credit(connectionWindowBytes),
       sparePages: [],
+      maxWindowBytes: options.maxStreamWindowBytes ?? 0,
+      growthBytes: Math.min(MAX_GROWTH_BYTES, Math.floor(connectionWindowBytes * MAX_GROWTH_SHARE)),
       wantsToSend: (stream) => {
         // Fast path: usually no other stream is waiting to send, and one frame holds the whole
         // write.
@@ -248,6 +253,8 @@ export class QmuxSession {
         return this.#streamFor(frame.id, "sending")?.onStop(frame.code);
       case "maxStreamData":
         return this.#streamFor(frame.id, "sending")?.onLimit(frame.limit);
+      case "streamBlocked":
+        return this.#streamFor(frame.id, "receiving")?.onBlocked(frame.limit);
       case "maxData":
         this.#sendLimit = Math.max(this.#sendLimit, frame.limit);
         return this.#sendData();
@@ -369,6 +376,7 @@ export class QmuxSession {
   #retire(stream: QmuxStream): void {
     const { id } = stream;
     if (!this.#streams.delete(id)) return;
+    this.#owner.growthBytes += stream.grownBytes;
     this.#sendable.delete(stream);
     this.#blocked.delete(stream);
     if (id % 2 !== this.#initiatorBit) this.#counts[directionOf(id)].credit.released++;

@@ -216,3 +216,56 @@ Deno.test("qmux: random input never throws, and the output stays well-formed", (
     { numRuns: 2000 },
   );
 });
+
+/** A connection whose client sends all that its credit allows, one round trip at a time. */
+function saturated(options: CommonOptions) {
+  const [client, server] = [new End("client"), new End("server", options)];
+  /** Returns the bytes of data that the client has sent. */
+  const roundTrip = async (): Promise<number> => {
+    client.session.receive(server.session.takeOutput());
+    await new Promise((resolve) => setImmediate(resolve));
+    const output = client.session.takeOutput();
+    let bytes = 0;
+    new RecordReader((record) => {
+      for (const frame of parseRecord(record)) if ("data" in frame) bytes += frame.data.length;
+    }).push(output);
+    server.session.receive(output);
+    await new Promise((resolve) => setImmediate(resolve));
+    return bytes;
+  };
+  /** Opens a stream that is read in its first `reads` round trips; returns the bytes of each. */
+  const flood = async (reads: number, readBytes = 100_000) => {
+    void client.session.open("unidirectional")
+      .then((near) => near.write(new Uint8Array(1_000_000))).catch(() => {});
+    const flights = [await roundTrip()];
+    const far = (await server.session.accept("unidirectional"))!;
+    while (flights.length <= reads) {
+      await far.read(new Uint8Array(readBytes));
+      flights.push(await roundTrip());
+    }
+    return { flights, far };
+  };
+  return { flood, roundTrip, client: client.session };
+}
+
+Deno.test("qmux: a window grows only while its reader keeps up (T14)", async () => {
+  const { flood } = saturated({ streamWindowBytes: 1000, maxStreamWindowBytes: 32_000 });
+  assertEquals((await flood(4)).flights, [1000, 4000, 16_000, 32_000, 32_000]);
+  assertEquals((await flood(3, 500)).flights, [1000, 500, 500, 500]);
+  assertEquals((await saturated({ streamWindowBytes: 1000 }).flood(2)).flights, [1000, 1000, 1000]);
+});
+
+Deno.test("qmux: windows grow within the connection's, and leave some of it (T14)", async () => {
+  const options = { connectionWindowBytes: 16_000, maxStreamWindowBytes: 16_000 };
+  const { flood, roundTrip, client } = saturated(options);
+  const first = await flood(3);
+  assertEquals(first.flights, [2000, 8000, 10_000, 10_000]);
+  assertEquals((await flood(2)).flights, [2000, 2000, 2000]);
+  first.far.cancel();
+  await roundTrip();
+  assertEquals((await flood(2)).flights, [2000, 8000, 10_000]);
+  for (let count = 0; count < 20; count++) {
+    void (await client.open("unidirectional")).write(new Uint8Array(16_000));
+  }
+  assertEquals(2000 + 10_000 + await roundTrip() + await roundTrip(), 16_000, "unread bytes");
+});

@@ -14,6 +14,10 @@ export interface StreamOwner {
   /** Receive credit of the connection. */
   readonly credit: Credit;
   readonly sparePages: Uint8Array[];
+  /** Size to which the receive window of one stream may grow. */
+  readonly maxWindowBytes: number;
+  /** Bytes by which the receive windows of all streams may still grow (T14). */
+  growthBytes: number;
   /** The stream has data or a FIN to send. */
   wantsToSend(stream: QmuxStream): void;
   /** The stream has control frames to send, or may have ended and can be forgotten. */
@@ -35,11 +39,15 @@ interface PendingWrite {
 }
 
 const FIN = new Uint8Array(0);
+/** Factor by which a receive window grows in one round trip. */
+const GROWTH = 4;
 
 /** A stream of any kind; a one-way stream starts with one half ended. */
 export class QmuxStream implements ByteStream {
   /** Whether data arrived in this event loop turn, so that the session will call `settleRead`. */
   hasNewData = false;
+  /** Bytes by which the receive window has grown. */
+  grownBytes = 0;
   readonly #owner: StreamOwner;
 
   readonly #credit: Credit;
@@ -52,6 +60,10 @@ export class QmuxStream implements ByteStream {
   /** The application has cancelled reading, or has read the end. */
   #isReadDone: boolean;
   #owesStop = false;
+  /** The peer has run out of credit since the reader last caught up. */
+  #wasPeerBlocked = false;
+  /** Limits below this one were announced before the window last grew. */
+  #grownLimit = 0;
 
   readonly #writes: PendingWrite[] = [];
   #sentBytes = 0;
@@ -166,6 +178,13 @@ export class QmuxStream implements ByteStream {
     if (this.#writes.length > 0) this.#owner.wantsToSend(this);
   }
 
+  /** Handles STREAM_DATA_BLOCKED. */
+  onBlocked(limit: number): void {
+    if (limit < this.#grownLimit || this.#isReadDone) return;
+    this.#wasPeerBlocked = true;
+    this.#growIfCaughtUp();
+  }
+
   /** Handles the end of the connection. With `keepsUnread`, received data remains readable. */
   onConnectionEnd(failure: TransportError, keepsUnread: boolean): void {
     if (this.#sending !== "ended") this.#abortSending(0, failure);
@@ -182,6 +201,7 @@ export class QmuxStream implements ByteStream {
     if (read.filled > 0) {
       this.#read = null;
       this.#release(read.filled);
+      if (this.#wasPeerBlocked) this.#growIfCaughtUp();
       read.resolve(read.into.subarray(0, read.filled));
     } else if (this.#readFailure !== null || this.#hasFinalSize) {
       this.#read = null;
@@ -212,6 +232,8 @@ export class QmuxStream implements ByteStream {
     if (bytes === FIN) {
       this.#sending = "ended";
       this.#owner.changed(this);
+    } else if (this.#sentBytes === this.#sendLimit) {
+      output.frame([FRAME.streamDataBlocked, this.id, this.#sendLimit]);
     }
     return data.length;
   }
@@ -261,6 +283,21 @@ export class QmuxStream implements ByteStream {
     this.#credit.released += count;
     this.#owner.credit.released += count;
     if (this.#credit.isDue || this.#owner.credit.isDue) this.#owner.changed(this);
+  }
+
+  /** If the peer waited for credit and the reader has nothing left, the window is too small. */
+  #growIfCaughtUp(): void {
+    if (this.#unread.length > 0) return;
+    this.#wasPeerBlocked = false;
+    const [credit, owner] = [this.#credit, this.#owner];
+    const wantedBytes = Math.min(GROWTH * credit.window, owner.maxWindowBytes);
+    const bytes = Math.min(wantedBytes - credit.window, owner.growthBytes);
+    if (bytes <= 0) return;
+    owner.growthBytes -= bytes;
+    this.grownBytes += bytes;
+    credit.window += bytes;
+    this.#grownLimit = credit.released + credit.window;
+    owner.changed(this);
   }
 
   #discard(failure: TransportError): void {

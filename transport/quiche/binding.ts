@@ -33,6 +33,7 @@ export interface QuicheConfig {
   setMaxConnectionWindow(bytes: number): void;
   setMaxStreamWindow(bytes: number): void;
   setDisableActiveMigration(disabled: boolean): void;
+  setCcAlgorithmName(name: string): void;
   enablePacing(enabled: boolean): void;
 }
 

@@ -88,6 +88,7 @@ function build(quiche: Quiche, options: CommonOptions, identity: Identity): Quic
   config.setInitialMaxStreamsBidi(settings.maxBidirectionalStreams);
   config.setInitialMaxStreamsUni(settings.maxUnidirectionalStreams);
   config.setDisableActiveMigration(true);
+  config.setCcAlgorithmName(options.congestionControl ?? "cubic");
   config.enablePacing(false);
   return config;
 }
