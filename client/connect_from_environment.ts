@@ -45,6 +45,7 @@ const SETTINGS = {
   FELIX_CLIENT_SUB_QUEUE_POLICY: "client_sub_queue_policy",
   FELIX_EVENT_ROUTER_MAX_PENDING: "event_router_max_pending",
   FELIX_MAX_FRAME_BYTES: "max_frame_bytes",
+  FELIX_QUIC_CONGESTION_CONTROL: "quic_congestion_control",
   FELIX_KEEPALIVE_MS: null,
   FELIX_MAX_IDLE_TIMEOUT_MS: null,
   FELIX_EVENT_CONN_RECV_WINDOW: "event_conn_recv_window",
@@ -241,6 +242,10 @@ export function configFromEnv(
       pools: pools(source),
       limits: limits(source),
       windows: windows(source),
+      congestionControl: source.word("FELIX_QUIC_CONGESTION_CONTROL", {
+        cubic: "cubic",
+        bbr: "bbr",
+      }),
       subscribe: subscribe(source),
       maxFrameBytes: source.count("FELIX_MAX_FRAME_BYTES", 1024),
       keepAliveMs: source.count("FELIX_KEEPALIVE_MS", 0),

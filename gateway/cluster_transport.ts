@@ -32,6 +32,8 @@ export function clusterTransport(
         return tcpTransport.connect({
           ...dial,
           signal,
+          // What a slow HTTP reader has not taken is held by this broker, so windows stay small.
+          maxStreamWindowBytes: 0,
           serverName: sharedName(own.cert, host) ?? dial.hostname,
           caCerts: [...own.cert.match(PEM) ?? [], ...options.caCerts()],
           ...options.needsClientCertificate && { clientCertificate: own },

@@ -144,15 +144,20 @@ export interface ConnectOptions {
   readonly mapAddress?: (
     broker: { readonly host: string; readonly port: number },
   ) => string | undefined;
-  /** Flow control windows of each connection. They cannot be set for Deno's built-in QUIC. */
+  /** Flow control windows of each connection. Deno's QUIC ignores them, with a warning. */
   readonly windows?: {
     /** Maximum unread bytes across all streams; over TCP there is no separate limit by default. */
     readonly connectionBytes?: number;
-    /** Unread bytes of one stream; over TCP 2 MiB by default, at most `connectionBytes / 8`. */
+    /**
+     * Unread bytes of one stream; over TCP at most `connectionBytes / 8`. By default a TCP window
+     * starts at 2 MiB and, except in browsers, grows to 64 MiB while the reader keeps up.
+     */
     readonly streamBytes?: number;
     /** Bytes that may wait for the socket; TCP only, default 512 KiB. */
     readonly sendBytes?: number;
   };
+  /** Congestion control of sends over QUIC; default `cubic`. `bbr` is faster on lossy links. */
+  readonly congestionControl?: "cubic" | "bbr";
   /** The control plane for `{ create: true }`. Credentials and `.felix/dev.json` supply it. */
   readonly controlPlane?: ControlPlaneAccess;
   /** Aborts connecting; has no effect afterwards. */

@@ -62,7 +62,13 @@ export interface Settings {
   readonly webSocketUrl: ConnectOptions["webSocketUrl"];
   readonly mapAddress: ConnectOptions["mapAddress"];
   readonly windows: CommonOptions;
+  /** Whether the options set a window. */
+  readonly hasOwnWindows: boolean;
+  readonly congestionControl: "cubic" | "bbr";
 }
+
+/** Size to which a stream's window grows over TCP, unless `windows.streamBytes` fixes it. */
+const MAX_STREAM_WINDOW_BYTES = 64 * 1024 * 1024;
 
 function refuse(message: string): never {
   throw new InvalidArgumentError({ message, operation: "connect" });
@@ -90,6 +96,9 @@ function resolveWindows(windows: ConnectOptions["windows"] = {}): CommonOptions 
   for (const kind of ["connection", "stream", "send"] as const) {
     const bytes = count(windows[`${kind}Bytes`], `windows.${kind}Bytes`, 0);
     if (bytes > 0) resolved[`${kind}WindowBytes`] = bytes;
+  }
+  if (!IS_BROWSER && windows.streamBytes === undefined) {
+    resolved.maxStreamWindowBytes = MAX_STREAM_WINDOW_BYTES;
   }
   return resolved;
 }
@@ -162,6 +171,10 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
   if (ack !== undefined && !["none", "perMessage", "perBatch"].includes(ack)) {
     refuse(`no such ack mode: ${ack}`);
   }
+  const { congestionControl = "cubic" } = options;
+  if (congestionControl !== "cubic" && congestionControl !== "bbr") {
+    refuse(`congestionControl must be cubic or bbr, not ${congestionControl}`);
+  }
   const limits = options.limits ?? {};
   const checked = {
     pools: resolvePools(options.pools),
@@ -208,6 +221,8 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     transport,
     webSocketUrl,
     mapAddress: options.mapAddress,
+    hasOwnWindows: Object.values(options.windows ?? {}).some((bytes) => bytes !== undefined),
+    congestionControl,
     windows: resolveWindows(options.windows),
   };
 }

@@ -303,6 +303,7 @@ async function connectTransport(
     serverName: serverNameFor(core, webSocket === undefined ? address.host : host),
     ...(webSocket === undefined ? {} : { webSocket }),
     ...settings.windows,
+    congestionControl: settings.congestionControl,
     alpn: settings.alpn,
     keepAliveMs: settings.keepAliveMs,
     idleTimeoutMs: settings.idleTimeoutMs,
@@ -355,6 +356,11 @@ export async function dial(
     // Close a connection whose handshake completes after the timeout.
     dialling.then((late) => guard.signal.aborted && late.close(0, "too late"), () => undefined);
     connection = await guard.wait(dialling);
+    if (connection.hasFixedWindows && core.settings.hasOwnWindows) {
+      core.hooks.optionNames.warnOnce(
+        `Deno's QUIC ignores the option windows: use transport "tcp"`,
+      );
+    }
     if (core.closed) throw new ClosedError({ message: "client closed", operation: "connect" });
     const link = new Link({ core, broker: address.text, role, connection, observer });
     const negotiated = await guard.wait(link.begin());

@@ -194,5 +194,6 @@ export const CONNECT = {
   webSocketUrl: "function",
   mapAddress: "function",
   controlPlane: { url: true, token: true, caCerts: true, fetch: "function" },
+  congestionControl: true,
   windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;
