@@ -145,6 +145,10 @@ export const LISTENER_SETTINGS = {
       "Metrics and probes, plain HTTP without authentication. The default is 127.0.0.1:8080 " +
       "while `FELIX_DEV_FILE` is set.",
   }),
+  quicCongestionControl: setting("FELIX_QUIC_CONGESTION_CONTROL", choice("cubic", "bbr"), "cubic", {
+    summary: "Congestion control of what the broker sends over QUIC, to clients and to other " +
+      "brokers. `bbr` is faster on links that lose packets.",
+  }),
   keepaliveMs: setting("FELIX_KEEPALIVE_MS", MILLISECONDS, "2000", {
     summary: "Milliseconds between keep-alive packets; keep it under half the idle timeout.",
   }),

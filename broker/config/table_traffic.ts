@@ -90,9 +90,9 @@ export const PUBLISH_SETTINGS = {
             settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           ),
         ),
-      summary: "Receive window of one transport stream. Over TCP and WebSocket it is capped at " +
-        "an eighth of the connection's window; quiche uses it as given; the native QUIC engine " +
-        "ignores it.",
+      summary: "Receive window of one transport stream. Over TCP and WebSocket it starts with " +
+        "at most an eighth of the connection's window, and grows to at most five eighths; quiche " +
+        "uses it as given; the native QUIC engine ignores it.",
     },
   ),
 };

@@ -4,7 +4,7 @@
 
 import { TransportError } from "@felix/transport";
 import type { Connection, ConnectOptions, Transport } from "@felix/transport";
-import { ALPN, silence } from "./setup.ts";
+import { ALPN, transportOptions } from "./setup.ts";
 import type { PeerSetup, TcpSetup } from "./setup.ts";
 
 /** TCP's head start over QUIC, as a share of the handshake timeout. */
@@ -62,7 +62,7 @@ function connectOptions(
     serverName: node,
     caCerts: [ca],
     alpn: ALPN,
-    ...silence(settings),
+    ...transportOptions(settings),
     maxBidirectionalStreams: 0,
     maxUnidirectionalStreams: 0,
     handshakeTimeoutMs: settings.handshakeTimeoutMs,

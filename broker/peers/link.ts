@@ -31,8 +31,10 @@ export const PROGRESS_NOTE = 0;
 
 interface Waiter {
   untilMs: number;
-  /** The timeout that restarts with any progress; 0 if the deadline is fixed. */
+  /** The timeout, which restarts with progress. */
   readonly silenceMs: number;
+  /** Whether responses to earlier requests count as progress, besides the parts of large frames. */
+  readonly isQueued: boolean;
   /** The window's `sentBytes` that a response shows to have arrived. */
   readonly sentBytes: number;
   readonly done: OnOutcome;
@@ -146,8 +148,9 @@ export class Link {
     window.sentBytes += bytes;
     this.#waiting.set(correlation, {
       untilMs: this.usedMs + timeoutMs,
-      // A forward's timeout is what is left of its client request's deadline.
-      silenceMs: isForward(message) ? 0 : timeoutMs,
+      silenceMs: timeoutMs,
+      // A forward waits for its own quorum, about which other responses say nothing.
+      isQueued: !isForward(message),
       sentBytes: bytes > 0 ? window.sentBytes : 0,
       done,
     });
@@ -298,7 +301,9 @@ export class Link {
       const now = this.#setup.nowMs();
       for (const [correlation, waiter] of this.#waiting) {
         // A request may be queued behind earlier ones, so their responses are its progress too.
-        const progressMs = correlation > this.#firstAnswered ? now : this.movedMs;
+        const progressMs = waiter.isQueued && correlation > this.#firstAnswered
+          ? now
+          : this.movedMs;
         waiter.untilMs = Math.max(waiter.untilMs, progressMs + waiter.silenceMs);
         if (waiter.untilMs > now) continue;
         this.#waiting.delete(correlation);

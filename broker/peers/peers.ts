@@ -15,7 +15,7 @@ import { Peer } from "./peer.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { LogName } from "./protocol/mod.ts";
 import { FIRST_BATCH_BYTES } from "./send_window.ts";
-import { ALPN, CloseCode, DEFAULT_PEER_SETTINGS, silence } from "./setup.ts";
+import { ALPN, CloseCode, DEFAULT_PEER_SETTINGS, transportOptions } from "./setup.ts";
 import type { PeerCertificate, PeerSettings, PeerSetup } from "./setup.ts";
 import { Tickets } from "./tickets.ts";
 
@@ -77,7 +77,7 @@ export class Peers {
       cert,
       key,
       alpn: ALPN,
-      ...silence(settings),
+      ...transportOptions(settings),
       maxBidirectionalStreams: MAX_STREAMS,
       maxUnidirectionalStreams: 0,
     });

@@ -1,7 +1,7 @@
 // Dependencies of the inter-broker connections: identity, peer addresses, clock and randomness. All
 // are injected, so that tests can replace them.
 
-import type { Transport } from "@felix/transport";
+import type { CommonOptions, Transport } from "@felix/transport";
 import type { Later } from "../replication/mod.ts";
 import type { PeerCounters } from "./counters.ts";
 
@@ -30,6 +30,8 @@ export interface PeerSettings {
   /** Maximum inbound connections, in total and per source address. */
   readonly maxInbound: number;
   readonly maxInboundPerSource: number;
+  /** Congestion control over QUIC; default `cubic`. */
+  readonly congestionControl?: "cubic" | "bbr";
 }
 
 /** Default peer settings. */
@@ -90,12 +92,16 @@ export interface PeerSetup {
   readonly counters: PeerCounters;
 }
 
-/** Transport idle and keep-alive times, set so that a dead peer fails before requests time out. */
-export function silence({ requestTimeoutMs }: PeerSettings): {
-  readonly idleTimeoutMs: number;
-  readonly keepAliveMs: number;
-} {
+/** Size to which the receive window of a lane grows over TCP. */
+const MAX_LANE_WINDOW_BYTES = 16 * 1024 * 1024;
+
+/** Transport options of both ends. A dead peer fails its connection before requests time out. */
+export function transportOptions(
+  { requestTimeoutMs, congestionControl = "cubic" }: PeerSettings,
+): CommonOptions {
   return {
+    congestionControl,
+    maxStreamWindowBytes: MAX_LANE_WINDOW_BYTES,
     idleTimeoutMs: Math.ceil(requestTimeoutMs * 3 / 4),
     keepAliveMs: Math.ceil(requestTimeoutMs / 5),
   };

@@ -7,6 +7,7 @@ import { RecordRun } from "@felix/storage";
 import { nativeTransport, tcpTransport, TransportError } from "@felix/transport";
 import type { Connection, Transport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { delayRelay } from "../../tests/support/delay_relay.ts";
 import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
@@ -14,7 +15,7 @@ import type { BrokerOptions, TestBroker } from "./testing/peers_fixture.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 import { RawStream } from "./testing/raw_broker_fixture.ts";
-import { ALPN, CloseCode, type PeerCertificate } from "./setup.ts";
+import { ALPN, CloseCode, DEFAULT_PEER_SETTINGS, type PeerCertificate } from "./setup.ts";
 
 const STORED = { kind: "stored", durable: 7 } as const;
 const foreign = await createCertificateAuthority("Test CA");
@@ -236,4 +237,42 @@ clusterTest("requests of many shards share a socket write, as do responses", asy
   }
   // One write in each direction; a keep-alive may add one on each side.
   assert(writes >= 2 && writes <= 4, `${writes} writes`);
+});
+
+clusterTest(
+  "tcp: the default timeouts allow a handshake at a round trip of 300 ms",
+  async (cluster) => {
+    const options = { ...overTcp(), settings: DEFAULT_PEER_SETTINGS };
+    const [a, b] = [await cluster.start("a", options), await cluster.start("b", options)];
+    await using relay = await delayRelay(portOf(b), 300);
+    cluster.addresses.set("b", `127.0.0.1:${relay.port}`);
+    await poll(() => a.peers.ping("b"));
+    await a.peers.close();
+  },
+);
+
+clusterTest("tcp: a forward outlasts its timeout while its bytes are arriving", async (cluster) => {
+  // The receiver accepts 1000 bytes in each round trip, so the request takes four seconds.
+  const listen: Transport["listen"] = (options) =>
+    tcpTransport.listen({ ...options, streamWindowBytes: 1000, maxStreamWindowBytes: 0 });
+  const a = await cluster.start("a", overTcp());
+  const b = await cluster.start("b", {
+    tcp: { transport: { ...tcpTransport, listen }, onFallback() {} },
+  });
+  await using relay = await delayRelay(portOf(b), 100);
+  cluster.addresses.set("b", `127.0.0.1:${relay.port}`);
+  const outcome = await a.peers.forward(
+    "b",
+    {
+      kind: Kind.authorizedForwardPublish,
+      shard: { ...SHARD, generation: 1 },
+      ack: "on_commit",
+      payloads: { count: 10_000, parts: [new Uint8Array(40_000)] },
+      credential: "token",
+    },
+    null,
+    2000,
+  );
+  await a.peers.close();
+  assertEquals(typeof outcome === "string" ? outcome : outcome.kind, Kind.forwardPublishError);
 });

@@ -61,6 +61,8 @@ export interface ShardLeader {
   witness?(): () => boolean;
   /** Whether a read lease covers a cache read that has just been made, in place of `confirm`. */
   holdsReadLease?(): boolean;
+  /** Whether followers that are receiving bytes will complete a majority for a log. */
+  isInTransit?(name: ShardLogName, isReceiving: (node: string) => boolean): boolean;
 }
 
 /** The part of the broker that serves shards to clients. */

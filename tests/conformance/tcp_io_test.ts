@@ -1,8 +1,9 @@
 // The broker's TCP listener (spec/wire.md §1.10), with one pass through each kind of traffic.
 // `TEST_TRANSPORT=tcp` runs the rest of this suite over TCP too.
 
-import type { FelixClient } from "@felix/client";
+import { configFromEnv, type ConnectOptions, type FelixClient } from "@felix/client";
 import { ConnectionError, InvalidArgumentError } from "@felix/client/errors";
+import { tcpTransport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
@@ -145,4 +146,45 @@ Deno.test("shards that wait for their turn in a history do not hold the window",
       assertEquals((await reader.next({ timeoutMs: 30_000 }))?.shard, shard);
     }
   }
+});
+
+Deno.test("a client warns once if its transport ignores the windows that it has set", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_QUIC_CONGESTION_CONTROL: "bbr" } });
+  const set = { streamBytes: 1_000_000 };
+  for (
+    const [transport, windows, count] of [["quic", set, 1], ["quic", {}, 0], [
+      "tcp",
+      set,
+      0,
+    ]] as const
+  ) {
+    const warnings: string[] = [];
+    const logger = {
+      debug() {},
+      info() {},
+      warn: (text: string) => warnings.push(text),
+      error() {},
+    };
+    await using client = await connectTo(broker, { transport, windows, logger });
+    await tour(client);
+    assertEquals(warnings.filter((text) => text.includes("windows")).length, count);
+  }
+});
+
+Deno.test("a client passes its congestion control and windows to the transport", async () => {
+  await using broker = await DevBroker.start();
+  const dialled = async (options: Partial<ConnectOptions>) => {
+    let seen: unknown;
+    const connect: typeof tcpTransport.connect = (dial) => {
+      seen = [dial.congestionControl, dial.maxStreamWindowBytes];
+      return tcpTransport.connect(dial);
+    };
+    await (await connectTo(broker, { ...options, transport: { ...tcpTransport, connect } }))
+      .close();
+    return seen;
+  };
+  assertEquals(await dialled({}), ["cubic", 64 * 1024 * 1024]);
+  const env = { FELIX_QUIC_CONGESTION_CONTROL: "bbr", FELIX_EVENT_STREAM_RECV_WINDOW: "65536" };
+  assertEquals(await dialled(configFromEnv(env)), ["bbr", undefined]);
+  await assertRejects(() => dialled({ congestionControl: "reno" as never }), InvalidArgumentError);
 });

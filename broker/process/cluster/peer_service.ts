@@ -197,6 +197,7 @@ export class PeerService {
       shards: catalog.shards,
       log,
       batchBytes: (node) => this.#peers?.batchBytes(node) ?? Infinity,
+      sinceMovedMs: (node) => performance.now() - (this.#peers?.movedMs(node) ?? -Infinity),
       askAbout: (shard, leader, log) =>
         askingWith((node, request, done) => {
           if (this.#peers === null) done(null);
@@ -236,7 +237,7 @@ export class PeerService {
         random: Math.random,
         answer: this.#answer,
         answerForward: this.forwarding.answer,
-        settings: peers,
+        settings: { ...peers, congestionControl: settings.quicCongestionControl },
       });
     if (bind.port !== DEFAULT_PORT) return await open(bind.port);
     const forClients = [settings.quicBind.port, settings.quicAlpnBind?.port];

@@ -35,6 +35,8 @@ export interface ReplicationOptions
   readonly log: Logger;
   /** The size of a batch that suits the link to a broker. */
   readonly batchBytes?: (node: string) => number;
+  /** The time since a part of a large frame last crossed the link to a broker. */
+  readonly sinceMovedMs?: (node: string) => number;
 }
 
 export interface Replication {
@@ -44,12 +46,15 @@ export interface Replication {
 
 /** Starts replication; replicas are created as the driver receives assignments. */
 export function startReplication(options: ReplicationOptions): Replication {
-  const { settings: { internal }, storage, map, shards, batchBytes, ...rest } = options;
+  const { settings: { internal }, storage, map, shards, batchBytes, sinceMovedMs, ...rest } =
+    options;
   const { later, clocks, log } = rest;
   const timeout = sharedTimers(later, clocks?.nowMs ?? (() => performance.now()));
   const throttle = new ReplicationThrottle(internal.copies, later, batchBytes);
   const failed = { timed_out: 0, not_leading: 0 };
   const cacheReads = { lease: 0, round: 0 };
+  const isReceiving = (node: string) =>
+    (sinceMovedMs?.(node) ?? Infinity) < internal.quorumTimeoutMs / 2;
   let opened = 0;
   const server: ShardServer = {
     serve(shard, leader) {
@@ -57,7 +62,15 @@ export function startReplication(options: ReplicationOptions): Replication {
       log.debug("serving a shard as its leader", { shard: labelOf(shard) });
       const reads = shard.kind === "cache" ? cacheReads : undefined;
       const tracker = (name: OwnLogName): CommitTracker =>
-        new CommitTracker(leader, name, timeout, internal.quorumTimeoutMs, failed, reads);
+        new CommitTracker(
+          leader,
+          name,
+          timeout,
+          internal.quorumTimeoutMs,
+          failed,
+          reads,
+          isReceiving,
+        );
       if (shard.kind === "stream") {
         return shards.lead(
           shard,

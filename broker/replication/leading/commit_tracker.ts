@@ -17,7 +17,8 @@ const STALL_MS = 1000;
 
 type Committing =
   & Pick<ShardLeader, "committed" | "commit" | "confirm" | "holdsReadLease" | "isQuorum">
-  & Partial<Pick<ShardLeader, "replicated" | "replicate" | "whenCommitted" | "witness">>;
+  & Partial<Pick<ShardLeader, "replicated" | "replicate" | "whenCommitted" | "witness">>
+  & Pick<ShardLeader, "isInTransit">;
 
 /** Counts of `Quorum` cache reads, by how leadership was confirmed: read lease or round trip. */
 export interface ConfirmedReads {
@@ -85,11 +86,15 @@ export class CommitTracker implements QuorumCommitter {
   readonly #timeoutMs: number;
   readonly #failed: CommitFailures;
   readonly #reads: ConfirmedReads;
+  readonly #isReceiving: (node: string) => boolean;
   #isStalled = false;
   /** The latest confirmation that requests share: by its round, or by its work and witness. */
   #last: { key: unknown; witness: unknown; done: Promise<void> } | null = null;
 
-  /** A write that no majority holds after `timeoutMs` is answered with an unknown outcome. */
+  /**
+   * A write that no majority holds after `timeoutMs` is answered with an unknown outcome, unless
+   * replication is making progress. `isReceiving` says whether bytes are reaching a follower.
+   */
   constructor(
     leader: Committing,
     name: ShardLogName,
@@ -97,6 +102,7 @@ export class CommitTracker implements QuorumCommitter {
     timeoutMs: number,
     failed: CommitFailures,
     reads: ConfirmedReads = { lease: 0, round: 0 },
+    isReceiving: (node: string) => boolean = () => false,
   ) {
     this.#leader = leader;
     this.#name = name;
@@ -104,6 +110,7 @@ export class CommitTracker implements QuorumCommitter {
     this.#timeoutMs = timeoutMs;
     this.#failed = failed;
     this.#reads = reads;
+    this.#isReceiving = isReceiving;
   }
 
   get durable(): number {
@@ -159,7 +166,7 @@ export class CommitTracker implements QuorumCommitter {
     const stallMs = Math.min(STALL_MS, this.#timeoutMs);
     let cancel = this.#later(stallMs, () => {
       this.#stall(true);
-      cancel = this.#later(this.#timeoutMs - stallMs, () => {
+      cancel = this.#afterProgress(this.#timeoutMs - stallMs, this.durable, () => {
         this.#failed.timed_out++;
         const timedOut = done;
         const verdict = promised<CommitFailure>((late) => done = late);
@@ -173,6 +180,23 @@ export class CommitTracker implements QuorumCommitter {
       this.#stall(false);
       done(failure);
     };
+  }
+
+  /**
+   * Like `later`, but puts `run` off while records are on their way to a majority, and while the
+   * high watermark keeps rising above `durable`.
+   */
+  #afterProgress(delayMs: number, durable: number, run: () => void): () => void {
+    const check = (): void => {
+      if (this.durable > durable) {
+        durable = this.durable;
+        cancel = this.#later(delayMs, check);
+      } else if (this.#leader.isInTransit?.(this.#name, this.#isReceiving)) {
+        cancel = this.#later(STALL_MS, check);
+      } else run();
+    };
+    let cancel = this.#later(delayMs, check);
+    return () => cancel();
   }
 
   tryConfirm(): boolean {
@@ -242,7 +266,11 @@ export class CommitTracker implements QuorumCommitter {
           error instanceof NotLeadingError ? new CommitUnknownError("leadership_lost") : error,
         );
       };
-      const cancel = this.#later(this.#timeoutMs, () => end(new NotLeadingError(false)));
+      const cancel = this.#afterProgress(
+        this.#timeoutMs,
+        Infinity,
+        () => end(new NotLeadingError(false)),
+      );
       begin(() => end(null), end);
     });
     return done;

@@ -13,6 +13,7 @@ function committer() {
   const stalls: boolean[] = [];
   const replica = {
     committed: () => 7,
+    isInTransit: () => false,
     isQuorum: true,
     commit() {
       commits.push(Promise.withResolvers<void>());
@@ -33,7 +34,7 @@ function committer() {
     run();
     return delayMs;
   };
-  return { committer, commits, stalls, timers, elapse, failed };
+  return { committer, commits, stalls, timers, elapse, failed, replica };
 }
 
 Deno.test("commit tracker: a write that commits in time leaves no timer or stall", async () => {
@@ -85,4 +86,17 @@ Deno.test("commit tracker: a leadership that is not confirmed in time counts as 
   commits[0]!.reject(new NotLeadingError(false));
   assertEquals((await replaced).code, "leadership_lost");
   assertEquals(timers, []);
+});
+
+Deno.test("commit tracker: a write times out only when replication stops moving", async () => {
+  const { committer: its, elapse, failed, replica } = committer();
+  const late = its.commit({ next: 9 });
+  elapse();
+  replica.committed = () => 8;
+  elapse();
+  replica.isInTransit = () => true;
+  assertEquals([elapse(), elapse(), failed.timed_out], [4000, 1000, 0]);
+  replica.isInTransit = () => false;
+  elapse();
+  await assertRejects(() => late, CommitUnknownError, "timed out");
 });

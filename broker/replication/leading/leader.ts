@@ -271,6 +271,16 @@ export class Leader implements ShardLeader {
     return check;
   }
 
+  isInTransit(name: ShardLogName, isReceiving: (node: string) => boolean): boolean {
+    const shipper = this.#logs.get(name)?.shipper;
+    if (shipper === undefined) return false;
+    const followers = votingFollowers(this.#set);
+    const behind = followers.filter((node) => !shipper.holds(node, shipper.durableEnd));
+    const voters = followers.length + 1;
+    const missing = majorityOf(voters) - (voters - behind.length);
+    return missing > 0 && behind.filter(isReceiving).length >= missing;
+  }
+
   holdsReadLease(): boolean {
     return this.#phase === "serving" && this.#readLease?.covers() === true;
   }

@@ -121,6 +121,8 @@ function listen(
     idleTimeoutMs: engine.name === "tcp" ? settings.tcpIdleTimeoutMs : settings.maxIdleTimeoutMs,
     connectionWindowBytes: settings.pubConnRecvWindow,
     streamWindowBytes: settings.pubStreamRecvWindow,
+    maxStreamWindowBytes: settings.pubStreamRecvWindow,
+    congestionControl: settings.quicCongestionControl,
     webSocket: webSocketOptions(settings, log),
     ...options.http && { http: options.http },
   });
