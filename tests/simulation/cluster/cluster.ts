@@ -8,6 +8,7 @@ import { poll } from "../../support/poll.ts";
 import { retireWorkers, SimulatedBroker } from "./broker.ts";
 import { SimulatedControlPlane, TENANT } from "./control_plane.ts";
 import { eventually } from "./workload/liveness.ts";
+import { distance, type Path } from "./distance.ts";
 import type { Profile } from "./profile.ts";
 import { currentProcess, type Scheduler, type SimulatedProcess } from "./scheduler.ts";
 
@@ -180,6 +181,13 @@ export class SimulatedCluster {
       ends.includes(one.process.name) && others.some(({ process }) => ends.includes(process.name));
     this.scheduler.partitions.add(drops);
     return () => this.scheduler.partitions.delete(drops);
+  }
+
+  /** Puts the machine of `far` behind one link to all other brokers, for the rest of the run. */
+  moveAway(far: SimulatedBroker, path: Path): void {
+    const addresses = this.brokers.map(({ process }) => process.address);
+    this.scheduler.distance = distance(far.process.address, addresses, path);
+    this.scheduler.trace("DISTANCE", `${far.id} ${JSON.stringify(path)}`);
   }
 
   /** Ends partitions, pauses, slow links and hung or full disks, and starts stopped brokers. */

@@ -28,6 +28,8 @@ export interface Profile {
   readonly tokenSeconds: number;
   /** Whether the brokers have Kafka listeners, and Kafka clients run. */
   readonly kafka: "on" | "off";
+  /** Whether one machine reaches the other brokers over a long, slow link that the seed draws. */
+  readonly distance: "on" | "off";
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -47,6 +49,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     tokenSeconds: random.pick([5, 20, 900]),
     kafka: random.pick(["on", "off", "off", "off"]),
     workers: random.pick([1, 1, 1, 1, 1, 1, 2, 3]),
+    distance: seed % 5 === 0 ? "on" : "off",
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

@@ -42,6 +42,7 @@ export const SCENARIO_PROFILE: Profile = {
   claimMs: 30_000,
   tokenSeconds: 900,
   kafka: "off",
+  distance: "off",
 };
 
 /** The scenarios whose names contain one of the `|`-separated parts of `pattern`. */

@@ -9,6 +9,7 @@ import { setImmediate } from "node:timers";
 import { EventQueue } from "../event_queue.ts";
 import { Random } from "../random.ts";
 import { beginEvent } from "./spin_watch.ts";
+import type { Distance } from "./distance.ts";
 
 const context = new AsyncLocalStorage<SimulatedProcess>();
 
@@ -22,6 +23,8 @@ export interface Period {
 
 /** The clock, randomness, network and trace of one run. */
 export class Scheduler {
+  /** The link to a distant machine, if there is one. */
+  distance: Distance | null = null;
   readonly events = new EventQueue();
   readonly network = new MemoryNetwork();
   readonly random: Random;
@@ -129,11 +132,12 @@ export class SimulatedProcess implements MemoryHost {
 
   latencyMs(to: SimulatedProcess): number | null {
     const usualMs = this.isDead ? null : this.scheduler.latencyMs(this.name, to.name);
-    return usualMs === null ? null : usualMs + (this.delaysMs.get(to.name) ?? 0);
+    const farMs = this.scheduler.distance?.(this.address, to.address)?.delayMs ?? 0;
+    return usualMs === null ? null : usualMs + farMs + (this.delaysMs.get(to.name) ?? 0);
   }
 
   linkTo(to: SimulatedProcess): MemoryLink | undefined {
-    return this.links.get(to.name);
+    return this.links.get(to.name) ?? this.scheduler.distance?.(this.address, to.address)?.link;
   }
 
   /** Reports an error that would end a real process. */

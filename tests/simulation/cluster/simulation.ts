@@ -6,6 +6,7 @@ import { PollTimeout, sleep } from "../../support/poll.ts";
 import { Random } from "../random.ts";
 import { SCRATCH, SimulatedCluster } from "./cluster.ts";
 import { setCompactionFloor } from "./workload/compaction.ts";
+import { drawPath } from "./distance.ts";
 import type { FaultName } from "./faults.ts";
 import { eventually, Stalled } from "./workload/liveness.ts";
 import { Nemesis } from "./nemesis.ts";
@@ -113,6 +114,9 @@ async function drive(cluster: SimulatedCluster, limitMs: number, script: () => P
   let isOver = false;
   new SimulatedProcess(scheduler, "clients", "192.0.2.200").after(0, async () => {
     await cluster.start();
+    if (cluster.profile.distance === "on") {
+      cluster.moveAway(scheduler.random.pick(cluster.brokers), drawPath(scheduler.random));
+    }
     await script();
     isOver = true;
   });

@@ -8,17 +8,13 @@ import { assertEquals, assertLess } from "@std/assert";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
+import { drawPath, type Path } from "../distance.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
 import { currentProcess, type SimulatedProcess } from "../scheduler.ts";
 import { create, underLoad } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const BASE64 = 4 / 3;
-
-interface Path {
-  readonly bytesPerSecond: number;
-  readonly roundTripMs: number;
-}
 
 /** Puts `far` behind one link to all `others`; returns a check of the two properties. */
 function separate(far: SimulatedProcess, others: readonly SimulatedProcess[], path: Path) {
@@ -90,6 +86,28 @@ const WORK: Readonly<Record<string, Work>> = {
     assertEquals((await cluster.leaderOf("bulk")).id, leader.id);
   },
 
+  async "a write waits for a majority that is still receiving it"(cluster, path) {
+    const [leader, ...followers] = await create(cluster, "stream", "bulk");
+    await using client = await cluster.connect();
+    const check = separate(leader.process, followers.map(({ process }) => process), path);
+    await check(
+      2 * 1_500_000,
+      () => client.stream("bulk").publish(new Uint8Array(1_500_000), { timeoutMs: 120_000 }),
+    );
+  },
+
+  async "a broker that has restarted authenticates and completes a majority"(cluster, path) {
+    const [, far, third] = await create(cluster, "stream", "live");
+    await using client = await cluster.connect();
+    await far.stop();
+    cluster.moveAway(far, path);
+    far.start();
+    await sleep(10_000);
+    third.volume.isHung = true;
+    await client.stream("live").publish("needs the distant broker", { timeoutMs: 3000 });
+    assertEquals(await far.metric("felix_broker_peer_inbound_rejected_total"), 0);
+  },
+
   async "a worker downloads large jobs, and runs each in its first attempt"(cluster, path) {
     await create(cluster, "stream", "scans");
     await using near = await cluster.connect();
@@ -119,14 +137,7 @@ const WORK: Readonly<Record<string, Work>> = {
   },
 };
 
-function drawPath({ scheduler: { random } }: SimulatedCluster): Path {
-  return {
-    bytesPerSecond: Math.round(125_000 * 2 ** random.between(0, 5)),
-    roundTripMs: Math.round(random.between(2, 300)),
-  };
-}
-
-function over(link: string, pathOf: typeof drawPath): Scenarios {
+function over(link: string, pathOf: (cluster: SimulatedCluster) => Path): Scenarios {
   return Object.fromEntries(
     Object.entries(WORK).map(([name, work]): [string, Scenario] => [
       `distance, ${link}: ${name}`,
@@ -137,7 +148,7 @@ function over(link: string, pathOf: typeof drawPath): Scenarios {
 
 export const SCENARIOS: Scenarios = {
   ...over("worst link", () => ({ bytesPerSecond: 125_000, roundTripMs: 300 })),
-  ...over("drawn link", drawPath),
+  ...over("drawn link", ({ scheduler }) => drawPath(scheduler.random)),
 
   ...underLoad({
     async "the findings name a slow disk and a slow link until they recover"(
