@@ -14,6 +14,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["subjects", "subjects/main.ts"],
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],
+  ["distance", "distance/main.ts"],
   ["locks", "locks.ts"],
   ["new-disk", "new_disk.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],

@@ -4,6 +4,7 @@
 import manifest from "../../deno.json" with { type: "json" };
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { poll, within } from "./poll.ts";
+import { TEST_CONGESTION_CONTROL } from "./test_transport.ts";
 
 /** A server that could not be started or did not stop. */
 export class ServerFailed extends Error {
@@ -55,6 +56,7 @@ export function cleanEnvironment(env: Readonly<Record<string, string>>): Record<
   const inherited = Object.entries(Deno.env.toObject()).filter(([name]) =>
     !name.startsWith("FELIX_") && name !== "RUST_LOG"
   );
+  if (TEST_CONGESTION_CONTROL === "bbr") inherited.push(["FELIX_QUIC_CONGESTION_CONTROL", "bbr"]);
   return { ...Object.fromEntries(inherited), ...env };
 }
 

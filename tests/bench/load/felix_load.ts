@@ -12,7 +12,7 @@ import type {
   ReplayCell,
   Target,
 } from "../cell.ts";
-import { TEST_TRANSPORT } from "../../support/test_transport.ts";
+import { TEST_CONGESTION_CONTROL, TEST_TRANSPORT } from "../../support/test_transport.ts";
 import { cacheKey, KEY_COUNT, NAMES } from "../frame_sizes.ts";
 import { batchesInFlight, forDuration, keepInFlight, runAcked, times } from "./in_flight.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
@@ -21,13 +21,19 @@ import { prepareSpread } from "./spread_load.ts";
 
 /** A client for the development broker, or for a cluster. */
 export async function connectFelix(target: Target): Promise<FelixClient> {
-  if (target.credentials !== undefined) return await connect({ credentials: target.credentials });
+  if (target.credentials !== undefined) {
+    return await connect({
+      credentials: target.credentials,
+      congestionControl: TEST_CONGESTION_CONTROL,
+    });
+  }
   return await connect({
     addresses: `${target.hostname}:${target.port}`,
     tenant: target.tenant ?? NAMES.tenant,
     namespace: target.namespace ?? NAMES.namespace,
     token: target.token ?? "",
     transport: TEST_TRANSPORT,
+    congestionControl: TEST_CONGESTION_CONTROL,
     serverName: "localhost",
     tls: { caFile: target.caFile ?? "" },
   });

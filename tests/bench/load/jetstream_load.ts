@@ -11,8 +11,8 @@ import { type PreparedLoad, serveLoad } from "../worker.ts";
 import { keepInFlight, recordsInFlight, runAcked, runPeer, times } from "./in_flight.ts";
 
 const STREAM = "bench";
-const SUBJECT = "bench.records";
-const PULL_RECORDS = 4096;
+export const SUBJECT = "bench.records";
+export const PULL_RECORDS = 4096;
 
 async function replay(client: JetStreamClient, cell: ReplayCell): Promise<LoadResult> {
   const started = performance.now();
@@ -34,7 +34,7 @@ export async function makeStream(
 }
 
 /** Publishes an atomic batch: the server stores all records or none, and sends one ack. */
-async function publishBatch(
+export async function publishBatch(
   client: JetStreamClient,
   payload: Uint8Array,
   records: number,
