@@ -5,6 +5,12 @@
 
 export { AddReader, AddWriter, BINARY_ADD, DENO_FEATURE_BINARY_ADDS } from "./binary/job_adds.ts";
 export { writeRecordBlock } from "./binary/record_block.ts";
+export {
+  DENO_FEATURE_PIPELINED_ADDS,
+  DENO_FEATURE_UPLOAD_PROGRESS,
+  encodeUploadProgress,
+  isUploadProgress,
+} from "./distance.ts";
 export { decodeRequest } from "./json/json_decode.ts";
 export { WORKER_RESERVE_MS, WORKER_START_MS } from "./messages/worker_times.ts";
 export {

@@ -7,7 +7,9 @@ import type { AuthMessage, AuthOkMessage } from "@felix/wire";
 import {
   DENO_FEATURE_BINARY_ADDS,
   DENO_FEATURE_NEWEST,
+  DENO_FEATURE_PIPELINED_ADDS,
   DENO_FEATURE_SUBJECTS,
+  DENO_FEATURE_UPLOAD_PROGRESS,
 } from "@felix/wire/internal";
 import type { Grants } from "../auth/grants.ts";
 import { principalOf } from "./record_forms.ts";
@@ -179,6 +181,7 @@ export function authOk(
     (cluster?.awaitsFeatures || (cluster?.features?.has("record_headers") ?? true));
   const deno_features = client.privateFeatures &
     (DENO_FEATURE_SUBJECTS | DENO_FEATURE_NEWEST | DENO_FEATURE_BINARY_ADDS |
+      DENO_FEATURE_PIPELINED_ADDS | DENO_FEATURE_UPLOAD_PROGRESS |
       (takesHeaders ? wire.DENO_FEATURE_JSON_BLOCKS : 0));
   return {
     type: "auth_ok",

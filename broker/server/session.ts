@@ -10,7 +10,13 @@ import {
   KNOWN_FLAGS,
   WireError,
 } from "@felix/wire";
-import { AddReader, BINARY_ADD, decodeRequest } from "@felix/wire/internal";
+import {
+  AddReader,
+  BINARY_ADD,
+  decodeRequest,
+  DENO_FEATURE_UPLOAD_PROGRESS,
+  encodeUploadProgress,
+} from "@felix/wire/internal";
 import type { AuthMessage, Frame, Message } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
@@ -32,6 +38,8 @@ import type { PublishMessages, SessionControl } from "./session_requests.ts";
 import type { Serve } from "./streams/subscribe.ts";
 import { within } from "./within.ts";
 
+/** Minimum interval between reports of an upload's progress. */
+const REPORT_UPLOAD_MS = 100;
 /**
  * Requests of one read that are served before the others, so that the client and the disk work on
  * them meanwhile. Otherwise callers that each await one request make the three take turns.
@@ -55,6 +63,8 @@ export class Session implements SessionControl {
   #adds: AddReader | undefined;
   #transfer: Transfer | null = null;
   #ended = false;
+  /** When an incomplete frame was first seen or last reported; `null` if there is none. */
+  #uploadMs: number | null = null;
   #finishing: Promise<void> | null = null;
 
   constructor(context: BrokerContext, connection: ClientConnection, stream: ByteStream) {
@@ -110,12 +120,26 @@ export class Session implements SessionControl {
         this.context.metrics.wire.reads++;
         const first = this.#connection.isTcp && this.#publisher === null ? FIRST_TURN : Infinity;
         for (let pause = this.#turn(first); pause !== null; pause = this.#turn()) await pause;
+        if (this.#reader.pendingBytes > 0) this.#reportUpload();
       }
     } catch (error) {
       this.#failed(error);
     }
     if (this.#client === null) this.#connection.preauth.leave();
     await this.#finish();
+  }
+
+  /** Reports that a frame is still arriving, which the client's own buffers hide from it. */
+  #reportUpload(): void {
+    const isWanted = (this.#client?.privateFeatures ?? 0) & DENO_FEATURE_UPLOAD_PROGRESS;
+    if (!isWanted || this.#ended) return;
+    const nowMs = this.context.nowMs();
+    if (nowMs - (this.#uploadMs ??= nowMs) < REPORT_UPLOAD_MS) return;
+    this.#uploadMs = nowMs;
+    // A client that does not read must not make reports pile up.
+    if (this.#outbox.queuedBytes > 0) return;
+    encodeUploadProgress(this.#outbox.writer);
+    this.#outbox.flush();
   }
 
   /** Handles the buffered frames. The remaining frames must wait for a returned promise. */
@@ -135,6 +159,7 @@ export class Session implements SessionControl {
       }
       const frame = this.#reader.next();
       if (frame === null) break;
+      this.#uploadMs = null;
       pause = this.#frame(frame) ?? this.#pressure();
     }
     if (this.#publisher !== null) {

@@ -134,5 +134,5 @@ function sharesHead(head: Add | Added, next: Add | Added): boolean {
   return next.type === head.type && next.producer === head.producer &&
     next.stream === head.stream && next.shard === head.shard && next.group === head.group &&
     next.namespace === head.namespace && next.tenant_id === head.tenant_id &&
-    next.shards === head.shards && next.routing === head.routing;
+    next.shards === head.shards && next.routing === head.routing && next.follows === head.follows;
 }

@@ -124,6 +124,8 @@ export interface GroupRecord {
   readonly expires_ms?: bigint;
   /** Whether the job has a progress entry or was once dead, if the poll had `tell_jobs`. */
   readonly stored?: boolean;
+  /** Whether the job has stored steps, if the poll had `tell_jobs`. */
+  readonly has_steps?: boolean;
 }
 
 /** The brokers that a shard is assigned to. */

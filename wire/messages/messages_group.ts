@@ -39,6 +39,8 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
    * count as prefetched; if absent, none do.
    */
   readonly free?: number;
+  /** Lowers the broker's limit for the bytes of the response. One record may exceed it. */
+  readonly max_bytes?: number;
   /** With `worker`: the group is a job queue, so the broker journals claims and job outcomes. */
   readonly queue?: boolean;
 }

@@ -241,6 +241,8 @@ export interface JobAddMessage extends AboutShard, WithRequestId {
   readonly routing?: RoutingMapping;
   /** The latest time, by the broker's `clock_ms`, at which the request can have been sent. */
   readonly sent_ms?: bigint;
+  /** Whether to wait for the stream's previous add, and to refuse this one if that fails. */
+  readonly follows?: boolean;
 }
 
 /** Like `deno.job_add`, but refused by a broker that would ignore a member of a job. */
@@ -264,6 +266,8 @@ export interface JobAddStrictMessage extends AboutShard, WithRequestId {
   readonly routing?: RoutingMapping;
   /** The latest time, by the broker's `clock_ms`, at which the request can have been sent. */
   readonly sent_ms?: bigint;
+  /** Whether to wait for the stream's previous add, as in `deno.job_add`. */
+  readonly follows?: boolean;
 }
 
 /** Confirms that the added jobs are committed. */

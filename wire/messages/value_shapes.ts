@@ -96,6 +96,7 @@ export const GROUP_RECORD: JsonShape = object(
   optional("is_last", BOOL),
   optional("expires_ms", U64),
   optional("stored", BOOL),
+  optional("has_steps", BOOL),
 );
 export const ACK_DURABILITY: JsonShape = object(
   required("ack_at", word("enqueue", "write")),

@@ -46,6 +46,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("tell_jobs", BOOL),
     optional("worker", U32),
     optional("free", U32),
+    optional("max_bytes", U32),
     optional("queue", BOOL),
   ),
   message(

@@ -42,6 +42,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
       optional("shards", U32),
       optional("routing", ROUTING),
       optional("sent_ms", U64),
+      optional("follows", BOOL),
     )
   ),
   message(

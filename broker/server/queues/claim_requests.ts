@@ -50,6 +50,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   const startedMs = context.nowMs();
   const records = await group.poll({
     maxRecords: request.max_records,
+    maxBytes: request.max_bytes,
     waitMs: Number(request.wait_ms),
     visibilityMs: Number(request.visibility_ms),
     holder: { connection, member },

@@ -49,6 +49,12 @@ const RESHARDED: Refusal = {
   retry: "fatal",
   message: "the stream was recreated with other shards, so the jobs were not added: add them again",
 };
+const OUT_OF_TURN: Refusal = {
+  code: "overloaded",
+  retry: "retry",
+  reason: "out_of_turn",
+  message: "the previous add has failed, so these jobs were not added: send them after it",
+};
 const DONE = Promise.resolve();
 
 type Refuse = (error: unknown) => void;
@@ -77,6 +83,8 @@ export class GroupRequests {
   readonly #answers: OrderedAnswers;
   readonly #encode: typeof encodeMessage;
   #last: Target | null = null;
+  /** The outcome of the stream's latest add; `null` if that was refused at once. */
+  #lastAdd: Reply | null = null;
   readonly #stopWaiting = new AbortController();
   readonly #gone = new AbortController();
 
@@ -147,14 +155,24 @@ export class GroupRequests {
     const isPlainAck = request.type === "group_ack" &&
       (request.result ?? request.result_error) === undefined;
     if ("code" in shard) {
+      if (isAdd(request)) this.#lastAdd = null;
       this.#answers.add(bytes, DONE, () => this.#refuse(request, shard), refuse);
     } else if (call === null || !isPlainAck || this.#holdOf(shard) !== null) {
       const answer = (outcome: Message | Refusal): void =>
         "type" in outcome ? this.#send(outcome) : this.#refuse(request, outcome);
       const begin = () => this.#begin(request, row, target, shard);
-      this.#answers.add(bytes, this.#holdOf(shard)?.then(begin) ?? begin(), answer, refuse);
+      const start = (): Reply => this.#holdOf(shard)?.then(begin) ?? begin();
+      const reply = isAdd(request) && request.follows ? this.#afterLastAdd(start) : start();
+      if (isAdd(request)) this.#lastAdd = reply;
+      this.#answers.add(bytes, reply, answer, refuse);
     } else this.#ack(request, call, refuse);
     return true;
+  }
+
+  /** Starts an add once the previous one is committed, so that no retry can change their order. */
+  async #afterLastAdd(start: () => Reply): Reply {
+    const previous = await this.#lastAdd?.catch(() => undefined);
+    return previous !== undefined && "type" in previous ? await start() : OUT_OF_TURN;
   }
 
   #denial(request: GroupRequest, row: Row, target: Target): Refusal | null {

@@ -623,7 +623,7 @@ export class Group {
         if (claimed.exhausted.length > 0) await this.#writeDeadLetters(state, claimed.exhausted);
         const committed = state.commit();
         if (worker?.isDurable && claimed.claims.length > 0) state.expectClaims();
-        const records = await this.#read(state, claimed);
+        const records = await this.#read(state, claimed, request.maxBytes);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
         // Commit the attempt counts before a redelivery, so that a crash cannot lower a count that
         // a client has seen.
@@ -677,12 +677,16 @@ export class Group {
     void state.commit();
   }
 
-  async #read(state: GroupProgress, { claims }: Claimed): Promise<readonly GroupRecord[]> {
+  async #read(
+    state: GroupProgress,
+    { claims }: Claimed,
+    maxBytes?: number,
+  ): Promise<readonly GroupRecord[]> {
     if (claims.length === 0) return [];
     const { tracker } = state;
     const { pages, steps, environment: { counters } } = this.#on;
     const restartOf = (offset: number) => steps.restartOf(state.stepOwner, offset);
-    const { records: read, empty, left } = await readClaims(pages, claims, restartOf);
+    const { records: read, empty, left } = await readClaims(pages, claims, restartOf, maxBytes);
     tracker.takeBack(left, "withdraw");
     const records = read.filter((record) => !this.#withholds(state, record));
     for (const offset of empty) tracker.skip(offset);
@@ -707,6 +711,7 @@ export class Group {
         isLast,
         expiresMs,
         isStored: state.hasProgress(offset) || letters.has(offset),
+        hasSteps: state.hasSteps(offset),
       };
     });
   }

@@ -16,6 +16,8 @@ import type { JobMemory } from "./job_memory.ts";
 export interface PollRequest {
   /** Maximum number of records to return. */
   readonly maxRecords: number;
+  /** Lowers the limit for the bytes of the records. */
+  readonly maxBytes?: number | undefined;
   /** Milliseconds to wait if no record is available. It is capped at the broker's `maxWaitMs`. */
   readonly waitMs: number;
   /** The visibility timeout of the claims in milliseconds; 0 selects the broker's default. */
@@ -77,6 +79,7 @@ export interface GroupRecord extends ClaimedRecord {
   readonly expiresMs: number;
   /** Whether the job has a progress entry, or was once dead. */
   readonly isStored: boolean;
+  readonly hasSteps: boolean;
 }
 
 /** A group's position and counts. */

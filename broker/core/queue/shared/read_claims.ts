@@ -30,9 +30,11 @@ export async function readClaims(
   pages: RecordPages,
   claims: readonly Claim[],
   restartOf?: (offset: number) => Promise<Restart | null> | null,
+  maxBytes: number = MAX_PAYLOAD_BYTES,
 ): Promise<ReadClaims> {
   const records: ClaimedRecord[] = [];
   const empty: number[] = [];
+  const limit = Math.min(Math.max(maxBytes, 1), MAX_PAYLOAD_BYTES);
   let bytes = 0;
   for (let at = 0; at < claims.length;) {
     const found = pages.at(claims[at]!.offset);
@@ -50,8 +52,8 @@ export async function readClaims(
       const restart = reading && await reading;
       const payload = restart?.data ?? stored;
       const block = blockAt(page, offset);
-      const isLarge = payload.length + block.length > MAX_PAYLOAD_BYTES;
-      if (bytes >= MAX_PAYLOAD_BYTES || (isLarge && bytes > 0)) {
+      const isLarge = payload.length + block.length > limit;
+      if (bytes >= limit || (isLarge && bytes > 0)) {
         return { records, empty, left: claims.slice(at) };
       }
       bytes += payload.length + block.length;
