@@ -36,7 +36,7 @@ import { countQueues, findQueues } from "./jobs/list_queues.ts";
 import { FelixQueue } from "./jobs/queue_handle.ts";
 import { retentionOf } from "./jobs/queue_settings.ts";
 import type { QueueHandle, QueueOptions, QueueSummary } from "./jobs/queue_types.ts";
-import { withCredentials } from "./config/credential_options.ts";
+import { firstToken, withCredentials } from "./config/credential_options.ts";
 import * as known from "./internal/known_options.ts";
 import { typeOf } from "./internal/option_names.ts";
 import type { Broker } from "./connection/broker.ts";
@@ -182,6 +182,18 @@ export class Client implements CreatingClient {
   /** The brokers of a client, for CLI commands that send requests to them directly. */
   static brokersOf(client: FelixClient): BrokerSet {
     return (client as Client).#brokers;
+  }
+
+  /** Waits for a credential's first token, and dials meanwhile. `open` repeats a failed dial. */
+  async fetchFirstToken(options: CallOptions): Promise<void> {
+    const fetching = firstToken(this.#core.tokens, options);
+    this.#brokers.reach().catch(() => undefined);
+    try {
+      await fetching;
+    } catch (error) {
+      await this.close({ drainMs: 0 });
+      throw error;
+    }
   }
 
   /** Connects to the first reachable broker, retrying according to the policy. */
@@ -570,10 +582,12 @@ export async function connect(
       `${typeOf(options)}; without an argument it finds \`felix dev\``;
     throw new InvalidArgumentError({ message, operation: "connect" });
   }
-  if ("credentials" in options) options = await withCredentials(options);
+  const hasCredentials = "credentials" in options;
+  if ("credentials" in options) options = withCredentials(options);
   const settings = await resolveSettings(options);
   options.signal?.throwIfAborted();
   const client = new Client(settings, options, sharing);
+  if (hasCredentials) await client.fetchFirstToken(options);
   await client.open(options);
   return client;
 }

@@ -33,7 +33,6 @@ export interface CallWork {
 export class Call<Work extends CallWork = CallWork, Answer = unknown> implements RetryState {
   readonly work: Work;
   readonly startedMs: number;
-  readonly deadlineMs: number;
   readonly promise: Promise<Answer>;
   /** Attempts so far, including those that failed before the request was sent. */
   attempts = 0;
@@ -47,6 +46,9 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   sentMs = 0;
   /** The call's request id on the stream that carried it. */
   requestId = 0;
+  /** While an attempt is in flight, the deadline is no earlier than the time that this returns. */
+  inFlightUntilMs: (() => number) | null = null;
+  readonly #deadlineMs: number;
   readonly #settled: (call: never, answer: never) => void;
   readonly #stopWatching: (() => void) | null;
   #resolve!: (answer: never) => void;
@@ -63,7 +65,7 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   ) {
     this.work = work;
     this.startedMs = nowMs;
-    this.deadlineMs = nowMs + (options.timeoutMs ?? defaultTimeoutMs);
+    this.#deadlineMs = nowMs + (options.timeoutMs ?? defaultTimeoutMs);
     this.#settled = settled;
     this.promise = new Promise((resolve, reject) => {
       this.#resolve = resolve;
@@ -72,6 +74,12 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
     this.#stopWatching = options.signal === undefined && options.timeoutMs === undefined
       ? null
       : watchCall(options, (reason) => this.cancel(reason), () => this.expire(Infinity));
+  }
+
+  /** When the call times out, on the monotonic clock. */
+  get deadlineMs(): number {
+    if (this.inFlightUntilMs === null || this.state !== "sent") return this.#deadlineMs;
+    return Math.max(this.#deadlineMs, this.inFlightUntilMs());
   }
 
   get operation(): string {
@@ -148,7 +156,7 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   expire(nowMs: number): void {
     if (this.state === "done" || nowMs < this.deadlineMs) return;
     const { operation, resource, attempts } = this;
-    const limitMs = Math.round(this.deadlineMs - this.startedMs);
+    const limitMs = Math.round(this.#deadlineMs - this.startedMs);
     const message = `${operation} took longer than ${limitMs} ms`;
     const retryable = this.effect === "read";
     this.cancel(new TimeoutError(limitMs, { message, operation, resource, attempts, retryable }));

@@ -7,6 +7,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import { credentialTokens, readCredentials } from "../token/credentials.ts";
 import type { CredentialsSource } from "../token/credentials.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
+import type { CallOptions } from "../types.ts";
 
 /** Derives connect options from a credential. @throws {InvalidArgumentError} */
 export function credentialOptions(
@@ -28,31 +29,36 @@ export function credentialOptions(
   };
 }
 
-/**
- * Builds connect options from credentials. Fetches the first token here, so that an unreachable
- * control plane is not reported as a rejected token.
- */
-export async function withCredentials(
+/** Builds connect options from credentials. @throws {InvalidArgumentError} */
+export function withCredentials(
   { credentials, ...given }: CredentialConnectOptions,
-): Promise<ConnectOptions> {
+): ConnectOptions {
   const operation = "connect";
   if ((given as Partial<ConnectOptions>).token !== undefined) {
     throw new InvalidArgumentError({ message: "pass credentials or token, not both", operation });
   }
   const own = credentialOptions(credentials);
-  const { addresses = own.addresses, timeoutMs } = given;
+  const { addresses = own.addresses } = given;
   if (addresses === undefined) {
     const message = "the credentials name no brokers: pass addresses, or rotate the credential";
     throw new InvalidArgumentError({ message, operation });
   }
+  const caCerts = [...own.tls?.caCerts ?? [], ...given.tls?.caCerts ?? []];
+  return { ...own, ...given, addresses, token: own.token, tls: { ...given.tls, caCerts } };
+}
+
+/**
+ * Fetches a credential's first token, so that an unreachable control plane is not reported as a
+ * rejected token.
+ */
+export async function firstToken(tokens: TokenProvider, given: CallOptions): Promise<void> {
+  const { timeoutMs } = given;
   const late = new AbortController();
   const message = `no token for the credentials within ${timeoutMs} ms`;
   const stopTimer = timeoutMs === undefined ? null : startTimeout(
-    () => late.abort(new TimeoutError(timeoutMs, { message, operation })),
+    () => late.abort(new TimeoutError(timeoutMs, { message, operation: "connect" })),
     timeoutMs,
   );
   const signal = AbortSignal.any([late.signal, given.signal ?? late.signal]);
-  await own.token.token({ signal }).finally(stopTimer);
-  const caCerts = [...own.tls?.caCerts ?? [], ...given.tls?.caCerts ?? []];
-  return { ...own, ...given, addresses, token: own.token, tls: { ...given.tls, caCerts } };
+  await tokens.token({ signal }).finally(stopTimer);
 }

@@ -5,7 +5,9 @@ import * as wire from "@felix/wire";
 import {
   DENO_FEATURE_BINARY_ADDS,
   DENO_FEATURE_NEWEST,
+  DENO_FEATURE_PIPELINED_ADDS,
   DENO_FEATURE_SUBJECTS,
+  DENO_FEATURE_UPLOAD_PROGRESS,
 } from "@felix/wire/internal";
 
 /** An optional broker feature; see `FelixClient.supports`. */
@@ -189,6 +191,6 @@ export function offerOf(
     client_features_hi: OFFERED_FEATURES_HIGH,
     client_flags_ext: wire.EXTENSION_RECORD_HEADERS,
     deno_features: wire.DENO_FEATURE_JSON_BLOCKS | DENO_FEATURE_SUBJECTS | DENO_FEATURE_NEWEST |
-      DENO_FEATURE_BINARY_ADDS,
+      DENO_FEATURE_BINARY_ADDS | DENO_FEATURE_PIPELINED_ADDS | DENO_FEATURE_UPLOAD_PROGRESS,
   };
 }

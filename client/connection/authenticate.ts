@@ -19,6 +19,7 @@ import { remainingMs, tokenLife } from "../token/token_life.ts";
 import { awaitingToken } from "../token/token_requests.ts";
 import type { Channel, ChannelUser } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
+import type { IdleChannels } from "./idle_channels.ts";
 import { refusalOf } from "./refusal.ts";
 
 /** Largest frame that a broker reads from a stream before `auth` (spec/wire.md §1.6). */
@@ -147,7 +148,9 @@ async function authenticateOnce(
     channel.carrier.onAuthenticated?.();
     const life = tokenLife(token);
     const leftMs = life === null ? Infinity : remainingMs(life, Date.now());
-    channel.credential = { token, renewAtMs: monotonicMs() + Math.max(leftMs, RENEW_MS) };
+    const nowMs = monotonicMs();
+    const renewAtMs = nowMs + Math.max(leftMs, RENEW_MS);
+    channel.credential = { token, expiresMs: nowMs + leftMs, renewAtMs };
     return channel;
   } catch (error) {
     channel.abandon(error);
@@ -156,7 +159,7 @@ async function authenticateOnce(
 }
 
 /**
- * Opens a stream with `open` and authenticates it.
+ * Opens a stream with `open` and authenticates it, unless `idle` has one with the current token.
  * @throws {AuthError} the token was refused
  * @throws {ConnectionError} no answer, or the broker is draining
  */
@@ -164,9 +167,10 @@ export async function authenticate(
   core: ClientCore,
   open: () => Promise<Channel>,
   more = 0,
+  idle?: IdleChannels,
 ): Promise<Channel> {
   try {
-    const channel = await authenticateWithRenewal(core, open, more);
+    const channel = await authenticateWithRenewal(core, open, more, idle);
     core.hooks.setStatus("connected");
     return channel;
   } catch (error) {
@@ -179,10 +183,11 @@ async function authenticateWithRenewal(
   core: ClientCore,
   open: () => Promise<Channel>,
   more: number,
+  idle: IdleChannels | undefined,
 ): Promise<Channel> {
   for (let token = await core.tokenRequests.get(), isRenewed = false;; isRenewed = true) {
     try {
-      return await authenticateOnce(core, open, token, more);
+      return idle?.take(token) ?? await authenticateOnce(core, open, token, more);
     } catch (error) {
       if (!(error instanceof AuthError) || error.code !== "unauthenticated") throw error;
       core.tokens.invalidate?.(token);

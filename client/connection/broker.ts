@@ -21,6 +21,8 @@ const EVENT_BUSY = 64;
 const REDIAL_MS = 1500;
 /** A dial that takes longer than this suggests that the broker is down. */
 const SLOW_DIAL_MS = 400;
+/** Both limits grow by the round trips of a dial: TCP, TLS, the multiplexer and `auth`. */
+const DIAL_ROUND_TRIPS = 4;
 const OUT_OF_REACH =
   "This client reaches none of the other addresses that the cluster advertises, " +
   "as through a port-forward or load balancer. Make every broker reachable, and translate its " +
@@ -48,6 +50,8 @@ export class Broker {
    * to another broker.
    */
   isUnreached = false;
+  /** The round trip of the latest connection to a distant broker; otherwise 0. */
+  roundTripMs = 0;
   readonly #core: ClientCore;
   readonly #isUnproven: () => boolean;
   readonly #pools: ReadonlyMap<ConnectionRole, LinkPool>;
@@ -109,6 +113,19 @@ export class Broker {
     return await this.pool("publish").acquire();
   }
 
+  /**
+   * A connection for group and shard requests. While the first one to a distant broker is dialled,
+   * an open publish connection stands in for it.
+   */
+  requestLink(): Promise<Link> {
+    const pool = this.pool("event");
+    const standIn = pool.anyOpen || this.suspect ? undefined : this.pool("publish").anyOpen;
+    const own = pool.acquire();
+    if (!standIn?.isDistant) return own;
+    own.catch(() => undefined);
+    return Promise.resolve(standIn);
+  }
+
   /** Closes all connections and cancels dials; resolves once they have ended. */
   async close(): Promise<void> {
     this.#closing.abort(new ClosedError({ message: "client closed", operation: "connect" }));
@@ -138,9 +155,13 @@ export class Broker {
     }
   }
 
+  get #dialMs(): number {
+    return Math.round(DIAL_ROUND_TRIPS * this.roundTripMs);
+  }
+
   #slowDials(): Dial[] {
     return [...this.#dials.values()]
-      .filter(({ startedMs }) => monotonicMs() - startedMs >= SLOW_DIAL_MS);
+      .filter(({ startedMs }) => monotonicMs() - startedMs >= SLOW_DIAL_MS + this.#dialMs);
   }
 
   /** Whether the address seems unroutable rather than down; calls then fail without waiting. */
@@ -186,11 +207,14 @@ export class Broker {
     try {
       // Use a short timeout for the first dial after losing the broker: it is probably down, not
       // slow, and its shards may have moved.
-      const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
+      const timeoutMs = this.#isLost
+        ? Math.min(REDIAL_MS + this.#dialMs, dialTimeoutMs)
+        : dialTimeoutMs;
       this.#isLost = false;
       const failingMs = Math.max(0, monotonicMs() - (this.#failingSinceMs ?? Infinity));
       const target = { address: this.address, port: this.#port(), role, timeoutMs, failingMs };
       const link = await dial(this.#core, { ...target, signal }, this.#observer);
+      this.#measure(link);
       this.negotiated = link.negotiated;
       this.suspect = false;
       this.isUnreached = false;
@@ -215,6 +239,10 @@ export class Broker {
     if (counters.connections.open === 0) hooks.setStatus("disconnected", error);
   }
 
+  #measure(link: Link): void {
+    this.roundTripMs = link.isDistant ? link.router.progress.roundTripMs : 0;
+  }
+
   #lost(): void {
     this.suspect = true;
     this.#isLost = true;
@@ -230,6 +258,7 @@ export class Broker {
 
   #onClosed(link: Link, info: CloseInfo): void {
     for (const pool of this.#pools.values()) pool.remove(link);
+    this.#measure(link);
     const { counters, hooks } = this.#core;
     counters.connections.open--;
     counters.connections.closed++;

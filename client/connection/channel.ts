@@ -10,6 +10,7 @@ import {
   HEADER_BYTES,
 } from "@felix/wire";
 import type { Message } from "@felix/wire";
+import { DENO_FEATURE_UPLOAD_PROGRESS, isUploadProgress } from "@felix/wire/internal";
 import type { ByteStream } from "@felix/transport";
 import { ConnectionError, InvalidArgumentError, ProtocolError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
@@ -48,8 +49,9 @@ const NO_USER: ChannelUser = {
 export class Channel {
   /** The features from `auth_ok`; set once authenticated. */
   negotiated: Negotiated | null = null;
-  /** The channel's token, and when to check for a newer one, on the monotonic clock. */
-  credential: { readonly token: string; renewAtMs: number } | null = null;
+  /** The channel's token, its expiry and when to check for a newer one, on the monotonic clock. */
+  credential: { readonly token: string; readonly expiresMs: number; renewAtMs: number } | null =
+    null;
   /** Whether the channel's token expired and was replaced; new requests use another stream. */
   isSuperseded = false;
   /** How long the latest frame took to arrive, from its first part to its last. */
@@ -70,7 +72,7 @@ export class Channel {
   #filling = new ByteWriter(1024);
   #writing: ByteWriter | null = null;
   #spare: ByteWriter | null = null;
-  /** On the monotonic clock: the stream's start, its last read and its last upload. */
+  /** On the monotonic clock: the stream's start, its last read and its last unreported upload. */
   readonly #openedMs = monotonicMs();
   #readMs = -Infinity;
   #uploadMs = -Infinity;
@@ -189,7 +191,7 @@ export class Channel {
 
   /**
    * When the stream counts as stalled if nothing more arrives, given its oldest pending request.
-   * The transport's buffers hide the progress of an upload, so that has until `deadlineMs`; the
+   * An older broker does not report the progress of an upload, so that has until `deadlineMs`; the
    * connection's idle timeout notices a dead broker meanwhile.
    */
   stallsAtMs(sentMs: number, stallMs: number, deadlineMs = 0): number {
@@ -247,7 +249,8 @@ export class Channel {
     this.#spare = null;
     this.#writing = out;
     this.#user.onFlush?.();
-    if (out.length >= UPLOAD_BYTES) this.#uploadMs = monotonicMs();
+    const isReported = (this.negotiated?.privateFeatures ?? 0) & DENO_FEATURE_UPLOAD_PROGRESS;
+    if (out.length >= UPLOAD_BYTES && !isReported) this.#uploadMs = monotonicMs();
     this.#stream.write(out.written()).then(this.#onWritten, this.#onBroken);
   }
 
@@ -281,7 +284,7 @@ export class Channel {
         if (view === null) return this.#end(null);
         reader.filled(view);
         const nowMs = monotonicMs();
-        progress.roundTripMs = Math.min(progress.roundTripMs, nowMs - this.#openedMs);
+        progress.answeredIn(nowMs - this.#openedMs);
         this.#readMs = nowMs;
         let frame = reader.next();
         if (frame === null) {
@@ -293,7 +296,8 @@ export class Channel {
         firstPartMs = Infinity;
         for (; frame !== null; frame = reader.next()) {
           assertKnownFlags(frame.flags);
-          this.#user.onFrame(frame.flags, frame.payload);
+          if (isUploadProgress(frame.flags, frame.payload)) progress.partMs = nowMs;
+          else this.#user.onFrame(frame.flags, frame.payload);
           if (this.#ended) return;
         }
       }

@@ -18,6 +18,7 @@ import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
 import { endpointFor } from "./endpoint.ts";
 import { hedgedDial, isUnreachable, staggerAfter } from "./hedged_dial.ts";
+import { IdleChannels } from "./idle_channels.ts";
 import type { CarriedStream } from "./shared_connections.ts";
 
 /**
@@ -61,6 +62,7 @@ export class Link {
   readonly #openedAt = new Date();
   readonly #channels = new Set<Channel>();
   readonly #observer: LinkObserver;
+  readonly #idle = new IdleChannels();
   #spare: Channel | null = null;
   #negotiated: Negotiated | null = null;
   #state: ConnectionInfo["state"] = "open";
@@ -102,22 +104,28 @@ export class Link {
 
   /** Number of streams and subscriptions on this connection. */
   get load(): number {
-    return this.#channels.size + this.subscriptions + this.#opening;
+    return this.#channels.size + this.subscriptions + this.#opening - this.#idle.size;
+  }
+
+  /** Whether a round trip costs more than an idle stream. */
+  get isDistant(): boolean {
+    return this.#core.sharing === undefined && this.router.progress.isDistant;
   }
 
   info(): ConnectionInfo {
     return {
       broker: this.broker,
       role: this.role,
-      streams: this.#channels.size + this.subscriptions - (this.#spare === null ? 0 : 1),
+      streams: this.#channels.size + this.subscriptions - this.#idle.size -
+        (this.#spare === null ? 0 : 1),
       state: this.#state,
       openedAt: this.#openedAt,
     };
   }
 
   /**
-   * Returns an authenticated stream: the one opened while dialling, or a new one. `more` holds
-   * feature bits to offer in addition to the client's.
+   * Returns an authenticated stream: the one opened while dialling, an idle one, or a new one.
+   * `more` holds feature bits to offer in addition to the client's.
    */
   async openChannel(more = 0): Promise<Channel> {
     if (more === 0) {
@@ -132,7 +140,8 @@ export class Link {
     }
     this.#opening++;
     try {
-      return await authenticate(this.#core, () => this.#openStream(), more);
+      const idle = more === 0 ? this.#idle : undefined;
+      return await authenticate(this.#core, () => this.#openStream(), more, idle);
     } catch (error) {
       if (error instanceof FelixError && error.brokerCode === "draining") this.distrust();
       throw error;
@@ -140,6 +149,18 @@ export class Link {
       this.#opening--;
       this.#closeIfIdle();
     }
+  }
+
+  /** Takes back a stream whose only request was answered. */
+  giveBack(channel: Channel): void {
+    if (this.open && this.isDistant) this.#idle.put(channel);
+    else void channel.finish();
+  }
+
+  /** Opens an idle stream in the background, in place of one that will not be given back. */
+  replenish(): void {
+    if (!this.open || !this.isDistant || this.#idle.size + this.#opening > 0) return;
+    this.openChannel().then((channel) => this.giveBack(channel), () => undefined);
   }
 
   /** Authenticates the connection's first stream, and holds it for the first `openChannel`. */
@@ -239,6 +260,7 @@ export class Link {
   #closeIfIdle(): void {
     if (this.#state !== "draining") return;
     if (this.#spare !== null) this.#spare.abandon(null);
+    this.#idle.close();
     if (this.#channels.size + this.subscriptions + this.#opening === 0) this.close(0, "retired");
   }
 

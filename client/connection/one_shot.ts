@@ -1,5 +1,5 @@
 // A request with exclusive use of a stream, so that responses cannot be confused. `oneShot`, for
-// rare requests, also opens and closes the stream.
+// rare requests, also takes the stream and gives it back.
 
 import { decodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -96,22 +96,22 @@ export async function exchange(
 }
 
 /**
- * An `exchange` on a new stream. With `finish`, the sending side closes right after the request (as
- * for `subscribe`), else after the response. `more`: additional features to offer. `stopWaiting`
- * closes the sending side early, so that a long poll returns immediately.
+ * An `exchange` on a stream of `link`. With `finish`, the sending side closes right after the
+ * request, as for `subscribe`.
  */
 export async function oneShot(
   link: Link,
   request: Message,
   context: OneShotContext,
   finish: boolean,
-  more = 0,
-  stopWaiting?: AbortSignal,
 ): Promise<{ message: Message; channel: Channel }> {
-  const channel = await link.openChannel(more);
-  const answer = exchange(channel, request, context, stopWaiting);
-  if (finish || stopWaiting?.aborted) void channel.finish();
+  const channel = await link.openChannel();
+  const answer = exchange(channel, request, context);
+  if (finish) {
+    void channel.finish();
+    link.replenish();
+  }
   const message = await answer;
-  if (!finish) void channel.finish();
+  if (!finish) link.giveBack(channel);
   return { message, channel };
 }

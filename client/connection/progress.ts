@@ -1,9 +1,21 @@
 // What the streams of one connection know about its speed (spec/client.md §15). Over TCP they share
 // one queue, so a response is not overdue while a large frame arrives on another stream.
 
+/** From this round trip on, the client spends streams and requests to save round trips. */
+const DISTANT_MS = 10;
+
 export class ConnectionProgress {
-  /** When a read last brought only a part of a frame, on the monotonic clock. */
+  /** When a part of a frame last arrived, at either end, on the monotonic clock. */
   partMs = -Infinity;
-  /** The shortest time in which a new stream got a response, and at most a second. */
+  /** The shortest time in which a request got a response, and at most a second. */
   roundTripMs = 1000;
+
+  get isDistant(): boolean {
+    return this.roundTripMs >= DISTANT_MS;
+  }
+
+  /** Records that a response took `elapsedMs`. */
+  answeredIn(elapsedMs: number): void {
+    if (elapsedMs < this.roundTripMs) this.roundTripMs = elapsedMs;
+  }
 }

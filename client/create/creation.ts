@@ -190,11 +190,13 @@ export class Creator {
   }
 
   /** The shard count that a broker reports; 0 if the stream or cache is missing. */
-  async #shardCount({ kind, namespace, name }: Route): Promise<number> {
+  async #shardCount(route: Route): Promise<number> {
+    const { kind, namespace, name } = route;
     try {
-      return kind === "stream"
-        ? (await this.#queries.streamRouting(namespace, name, operation)).shards
-        : await this.#queries.cacheShards(namespace, name);
+      if (kind === "cache") return await this.#queries.cacheShards(namespace, name);
+      const routing = await this.#queries.streamRouting(namespace, name, operation);
+      route.learnRouting(routing);
+      return routing.shards;
     } catch (error) {
       if (!(error instanceof NotFoundError)) throw error;
       // A broker that refused the definition has it already, so creating it cannot help.

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { sleep } from "../../tests/support/poll.ts";
 import type { Queries } from "../routing/queries.ts";
-import type { Route } from "../routing/route.ts";
+import { Route } from "../routing/route.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { Creator } from "./creation.ts";
 
@@ -12,7 +12,7 @@ async function ensure(count: number, requestTimeoutMs: number, streamRouting: ()
   const core = { settings: { requestTimeoutMs }, clock: { noticeStall() {} } } as ClientCore;
   const queries = { streamRouting: () => streamRouting().then(() => ({ shards: 1 })) };
   const creator = new Creator(core, queries as unknown as Queries, undefined);
-  const routes = Array.from({ length: count }, () => ({ kind: "stream" }) as Route);
+  const routes = Array.from({ length: count }, () => new Route("stream", "default", "a"));
   for (const route of routes) creator.enable(route);
   const outcomes = routes.map((route) => route.ensure!().then(() => "ok", ({ code }) => code));
   return [...new Set(await Promise.all(outcomes))];

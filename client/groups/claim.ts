@@ -117,6 +117,10 @@ export class FelixClaim implements HeldClaim {
     return this.#poll.origin ?? this.#record.origin;
   }
 
+  get hasSteps(): boolean {
+    return this.#record.has_steps ?? false;
+  }
+
   get wasLost(): boolean {
     return this.#record.was_lost ?? false;
   }

@@ -74,6 +74,8 @@ export interface HeldClaim extends Claim {
    * broker before it calls the handler.
    */
   readonly wasLost?: boolean;
+  /** Whether the broker reports that the job has stored steps in this group. */
+  readonly hasSteps?: boolean;
   /**
    * Acks the record in one batch with the other acks of this tick. If the result is `false`, the
    * caller must call `complete`, which is idempotent.

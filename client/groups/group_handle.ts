@@ -322,6 +322,7 @@ export class FelixGroup implements GroupHandle {
           return this.#refuseIfResharded(shards.length, operation) ??
             removals.poll(order.shard, poll);
         },
+        isDistant: (shard) => this.#groups.polls.isDistant(this.#scope, shard),
         overQuota: ({ message }) =>
           this.#groups.context.core.hooks.warn(`the worker of ${this.name} waits: ${message}`),
         ended: (worker) => this.#groups.remove(worker),
@@ -348,7 +349,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   #pollForWorker(
-    { shard, maxRecords, mayWait }: PollOrder,
+    { shard, maxRecords, mayWait, isPipelined }: PollOrder,
     worker: NonNullable<PollRequest["worker"]>,
     settings: WorkerSettings,
     signal: AbortSignal,
@@ -368,6 +369,7 @@ export class FelixGroup implements GroupHandle {
       maxAttempts: settings.retry.maxAttempts,
       policy: ONCE,
       overdue,
+      isPipelined,
     }, { signal });
   }
 

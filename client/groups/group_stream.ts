@@ -14,7 +14,13 @@ import type {
   JobSentMessage,
   Message,
 } from "@felix/wire";
-import { AddReader, AddWriter, BINARY_ADD, DENO_FEATURE_BINARY_ADDS } from "@felix/wire/internal";
+import {
+  AddReader,
+  AddWriter,
+  BINARY_ADD,
+  DENO_FEATURE_BINARY_ADDS,
+  DENO_FEATURE_PIPELINED_ADDS,
+} from "@felix/wire/internal";
 import type { Call } from "../call/call.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { serves } from "../config/features.ts";
@@ -22,9 +28,11 @@ import type { FeatureName } from "../config/features.ts";
 import type { Channel, ChannelUser } from "../connection/channel.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { Link } from "../connection/connection.ts";
+import type { ConnectionProgress } from "../connection/progress.ts";
 import { lostAnswer, Unanswered } from "../connection/unanswered.ts";
 import type { PipelinedCall } from "../connection/unanswered.ts";
 import { Redirect } from "../routing/ask_leader.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 
@@ -107,6 +115,8 @@ export class GroupStream implements ChannelUser {
   /** Set if the broker takes binary adds. */
   readonly #writer: AddWriter | undefined;
   readonly #reader = new AddReader();
+  /** The latest add, until it is answered. */
+  #lastAdd: GroupCall | null = null;
   #usedMs = Infinity;
   /** When the request was sent whose response last had the broker's clock, and that reading. */
   #clock = { sentMs: -Infinity, brokerMs: 0 };
@@ -135,6 +145,22 @@ export class GroupStream implements ChannelUser {
     return this.#link.open;
   }
 
+  /** Whether the stream uses a publish connection; see `Broker.requestLink`. */
+  get isOnStandIn(): boolean {
+    return this.#link.role === "publish";
+  }
+
+  get progress(): ConnectionProgress {
+    return this.#channel.carrier.router.progress;
+  }
+
+  /** Whether an add with `follows` that is sent now would follow `add`. */
+  mayFollow(add: Call): boolean {
+    const features = this.#channel.negotiated!.privateFeatures ?? 0;
+    return (features & DENO_FEATURE_PIPELINED_ADDS) !== 0 && this.#lastAdd?.write === add &&
+      add.state === "sent";
+  }
+
   get usable(): boolean {
     return this.#pending.usable;
   }
@@ -157,6 +183,8 @@ export class GroupStream implements ChannelUser {
     const message = request.message(BigInt(call.requestId), named, brokerMs);
     this.#channel.append(message, call, this.#writer?.encode);
     write?.sent();
+    if (write !== undefined) write.sentMs = call.sentMs;
+    if (request.answer === "deno.job_added") this.#lastAdd = call;
     this.#usedMs = call.sentMs;
     this.#pending.push(call);
     this.#channel.flushSoon();
@@ -208,12 +236,16 @@ export class GroupStream implements ChannelUser {
     const { broker } = this.#channel;
     this.#ended();
     for (const call of this.#pending.ended(cause).owed) {
+      call.write?.attemptFailed(null);
       call.reject(cause instanceof ProtocolError ? cause : lostAnswer(call, broker, cause));
     }
   }
 
   #answer(message: GroupAnswer): void {
     const call = this.#pending.take(Number(message.request_id));
+    if (call === this.#lastAdd) this.#lastAdd = null;
+    // A slow `auth` must not make a near broker seem distant for long.
+    if (this.progress.isDistant) this.progress.answeredIn(monotonicMs() - call.sentMs);
     if (message.type === "deno.job_added" && message.clock_ms !== undefined) {
       this.#clock = { sentMs: call.sentMs, brokerMs: Number(message.clock_ms) };
     }

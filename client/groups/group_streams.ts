@@ -34,7 +34,7 @@ export class GroupStreams {
   readonly #lanes = new WeakMap<Route, number[]>();
   #shards = 0;
   /** All open streams, including those that have been replaced. */
-  readonly #unended = new Set<GroupStream>();
+  readonly #unended = new Map<GroupStream, Broker>();
 
   /** Streams are opened on demand. */
   constructor(context: LeaderContext) {
@@ -55,6 +55,12 @@ export class GroupStreams {
     return open?.usable ? open : null;
   }
 
+  /** The stream to the broker of `brokerOf`, if it is open and takes requests. */
+  current(target: Target): GroupStream | null {
+    const broker = this.brokerOf(target.scope, target.shard);
+    return broker && this.ready(broker, target);
+  }
+
   /** The stream to a broker, opened if necessary. @throws {ConnectionError} */
   async take(broker: Broker, target: Target): Promise<GroupStream> {
     let lanes = this.#streams.get(broker);
@@ -72,20 +78,22 @@ export class GroupStreams {
     return lanes[shard] ??= this.#shards++ % MAX_LANES;
   }
 
-  /** Ends stalled and idle streams. */
+  /** Ends stalled and idle streams, and those that no longer need a publish connection. */
   sweep(nowMs: number): void {
-    for (const stream of [...this.#unended]) {
+    for (const [stream, broker] of [...this.#unended]) {
+      if (stream.isOnStandIn && broker.pool("event").anyOpen) stream.channel.isSuperseded = true;
       stream.sweep(nowMs, stream.isTrusted ? STALL_MS.trusted : STALL_MS.suspect);
     }
   }
 
   async #open(broker: Broker, streams: BrokerStream): Promise<GroupStream> {
     try {
-      const link = await broker.pool("event").acquire();
+      const link = await broker.requestLink();
       const channel = await link.openChannel();
+      link.replenish();
       const { core } = this.#context;
       const stream = new GroupStream(core, link, channel, () => this.#unended.delete(stream));
-      this.#unended.add(stream);
+      this.#unended.set(stream, broker);
       return streams.open = stream;
     } finally {
       streams.opening = null;

@@ -31,6 +31,8 @@ const ANSWER_MS = 10_000;
 const OVERDUE_MS = { least: 1000, most: 8000 };
 /** A worker asks for as many records as arrive in this time, because their claims already run. */
 const DOWNLOAD_MS = 1000;
+/** A worker asks for this many bytes until a large response has shown the speed of its link. */
+const FIRST_BYTES = 128 * 1024;
 const OPERATION = "group.poll";
 
 export interface PollRequest {
@@ -46,8 +48,18 @@ export interface PollRequest {
   readonly maxAttempts?: number;
   /** Set if a worker polls, which must then report when each handler starts (spec/jobs.md §4). */
   readonly worker?:
-    | { readonly id: number; readonly free: number; readonly isQueue: boolean }
+    | {
+      readonly id: number;
+      readonly free: number;
+      readonly isQueue: boolean;
+      /** Set if the application makes this one poll, and expects all that it asks for. */
+      readonly isManual?: true;
+    }
     | undefined;
+  /** Whether to use the shared stream, which answers in order, even for a poll with a signal. */
+  readonly isPipelined?: boolean | undefined;
+  /** The bytes of records after which the broker should end its response. */
+  maxBytes?: number;
   /** Retry policy; defaults to the client's. */
   readonly policy?: ResolvedPolicy;
   /**
@@ -88,6 +100,8 @@ interface AwaitedPoll {
 export class Polls {
   /** Limits a worker's polls of a group whose records have arrived slowly. */
   readonly #maxRecords = new WeakMap<GroupScope, number>();
+  /** The groups that have had a response large enough to show that. */
+  readonly #measured = new WeakSet<GroupScope>();
   readonly #context: LeaderContext;
   readonly #settles: Settles;
   readonly #streams = new PollStreams();
@@ -112,6 +126,12 @@ export class Polls {
     this.#shared = shared;
   }
 
+  /** Whether round trips, rather than bandwidth, limit the polls of a shard. */
+  isDistant(scope: GroupScope, shard: number): boolean {
+    const isDistant = this.#shared.current({ scope, shard })?.progress.isDistant ?? false;
+    return isDistant && !this.#maxRecords.has(scope);
+  }
+
   /** Detects overdue polls, and ends unusable streams. */
   sweep(nowMs: number): void {
     for (const awaited of this.#awaited) {
@@ -130,8 +150,10 @@ export class Polls {
     const { scope, shard, policy } = request;
     const maxRecords = this.#maxRecords.get(scope) ?? Infinity;
     if (request.worker && maxRecords < request.maxRecords) request = { ...request, maxRecords };
+    const isFitted = request.worker !== undefined && !request.worker.isManual;
+    if (isFitted && !this.#measured.has(scope)) request.maxBytes = FIRST_BYTES;
     const isPlain = options.signal === undefined && options.timeoutMs === undefined;
-    const ready = isPlain ? await this.#askAtOnce(request) : null;
+    const ready = isPlain || request.isPipelined ? await this.#askAtOnce(request) : null;
     if (ready !== null) {
       core.counters.groups.polls++;
       core.counters.groups.claims += ready.records.length;
@@ -201,6 +223,10 @@ export class Polls {
 
   #fitToLink(scope: GroupScope, { records }: GroupRecordsMessage, { downloadMs }: Channel): void {
     if (records.length === 0) return;
+    if (!this.#measured.has(scope)) {
+      const bytes = records.reduce((sum, { payload }) => sum + payload.length, 0);
+      if (bytes >= FIRST_BYTES / 4) this.#measured.add(scope);
+    }
     if (downloadMs < DOWNLOAD_MS / 10) this.#maxRecords.delete(scope);
     else this.#maxRecords.set(scope, Math.ceil(records.length * DOWNLOAD_MS / downloadMs));
   }
@@ -327,6 +353,7 @@ function pollMessage(
     max_attempts: maxAttempts === Infinity ? undefined : Math.min(maxAttempts, 2 ** 32 - 1),
     worker: worker?.id,
     free: worker?.free,
+    max_bytes: request.maxBytes,
     queue: worker?.isQueue || undefined,
   } as GroupPollMessage;
 }

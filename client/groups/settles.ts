@@ -6,11 +6,12 @@ import { Call, type CallWork } from "../call/call.ts";
 import { checkTimeout } from "../call/call_guard.ts";
 import type { Broker } from "../connection/broker.ts";
 import { ClosedError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import { type LeaderContext, Redirect, sendToLeader } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
 import { groupResource } from "./group_scope.ts";
-import type { GroupAnswer, StreamRequest } from "./group_stream.ts";
+import type { GroupAnswer, GroupStream, StreamRequest } from "./group_stream.ts";
 import type { GroupStreams } from "./group_streams.ts";
 
 class SettleWork implements CallWork {
@@ -74,13 +75,25 @@ export class Settles {
     return new Call(new SettleWork(request), options, timeoutMs, clock.now(), this.#settled);
   }
 
-  send(call: SettleCall): void {
+  /** The stream that `send` would write a shard's request to at once, if any. */
+  streamOf(target: Pick<StreamRequest, "scope" | "shard">): GroupStream | null {
+    return this.#streams.current(target);
+  }
+
+  /** Sends a call's request. If an attempt on `streamOf` fails, the next waits for `turn`. */
+  send(call: SettleCall, turn?: Promise<void>): void {
     const { request } = call.work;
     const broker = this.#streams.brokerOf(request.scope, request.shard);
     const stream = broker && this.#streams.ready(broker, request);
     if (broker === null || stream === null) return this.#toLeader(call);
     call.attempts++;
-    const retry = (result: unknown): void => this.#toLeader(call, { broker, result });
+    const retry = (result: unknown): void => {
+      if (turn === undefined) return this.#toLeader(call, { broker, result });
+      // The failure of an earlier request costs this one no attempt.
+      const isOutOfTurn = result instanceof FelixError && result.detail?.reason === "out_of_turn";
+      if (isOutOfTurn) call.attempts--;
+      void turn.then(() => this.#toLeader(call, isOutOfTurn ? undefined : { broker, result }));
+    };
     try {
       stream.ask(request, call)
         .then((answer) => answer instanceof Redirect ? retry(answer) : call.succeed(answer), retry);

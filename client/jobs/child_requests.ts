@@ -267,7 +267,9 @@ export class Orphans {
   async #ask(parent: ParentPlace): Promise<string | undefined> {
     const [link, { shard, offset, origin }] = [linkTo(this.#link.jobs, parent), parent];
     const body = { offset: BigInt(offset), ...origin && { origin }, wait_ms: 0 };
-    const ask = () => link.ask(shard, "deno.job_get", body, { timeoutMs: PARENT_MS / 4 });
+    // A new stream and the request take a round trip each.
+    const timeoutMs = PARENT_MS / 4 + 2 * link.jobs.groups.context.brokers.entry.roundTripMs;
+    const ask = () => link.ask(shard, "deno.job_get", body, { timeoutMs });
     const isMissing = (error: unknown) =>
       error instanceof NotFoundError && error.detail?.reason !== "definition_refused";
     const { resource } = link.scope.route;

@@ -48,7 +48,7 @@ export async function claimJobs<Data, Result>(
   whole(visibilityMs, "visibilityMs", 1, JOB_LIMITS.timeMs, "queue.claim");
   const startedMs = monotonicMs();
   const [id] = crypto.getRandomValues(new Uint32Array(1));
-  const worker = { id: id!, free: max, isQueue: true };
+  const worker = { id: id!, free: max, isQueue: true, isManual: true } as const;
   const claims = await link.group.pollAs(worker, { ...rest, maxRecords: max, visibilityMs });
   const started = await Promise.allSettled(
     claims.map((claim) => start<Data, Result>(link, schema, claim as FelixClaim, visibilityMs)),

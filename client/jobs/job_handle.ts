@@ -170,7 +170,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   ): AsyncGenerator<JobInfo<Data, Result>> {
     this.#link.core.hooks.optionNames.check("job.follow", options, known.SIGNAL);
     const guard = new CallGuard("job.follow", options, Infinity);
-    const call = { signal: guard.signal, timeoutMs: FOLLOW_MS + 10_000 };
+    const call = { signal: guard.signal };
     try {
       const read = () => outlast(guard, () => this.#get({}, call), pauseAfter);
       // Only a full read has the job's data, which a replacement or a restart changes.

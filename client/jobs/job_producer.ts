@@ -1,5 +1,7 @@
-// Sends the jobs of one client to one shard. Only one request is in flight, and a retry reuses its
-// sequence number, so jobs arrive once and in order. Jobs added meanwhile share the next request.
+// Sends the jobs of one client to a shard, once and in order (spec/jobs.md §3). A retry keeps its
+// request's name and sequence number. Jobs that are added during a request share the next one. Only
+// at a distance does that start early: the broker then applies it after the previous one or not at
+// all, and it is retried only when all earlier requests have ended.
 
 import { JOB_LIMITS, type JobAddedMessage, type JobContent, type JobReceipt } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
@@ -13,7 +15,7 @@ import type { Groups } from "../groups/groups.ts";
 import { explainStrict, isStrict } from "./job_content.ts";
 import { microtask } from "../internal/microtask.ts";
 import { UPLOAD_BYTES } from "../connection/channel.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 
 /** Maximum bytes of jobs per request; a single job may be larger. */
@@ -22,6 +24,8 @@ const REQUEST_BYTES = 512 * 1024;
 const MAX_RETRY_MS = 45_000;
 /** How often the deadlines of calls are checked while a request takes long. */
 const SWEEP_MS = 1000;
+/** Maximum requests that start in one round trip. Twice as many may be in flight. */
+const PER_ROUND_TRIP = 16;
 
 /** Receives the outcome of the jobs of one add call. */
 export interface AddCall {
@@ -43,6 +47,25 @@ interface Batch {
   items: readonly Queued[];
   /** The request's call. While no attempt of it is in doubt, `items` may still change. */
   request: Call | null;
+}
+
+/** A producer as the broker knows it, which has one request in flight. */
+interface Identity {
+  name: string;
+  sequence: number;
+}
+
+/** Jobs that were taken from the queue together, until all have their outcome. */
+interface Flight {
+  readonly identity: Identity;
+  readonly bytes: number;
+  readonly startedMs: number;
+  /** The current request. */
+  batch: Batch | null;
+  /** How many requests were made. Only the first is sure to have all the jobs. */
+  requests: number;
+  /** Resolves when this flight and all earlier ones have ended. */
+  ended: Promise<void> | undefined;
 }
 
 interface Queued {
@@ -69,11 +92,15 @@ export class JobProducer {
   readonly #routing: StreamRouting;
   readonly #queue = new Deque<Queued>();
   readonly #running: Set<JobProducer>;
-  /** The batch in flight, and when `sweep` next checks deadlines. */
-  #batch: Batch | null = null;
+  /** Oldest first. */
+  readonly #flights: Flight[] = [];
+  readonly #freeIdentities: Identity[] = [];
+  /** When `sweep` next checks deadlines. */
   #sweepMs = 0;
-  #name = "";
-  #sequence = 0;
+  /** When the latest flight ended, how long it took, and how long after the one before it ended. */
+  #latest = { endedMs: -Infinity, tookMs: 0, gapMs: 0 };
+  #isScheduled = false;
+  #stopTimer: (() => void) | null = null;
 
   /**
    * Creates a producer for one shard. With an empty `scope.group`, retention does not wait for any
@@ -96,45 +123,102 @@ export class JobProducer {
   /** Queues job number `index` of a call. */
   push(job: JobContent, call: AddCall, index: number): void {
     this.#queue.push({ job, call, index });
-    if (this.#running.has(this)) return;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     this.#running.add(this);
-    microtask(() => void this.#run());
+    microtask(this.#pump);
   }
 
   /** Fails the calls whose deadline has passed, if a request is taking long. */
   sweep(nowMs: number): void {
-    if (this.#batch === null || nowMs < this.#sweepMs) return;
+    if (this.#flights.length === 0 || nowMs < this.#sweepMs) return;
     this.#sweepMs += SWEEP_MS;
-    for (const { call } of [...this.#batch.items, ...this.#queue]) {
+    const sent = this.#flights.flatMap(({ batch }) => batch?.items ?? []);
+    for (const { call } of [...sent, ...this.#queue]) {
       if (!call.isOver && nowMs >= call.deadlineMs) call.expire();
     }
   }
 
-  /** Whether the request in flight has jobs of `add`, and a broker may have applied it. */
+  /** Whether a request in flight has jobs of `add`, and a broker may have applied it. */
   isInDoubt(add: AddCall): boolean {
-    const { request, items } = this.#batch ?? {};
-    return Boolean(request?.inDoubt) && items!.some(({ call }) => call === add);
+    return this.#flights.some(({ batch }) =>
+      batch?.request?.inDoubt && batch.items.some(({ call }) => call === add)
+    );
   }
 
-  async #run(): Promise<void> {
-    for (let batch = this.#take(); batch.length > 0; batch = this.#take()) await this.#add(batch);
-    this.#batch = null;
-    this.#running.delete(this);
+  /** Starts the next flight if it is due. */
+  readonly #pump = (): void => {
+    this.#isScheduled = false;
+    this.#stopTimer?.();
+    this.#stopTimer = null;
+    while (this.#queue.size > 0) {
+      const delayMs = this.#delayMs();
+      if (delayMs === Infinity) return;
+      if (delayMs > 0) return void (this.#stopTimer = backgroundTimeout(this.#pump, delayMs));
+      this.#start(this.#take());
+    }
+    if (this.#flights.length === 0) this.#running.delete(this);
+  };
+
+  /** The time until another flight may start; `Infinity` if one has to end first. */
+  #delayMs(): number {
+    const last = this.#flights.at(-1);
+    if (last === undefined) return 0;
+    const stream = this.#groups.settles.streamOf({ scope: this.#scope, shard: this.#shard });
+    const request = last.requests === 1 && last.batch?.request;
+    if (!stream?.progress.isDistant || !request || !stream.mayFollow(request)) return Infinity;
+    // A request's time would run out while it waits behind an upload.
+    const bytes = this.#flights.reduce((sum, { bytes }) => sum + bytes, 0);
+    if (bytes >= UPLOAD_BYTES || this.#flights.length >= 2 * PER_ROUND_TRIP) return Infinity;
+    // The broker commits the requests in turn, so sending them faster would only queue them there.
+    const { roundTripMs } = stream.progress;
+    const commitMs = Math.min(this.#latest.tookMs - roundTripMs, this.#latest.gapMs);
+    return Math.ceil(
+      last.startedMs + Math.max(roundTripMs / PER_ROUND_TRIP, commitMs) - monotonicMs(),
+    );
+  }
+
+  #start(items: readonly Queued[]): void {
+    if (items.length === 0) return;
+    const flight: Flight = {
+      identity: this.#freeIdentities.pop() ?? { name: "", sequence: 0 },
+      bytes: items.reduce((sum, { job }) => sum + sizeOf(job), 0),
+      startedMs: this.#groups.context.core.clock.now(),
+      batch: null,
+      requests: 0,
+      ended: undefined,
+    };
+    const turn = this.#flights.at(-1)?.ended;
+    if (turn === undefined) this.#sweepMs = flight.startedMs + SWEEP_MS;
+    this.#flights.push(flight);
+    flight.ended = this.#run(flight, items, turn);
+  }
+
+  async #run(flight: Flight, items: readonly Queued[], turn?: Promise<void>): Promise<void> {
+    await this.#add(flight, items, turn);
+    if (turn !== undefined) await turn;
+    this.#flights.shift();
+    this.#freeIdentities.push(flight.identity);
+    const endedMs = this.#groups.context.core.clock.now();
+    const tookMs = endedMs - (flight.batch?.request?.sentMs ?? endedMs);
+    this.#latest = { endedMs, tookMs, gapMs: endedMs - this.#latest.endedMs };
+    this.#pump();
   }
 
   /**
    * Sends a batch. A rejected batch is bisected until only the calls that caused the rejection
-   * fail.
+   * fail. `turn` resolves when the earlier flights have ended, if there are any.
    */
-  async #add(items: readonly Queued[]): Promise<void> {
+  async #add(flight: Flight, items: readonly Queued[], turn?: Promise<void>): Promise<void> {
     const batch: Batch = { items: items.filter(isWanted), request: null };
     if (batch.items.length === 0) return;
-    this.#batch = batch;
-    this.#sweepMs = this.#groups.context.core.clock.now() + SWEEP_MS;
+    flight.batch = batch;
+    flight.requests++;
     try {
-      const { jobs: receipts, log_id } = await this.#send(batch);
+      const { jobs: receipts, log_id } = await this.#send(batch, flight.identity, turn);
       batch.items.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
     } catch (error) {
+      if (turn !== undefined) await turn;
       const calls = [...new Set(batch.items.map(({ call }) => call))];
       // Do not send jobs that may have been added: a new sequence number would add them again.
       const isRefused = !batch.request?.inDoubt;
@@ -142,14 +226,14 @@ export class JobProducer {
         // A request has the client's default timeout, but some calls may have longer.
         const soonMs = monotonicMs() + SWEEP_MS;
         for (const call of calls) if (call.deadlineMs < soonMs) call.fail(error);
-        return await this.#add(batch.items);
+        return await this.#add(flight, batch.items);
       }
       if (calls.length === 1 || !isRefused || !mayConcernOneCall(error)) {
         return calls.forEach((call) => call.fail(error));
       }
       const middle = batch.items.findIndex(({ call }) => call === calls[calls.length >> 1]);
-      await this.#add(batch.items.slice(0, middle));
-      await this.#add(batch.items.slice(middle));
+      await this.#add(flight, batch.items.slice(0, middle));
+      await this.#add(flight, batch.items.slice(middle));
     }
   }
 
@@ -173,15 +257,16 @@ export class JobProducer {
   }
 
   /** Sends one request. */
-  async #send(batch: Batch): Promise<JobAddedMessage> {
+  async #send(batch: Batch, identity: Identity, turn?: Promise<void>): Promise<JobAddedMessage> {
     const { operation } = batch.items[0]!.call;
-    const [scope, shard, sequence] = [this.#scope, this.#shard, this.#sequence++ % 2 ** 32];
-    const producer = this.#name = sequence === 0 ? randomName() : this.#name;
+    const [scope, shard, sequence] = [this.#scope, this.#shard, identity.sequence++ % 2 ** 32];
+    const producer = identity.name = sequence === 0 ? randomName() : identity.name;
     const { group, ...fields } = groupFields(scope, shard);
     const { settles } = this.#groups;
     const { shards, mapping } = this.#routing;
     const routing = mapping === "jumpHash" && { routing: "jump_hash" as const };
     const about = { operation, resource: groupResource(scope, shard) };
+    let follows = turn !== undefined;
     const request: StreamRequest = {
       operation,
       scope,
@@ -202,15 +287,26 @@ export class JobProducer {
         const sent = isTimed && { sent_ms: BigInt(Math.ceil(brokerMs)) };
         const body = { request_id, producer, sequence, jobs, shards, ...routing, ...sent };
         const type = jobs.some(isStrict) ? "deno.job_add_strict" : "deno.job_add";
-        return { type, ...fields, ...group !== "" && { group }, ...body };
+        return {
+          type,
+          ...fields,
+          ...group !== "" && { group },
+          ...body,
+          ...follows && { follows },
+        };
       },
     };
-    if (!scope.route.ownersLoaded && batch.items.some(({ job }) => sizeOf(job) >= UPLOAD_BYTES)) {
+    const isRouted = follows || scope.route.ownersLoaded;
+    if (!isRouted && batch.items.some(({ job }) => sizeOf(job) >= UPLOAD_BYTES)) {
       // Find the leader first, because a redirect would repeat the upload.
       await this.#groups.context.routes.prepare(scope.route, false);
     }
     const call = batch.request = settles.begin(request, {}, MAX_RETRY_MS);
-    settles.send(call);
+    // Only a repeat can add a job twice, so the first attempt has as long as its callers wait.
+    const untilMs = batch.items.reduce((last, { call }) => Math.max(last, call.deadlineMs), 0);
+    call.inFlightUntilMs = () => call.inDoubt === 1 ? untilMs : 0;
+    settles.send(call, turn);
+    follows = false;
     try {
       const added = await call.promise as JobAddedMessage;
       if (added.jobs.length === batch.items.length) return added;

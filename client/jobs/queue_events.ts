@@ -9,8 +9,6 @@ import { pauseAfter, type QueueLink } from "./queue_link.ts";
 import type { QueueEvent, QueueEvents } from "./queue_types.ts";
 
 const WAIT_MS = 5000;
-/** Time allowed for a response beyond the requested wait. */
-const ANSWER_MS = 10_000;
 
 /** Subscribes to a queue's events; resolves once every shard is recording state changes. */
 export async function followQueue(link: QueueLink, signal?: AbortSignal): Promise<QueueEvents> {
@@ -66,8 +64,7 @@ async function read(
   after: string,
   signal: AbortSignal,
 ): Promise<QueueEventPageMessage> {
-  const options = { signal, timeoutMs: WAIT_MS + ANSWER_MS };
-  const ask = () => link.ask(shard, "deno.queue_events", { after, wait_ms: WAIT_MS }, options);
+  const ask = () => link.ask(shard, "deno.queue_events", { after, wait_ms: WAIT_MS }, { signal });
   return await guarded(
     "queue.events",
     { signal },

@@ -98,6 +98,7 @@ export class QueueLink implements WaitLink {
       answers: [ANSWERS[type][0] as typeof ANSWERS[T][0]],
       effect: ANSWERS[type][1],
       stopWaiting,
+      waitMs: (body as { wait_ms?: number }).wait_ms,
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;

@@ -16,8 +16,6 @@ const SHARED_FROM = 32;
 /** Maximum requests in flight, because each occupies a stream; further requests are queued. */
 const MAX_REQUESTS = 256;
 const WAIT_MS = { alone: 5000, crowded: 200 };
-/** Time allowed for a response beyond the wait that the request asked for. */
-const ANSWER_MS = 10_000;
 /**
  * How long each job is waited for with its own request after a broker has rejected a batched wait
  * as `unsupported`.
@@ -105,8 +103,8 @@ export class ResultWaits {
     job: JobReference,
     signal: AbortSignal,
   ): Promise<JobEntry | undefined> {
-    const { jobs } = await this.#inTurn((wait_ms, timeoutMs) =>
-      link.waitForOne(shard, { ...job, wait_ms }, { signal, timeoutMs })
+    const { jobs } = await this.#inTurn((wait_ms) =>
+      link.waitForOne(shard, { ...job, wait_ms }, { signal })
     );
     return jobs[0];
   }
@@ -140,11 +138,11 @@ export class ResultWaits {
     const sent = batch.toSorted((one, other) => +("offset" in other.job) - +("offset" in one.job));
     waits.requests++;
     try {
-      const { ended, jobs, unknown } = await this.#inTurn((wait_ms, timeoutMs) =>
+      const { ended, jobs, unknown } = await this.#inTurn((wait_ms) =>
         link.waitForAny(
           shard,
           { offsets, ids, nonces, wait_ms, ...log },
-          { timeoutMs },
+          {},
           partial?.signal,
         )
       );
@@ -169,13 +167,13 @@ export class ResultWaits {
 
   /** Runs `ask` once fewer than `MAX_REQUESTS` of these long polls are in flight. */
   async #inTurn<Answer>(
-    ask: (waitMs: number, timeoutMs: number) => Promise<Answer>,
+    ask: (waitMs: number) => Promise<Answer>,
   ): Promise<Answer> {
     if (this.#requests < MAX_REQUESTS) this.#requests++;
     else await new Promise<void>((resolve) => this.#turns.push(resolve));
     try {
       const waitMs = this.#requests > MAX_REQUESTS / 2 ? WAIT_MS.crowded : WAIT_MS.alone;
-      return await ask(waitMs, waitMs + ANSWER_MS);
+      return await ask(waitMs);
     } finally {
       if (this.#turns.size > 0) this.#turns.shift()!();
       else this.#requests--;

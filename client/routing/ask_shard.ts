@@ -1,5 +1,5 @@
-// Infrequent requests to a shard's leader. Each uses its own stream; one whose effect is `once` is
-// not resent while it is in doubt.
+// Infrequent requests to a shard's leader. Each has a stream to itself; one whose effect is `once`
+// is not resent while it is in doubt.
 
 import type { Message } from "@felix/wire";
 import { Call, type CallWork } from "../call/call.ts";
@@ -16,6 +16,9 @@ import type { CallOptions } from "../types.ts";
 import { Redirect, sendToLeader } from "./ask_leader.ts";
 import type { LeaderContext } from "./ask_leader.ts";
 import type { Route } from "./route.ts";
+
+/** Silence after which a long poll fails, beyond its own wait. */
+const ANSWER_MS = 10_000;
 
 /** The fields common to all shard requests. */
 export interface ShardFields {
@@ -38,6 +41,8 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly effect: Effect;
   /** Makes the broker answer a long poll immediately. */
   readonly stopWaiting?: AbortSignal | undefined;
+  /** How long the broker may hold a long poll. Without `timeoutMs`, only silence ends the call. */
+  readonly waitMs?: number | undefined;
   message(fields: ShardFields): Message;
 }
 
@@ -74,7 +79,7 @@ export async function askShard<T extends Message["type"]>(
   const call = new Call<CallWork, Answered<T>>(
     { operation, resource, effect, ...keeps },
     options,
-    core.settings.requestTimeoutMs,
+    request.waitMs ? request.waitMs + ANSWER_MS : core.settings.requestTimeoutMs,
     core.clock.now(),
     (call) => core.calls.delete(call),
   );
@@ -90,7 +95,7 @@ async function askBroker<T extends Message["type"]>(
   call: Call,
 ): Promise<Answered<T> | Redirect> {
   const about = { operation: call.operation, resource: call.resource, attempts: call.attempts };
-  const link = await broker.pool("event").acquire();
+  const link = await broker.requestLink();
   const context = { ...about, broker: link.broker };
   const needed = [request.feature, ...request.alsoNeeds ?? []];
   const feature = needed.find((name) => !serves(link.negotiated!, name));
@@ -108,6 +113,7 @@ async function askBroker<T extends Message["type"]>(
     throw new ClosedError({ message: "the call has ended", ...context });
   }
   call.sent();
+  if (request.waitMs) call.inFlightUntilMs = () => channel.progressMs + ANSWER_MS;
   const asked = exchange(channel, message, about, request.stopWaiting);
   if (request.stopWaiting?.aborted) void channel.finish();
   const answer = await asked.catch((error: unknown) => {
@@ -115,12 +121,14 @@ async function askBroker<T extends Message["type"]>(
     throw error;
   });
   if (answer.type === "not_leader" || answer.type === "subscribe_cursor_error") call.notApplied();
-  void channel.finish();
+  const wanted = (message as { request_id?: bigint }).request_id;
+  const isAnswer = (request.answers as readonly string[]).includes(answer.type) &&
+    "request_id" in answer && answer.request_id === wanted;
+  if (isAnswer || answer.type === "not_leader") link.giveBack(channel);
+  else void channel.finish();
   if (answer.type === "not_leader") return new Redirect(answer);
   if (answer.type === "subscribe_cursor_error") throw cursorError(answer, context);
-  const wanted = (message as { request_id?: bigint }).request_id;
-  const isAnswer = (request.answers as readonly string[]).includes(answer.type);
-  if (isAnswer && "request_id" in answer && answer.request_id === wanted) {
+  if (isAnswer) {
     return { answer: answer as ShardAnswer<T>, broker: link.broker, attempts: about.attempts };
   }
   throw new ProtocolError({ message: `answered with another ${answer.type}`, ...context });

@@ -16,6 +16,8 @@ import { Route } from "./route.ts";
 
 /** How long a publish or cache request waits for a route lookup. */
 const LOOK_UP_MS = 2000;
+/** The round trips that a lookup may take beyond that: a dial, a new stream and the query. */
+const LOOK_UP_ROUND_TRIPS = 6;
 /** Minimum interval between owner lookups for one resource. */
 const ASK_AGAIN_MS = 5000;
 /**
@@ -183,7 +185,8 @@ export class Routes {
   }
 
   async #load(route: Route): Promise<void> {
-    const guard = new CallGuard("routing", {}, LOOK_UP_MS);
+    const travelMs = LOOK_UP_ROUND_TRIPS * this.#brokers.entry.roundTripMs;
+    const guard = new CallGuard("routing", {}, LOOK_UP_MS + travelMs);
     try {
       await guard.wait(this.#brokers.reach());
       await Promise.all([

@@ -6,7 +6,7 @@ import type { ProbeRoutes, RequestActions } from "@felix/service";
 import { SimulatedDisk } from "@felix/storage";
 import type { Transport } from "@felix/transport";
 import { createCertificateAuthority } from "@felix/transport/certificates";
-import { type MemoryHost, MemoryNetwork } from "@felix/transport/memory";
+import { type MemoryHost, MemoryLink, MemoryNetwork } from "@felix/transport/memory";
 import type { CatalogFile } from "../../broker/catalog/catalog_file.ts";
 import { loadConfig, type LoadedConfig } from "../../broker/config/load.ts";
 import { signDevelopmentToken } from "../../broker/dev/development_token.ts";
@@ -25,11 +25,25 @@ const KEY_SET = {
   keys: [{ kty: "OKP", kid: KEY_ID, alg: "EdDSA", use: "sig", crv: "Ed25519", x }],
 };
 
+/** The path between a distant client and the broker. */
+export class Path {
+  readonly up: MemoryLink | undefined;
+  readonly down: MemoryLink | undefined;
+
+  /** Without `bitsPerSecond`, the bandwidth is unlimited. */
+  constructor(readonly roundTripMs: number, bitsPerSecond?: number) {
+    if (bitsPerSecond === undefined) return;
+    [this.up, this.down] = [new MemoryLink(bitsPerSecond), new MemoryLink(bitsPerSecond)];
+  }
+}
+
 /** A process on the in-memory network. */
 class Host implements MemoryHost {
   readonly address = "127.0.0.1";
   isDead = false;
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
+
+  constructor(readonly path?: Path) {}
 
   nowMs(): number {
     return performance.now();
@@ -45,7 +59,12 @@ class Host implements MemoryHost {
   }
 
   latencyMs(to: MemoryHost): number | null {
-    return this.isDead || (to as Host).isDead ? null : 0;
+    const { isDead, path = this.path } = to as Host;
+    return this.isDead || isDead ? null : (path?.roundTripMs ?? 0) / 2;
+  }
+
+  linkTo(to: MemoryHost): MemoryLink | undefined {
+    return this.path?.up ?? (to as Host).path?.down;
   }
 
   die(): void {
@@ -59,9 +78,16 @@ export class MemoryMachine {
   readonly network = new MemoryNetwork();
   disk = new SimulatedDisk();
   readonly ca: string = CERTIFICATE.cert;
-  readonly #clients = new Host();
+  readonly #clients: Host[] = [];
   /** The transport with which clients reach the broker. */
-  readonly transport: Transport = this.network.transport(this.#clients);
+  readonly transport: Transport = this.transportOver();
+
+  /** The transport of a new client host at the end of `path`. */
+  transportOver(path?: Path): Transport {
+    const host = new Host(path);
+    this.#clients.push(host);
+    return this.network.transport(host);
+  }
 
   /** A token that the broker accepts. */
   sign(request: DevelopmentTokenRequest): Promise<string> {
@@ -70,7 +96,7 @@ export class MemoryMachine {
 
   /** Ends the timers of the clients' connections. */
   close(): void {
-    this.#clients.die();
+    for (const host of this.#clients) host.die();
   }
 }
 

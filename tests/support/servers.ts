@@ -15,7 +15,7 @@ import {
   writeCatalog,
 } from "../../broker/dev/state.ts";
 import { provideCertificates } from "./certificates.ts";
-import type { MemoryBroker, MemoryMachine } from "./memory_broker.ts";
+import type { MemoryBroker, MemoryMachine, Path } from "./memory_broker.ts";
 import { IN_MEMORY } from "./permissions.ts";
 import { cleanEnvironment, ServerFailed, ServerProcess } from "./server_process.ts";
 import { type TemporaryFolder, temporaryFolder } from "./temporary_folder.ts";
@@ -173,6 +173,11 @@ export class DevBroker implements AsyncDisposable {
   /** The in-memory transport that reaches the broker; `undefined` for a real process. */
   get transport(): Transport | undefined {
     return this.#machine?.transport;
+  }
+
+  /** The transport of a client at the end of `path`. The broker must run in memory. */
+  transportOver(path: Path): Transport {
+    return this.#machine!.transportOver(path);
   }
 
   get port(): number {

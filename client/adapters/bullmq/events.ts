@@ -15,7 +15,7 @@ const MAX_SEEN = 100_000;
 const MAX_ENDED = 1000;
 /** How long to wait for the result of a job that is reported as completed. */
 const RESULT_MS = 1000;
-const ANSWER_MS = 10_000;
+const MAX_WAIT_MS = 10_000;
 
 /** An event's name and members. */
 type Event = readonly [name: string, members?: Record<string, unknown>];
@@ -64,7 +64,8 @@ export class Events {
   async read(waitMs: number): Promise<RawEvent[]> {
     const { signal } = this.#stop;
     try {
-      const read = () => this.#read(Math.min(Math.ceil(waitMs) || ANSWER_MS, ANSWER_MS), signal);
+      const read = () =>
+        this.#read(Math.min(Math.ceil(waitMs) || MAX_WAIT_MS, MAX_WAIT_MS), signal);
       const events = await guarded(
         "queue.events",
         { signal },
@@ -85,17 +86,19 @@ export class Events {
 
   async #read(wait_ms: number, signal: AbortSignal): Promise<Event[]> {
     const [queue, after] = [this.#queue, await this.start()];
-    const options = { signal, timeoutMs: wait_ms + ANSWER_MS };
-    const page = await queue.ask("deno.queue_events", { after, wait_ms }, options);
+    const page = await queue.ask("deno.queue_events", { after, wait_ms }, { signal });
     const keyOf = ({ offset, id }: JobChange) => offset ?? id;
     const jobs = [...new Map(page.events.map((change) => [keyOf(change), change])).values()];
     const done = new Set(page.events.filter(({ state }) => state === "completed").map(keyOf));
     const lookUp = async (job: JobChange) =>
       [keyOf(job), await this.#lookUp(job, done.has(keyOf(job)))] as const;
-    const entries = new Map(await mapBounded(jobs, lookUp));
-    const missed = page.gap ? await this.#missed() : [];
     const someEnded = page.events.some(({ state }) => state === "completed" || state === "dead");
-    const counts = someEnded ? await queue.ask("deno.queue_describe", {}) : null;
+    const [found, missed, counts] = await Promise.all([
+      mapBounded(jobs, lookUp),
+      page.gap ? this.#missed() : [],
+      someEnded ? queue.ask("deno.queue_describe", {}) : null,
+    ]);
+    const entries = new Map(found);
     // Nothing changes before here, so a read that fails can be repeated.
     this.#cursor = Promise.resolve(page.next);
     if (page.gap) this.#seen.clear();

@@ -44,6 +44,8 @@ export interface WorkerSource {
     signal: AbortSignal,
     overdue: () => void,
   ): Promise<readonly HeldClaim[]>;
+  /** Whether round trips, rather than bandwidth, limit the polls of a shard. */
+  isDistant?(shard: number): boolean;
   /** Called, at most once, when the worker receives no records because of the tenant's quota. */
   overQuota?(error: OverloadedError): void;
   ended(worker: GroupWorker): void;
@@ -184,8 +186,8 @@ export class ClaimWorker implements GroupWorker {
     }
   }
 
-  #failed(plan: WorkerPlan, shard: number, error: unknown): void {
-    const continues = plan.failed(shard, error, monotonicMs(), this.#source.random());
+  #failed(plan: WorkerPlan, shard: number, error: unknown, asked?: number): void {
+    const continues = plan.failed(shard, error, monotonicMs(), this.#source.random(), asked);
     if (!continues && this.#stopping === null) this.#giveUp(error);
     if (error instanceof OverloadedError && error.reason === "tenant_quota") {
       if (!this.#hasReportedQuota) this.#source.overQuota?.(error);
@@ -194,12 +196,14 @@ export class ClaimWorker implements GroupWorker {
   }
 
   async #poll(plan: WorkerPlan, order: PollOrder): Promise<void> {
-    const { shard } = order;
+    const { shard, maxRecords } = order;
     const { signal } = this.#polling;
     let late = false;
     const overdue = (): void => {
+      // A poll that falls back to a stream of its own can become overdue twice.
+      if (late) return;
       late = true;
-      plan.overdue(shard);
+      plan.overdue(shard, maxRecords);
       this.#pump();
     };
     try {
@@ -207,13 +211,14 @@ export class ClaimWorker implements GroupWorker {
       plan.isLimited = claims[0]?.isLimited ?? plan.isLimited;
       const nowMs = monotonicMs();
       const fresh = claims.filter((claim) => this.#receive(claim, nowMs)).length;
+      const isDistant = this.#source.isDistant?.(shard);
       if (late) plan.arrivedLate(shard, fresh);
-      else if (plan.answered(shard, fresh)) this.#reconnects++;
+      else if (plan.answered(shard, fresh, maxRecords, isDistant)) this.#reconnects++;
       if (this.#stopping !== null) this.#returnWaiting(plan);
       else if (fresh >= MANY_RECORDS && fresh > this.#settings.concurrency) this.#sendPollsFirst();
     } catch (error) {
       // Ignore the failure of an overdue poll: another poll has already replaced it.
-      if (!late) this.#failed(plan, shard, error);
+      if (!late) this.#failed(plan, shard, error, maxRecords);
     }
     this.#pump();
   }

@@ -21,6 +21,8 @@ const MAX_SETTLING = 1024;
 const AHEAD_MS = 50;
 /** Weight of the latest sample in the moving average of handler durations. */
 const MEAN_WEIGHT = 1 / 16;
+/** A pipelined poll asks for at least this part of the capacity, which bounds their number. */
+const MIN_PIPELINED_SHARE = 1 / 16;
 const NO_POLLS: readonly PollOrder[] = [];
 /** Backoff of a shard after a failed poll. */
 const BACKOFF: ResolvedPolicy = {
@@ -40,11 +42,17 @@ export interface PollOrder {
    * use.
    */
   readonly mayWait: boolean;
+  /** Set if further polls may follow before the response; all must be answered in order. */
+  readonly isPipelined?: true;
 }
 
 interface ShardPlan {
-  /** Records requested by the poll in flight; 0 if there is none. */
+  /** Records requested by the polls in flight; 0 if there is none. */
   asked: number;
+  /** Whether the polls in flight are pipelined. */
+  isPipelined: boolean;
+  /** Whether the shard's broker is distant, and the last poll got all that it asked for. */
+  mayPipeline: boolean;
   /** Records that are waiting or being handled. */
   held: number;
   /** Whether the last poll returned records. */
@@ -85,6 +93,8 @@ export class WorkerPlan {
     this.#fixedPrefetch = prefetch;
     this.#shards = new Map(shards.map((shard) => [shard, {
       asked: 0,
+      isPipelined: false,
+      mayPipeline: false,
       held: 0,
       busy: false,
       failures: 0,
@@ -127,7 +137,7 @@ export class WorkerPlan {
     for (const plan of this.#shards.values()) {
       held += plan.held;
       if (plan.busy) promised += plan.asked;
-      if (plan.asked > 0 || nowMs < plan.dueMs) continue;
+      if (!isDue(plan, nowMs)) continue;
       due++;
       if (plan.busy) busy++;
     }
@@ -138,15 +148,20 @@ export class WorkerPlan {
     if (due === 0 || capacity <= 0 || mayGather) return NO_POLLS;
     const orders: PollOrder[] = [];
     for (const [shard, plan] of this.#shards) {
-      if (plan.asked > 0 || nowMs < plan.dueMs) continue;
+      if (!isDue(plan, nowMs)) continue;
       // Shards with a backlog divide the worker's free capacity among them. An idle shard's poll is
       // usually empty, so what it requests is not deducted from that capacity.
       const share = plan.busy ? (capacity - promised) / busy-- : capacity / size;
       if (share <= 0) continue;
-      const maxRecords = plan.asked = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
+      if (plan.asked > 0 && share < MIN_PIPELINED_SHARE * (this.#concurrency + prefetch)) continue;
+      const maxRecords = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
+      plan.asked += maxRecords;
+      plan.isPipelined = plan.mayPipeline;
       const free = Math.max(0, this.#concurrency - held - (plan.busy ? promised : 0));
       if (plan.busy) promised += maxRecords;
-      orders.push({ shard, maxRecords, free, mayWait: size === 1 || !plan.busy });
+      if (plan.isPipelined) {
+        orders.push({ shard, maxRecords, free, mayWait: false, isPipelined: true });
+      } else orders.push({ shard, maxRecords, free, mayWait: size === 1 || !plan.busy });
     }
     for (const { shard } of size === 1 ? NO_POLLS : orders) {
       const plan = this.#shards.get(shard)!;
@@ -156,11 +171,14 @@ export class WorkerPlan {
     return orders;
   }
 
-  /** Records a response with `records` new records. True if the previous poll had failed. */
-  answered(shard: number, records: number): boolean {
-    const plan = this.#shards.get(shard)!;
+  /**
+   * Records a response with `records` new records to a poll for `asked`, by default the only one.
+   * True if the previous poll had failed.
+   */
+  answered(shard: number, records: number, asked?: number, isDistant = false): boolean {
+    const plan = this.#endPoll(shard, asked);
     const recovered = plan.failures > 0;
-    plan.asked = 0;
+    plan.mayPipeline = isDistant && records === asked && this.#concurrency > 1;
     plan.held += records;
     plan.busy = records > 0;
     plan.failures = 0;
@@ -169,10 +187,8 @@ export class WorkerPlan {
   }
 
   /** Records that a poll is overdue, so that another may replace it at once. */
-  overdue(shard: number): void {
-    const plan = this.#shards.get(shard)!;
-    plan.asked = 0;
-    plan.busy = false;
+  overdue(shard: number, asked?: number): void {
+    const plan = this.#endPoll(shard, asked);
     plan.failures++;
   }
 
@@ -182,10 +198,8 @@ export class WorkerPlan {
   }
 
   /** Records a failed poll; false if the failure is permanent. */
-  failed(shard: number, error: unknown, nowMs: number, random: number): boolean {
-    const plan = this.#shards.get(shard)!;
-    plan.asked = 0;
-    plan.busy = false;
+  failed(shard: number, error: unknown, nowMs: number, random: number, asked?: number): boolean {
+    const plan = this.#endPoll(shard, asked);
     plan.dueMs = nowMs + backoffDelayMs(BACKOFF, plan.failures, random);
     plan.failures++;
     if (!(error instanceof NotFoundError)) {
@@ -194,6 +208,13 @@ export class WorkerPlan {
     }
     if (plan.missingSinceMs === 0) plan.missingSinceMs = nowMs;
     return nowMs - plan.missingSinceMs < NOT_FOUND_RETRY_MS;
+  }
+
+  #endPoll(shard: number, asked: number | undefined): ShardPlan {
+    const plan = this.#shards.get(shard)!;
+    plan.asked -= asked ?? plan.asked;
+    plan.busy = plan.mayPipeline = false;
+    return plan;
   }
 
   /** Records that the worker no longer holds one of this shard's records. */
@@ -213,6 +234,10 @@ export class WorkerPlan {
     const fitting = Math.floor(this.#concurrency * AHEAD_MS / this.#meanMs);
     return Math.min(fitting, this.#streak, MAX_PREFETCH);
   }
+}
+
+function isDue(plan: ShardPlan, nowMs: number): boolean {
+  return nowMs >= plan.dueMs && (plan.asked === 0 || plan.isPipelined && plan.mayPipeline);
 }
 
 /** Whether the failure of a poll is transient. */

@@ -63,6 +63,24 @@ export interface ChildrenCall {
   /** The children's queue. */
   readonly link: QueueLink;
   readonly items: readonly unknown[];
+  /** A `lookUp` that has begun early; it resolves to `undefined` if it fails. */
+  readonly ahead?: Promise<PlanFacts | undefined> | undefined;
+}
+
+/** What the plan of a call's children needs from brokers. */
+export interface PlanFacts {
+  readonly shardCount: number;
+  /** When the parent was added. */
+  readonly addedMs: bigint | undefined;
+}
+
+/** Fetches the facts for children in the queue of `link`. */
+export async function lookUp(link: QueueLink, parent: ChildrenCall["parent"]): Promise<PlanFacts> {
+  const [shardCount, entry] = await Promise.all([
+    link.jobs.currentShardCount(link.scope.route),
+    entryOf(parent),
+  ]);
+  return { shardCount, addedMs: entry?.added_ms };
 }
 
 /** The entry for the outcome of a `children` call, and when its children brought that about. */
@@ -141,7 +159,8 @@ export async function releaseChildren({ name, store, link }: ChildrenCall): Prom
   if (store.first(name, "released") !== undefined) return;
   await store.commit();
   await store.retrying(() => holdChildren(link, store.first(name, "planned")!.children!, null));
-  await store.save({ kind: "released", name });
+  // A run that does not find this entry only releases them again.
+  store.note({ kind: "released", name });
 }
 
 /** The names and children of a job's calls whose ids are still reserved. */
@@ -239,12 +258,10 @@ async function cancellingIfLost<Result>(
 
 async function plan(call: ChildrenCall, jobs: readonly RoutedJob[]): Promise<ChildSet> {
   const { link, items, parent } = call;
-  const { jobs: all, scope: { route } } = link;
+  const { route } = link.scope;
   const [owner, digest] = [ownerOf(parent.link.scope.route), digestOf(items)];
-  const [shardCount, nonce] = await Promise.all([
-    all.currentShardCount(route),
-    nonceOf(call, owner, digest),
-  ]);
+  const { shardCount, addedMs } = await call.ahead ?? await lookUp(link, parent);
+  const nonce = nonceOf(call, owner, digest, addedMs);
   const first = parseInt(digestOf([nonce]).slice(8), 16);
   const shards = jobs.map(({ to }, index) =>
     isBytes(to) ? route.shardOf(to) ?? 0 : (first + index) % shardCount
@@ -257,10 +274,14 @@ async function plan(call: ChildrenCall, jobs: readonly RoutedJob[]): Promise<Chi
  * The shared part of the children's ids. It is deterministic, so a restored parent finds the same
  * children. It changes if the parent restarts, its queue is recreated, or its group seeks.
  */
-async function nonceOf({ name, parent, store }: ChildrenCall, owner: string, digest: string) {
+function nonceOf(
+  { name, parent, store }: ChildrenCall,
+  owner: string,
+  digest: string,
+  addedMs: bigint | undefined,
+): string {
   const { shard, offset } = parent.job.claim;
-  const addedMs = store.epoch === undefined ? undefined : (await entryOf(parent))?.added_ms;
-  if (addedMs === undefined) return randomName();
+  if (store.epoch === undefined || addedMs === undefined) return randomName();
   const place = [owner, parent.link.scope.group, store.epoch, shard, offset];
   // Each rerun of the call gets new children.
   const rerun = store.first(name, "forgotten");

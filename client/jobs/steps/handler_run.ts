@@ -462,7 +462,10 @@ export class HandlerRun {
       // If the ack is lost, the next run must not take released children for missing ones.
       const open = isComplete(this.#ending!) ? openChildren(store) : [];
       for (const [name] of open) store.note({ kind: "released", name });
-      if (store.interruption === undefined) await store.commit();
+      // The ack makes it pointless to store that children with stored results were released.
+      const isPointless = this.#ending!.kind === "returned" && open.length === 0 &&
+        store.hasNotedOnly("released");
+      if (store.interruption === undefined && !isPointless) await store.commit();
       unneeded = open;
     } catch (error) {
       if (this.#ending!.kind === "parked" && error !== store.overtaken) {

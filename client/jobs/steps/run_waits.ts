@@ -71,11 +71,17 @@ export async function runChildren<Input, Result>(
   const { store, order, job, worker: { link: own } } = run;
   const isValid = typeof queue?.childJobs === "function" && Array.isArray(items);
   refuse(isValid ? null : "children needs a name, a queue and an array", "job.children");
+  // A job without stored steps will have to plan its children, so look ahead during the load.
+  const isNew = !store.isLoaded && !job.claim.hasSteps && items.length > 0;
+  const parent = { link: own, job };
+  const ahead = isNew
+    ? queue.link().then((link) => children.lookUp(link, parent)).catch(() => undefined)
+    : undefined;
   return await run.call<Result[]>(name, "planned", async (call) => {
     const stored = store.first(name, "results") ?? store.current(name, "failed")[0];
     const prepare = async () => {
       const link = await store.retrying(() => queue.link());
-      const made = { name, parent: { link: own, job }, store, link, items };
+      const made = { name, parent, store, link, items, ahead };
       return { made, planned: children.plannedChildren(made) };
     };
     if (stored !== undefined) {

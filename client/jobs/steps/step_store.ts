@@ -157,6 +157,11 @@ export class StepStore {
     return this.#loaded !== undefined;
   }
 
+  /** Whether all entries that wait for a `commit` are of this kind. */
+  hasNotedOnly(kind: Kind): boolean {
+    return this.#noted.size > 0 && [...this.#noted.keys()].every((entry) => entry.kind === kind);
+  }
+
   /** The names of all calls that have entries. Needs `load`. */
   get names(): Iterable<string> {
     return this.#entries.keys();
