@@ -6,7 +6,7 @@ import { assertEquals, assertLess, assertRejects } from "@std/assert";
 import { addUnchecked, linksOf } from "../support/client_internals.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { Path } from "../support/memory_broker.ts";
-import { IN_MEMORY } from "../support/permissions.ts";
+import { testInMemory } from "../support/permissions.ts";
 import { poll, sleep, within } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -19,7 +19,7 @@ interface Scene {
 }
 
 function test(name: string, run: (scene: Scene) => Promise<void>): void {
-  Deno.test(`at a distance, ${name}`, { ignore: !IN_MEMORY }, async () => {
+  testInMemory(`at a distance, ${name}`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using near = await connectTo(broker);
     await using clients = new AsyncDisposableStack();

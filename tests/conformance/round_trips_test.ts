@@ -8,7 +8,7 @@ import { bullmqBackend } from "@felix/client/bullmq";
 import type { Backend } from "../support/client_internals.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { Path } from "../support/memory_broker.ts";
-import { IN_MEMORY } from "../support/permissions.ts";
+import { testInMemory } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -210,8 +210,10 @@ const ROWS: Readonly<Record<string, Row>> = {
     12,
     after(
       once(({ client, queue }) => {
-        client.queue("children").work(() => 1);
-        queue.work((job) => job.children("all", client.queue("children"), [1]));
+        // A job that becomes ready between two long polls takes up to one round trip more.
+        const options = { waitMs: 10_000 };
+        client.queue("children").work(() => 1, options);
+        queue.work((job) => job.children("all", client.queue("children"), [1]), options);
       }),
       async (_, { queue }) => assertEquals(await (await queue.add(1)).result(), [1]),
     ),
@@ -227,7 +229,7 @@ async function count(run: Run): Promise<number> {
   return Math.round(2 * (performance.now() - startMs) / ROUND_TRIP_MS) / 2;
 }
 
-Deno.test("round trips of each operation, cold and warm", { ignore: !IN_MEMORY }, async () => {
+testInMemory("round trips of each operation, cold and warm", async () => {
   const streams = ["log", "jobs", "children"].map((name) => ({ name, shards: 1, durable: true }));
   const caches = [{ name: "values", shards: 1 }];
   const namespaces = Object.keys(ROWS).map((_, at) => ({ name: `n${at}`, streams, caches }));
@@ -256,7 +258,7 @@ Deno.test("round trips of each operation, cold and warm", { ignore: !IN_MEMORY }
   );
 });
 
-Deno.test("a job at concurrency 8 costs one round trip", { ignore: !IN_MEMORY }, async () => {
+testInMemory("a job at concurrency 8 costs one round trip", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await connectTo(broker, {
     transport: broker.transportOver(new Path(ROUND_TRIP_MS)),
@@ -275,7 +277,7 @@ Deno.test("a job at concurrency 8 costs one round trip", { ignore: !IN_MEMORY },
   assertLessOrEqual((perJobMs - 100) / ROUND_TRIP_MS, 1.2);
 });
 
-Deno.test("a credential's token is fetched during the dial", { ignore: !IN_MEMORY }, async () => {
+testInMemory("a credential's token is fetched during the dial", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using stack = new AsyncDisposableStack();
   stack.adopt(fetch, (real) => void (globalThis.fetch = real));

@@ -19,3 +19,9 @@ export function testVariable(variable: string): string | undefined {
   const { state } = Deno.permissions.querySync({ name: "env", variable });
   return state === "granted" ? Deno.env.get(variable) : undefined;
 }
+
+/** Registers a conformance test that needs the in-memory network and virtual time. */
+export function testInMemory(name: string, fn: () => Promise<void>): void {
+  // Skip the test in a run with Deno permissions; the quick tier runs it without them.
+  Deno.test({ name, ignore: !IN_MEMORY, fn });
+}
