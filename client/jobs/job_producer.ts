@@ -58,7 +58,9 @@ interface Identity {
 /** Jobs that were taken from the queue together, until all have their outcome. */
 interface Flight {
   readonly identity: Identity;
-  readonly bytes: number;
+  readonly items: readonly Queued[];
+  /** The size of `items`, once it has been needed. */
+  bytes?: number;
   readonly startedMs: number;
   /** The current request. */
   batch: Batch | null;
@@ -168,7 +170,7 @@ export class JobProducer {
     const request = last.requests === 1 && last.batch?.request;
     if (!stream?.progress.isDistant || !request || !stream.mayFollow(request)) return Infinity;
     // A request's time would run out while it waits behind an upload.
-    const bytes = this.#flights.reduce((sum, { bytes }) => sum + bytes, 0);
+    const bytes = this.#flights.reduce((sum, flight) => sum + bytesOf(flight), 0);
     if (bytes >= UPLOAD_BYTES || this.#flights.length >= 2 * PER_ROUND_TRIP) return Infinity;
     // The broker commits the requests in turn, so sending them faster would only queue them there.
     const { roundTripMs } = stream.progress;
@@ -182,7 +184,7 @@ export class JobProducer {
     if (items.length === 0) return;
     const flight: Flight = {
       identity: this.#freeIdentities.pop() ?? { name: "", sequence: 0 },
-      bytes: items.reduce((sum, { job }) => sum + sizeOf(job), 0),
+      items,
       startedMs: this.#groups.context.core.clock.now(),
       batch: null,
       requests: 0,
@@ -191,11 +193,11 @@ export class JobProducer {
     const turn = this.#flights.at(-1)?.ended;
     if (turn === undefined) this.#sweepMs = flight.startedMs + SWEEP_MS;
     this.#flights.push(flight);
-    flight.ended = this.#run(flight, items, turn);
+    flight.ended = this.#run(flight, turn);
   }
 
-  async #run(flight: Flight, items: readonly Queued[], turn?: Promise<void>): Promise<void> {
-    await this.#add(flight, items, turn);
+  async #run(flight: Flight, turn?: Promise<void>): Promise<void> {
+    await this.#add(flight, flight.items, turn);
     if (turn !== undefined) await turn;
     this.#flights.shift();
     this.#freeIdentities.push(flight.identity);
@@ -303,8 +305,8 @@ export class JobProducer {
     }
     const call = batch.request = settles.begin(request, {}, MAX_RETRY_MS);
     // Only a repeat can add a job twice, so the first attempt has as long as its callers wait.
-    const untilMs = batch.items.reduce((last, { call }) => Math.max(last, call.deadlineMs), 0);
-    call.inFlightUntilMs = () => call.inDoubt === 1 ? untilMs : 0;
+    call.inFlightUntilMs = () =>
+      call.inDoubt === 1 ? Math.max(...batch.items.map(({ call }) => call.deadlineMs)) : 0;
     settles.send(call, turn);
     follows = false;
     try {
@@ -317,6 +319,10 @@ export class JobProducer {
       explainStrict(cause);
     }
   }
+}
+
+function bytesOf(flight: Flight): number {
+  return flight.bytes ??= flight.items.reduce((sum, { job }) => sum + sizeOf(job), 0);
 }
 
 function isWanted({ call }: Queued): boolean {

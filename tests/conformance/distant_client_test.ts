@@ -1,9 +1,11 @@
 // What a client guarantees on long and slow links, in virtual time (spec/client.md §13.5, §15.1).
 
-import type { ConnectOptions, FelixClient } from "@felix/client";
+import type { ConnectOptions, FelixClient, QueueHandle } from "@felix/client";
 import { AuthError, OutcomeUnknownError } from "@felix/client/errors";
+import type { QueueLink } from "@felix/client/internal";
+import type { Connection, Transport } from "@felix/transport";
+import type { JobContent } from "@felix/wire";
 import { assertEquals, assertLess, assertRejects } from "@std/assert";
-import { addUnchecked, linksOf } from "../support/client_internals.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { Path } from "../support/memory_broker.ts";
 import { testInMemory } from "../support/permissions.ts";
@@ -16,6 +18,8 @@ interface Scene {
   readonly broker: DevBroker;
   readonly near: FelixClient;
   far(path: Path, options?: Partial<ConnectOptions>): Promise<FelixClient>;
+  /** Closes the connections of the distant clients. */
+  cut(): void;
 }
 
 function test(name: string, run: (scene: Scene) => Promise<void>): void {
@@ -23,27 +27,34 @@ function test(name: string, run: (scene: Scene) => Promise<void>): void {
     await using broker = await DevBroker.start({ durable: true });
     await using near = await connectTo(broker);
     await using clients = new AsyncDisposableStack();
-    const far: Scene["far"] = async (path, options) =>
-      clients.use(await connectTo(broker, { transport: broker.transportOver(path), ...options }));
-    await run({ broker, near, far });
+    const connections: Connection[] = [];
+    const far: Scene["far"] = async (path, options) => {
+      const inner = broker.transportOver(path);
+      const connect: Transport["connect"] = (to) =>
+        inner.connect(to).then((made) => (connections.push(made), made));
+      return clients.use(await connectTo(broker, { transport: { ...inner, connect }, ...options }));
+    };
+    await run({ broker, near, far, cut: () => connections.forEach((each) => each.close()) });
   });
 }
 
-function cut(client: FelixClient): void {
-  for (const link of linksOf(client)) link.close();
+/** Adds a job to shard 0 without the client's checks. */
+async function addUnchecked(queue: QueueHandle, job: JobContent): Promise<void> {
+  const { jobs, scope } = await (queue as unknown as { link(): Promise<QueueLink> }).link();
+  await jobs.add(scope, [{ job, to: 0 }], "queue.add", {});
 }
 
 async function stored(client: FelixClient): Promise<unknown[]> {
   return (await client.queue("events").claim({ max: 1000 })).map(({ data }) => data);
 }
 
-test("adds are stored once and in order through faults", async ({ broker, near, far }) => {
+test("adds are stored once and in order through faults", async ({ broker, near, far, cut }) => {
   const client = await far(new Path(200));
   const [numbers, adds] = [[...Array(600).keys()], [] as Promise<unknown>[]];
   for (const number of numbers) {
     adds.push(client.queue("events").add(number, number % 7 === 0 ? { id: `job-${number}` } : {}));
     await sleep(20);
-    if (number === 100 || number === 200) cut(client);
+    if (number === 100 || number === 200) cut();
     if (number === 300) adds.push(broker.kill().then(() => broker.restart()));
   }
   await Promise.all(adds);
@@ -125,11 +136,11 @@ test("an add that is moving has all of its timeout, and is sent once", async ({ 
   assertLess(path.up!.carriedBytes, 7_100_000);
 });
 
-test("an add is not repeated once the broker may have forgotten it", async ({ far }) => {
+test("an add is not repeated once the broker may have forgotten it", async ({ far, cut }) => {
   const client = await far(new Path(300, MEGABIT));
   const adding = client.queue("events").add("x".repeat(7_000_000), { timeoutMs: 200_000 });
   await sleep(50_000);
-  cut(client);
+  cut();
   await within(assertRejects(() => adding, OutcomeUnknownError), "the failure", 2000);
 });
 
@@ -153,9 +164,10 @@ test("results that take long to download are sent once", async ({ near, far }) =
   assertLess(path.down!.carriedBytes, 1_800_000 * 4 / 3 + 50_000);
 });
 
-test("the first dial after a lost connection allows for the round trip", async ({ far }) => {
+test("the first dial after a lost connection allows for the round trip", async ({ broker, far }) => {
   const client = await far(new Path(900));
-  linksOf(client)[0]!.distrust();
+  await broker.restart();
+  await sleep(5000);
   await client.stream("events").routing();
   assertEquals(Number(client.metrics().connections.failed), 0);
 });

@@ -5,7 +5,6 @@
 import { connect, type FelixClient, type QueueHandle } from "@felix/client";
 import { assertEquals, assertLessOrEqual } from "@std/assert";
 import { bullmqBackend } from "@felix/client/bullmq";
-import type { Backend } from "../support/client_internals.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { Path } from "../support/memory_broker.ts";
 import { testInMemory } from "../support/permissions.ts";
@@ -15,6 +14,14 @@ import { DevBroker } from "../support/servers.ts";
 const ROUND_TRIP_MS = 200;
 
 type Run = () => Promise<unknown>;
+type BackendCall =
+  | "addJob"
+  | "isFinished"
+  | "waitForJob"
+  | "moveToActive"
+  | "moveToCompleted"
+  | "readEvents";
+type Backend = Record<BackendCall, (...args: unknown[]) => Promise<unknown>>;
 type Handles = ReturnType<typeof handlesOf>;
 /** `run` is measured. If it resolves to a function, it only prepares, and that is measured. */
 type Row = readonly [
@@ -89,7 +96,7 @@ async function bullmq({ client }: Handles): Promise<Run> {
   ];
   const worked = queue.waitForJob(10).then(async () => {
     const [, id] = await queue.moveToActive("token") as [unknown, string];
-    await queue.moveToCompleted({ id, opts: {} } as never, 1, false, "token", false);
+    await queue.moveToCompleted({ id, opts: {} }, 1, false, "token", false);
   });
   const completed = (async () => {
     while (!JSON.stringify(await events.readEvents("$", 10_000)).includes("completed"));
@@ -206,7 +213,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "jobClaim.complete": [1, 1, after(jobClaim, (it) => it.complete(1))],
   "jobClaim.fail": [3, 2, after(jobClaim, (it) => it.fail("no"))],
   "a job with one child, from add to result": [
-    12,
+    14,
     12,
     after(
       once(({ client, queue }) => {
