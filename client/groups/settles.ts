@@ -80,12 +80,14 @@ export class Settles {
     return this.#streams.current(target);
   }
 
-  /** Sends a call's request. If an attempt on `streamOf` fails, the next waits for `turn`. */
+  /** Sends a call's request. Only a first attempt on `streamOf` does not wait for `turn`. */
   send(call: SettleCall, turn?: Promise<void>): void {
     const { request } = call.work;
     const broker = this.#streams.brokerOf(request.scope, request.shard);
     const stream = broker && this.#streams.ready(broker, request);
-    if (broker === null || stream === null) return this.#toLeader(call);
+    if (broker === null || stream === null) {
+      return turn ? void turn.then(() => this.#toLeader(call)) : this.#toLeader(call);
+    }
     call.attempts++;
     const retry = (result: unknown): void => {
       if (turn === undefined) return this.#toLeader(call, { broker, result });

@@ -164,7 +164,7 @@ test("results that take long to download are sent once", async ({ near, far }) =
   assertLess(path.down!.carriedBytes, 1_800_000 * 4 / 3 + 50_000);
 });
 
-test("the first dial after a lost connection allows for the round trip", async ({ broker, far }) => {
+test("the first dial after a loss allows for the round trip", async ({ broker, far }) => {
   const client = await far(new Path(900));
   await broker.restart();
   await sleep(5000);
