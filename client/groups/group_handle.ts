@@ -365,6 +365,7 @@ export class FelixGroup implements GroupHandle {
       worker,
       visibilityMs,
       waitMs: mayWait ? Math.min(waitMs, lifeMs / 3) : 0,
+      mayExtend: mayWait && !settings.hasOwnWait,
       reclaim: this.#consumer !== undefined,
       maxAttempts: settings.retry.maxAttempts,
       policy: ONCE,

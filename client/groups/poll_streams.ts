@@ -6,7 +6,7 @@ import type { Broker } from "../connection/broker.ts";
 import type { Channel } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
 
-/** Maximum idle streams per broker. */
+/** Maximum idle streams per broker after a sweep. Many polls may end and restart together. */
 const IDLE_STREAMS = 8;
 
 /** A stream that carries one poll at a time. */
@@ -33,13 +33,14 @@ export class PollStreams {
   giveBack(broker: Broker, stream: PollStream): void {
     let idle = this.#idle.get(broker);
     if (idle === undefined) this.#idle.set(broker, idle = []);
-    if (usable(stream) && idle.length < IDLE_STREAMS) idle.push(stream);
+    if (usable(stream)) idle.push(stream);
     else void stream.channel.finish();
   }
 
-  /** Ends idle streams on retired connections, which they would otherwise keep open. */
+  /** Ends surplus idle streams, and those that would keep a retired connection open. */
   sweep(): void {
     for (const [broker, idle] of this.#idle) {
+      for (const { channel } of idle.splice(IDLE_STREAMS)) void channel.finish();
       if (idle.every(usable)) continue;
       for (const stream of idle) if (!usable(stream)) void stream.channel.finish();
       this.#idle.set(broker, idle.filter(usable));

@@ -1,7 +1,6 @@
 // Polls of all groups of one client. Records that arrive for an abandoned poll are released at
-// once, rather than when their claims expire. An overdue poll marks its connection as suspect,
-// seconds before QUIC would time out. After a poll that returned records, the next one does not
-// wait and uses a shared stream.
+// once, rather than when their claims expire. After a poll that returned records, the next one does
+// not wait and uses a shared stream.
 
 import type { GroupPollMessage, GroupRecord, GroupRecordsMessage } from "@felix/wire";
 import { CallGuard } from "../call/call_guard.ts";
@@ -22,13 +21,12 @@ import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { GroupStreams } from "./group_streams.ts";
 import { PollStreams } from "./poll_streams.ts";
+import { EXTENDED_WAIT_MS, PollWatch } from "./poll_watch.ts";
 import { releaseRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 
 /** Silence after which a poll fails, beyond the poll's own wait. */
 const ANSWER_MS = 10_000;
-/** Minimum and maximum time beyond a poll's wait after which the poll is overdue. */
-const OVERDUE_MS = { least: 1000, most: 8000 };
 /** A worker asks for as many records as arrive in this time, because their claims already run. */
 const DOWNLOAD_MS = 1000;
 /** A worker asks for this many bytes until a large response has shown the speed of its link. */
@@ -40,6 +38,8 @@ export interface PollRequest {
   readonly shard: number;
   readonly maxRecords: number;
   readonly waitMs: number;
+  /** Whether `waitMs` is a worker's default, which only serves to notice a dead connection. */
+  readonly mayExtend?: boolean;
   /** Duration of the claims in milliseconds; 0 means the broker's default. */
   readonly visibilityMs: number;
   readonly consumer: string | undefined;
@@ -89,14 +89,6 @@ export interface PollAnswer {
   readonly origin: string | undefined;
 }
 
-interface AwaitedPoll {
-  readonly channel: Channel;
-  /** When the broker's wait for records ends. */
-  readonly waitedMs: number;
-  readonly toleranceMs: number;
-  late(): void;
-}
-
 export class Polls {
   /** Limits a worker's polls of a group whose records have arrived slowly. */
   readonly #maxRecords = new WeakMap<GroupScope, number>();
@@ -108,16 +100,9 @@ export class Polls {
   readonly #shared: GroupStreams;
   /** Whether the last poll of each shard returned records; no entry until the first response. */
   readonly #hadRecords = new WeakMap<GroupScope, Map<number, boolean>>();
-  /**
-   * Polls that are not overdue yet. `sweep` checks them periodically, because a timer per poll
-   * would add a tenth to a poll's cost.
-   */
-  readonly #awaited = new Set<AwaitedPoll>();
-  /**
-   * Time beyond its wait until a poll is overdue. It grows on late responses and shrinks on timely
-   * ones, so that a slow broker is not mistaken for a dead one.
-   */
-  #toleranceMs = OVERDUE_MS.least;
+  /** The groups whose broker reports when claims expire, which a long wait would obscure. */
+  readonly #reportsLapse = new WeakSet<GroupScope>();
+  readonly #watch = new PollWatch();
 
   /** `settles` is used to release the records that arrive for an abandoned poll. */
   constructor(context: LeaderContext, settles: Settles, shared: GroupStreams) {
@@ -134,10 +119,7 @@ export class Polls {
 
   /** Detects overdue polls, and ends unusable streams. */
   sweep(nowMs: number): void {
-    for (const awaited of this.#awaited) {
-      const dueMs = awaited.channel.stallsAtMs(awaited.waitedMs, awaited.toleranceMs);
-      if (dueMs <= nowMs && this.#awaited.delete(awaited)) awaited.late();
-    }
+    this.#watch.sweep(nowMs);
     this.#streams.sweep();
   }
 
@@ -160,7 +142,8 @@ export class Polls {
       return ready;
     }
     const resource = groupResource(scope, shard);
-    const guard = new CallGuard(OPERATION, options, request.waitMs + ANSWER_MS);
+    const waitMs = this.#isIdle(request) ? EXTENDED_WAIT_MS : request.waitMs;
+    const guard = new CallGuard(OPERATION, options, waitMs + ANSWER_MS);
     let asked = null as Promise<PollAnswer> | null;
     core.counters.groups.polls++;
     try {
@@ -199,17 +182,17 @@ export class Polls {
         await this.#shared.take(broker, request);
       if (!neededFeatures(request).every((feature) => stream.serves(feature))) return null;
       const sentAtMs = monotonicMs();
-      const watch = this.#watch(stream.channel, request, 0);
-      const answer = await stream.ask({
+      const asked = stream.ask({
         operation: OPERATION,
         scope,
         shard,
         feature: "consumerGroup",
         answer: "group_records",
-        // Ask the broker not to wait, by passing the whole of `waitMs` as the time already spent.
-        message: (requestId) => pollMessage(request, requestId, waitMs),
-      }).finally(watch.stop);
-      watch.answered();
+        message: (requestId) => pollMessage(request, requestId, 0),
+      });
+      const [{ channel }, { overdue }] = [stream, request];
+      const watched = { channel, waitedMs: sentAtMs, isShort: false, overdue };
+      const answer = await this.#watch.during(watched, asked);
       if (answer instanceof Redirect || answer.type !== "group_records") return null;
       this.#fitToLink(scope, answer, stream.channel);
       const found = this.#answerOf(answer, sentAtMs);
@@ -231,7 +214,13 @@ export class Polls {
     else this.#maxRecords.set(scope, Math.ceil(records.length * DOWNLOAD_MS / downloadMs));
   }
 
-  #note({ scope, shard }: PollRequest, { records }: PollAnswer): void {
+  #isIdle({ scope, shard, mayExtend = false }: PollRequest): boolean {
+    return mayExtend && this.#reportsLapse.has(scope) &&
+      this.#hadRecords.get(scope)?.get(shard) === false;
+  }
+
+  #note({ scope, shard }: PollRequest, { records, lapsesMs }: PollAnswer): void {
+    if (records.length === 0 && lapsesMs !== undefined) this.#reportsLapse.add(scope);
     let shards = this.#hadRecords.get(scope);
     if (shards === undefined) this.#hadRecords.set(scope, shards = new Map());
     shards.set(shard, records.length > 0);
@@ -265,13 +254,23 @@ export class Polls {
     const resource = groupResource(request.scope, request.shard);
     checkServed(channel, request, resource);
     const requestId = BigInt(this.#context.core.nextRequestId());
-    const message = pollMessage(request, requestId, guard.elapsedMs);
-    const context = { operation: OPERATION, resource, attempts };
+    const { scope: { route }, shard, overdue, mayExtend = false } = request;
     const sentAtMs = monotonicMs();
+    const tokenMs = (channel.credential?.expiresMs ?? Infinity) - sentAtMs;
+    const isExtended = this.#isIdle(request) && this.#watch.mayExtend(channel);
+    const waitMs = Math.max(request.waitMs, isExtended ? Math.min(EXTENDED_WAIT_MS, tokenMs) : 0);
+    const message = pollMessage(request, requestId, waitMs - guard.elapsedMs);
+    const context = { operation: OPERATION, resource, attempts };
     if (timeoutMs === undefined) guard.transfer = channel.carrier.router.progress;
-    const watch = this.#watch(channel, request, Number(message.wait_ms));
-    const answer = await exchange(channel, message, context, guard.signal).finally(watch.stop);
-    watch.answered();
+    const generation = route.owner(shard)?.generation;
+    const isCurrent = () => stream.link.open && route.owner(shard)?.generation === generation;
+    const answer = await this.#watch.during({
+      channel,
+      waitedMs: sentAtMs + Number(message.wait_ms),
+      isShort: mayExtend && !isExtended,
+      isCurrent: isExtended ? isCurrent : undefined,
+      overdue,
+    }, exchange(channel, message, context, guard.signal));
     if (answer.type === "not_leader") {
       this.#streams.giveBack(broker, stream);
       return new Redirect(answer);
@@ -290,33 +289,6 @@ export class Polls {
     throw error;
   }
 
-  /** Tracks a poll, and marks its connection as suspect if the response is overdue. */
-  #watch(
-    channel: Channel,
-    { overdue }: PollRequest,
-    waitMs: number,
-  ): { stop(): void; answered(): void } {
-    let late = false;
-    const awaited = {
-      channel,
-      waitedMs: this.#context.core.clock.now() + waitMs,
-      toleranceMs: this.#toleranceMs,
-      late(): void {
-        late = true;
-        channel.distrust();
-        overdue?.();
-      },
-    };
-    this.#awaited.add(awaited);
-    const stop = (): void => void this.#awaited.delete(awaited);
-    const answered = (): void => {
-      const { least, most } = OVERDUE_MS;
-      const factor = late ? 2 : 0.9;
-      this.#toleranceMs = Math.min(most, Math.max(least, this.#toleranceMs * factor));
-    };
-    return { stop, answered };
-  }
-
   #giveBack({ scope, shard }: PollRequest, { records, logId, token }: PollAnswer): void {
     for (const { offset, attempts } of records) {
       const delivery = { shard, offset, attempts, logId, token };
@@ -330,9 +302,9 @@ export class Polls {
 function pollMessage(
   request: PollRequest,
   request_id: bigint,
-  elapsedMs: number,
+  waitMs: number,
 ): GroupPollMessage {
-  const { scope, shard, maxRecords, waitMs, visibilityMs, consumer, reclaim } = request;
+  const { scope, shard, maxRecords, visibilityMs, consumer, reclaim } = request;
   const { maxAttempts = Infinity, worker } = request;
   // Avoid object spreads, which would cost as much as encoding the message.
   return {
@@ -343,7 +315,7 @@ function pollMessage(
     shard,
     group: scope.group,
     max_records: maxRecords,
-    wait_ms: BigInt(Math.max(0, Math.round(waitMs - elapsedMs))),
+    wait_ms: BigInt(Math.max(0, Math.round(waitMs))),
     request_id,
     consumer,
     reclaim,

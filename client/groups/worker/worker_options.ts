@@ -10,6 +10,8 @@ export interface WorkerSettings {
   /** Records to hold beyond those being handled; `null` adapts it to the speed of the handlers. */
   readonly prefetch: number | null;
   readonly waitMs: number;
+  /** Whether the application has set `waitMs`. */
+  readonly hasOwnWait?: boolean;
   readonly visibilityMs: number;
   readonly heartbeat: boolean;
   readonly drainMs: number;
@@ -44,6 +46,7 @@ export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
       ? null
       : checkNumber(options.prefetch, "prefetch", 0, { least: 0, whole: true }),
     waitMs: checkNumber(options.waitMs, "waitMs", 1000, time),
+    hasOwnWait: options.waitMs !== undefined,
     visibilityMs: checkNumber(options.visibilityMs, "visibilityMs", 0, { ...time, least: 1 }),
     heartbeat: options.heartbeat ?? true,
     drainMs: checkNumber(options.drainMs, "drainMs", 25_000, { least: 0 }),

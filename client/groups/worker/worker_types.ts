@@ -46,7 +46,8 @@ export interface GroupWorkerOptions {
   readonly prefetch?: number;
   /**
    * Milliseconds that the broker may hold a poll; default 1000. A silently dead connection is
-   * detected about a second after this time, so a long wait delays detection.
+   * detected about a second after this time, so a long wait delays detection. By default, only a
+   * few of a client's idle workers poll this often, and detect a dead connection for the others.
    */
   readonly waitMs?: number;
   /** Duration of claims in milliseconds; default the broker's. */

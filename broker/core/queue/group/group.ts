@@ -458,6 +458,8 @@ export class Group {
       await journal.fsynced();
       return existed;
     });
+    // An idle worker learns of the deletion with its next poll.
+    if (existed || used) this.endWaits();
     return existed || used;
   }
 
