@@ -19,8 +19,8 @@ const PRINCIPAL = "p:dev";
 const CATALOG = "catalog.yml";
 /** Holds the fsync mode of a state directory; those of earlier releases have none. */
 const FSYNC_MODE = "fsync_mode";
-/** Lifetime of the tokens in a state directory. */
-export const TOKEN_TTL_SECONDS = 7 * 24 * 3600;
+/** The tokens in a state directory last as long as its certificate. Each start renews them. */
+export const TOKEN_TTL_SECONDS = 90 * 24 * 3600;
 
 export function builtInCatalog(durable: boolean) {
   return {

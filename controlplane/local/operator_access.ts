@@ -47,6 +47,7 @@ export class OperatorAccess {
   readonly #file: string;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isOpen = false;
+  #renewAtMs = 0;
   #isClosed = false;
 
   /** Starts polling the members for tokens. */
@@ -90,19 +91,19 @@ export class OperatorAccess {
   }
 
   async #renew(): Promise<void> {
-    let againMs = this.#isOpen ? RETRY_MS : POLL_MS;
     try {
-      const tokens = await this.#askForTokens();
+      // Go by the wall clock, as the tokens do: timers stand still while a laptop is suspended.
+      const tokens = Date.now() < this.#renewAtMs ? null : await this.#askForTokens();
       if (this.#isClosed) return;
       if (tokens !== null) {
         this.#write(tokens);
-        againMs = Math.min(tokens[0]![1].expires_in * 500, 2 ** 31 - 1);
+        this.#renewAtMs = Date.now() + tokens[0]![1].expires_in * 500;
       }
     } catch (error) {
       // Report the failure to write a token file, as on a full disk, and keep serving.
       this.#options.err(`controlplane: an operator's token cannot be written: ${error}\n`);
     }
-    this.#timer = setTimeout(() => void this.#renew(), againMs);
+    this.#timer = setTimeout(() => void this.#renew(), this.#isOpen ? RETRY_MS : POLL_MS);
   }
 
   #write(tokens: readonly [string, Token][]): void {

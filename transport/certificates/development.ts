@@ -24,8 +24,8 @@ export interface DevelopmentCertificates {
   readonly key: string;
 }
 
-/** Reissue a certificate with less validity left than this, before servers warn of its expiry. */
-const RENEW_BEFORE_MS = 14 * 24 * 60 * 60 * 1000;
+/** Only a start renews the certificate, and a development broker may then run for weeks. */
+const RENEW_BEFORE_MS = 60 * 24 * 60 * 60 * 1000;
 /** Names on every development certificate. */
 const ALWAYS_NAMES = ["localhost", "127.0.0.1", "::1"] as const;
 

@@ -22,7 +22,7 @@ export interface CertificateMaker {
   ): Promise<KeyedCertificate>;
   /**
    * Ensures that `directory` holds a development CA and a server certificate for `localhost`,
-   * `127.0.0.1`, `::1` and `names`, and returns them. The certificate is reissued within 14 days of
+   * `127.0.0.1`, `::1` and `names`, and returns them. The certificate is reissued within 60 days of
    * its expiry or when the names differ; the CA only when it is missing, broken or about to expire
    * (after ten years).
    *
