@@ -12,7 +12,8 @@ import { isLeaderChange } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { LeaderSearch } from "./leader_search.ts";
 import type { Queries } from "./queries.ts";
-import { Route } from "./route.ts";
+import type { Route } from "./route.ts";
+import { RouteTable } from "./route_table.ts";
 
 /** How long a publish or cache request waits for a route lookup. */
 const LOOK_UP_MS = 2000;
@@ -29,8 +30,8 @@ export class Routes {
   readonly #core: ClientCore;
   readonly #brokers: BrokerSet;
   readonly #queries: Queries;
-  readonly #routes = new Map<string, Route>();
-  readonly #searches = new Map<Route, LeaderSearch>();
+  readonly #routes = new RouteTable();
+  readonly #searches = new WeakMap<Route, LeaderSearch>();
 
   constructor(core: ClientCore, brokers: BrokerSet, queries: Queries) {
     this.#core = core;
@@ -40,10 +41,7 @@ export class Routes {
 
   /** The cached route of a resource; creates an empty one if there is none. */
   route(kind: "stream" | "cache", namespace: string, name: string): Route {
-    const key = JSON.stringify([kind, namespace, name]);
-    let route = this.#routes.get(key);
-    if (route === undefined) this.#routes.set(key, route = new Route(kind, namespace, name));
-    return route;
+    return this.#routes.get(kind, namespace, name);
   }
 
   /**
@@ -143,6 +141,7 @@ export class Routes {
    * leaders that were never reached.
    */
   sweep(): void {
+    this.#routes.sweep(monotonicMs());
     for (const broker of this.#brokers.brokers) {
       if (broker.isUnreached && this.#leadsAny(broker)) {
         broker.probe(PROBE_PAUSE_DIALS * this.#core.settings.dialTimeoutMs);
@@ -156,7 +155,7 @@ export class Routes {
   }
 
   #leadsAny({ address }: Broker): boolean {
-    return [...this.#routes.values()].some((route) => route.isLedBy(address.text));
+    return this.#routes.values().some((route) => route.isLedBy(address.text));
   }
 
   #search(route: Route): void {
