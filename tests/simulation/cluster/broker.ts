@@ -110,10 +110,13 @@ export class SimulatedBroker {
 
   /** The sum of a metric's samples whose labels contain `label`. */
   async metric(name: string, label = ""): Promise<number> {
-    const page = await new Promise<string>((resolve) =>
+    return metricIn(await this.metricsPage(), name, label);
+  }
+
+  metricsPage(): Promise<string> {
+    return new Promise((resolve) =>
       this.process.after(0, () => resolve(this.#probes!["/metrics"]()))
     );
-    return metricIn(page, name, label);
   }
 
   #run(): Promise<number> {

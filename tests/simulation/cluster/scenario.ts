@@ -11,6 +11,8 @@ export interface Setup {
   readonly settings?: ClusterSettings;
   /** Unix time at which the scenario starts. */
   readonly startMs?: number;
+  /** Virtual time that the scenario spends on purpose, beyond the usual limit. */
+  readonly pausesMs?: number;
 }
 
 /** A test script for a simulated cluster that has live brokers and no streams; throws to fail. */

@@ -93,7 +93,7 @@ export async function play(task: ScenarioTask, print: (line: string) => void): P
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
   scheduler.startMs = scenario.startMs ?? scheduler.startMs;
   const cluster = new SimulatedCluster(scheduler, profile, scenario.settings);
-  await drive(cluster, OVERTIME_MS, () => {
+  await drive(cluster, OVERTIME_MS + (scenario.pausesMs ?? 0), () => {
     void watchAssignments(cluster, []);
     return scenario.run(cluster);
   });

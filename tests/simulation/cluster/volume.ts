@@ -23,6 +23,8 @@ export class Volume {
   failureRate = 0;
   /** Called before each change that the broker makes. */
   beforeChange: (() => void) | null = null;
+  /** Bytes that the broker has asked to read. */
+  readBytes = 0;
   readonly #syncMs: number;
 
   constructor(syncMs: number) {
@@ -76,6 +78,7 @@ export class Volume {
       if (Math.random() < this.failureRate) throw new StorageError("io", "simulated EIO");
     };
     disk.beforeRead = (path, position, length) => {
+      this.readBytes += length;
       if (this.failureRate === 0 || currentProcess() !== process) return;
       if (Math.random() >= this.failureRate) return;
       const start = position + Math.floor(Math.random() * length);
