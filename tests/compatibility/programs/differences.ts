@@ -36,6 +36,12 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "clients of any worker learn why another shard count is not served",
     why: "A higher shard count was refused for a stream without keys, although it hides nothing.",
   },
+  ...["f3f60c3", "9c3673e"].map((release) => ({
+    release,
+    test: "a permanent refusal, unknown_producer, stops the producer",
+    isInClient: true as const,
+    why: "A producer stopped permanently after a quiet period, although nothing was in doubt.",
+  })),
   ...[
     "a worker reports the steps that a completed job has left unfinished",
     "`run` reports unfinished calls, except those seen to lose a race",

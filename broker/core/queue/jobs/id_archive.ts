@@ -59,6 +59,7 @@ export class IdArchive {
       if (isDoomed(block)) writes.push(this.#journal.write(PREFIX.ids + number, null));
     }
     await Promise.all(writes);
+    if (this.#journal.jobs.idBlocks.size === 0) this.#small = [];
   }
 
   /**
