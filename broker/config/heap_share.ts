@@ -6,6 +6,11 @@ import { getHeapStatistics } from "node:v8";
 const MIB = 1024 * 1024;
 /** The most that V8 sets aside for new objects. It reports a limit that includes this. */
 const YOUNG_BYTES = 96 * MIB;
+const BUDGETS = {
+  jobs: { share: 1 / 2, maxMib: 512 },
+  caches: { share: 1 / 4, maxMib: 256 },
+  streams: { share: 1 / 8, maxMib: 128 },
+};
 
 /** The size at which the runtime ends this process with "out of memory". */
 export function heapLimitBytes(): number {
@@ -13,7 +18,8 @@ export function heapLimitBytes(): number {
   return Math.max(bytes - YOUNG_BYTES, Math.round(0.4 * bytes));
 }
 
-/** Derives a default of `share` of the heap limit, in whole mebibytes and at most `maxMib`. */
-export function heapShare(share: number, maxMib: number): () => number {
-  return () => MIB * Math.min(maxMib, Math.ceil(share * heapLimitBytes() / MIB));
+/** A budget's share of the heap limit, in whole mebibytes. */
+export function defaultBudget(name: keyof typeof BUDGETS): number {
+  const { share, maxMib } = BUDGETS[name];
+  return MIB * Math.min(maxMib, Math.ceil(share * heapLimitBytes() / MIB));
 }

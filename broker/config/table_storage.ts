@@ -13,7 +13,7 @@ import {
   setting,
 } from "@felix/service";
 import type { Kind } from "@felix/service";
-import { heapShare } from "./heap_share.ts";
+import { defaultBudget } from "./heap_share.ts";
 
 /** A number of seconds, capped at a round value below the maximum timer delay. */
 const TIMER_SECONDS: Kind<number> = {
@@ -141,7 +141,7 @@ export const GROUP_SETTINGS = {
   },
   jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "half the heap limit, at most 512 MiB", {
     key: "groups.job_memory_bytes",
-    derive: heapShare(1 / 2, 512),
+    derive: () => defaultBudget("jobs"),
     summary: "Memory for delayed, retrying and dead jobs, job ids, schedules and steps.",
   }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {

@@ -13,7 +13,7 @@ import {
   MILLISECONDS_OR_ZERO,
   setting,
 } from "@felix/service";
-import { heapShare } from "./heap_share.ts";
+import { defaultBudget } from "./heap_share.ts";
 
 /** The publish path (spec/operations.md §3.3). */
 export const PUBLISH_SETTINGS = {
@@ -203,7 +203,7 @@ export const DELIVERY_SETTINGS = {
     "an eighth of the heap limit, at most 128 MiB",
     {
       key: "stream_memory_bytes",
-      derive: heapShare(1 / 8, 128),
+      derive: () => defaultBudget("streams"),
       summary: "Memory for the recent records of all durable streams; older ones come from disk.",
     },
   ),
@@ -212,7 +212,7 @@ export const DELIVERY_SETTINGS = {
     BYTES,
     "a quarter of the heap limit, at most 256 MiB",
     {
-      derive: heapShare(1 / 4, 256),
+      derive: () => defaultBudget("caches"),
       key: "cache_memory_bytes",
       summary: "Memory for all caches together. Above it, in-memory caches evict the least " +
         "recently used entries; durable caches only drop values from memory and read them from " +

@@ -1,21 +1,17 @@
 // The settings of a machine's control-plane member and brokers, from the directory that
-// `felix cluster init` wrote (spec/operations.md §16). Pure. Rule: the environment can tune both,
+// `felix cluster init` wrote (spec/operations.md §16). Rule: the environment can tune both,
 // but cannot change their identity, their addresses or TLS.
 
 import { ConfigError, formatAddress, MAX_WORKERS, workerDirectory, workerId } from "@felix/service";
 import { join } from "@std/path";
 import { z } from "zod";
+import { defaultBudget } from "../config/heap_share.ts";
 
 /**
  * The step between consecutive workers' ports. The gap leaves room for the machine's other ports,
  * which follow `--base-port`.
  */
 const PORT_STEP = 10;
-/** Default memory and compaction limits of a whole machine, which are divided among its workers. */
-const SHARED_BUDGETS = {
-  FELIX_CACHE_MEMORY_BYTES: 2 ** 28,
-  FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: 2 ** 26,
-};
 /** The broker's settings whose port differs for each worker. */
 const ADDRESSES = [
   "FELIX_QUIC_BIND",
@@ -167,17 +163,25 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
   };
 }
 
+/** One worker's part of the machine's default memory and compaction limits. */
+function budgetsOfOne(workers: number): Variables {
+  const partOf = (total: number): string => `${Math.floor(total / workers)}`;
+  return {
+    FELIX_CACHE_MEMORY_BYTES: partOf(defaultBudget("caches")),
+    FELIX_STREAM_MEMORY_BYTES: partOf(defaultBudget("streams")),
+    FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: partOf(2 ** 26),
+  };
+}
+
 /** A worker's environment, derived from `env`, that of `felix server`. */
 export function brokerVariables(machine: Machine, env: Readonly<Variables>, worker = 1): Variables {
   const { cluster, directory, address, bind, workers } = machine;
   const { id, ports, machines, peerTransport, fsyncMode } = cluster;
   const controlPlanes = controlPlanesOf(cluster).join(",");
-  const budgets = Object.entries(SHARED_BUDGETS)
-    .map(([name, total]) => [name, `${Math.floor(total / workers)}`]);
   const admitsConsole = !machine.hasConfigFile && env["FELIX_TCP_LISTENER"] !== "off";
   const { zone } = machines.find((machine) => machine.id === id)!;
   const variables: Variables = {
-    ...workers > 1 && !machine.hasConfigFile && Object.fromEntries(budgets),
+    ...workers > 1 && !machine.hasConfigFile && budgetsOfOne(workers),
     ...peerTransport !== undefined && { FELIX_INTERNAL_TRANSPORT: peerTransport },
     ...fsyncMode && !machine.hasConfigFile && { FELIX_DURABLE_FSYNC_MODE: fsyncMode },
     ...zone !== undefined && { FELIX_NODE_ZONE: zone },
