@@ -34,6 +34,11 @@ import type { TimerSlot } from "../journal/timer_queue.ts";
 
 /** Journal entries that a checkpoint writes per event-loop turn. */
 const WRITES_PER_TURN = 1024;
+/**
+ * An unchanged checkpoint is written again once this much has followed it, because every pass of
+ * retention reads the journal back to it.
+ */
+const REPEAT = { records: 256, bytes: 256 * 1024 };
 /** Maximum unfinished jobs, besides its latest, that a schedule remembers for `skip_overlap`. */
 const MAX_EARLIER = 16;
 /** Journal key prefixes, indexed by `StampKind`. */
@@ -61,10 +66,13 @@ export class JobLedger {
   #flushing = new Map<string, Entry>();
   #applied: number;
   #timerCount = 0;
+  /** The size of the journal at the last checkpoint. */
+  #checkpointedBytes: number;
 
   constructor(on: GroupShard) {
     this.#on = on;
     this.#stored = on.journal.jobs;
+    this.#checkpointedBytes = on.journal.cache.sizes.logBytes;
     this.archive = new IdArchive(on.journal);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
@@ -206,7 +214,7 @@ export class JobLedger {
     await this.writeCheckpoint();
   }
 
-  /** Journals the checkpoint record, if it has changed. @throws {StorageError} */
+  /** Journals the checkpoint record, if it is new or far back. @throws {StorageError} */
   writeCheckpoint(): Promise<void> {
     return this.locks.run([CHECKPOINT_KEY], async () => {
       const { checkpoint: before, expiredBelow: expired, hasPriorities: priorities } = this.#stored;
@@ -225,7 +233,8 @@ export class JobLedger {
         ...retentionMs !== Infinity && { retention_ms: retentionMs },
         ...origins && { origins },
       };
-      if (JSON.stringify(checkpoint) === JSON.stringify(before)) return;
+      if (JSON.stringify(checkpoint) === JSON.stringify(before) && this.#isNearEnd) return;
+      this.#checkpointedBytes = journal.cache.sizes.logBytes;
       await this.#on.journal.write(CHECKPOINT_KEY, encodeJson(checkpoint));
     });
   }
@@ -241,6 +250,13 @@ export class JobLedger {
    */
   #flushArchive(): Promise<void> {
     return this.archive.flush(this.#on.environment.wallMs());
+  }
+
+  /** Whether the journal has had few writes since its checkpoint. */
+  get #isNearEnd(): boolean {
+    const { cache } = this.#on.journal;
+    return cache.frontier - cache.entryOf(CHECKPOINT_KEY)!.offset < REPEAT.records &&
+      Math.abs(cache.sizes.logBytes - this.#checkpointedBytes) < REPEAT.bytes;
   }
 
   async #flush(keys: readonly string[]): Promise<void> {

@@ -125,3 +125,17 @@ Deno.test("many small dead jobs make way for a few large finished ones", async (
   assertEquals([world.log.base, (await listed(world, "dead", true)).length], [101, 100]);
   assertEquals(world.groups.jobs.heldBackBytes, world.journal.jobs.movedBytes);
 });
+
+Deno.test("a pass of retention does not read all dead letters", async () => {
+  const world = await GroupWorld.open();
+  const dead = await addNumbered(world, 1000);
+  await world.time.pass(2000);
+  await world.poll(1000);
+  const reason = "x".repeat(200);
+  await Promise.all(dead.map((at) => world.group().deadLetter({ offset: at.offset! }, reason)));
+  await world.time.pass(2000);
+  let bytes = 0;
+  world.disk.beforeRead = (_path, _position, length) => bytes += length;
+  assertEquals(await floorIn(world.journalLog), 0);
+  assert(bytes < 20_000, `${bytes} bytes were read`);
+});

@@ -6,8 +6,8 @@ import { recordsAt } from "../../stream/record_batch.ts";
 import { type Checkpoint, CHECKPOINT_KEY, decodeJson } from "../journal/job_format.ts";
 import { stampIn } from "../journal/job_stamp.ts";
 
-/** The journal is searched backwards, this many records at a time. */
-const STEP_RECORDS = 4096;
+/** The journal is searched backwards, in steps that double up to this many records. */
+const MAX_STEP_RECORDS = 4096;
 const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
 
 /** The job checkpoint to assume if the journal is partly unreadable; retention deletes nothing. */
@@ -27,9 +27,10 @@ export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Chec
   // Capture the range before reading. If compaction moves the checkpoint meanwhile, the read then
   // fails instead of silently missing it.
   const [base, readable] = [Math.max(journal.base, start), journal.readable];
-  for (let until = readable; until > base; until -= STEP_RECORDS) {
+  for (let until = readable, step = 1; until > base; until -= step) {
+    step = Math.min(2 * step, MAX_STEP_RECORDS);
     let newest: Uint8Array | null = null;
-    for (let from = Math.max(base, until - STEP_RECORDS); from < until;) {
+    for (let from = Math.max(base, until - step); from < until;) {
       const { records, next } = await journal.read(from, { until });
       if (next <= from) return KEEP_ALL;
       for (const record of records) {
