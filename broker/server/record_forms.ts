@@ -20,6 +20,7 @@ export const RECORD_FORMS = [
   "deno_jobs",
   "deno_job_records",
   "deno_job_terms",
+  "deno_job_options",
   "deno_counter_expiry",
 ] as const;
 
@@ -50,6 +51,7 @@ export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal 
 export function featureRefusal(context: FormContext, form: RecordForm | undefined): Refusal | null {
   if (form === undefined) return null;
   if (!writes(context, form)) return notEnabled(context, form);
+  if (form === "deno_job_options") return featureRefusal(context, "deno_job_terms");
   if (form === "deno_job_terms") return featureRefusal(context, "deno_job_records");
   if (form === "deno_job_records") return featureRefusal(context, "deno_jobs");
   return form === "deno_jobs" ? featureRefusal(context, "record_headers") : null;

@@ -46,6 +46,7 @@ const FROM_THE_START = [
   "deno_jobs",
   "deno_job_records",
   "deno_job_terms",
+  "deno_job_options",
   "deno_counter_expiry",
   "deno_http_log_ids",
   "deno_shared_fsync",
