@@ -12,6 +12,12 @@ export {
   isUploadProgress,
 } from "./distance.ts";
 export { decodeRequest } from "./json/json_decode.ts";
+export {
+  MAX_PRIORITY,
+  priorityOf,
+  reportedPriority,
+  requestedPriority,
+} from "./messages/job_priority.ts";
 export { WORKER_RESERVE_MS, WORKER_START_MS } from "./messages/worker_times.ts";
 export {
   DENO_FEATURE_NEWEST,

@@ -1,5 +1,6 @@
 // Limits on jobs (spec/jobs.md §6). Clients check them before sending, and brokers again.
 
+import { priorityProblem } from "./job_priority.ts";
 import type { JobContent } from "./messages_job.ts";
 
 // Keep each member's comment on one line. `deno transpile --declaration` puts it after `readonly`,
@@ -16,6 +17,7 @@ export const JOB_LIMITS = {
   skip: 100_000,
   /** Maximum UTF-16 length of a job id, or of a schedule, producer or configured group's name. */
   nameLength: 128,
+  /** Maximum `priority`; any other priority is a `wide_priority`. */
   priority: 7,
   /** Maximum total size of a job's payload, key and headers. */
   jobBytes: 8_000_000,
@@ -71,12 +73,13 @@ export function cronProblem(cron: string | undefined): string | null {
 
 /** Describes why a job is invalid or exceeds `maxBytes`; `null` if it is valid. */
 export function jobProblem(job: JobContent, maxBytes: number): string | null {
-  const { payload, block, priority = 0, id, dedupe_ms = 0n, delay_ms, at_ms } = job;
+  const { payload, block, id, dedupe_ms = 0n, delay_ms, at_ms } = job;
   const due = delay_ms ?? at_ms;
   if (payload.length + (block?.length ?? 0) > maxBytes) {
     return `a job has at most ${maxBytes} bytes`;
   }
-  if (priority > JOB_LIMITS.priority) return `priority must be 0 to ${JOB_LIMITS.priority}`;
+  const problem = priorityProblem(job);
+  if (problem !== null) return problem;
   if (delay_ms !== undefined && at_ms !== undefined) return "give a delay or a time, not both";
   if (job.replace && due === undefined) return "replace needs a delay or a time";
   if (job.nonce !== undefined && !job.replace) return "idempotencyKey needs replace";

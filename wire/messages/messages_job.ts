@@ -29,6 +29,8 @@ export interface JobContent {
   readonly block?: Uint8Array;
   /** The job's priority, 0 (the default) to 7; higher runs first. */
   readonly priority?: number;
+  /** The priority, if it is not 0 to 7; `priority` is then 65535, which older brokers refuse. */
+  readonly wide_priority?: bigint;
   /** Maximum deliveries before the job is dead-lettered; absent: the group's limit. */
   readonly attempts?: number;
   /** The job's id, used for de-duplication. Required if the job has a due time. */
@@ -57,6 +59,14 @@ export interface JobContent {
   readonly nonce?: number;
   /** With `replace`: unless the id's delayed job has this `revision`, this is a duplicate. */
   readonly if_revision?: string;
+}
+
+/** A range of priorities. */
+export interface PriorityRange {
+  /** The lowest priority in the range. */
+  readonly min: bigint;
+  /** The highest priority in the range. */
+  readonly max: bigint;
 }
 
 /** The result of adding one job. */
@@ -97,6 +107,8 @@ export interface JobEntry {
   readonly block?: Uint8Array;
   /** The job's priority, 0 to 7. */
   readonly priority: number;
+  /** The priority, if it is not 0 to 7; `priority` is then the nearer of 0 and 7. */
+  readonly wide_priority?: bigint;
   /** Attempts so far; 0 for a job that was finished by a broker of 0.2.0 or earlier. */
   readonly attempts: number;
   /** Unix time at which a delayed or retrying job is due. */
@@ -178,6 +190,8 @@ export interface ScheduleEntry {
   readonly block?: Uint8Array;
   /** Priority of the jobs that the schedule adds. */
   readonly priority?: number;
+  /** The priority, if it is not 0 to 7; `priority` is then the nearer of 0 and 7. */
+  readonly wide_priority?: bigint;
   /** Delivery limit of the jobs that the schedule adds. */
   readonly attempts?: number;
   /** If the rule has a `count`: the number of jobs that the schedule has added so far. */
@@ -421,6 +435,8 @@ export interface JobListMessage extends AboutGroup, WithRequestId {
   readonly limit?: number;
   /** With the state `delayed`: includes the retrying and parked jobs. Echoed in the response. */
   readonly with_retrying?: boolean;
+  /** With the state `waiting`: lists only the jobs with these priorities, the highest first. */
+  readonly priorities?: PriorityRange;
 }
 
 /** A page of jobs, ordered by offset or due time. */
@@ -437,6 +453,8 @@ export interface JobPageMessage extends WithRequestId {
   readonly skipped?: number;
   /** Confirms that the list includes the retrying and parked jobs, as requested. */
   readonly with_retrying?: boolean;
+  /** Confirms that the list has only the requested `priorities`. */
+  readonly by_priority?: boolean;
 }
 
 /** Changes the settings of a group; answered by `deno.queue_info`. */
@@ -453,6 +471,8 @@ export interface QueueConfigureMessage extends AboutGroup, WithRequestId {
 export interface QueueDescribeMessage extends AboutGroup, WithRequestId {
   /** Message type. */
   readonly type: "deno.queue_describe";
+  /** Asks for the number of waiting jobs in each of up to 1,024 ranges. */
+  readonly priorities?: readonly PriorityRange[];
 }
 
 /** A group's settings and its job counts by state. */
@@ -473,6 +493,8 @@ export interface QueueInfoMessage extends WithRequestId {
   readonly dead: bigint;
   /** Jobs that are waiting for their children or the end of a sleep; absent: 0. */
   readonly parked?: bigint;
+  /** The waiting jobs in each requested range of priorities; absent from older brokers. */
+  readonly by_priority?: readonly bigint[];
 }
 
 /** Creates or updates a schedule; answered by `deno.job_changed`. */

@@ -5,6 +5,7 @@ import {
   BOOL,
   BYTES,
   defaulted,
+  I64,
   list,
   NONE,
   object,
@@ -195,6 +196,7 @@ export const JOB_CONTENT: JsonShape = object(
   required("payload", BYTES),
   optional("block", BYTES),
   optional("priority", U16),
+  optional("wide_priority", I64),
   optional("attempts", U16),
   optional("id", TEXT),
   optional("dedupe_ms", U64),
@@ -207,6 +209,7 @@ export const JOB_CONTENT: JsonShape = object(
   optional("nonce", U32),
   optional("if_revision", TEXT),
 );
+export const PRIORITY_RANGE: JsonShape = object(required("min", I64), required("max", I64));
 export const JOB_ACK: JsonShape = object(
   required("offset", U64),
   required("attempts", U32),
@@ -233,6 +236,7 @@ export const JOB_ENTRY: JsonShape = object(
   optional("payload", BYTES),
   optional("block", BYTES),
   required("priority", U16),
+  optional("wide_priority", I64),
   required("attempts", U32),
   optional("due_ms", U64),
   optional("revision", TEXT),
@@ -272,6 +276,7 @@ export const SCHEDULE_ENTRY: JsonShape = object(
   optional("next_ms", U64),
   optional("block", BYTES),
   optional("priority", U16),
+  optional("wide_priority", I64),
   optional("attempts", U16),
   optional("fired", U32),
   optional("expires_in_ms", U64),

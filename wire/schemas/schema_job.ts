@@ -20,6 +20,7 @@ import {
   JOB_ENTRY,
   JOB_RECEIPT,
   JOB_STATE,
+  PRIORITY_RANGE,
   QUEUE_ENTRY,
   ROUTING,
   SCHEDULE_ENTRY,
@@ -151,6 +152,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("skip", U32),
     optional("limit", U32),
     optional("with_retrying", BOOL),
+    optional("priorities", PRIORITY_RANGE),
   ),
   message(
     "deno.job_page",
@@ -160,6 +162,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("descending", BOOL),
     optional("skipped", U32),
     optional("with_retrying", BOOL),
+    optional("by_priority", BOOL),
   ),
   message(
     "deno.queue_configure",
@@ -180,6 +183,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("shard", U32),
     required("request_id", U64),
     required("group", TEXT),
+    optional("priorities", list(PRIORITY_RANGE)),
   ),
   message(
     "deno.queue_info",
@@ -191,6 +195,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("retrying", U64),
     required("dead", U64),
     optional("parked", U64),
+    optional("by_priority", list(U64)),
   ),
   message(
     "deno.schedule_put",

@@ -237,7 +237,10 @@ export class ShardGroups {
     changes.dropOld(memory.isScarce);
     if (nowMs() - this.#sweptMs >= SWEEP_MS) this.#sweep(nowMs());
     let bytes = changes.size * CHARGES.change;
-    for (const { group } of this.#slots.values()) bytes += group.laneBytes;
+    for (const { group } of this.#slots.values()) {
+      if (memory.isScarce) group.dropPriorityIndex();
+      bytes += group.laneBytes;
+    }
     memory.measured("delivery", bytes);
   }
 

@@ -11,6 +11,7 @@ import {
   WireError,
 } from "@felix/wire";
 import type * as wire from "@felix/wire";
+import { priorityOf, reportedPriority } from "@felix/wire/internal";
 import { objectPath } from "../../auth/object_path.ts";
 import {
   clientBlockOf,
@@ -24,7 +25,7 @@ import {
 import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
-import { forbidden, REFUSAL } from "../refusal.ts";
+import { forbidden, REFUSAL, type Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { countWrite } from "../streams/write_steps.ts";
 import { originOf, spelledOut } from "./job_identity.ts";
@@ -54,6 +55,8 @@ export async function add(
   const { producer, sequence, request_id, jobs: { length } } = request;
   check(length === 0 || length > JOB_LIMITS.batch ? `add 1 to ${JOB_LIMITS.batch} jobs` : null);
   check(nameProblem("a producer", producer));
+  const refusal = priorityRefusal(request.jobs, call);
+  if (refusal !== null) return refusal;
   const jobs = jobsOf(request, call);
   const { context, client, shard, groups, source } = call;
   const startedMs = context.nowMs();
@@ -140,19 +143,25 @@ export async function list(request: wire.JobListMessage, call: JournalCall): Rep
   const [{ groups }, { cursors, skip, limit, with_retrying }] = [call, request];
   const { group, parked, after, descending, preview_bytes = Infinity, request_id } = request;
   const state = parked && request.state === "retrying" ? "parked" : request.state;
+  const priorities = request.priorities && rangeOf(request.priorities);
+  check(priorities && state !== "waiting" ? "only waiting jobs are listed by priority" : null);
   const { items, next, ...skipped } = await groups.queries.list(
     groups.group(group),
     state,
     after,
     descending,
     skip,
-    { limit, withRetrying: with_retrying },
+    { limit, withRetrying: with_retrying, priorities },
   );
   const jobs = items.map(({ next, ...job }) =>
     previewOf(entryOf(cursors && next ? { ...job, next } : job, call), preview_bytes)
   );
   const page = { jobs, ...next !== null && { next }, ...skipped };
-  const echoed = { ...descending && { descending }, ...with_retrying && { with_retrying } };
+  const echoed = {
+    ...descending && { descending },
+    ...with_retrying && { with_retrying },
+    ...priorities && { by_priority: true },
+  };
   return { type: "deno.job_page", request_id, ...page, ...echoed };
 }
 
@@ -181,15 +190,18 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
   return await describe(request, call);
 }
 
-export function describe(
-  { group, request_id }: Omit<wire.QueueDescribeMessage, "type">,
+export async function describe(
+  { group, priorities, request_id }: Omit<wire.QueueDescribeMessage, "type">,
   { groups }: JournalCall,
 ): Reply {
+  const { batch } = JOB_LIMITS;
+  check(priorities && priorities.length > batch ? `count at most ${batch} ranges` : null);
   const served = groups.group(group);
   const [jobs, { policy }] = [served.refreshJobs(), served];
+  const counts = priorities && await jobs.countByPriority(priorities.map(rangeOf));
   const { retention_ms, dead_retention_ms, ...settings } = policy.settings;
   const { waiting, active, retrying, parked, dead } = jobs.counts();
-  return Promise.resolve({
+  return {
     type: "deno.queue_info",
     request_id,
     settings: {
@@ -203,7 +215,8 @@ export function describe(
     retrying: BigInt(retrying),
     dead: BigInt(dead),
     ...parked > 0 && { parked: BigInt(parked) },
-  });
+    ...counts && { by_priority: counts.map(BigInt) },
+  };
 }
 
 /** Answers `deno.schedule_put`, `deno.schedule_set` and `deno.schedule_set_strict`. */
@@ -219,6 +232,8 @@ export async function putSchedule(
   check(nameProblem("a schedule's name", name));
   check(cronProblem(rest.cron));
   check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
+  const notEnabled = priorityRefusal([job], call);
+  if (notEnabled !== null) return notEnabled;
   const [body] = jobsOf(request, call);
   const rule: TickRule = { ...rest, ...converted({ every_ms, start_ms, end_ms }, Number) };
   return changed(
@@ -249,7 +264,7 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
         payload,
         ...nextMs !== NEVER_MS && { next_ms: BigInt(nextMs) },
         ...block.length > 0 && { block },
-        ...priority > 0 && { priority },
+        ...priority !== 0 && reportedPriority(priority),
         ...attempts > 0 && { attempts },
         ...terms && { expires_in_ms: BigInt(terms.expiresMs) },
         ...rule.count !== undefined && { fired: fired?.count ?? 0 },
@@ -287,8 +302,7 @@ function jobsOf(
   // A request that waited in a buffer, as during a stall, has used up that much of its jobs' time.
   const transitMs = Math.max(0, context.nowMs() - Number(request.sent_ms ?? Infinity));
   return jobs.map((job) => {
-    const { payload, block = NO_BLOCK, priority = 0, attempts = 0, id = null, replace = false } =
-      job;
+    const { payload, block = NO_BLOCK, attempts = 0, id = null, replace = false } = job;
     check(jobProblem(job, maxBytes) ?? blockProblem(block));
     const dedupeMs = Number(job.dedupe_ms ?? DEFAULT_DEDUPE_MS);
     const atMs = job.at_ms === undefined ? null : Number(job.at_ms);
@@ -304,7 +318,7 @@ function jobsOf(
       block: terms ? withTerms(block, terms) : block,
       nonce: hasTerms ? job.nonce : undefined,
       publisher,
-      priority,
+      priority: priorityOf(job),
       attempts,
       id,
       dedupeMs,
@@ -314,6 +328,15 @@ function jobsOf(
       schedule,
     };
   });
+}
+
+function priorityRefusal(jobs: readonly wire.JobContent[], call: JournalCall): Refusal | null {
+  const isWide = jobs.some(({ wide_priority }) => wide_priority !== undefined);
+  return isWide ? featureRefusal(call.context, "deno_job_options") : null;
+}
+
+function rangeOf({ min, max }: wire.PriorityRange): { min: number; max: number } {
+  return { min: Number(min), max: Number(max) };
 }
 
 function blockProblem(block: Uint8Array): string | null {
@@ -352,7 +375,7 @@ function entryOf(job: JobView, call: JournalCall): wire.JobEntry {
     // Report a suspended job as `retrying` with a flag, because older clients reject a state that
     // they do not know.
     ...state === "parked" ? { state: "retrying", parked: true } : { state },
-    priority,
+    ...reportedPriority(priority),
     attempts,
     ...offset !== undefined && { offset: BigInt(offset), ...originOf(call, offset) },
     ...request !== undefined && { nonce: request },

@@ -7,7 +7,7 @@ import { featureRefusal } from "../record_forms.ts";
 import { rowOf } from "../request_table.ts";
 import type { JournalCall } from "../request_types.ts";
 import { nameNewJobs } from "./job_identity.ts";
-import { putSchedule } from "./job_requests.ts";
+import { add, putSchedule } from "./job_requests.ts";
 
 const EARLIER = ["record_headers", "deno_jobs", "deno_job_records"];
 const JOB: JobAddMessage["jobs"][0] = { payload: new Uint8Array(0), expires_in_ms: 5n };
@@ -32,4 +32,13 @@ Deno.test("terms and origins wait for their fleet feature", async () => {
       assertEquals(refusal?.reason, isEnabled ? undefined : "deno_job_terms");
     }
   }
+});
+
+Deno.test("a wide priority waits for its fleet feature", async () => {
+  const features = new Set([...EARLIER, "deno_job_terms"]);
+  const call = { context: { settings: {}, cluster: { features } } } as unknown as JournalCall;
+  const job = { ...JOB, priority: 0xffff, wide_priority: -1n };
+  const refusal = featureRefusal(call.context, "deno_job_options")!;
+  assertEquals(await add({ producer: "p", jobs: [JOB, job] } as never, call), refusal);
+  assertEquals(await putSchedule({ name: "s", rule: {}, job } as never, call), refusal);
 });

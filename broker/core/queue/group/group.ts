@@ -132,7 +132,12 @@ export class Group {
 
   /** The bytes that the order of the group's waiting jobs counts against the job memory. */
   get laneBytes(): number {
-    return this.#state?.tracker.lanes?.bytes ?? 0;
+    return (this.#state?.tracker.lanes?.bytes ?? 0) + (this.#state?.byPriority?.bytes ?? 0);
+  }
+
+  /** Frees the memory that only counts and lists by priority need. */
+  dropPriorityIndex(): void {
+    if (this.#state !== null) this.#state.byPriority = null;
   }
 
   /** Whether the group can be evicted from memory, because the journal has all its state. */

@@ -10,6 +10,7 @@ import { isPrefetched, type OpenState, reportedStateOf } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
 import type { LettersView } from "../journal/stored_letters.ts";
+import { PriorityIndex, type PriorityRange } from "./priority_index.ts";
 
 /**
  * The job states that are known without a disk read. `finished` stands for completed, cancelled or
@@ -94,6 +95,22 @@ export class GroupJobs {
       parked: parked.size - this.restarting().length,
       dead: this.#letters.dead.byOffset.size,
     };
+  }
+
+  /** The waiting jobs by priority; `null` if all have the priority 0. @throws {StorageError} */
+  async byPriority(): Promise<PriorityIndex | null> {
+    if (!this.#on.journal.jobs.hasPriorities) return null;
+    const index = this.#progress.byPriority ??= new PriorityIndex(this.#on, this.#progress.tracker);
+    await index.update((first) => this.#unfinished(first));
+    return index;
+  }
+
+  /** Counts the waiting jobs in each range of priorities. @throws {StorageError} */
+  async countByPriority(ranges: readonly PriorityRange[]): Promise<number[]> {
+    const index = await this.byPriority();
+    if (index !== null) return ranges.map((range) => index.count(range));
+    const { waiting } = this.counts();
+    return ranges.map(({ min, max }) => min <= 0 && max >= 0 ? waiting : 0);
   }
 
   /**

@@ -19,6 +19,7 @@ import type { StoredGroup } from "../journal/journal_state.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
 import { UNDATED } from "../journal/stored_letters.ts";
 import { PROGRESS_SLOT, stepOwner } from "../journal/stored_steps.ts";
+import type { PriorityIndex } from "./priority_index.ts";
 
 const COMMITTED = Promise.resolve();
 /** More microtasks than a poll needs to read records from memory and store their claims. */
@@ -76,6 +77,8 @@ export class GroupProgress implements TrackerObserver {
    * redrive or append. A claim keeps the entry, because a worker may give the job back unstarted.
    */
   readonly dueAgainMs = new Map<number, number>();
+  /** Exists from the first count or list by priority on. */
+  byPriority: PriorityIndex | null = null;
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #host: ProgressHost;
@@ -314,6 +317,7 @@ export class GroupProgress implements TrackerObserver {
     forMs: number,
   ): void {
     this.#noteDue(offset, event, before, after);
+    this.byPriority?.changed(offset);
     switch (event) {
       // A poll journals its claims together (`storeClaims`), and wakes the next poll when it ends.
       case "deliver":

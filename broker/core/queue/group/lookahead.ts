@@ -1,9 +1,13 @@
 // Finds high-priority jobs behind a large backlog (spec/jobs.md §4). The main scan loads jobs from
 // the log into in-memory queues by key (lanes), and pauses when those are full. The lookahead reads
-// on from there. Each priority has its own cursor and quota, so a backlog cannot hide a higher
-// priority. A job is queued (placed) only after all earlier waiting jobs with the same key. Does no
-// I/O.
+// on from there. Each level of priorities has its own cursor and quota, so a backlog cannot hide a
+// higher level. A job is queued (placed) only after all earlier waiting jobs with the same key.
+// Does no I/O.
 
+import { isWide, MAX_PRIORITY, NARROW_PRIORITIES } from "../journal/job_priority.ts";
+
+/** The levels of wide priorities are many, so each gets only this part of the quota. */
+const WIDE_SHARE = 0.1;
 /** Bits of the Bloom filter: 4 MiB, and 0.5 % false positives at two million keys. */
 const FILTER_BITS = 2 ** 25;
 
@@ -27,11 +31,12 @@ interface Entry extends LaneJob {
 }
 
 interface Level {
-  /** The next offset to read for this priority. Its jobs below this offset are already loaded. */
+  readonly quota: number;
+  /** The next offset to read for this level. Its jobs below this offset are already loaded. */
   cursor: number;
   used: number;
   /**
-   * Whether reading is paused for this priority. It pauses when the quota is full and resumes when
+   * Whether reading is paused for this level. It pauses when the quota is full and resumes when
    * half is free, so that the log is read in batches.
    */
   isPaused: boolean;
@@ -61,8 +66,8 @@ export interface OrderCheck {
 export class Lookahead {
   readonly #lanes: LaneTarget;
   readonly #quota: number;
-  /** The lookahead state of each priority above 0; index 0 is priority 1. */
-  readonly #levels: Level[];
+  /** By `levelOf`. Only the priorities 1 to 7 have a level until `widen` is called. */
+  readonly #levels = new Map<number, Level>();
   /**
    * The jobs that the lookahead has found, by offset. Each stays until it finishes or the main scan
    * reaches it.
@@ -76,14 +81,21 @@ export class Lookahead {
   #filter: Uint8Array | null = null;
   #front = 0;
 
-  /** `quota`: maximum waiting jobs to load ahead of the scan, for each priority above 0. */
-  constructor(lanes: LaneTarget, priorities: number, quota: number) {
+  /** `quota`: maximum waiting jobs to load ahead of the scan, for each priority up to 7. */
+  constructor(lanes: LaneTarget, quota: number) {
     this.#lanes = lanes;
     this.#quota = quota;
-    this.#levels = Array.from(
-      { length: priorities - 1 },
-      () => ({ cursor: 0, used: 0, isPaused: false }),
-    );
+    this.#addLevels(1, NARROW_PRIORITIES - 1);
+  }
+
+  /** Number of jobs that the lookahead remembers. */
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** Looks for all priorities from now on, since the backlog that fills the lanes may have any. */
+  widen(): void {
+    if (!this.#levels.has(0)) this.#addLevels(levelOf(-MAX_PRIORITY), levelOf(MAX_PRIORITY));
   }
 
   /**
@@ -92,7 +104,7 @@ export class Lookahead {
    */
   get cursor(): number {
     let lowest = Infinity;
-    for (const { cursor, isPaused } of this.#levels) {
+    for (const { cursor, isPaused } of this.#levels.values()) {
       if (!isPaused) lowest = Math.min(lowest, cursor);
     }
     return Math.max(lowest, this.#lanes.scanned());
@@ -114,19 +126,20 @@ export class Lookahead {
     // Skip any priority whose cursor is below `from`, which happens if it was unpaused during the
     // caller's read. Advancing that cursor would miss the jobs in between.
     const scanned = this.#lanes.scanned();
-    const reading = this.#levels.map(({ cursor }) => Math.max(cursor, scanned) >= from);
+    const reading = new Set(
+      this.#levels.values().filter(({ cursor }) => Math.max(cursor, scanned) >= from),
+    );
     for (const job of jobs) {
-      const level = this.#levels[job.priority - 1];
-      if (level && reading[job.priority - 1] && !level.isPaused && job.offset >= level.cursor) {
+      if (isWide(job.priority)) this.widen();
+      const level = this.#levels.get(levelOf(job.priority));
+      if (level && reading.has(level) && !level.isPaused && job.offset >= level.cursor) {
         this.#admit(level, job);
       }
       const isNew = job.lane >= 0 && job.offset >= this.#front;
       if (isNew && !this.#isPlaced(job.offset)) this.#remember(job.lane);
     }
     this.#front = Math.max(this.#front, to);
-    this.#levels.forEach((level, at) => {
-      if (reading[at] && !level.isPaused) level.cursor = Math.max(level.cursor, to);
-    });
+    for (const level of reading) if (!level.isPaused) level.cursor = Math.max(level.cursor, to);
   }
 
   /**
@@ -200,11 +213,19 @@ export class Lookahead {
     }
   }
 
+  #addLevels(first: number, last: number): void {
+    for (let level = first; level <= last; level++) {
+      if (this.#levels.has(level)) continue;
+      const quota = isWide(level) ? Math.ceil(WIDE_SHARE * this.#quota) : this.#quota;
+      this.#levels.set(level, { quota, cursor: 0, used: 0, isPaused: false });
+    }
+  }
+
   #admit(level: Level, job: LaneJob): void {
     const entry: Entry = { ...job, state: "blocked" };
     this.#entries.set(job.offset, entry);
     level.cursor = job.offset + 1;
-    level.isPaused = ++level.used >= this.#quota;
+    level.isPaused = ++level.used >= level.quota;
     if (job.lane >= 0 && this.#mayRemember(job.lane)) this.#unchecked.add(entry);
     else this.#place(entry);
   }
@@ -238,8 +259,8 @@ export class Lookahead {
 
   #release(entry: Entry): void {
     entry.state = "taken";
-    const level = this.#levels[entry.priority - 1]!;
-    if (--level.used <= this.#quota / 2) level.isPaused = false;
+    const level = this.#levels.get(levelOf(entry.priority))!;
+    if (--level.used <= level.quota / 2) level.isPaused = false;
   }
 
   #remember(lane: number): void {
@@ -251,6 +272,14 @@ export class Lookahead {
     const filter = this.#filter;
     return filter !== null && bitsOf(lane).every((bit) => filter[bit >>> 3]! & 1 << (bit & 7));
   }
+}
+
+/** Each priority from -7 to 7 is a level. The others share one by their sign and number of bits. */
+function levelOf(priority: number): number {
+  const size = Math.abs(priority);
+  if (size < NARROW_PRIORITIES) return priority;
+  const doublings = Math.clz32(NARROW_PRIORITIES) - Math.clz32(size);
+  return Math.sign(priority) * (NARROW_PRIORITIES + doublings);
 }
 
 /** Derives three bit positions in the Bloom filter from a 52-bit hash, by double hashing. */

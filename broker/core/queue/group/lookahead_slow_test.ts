@@ -42,6 +42,7 @@ function model(limits: LaneLimits) {
   const tracker = { lanes, stateOf, unfinishedFrom } as unknown as GroupTracker;
   return {
     jobs,
+    lanes,
     add(key: number | null, priority: number): void {
       shard.tail = jobs.push({ offset: jobs.length, key, priority, state: "ready" });
     },
@@ -68,7 +69,13 @@ function model(limits: LaneLimits) {
   };
 }
 
-const JOB = fc.tuple(fc.option(fc.nat(9)), fc.constantFrom(0, 0, 3, 7));
+const JOB: fc.Arbitrary<[key: number | null, priority: number]> = fc.oneof(
+  { weight: 9, arbitrary: fc.tuple(fc.option<number>(fc.nat(9)), fc.constantFrom(0, 0, 3, 7)) },
+  {
+    weight: 1,
+    arbitrary: fc.tuple(fc.constant(null), fc.constantFrom(-101, -100, -1, 8)),
+  },
+);
 
 Deno.test("a backlog never hides the highest-priority job that key order lets run", async () => {
   const steps = fc.array(fc.option(JOB, { freq: 3 }), { size: "large" });
@@ -116,10 +123,24 @@ Deno.test("key order holds and no job is lost when the in-memory job queues are 
 
 Deno.test("a backlog of one priority does not delay jobs of a higher priority", async () => {
   const { add, take, settle } = model({ waiting: 4, lanes: 4, ahead: 4 });
-  for (const priority of [0, 3, 7]) for (let n = 0; n < 20; n++) add(null, priority);
+  for (const priority of [-9000, -10, -2, -1, 0, 3, 7, 100]) {
+    for (let n = 0; n < 20; n++) add(null, priority);
+  }
   const order: number[] = [];
   for (let job; (job = await take()); settle(job, "finished")) order.push(job.priority);
-  assertEquals(order, [7, 3, 0].flatMap((priority) => Array(20).fill(priority)));
+  assertEquals(order, [100, 7, 3, 0, -1, -2, -10, -9000].flatMap((each) => Array(20).fill(each)));
+});
+
+Deno.test("any number of priorities takes bounded memory, also while jobs are held", async () => {
+  const { jobs, lanes, add, take, settle } = model({ waiting: 10_000, lanes: 10, ahead: 20 });
+  for (let priority = -1000; priority < 1000; priority++) add(null, priority);
+  const held: ModelJob[] = [];
+  while (held.length < 20) held.push((await take())!);
+  for (let job; (job = await take()); settle(job, "finished")) {
+    assert(lanes.bytes > 10_000 && lanes.bytes < 80_000, `${lanes.bytes} bytes`);
+  }
+  for (const job of held) settle(job, "finished");
+  assertEquals([jobs.filter(({ state }) => state !== "finished"), lanes.bytes], [[], 0]);
 });
 
 Deno.test("an urgent job overtakes 110,000 jobs, but not one that has the same key", async () => {

@@ -8,8 +8,8 @@ import { CHARGES } from "../shared/job_memory.ts";
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
 import type { KeyRate } from "./key_rate.ts";
+import { isWide, NARROW_PRIORITIES as PRIORITIES } from "../journal/job_priority.ts";
 
-const PRIORITIES = 8;
 /** The two queues of lanes of each priority. Lanes whose next job resumes go first. */
 const Turn = { resuming: 1, ordinary: 2 } as const;
 
@@ -18,7 +18,7 @@ export interface LaneLimits {
   /** Maximum waiting jobs in memory. The log scan pauses at this limit, or at `lanes` queues. */
   readonly waiting: number;
   readonly lanes: number;
-  /** Maximum jobs per priority above 0 that the lookahead may load while the log scan is paused. */
+  /** Maximum jobs per priority up to 7 that the lookahead may load while the log scan is paused. */
   readonly ahead: number;
 }
 
@@ -27,12 +27,14 @@ const LIMITS: LaneLimits = { waiting: 1_000_000, lanes: 100_000, ahead: 20_000 }
 interface Lane {
   /**
    * The hash of the key that this lane's jobs share. If the jobs have no key, or the group ignores
-   * keys, they share a lane by priority, and its id is `-1 - priority`.
+   * keys, they share a lane by priority, and its id is negative.
    */
   readonly id: number;
+  /** The priority of all its jobs if that is wide, and otherwise 0. */
+  readonly base: number;
   /**
-   * The lane's jobs as a min-heap, each encoded as `offset * PRIORITIES + priority`. A job that
-   * stops waiting is not removed until it reaches the top.
+   * The lane's jobs as a min-heap, each encoded as `offset * PRIORITIES + priority - base`. A job
+   * that stops waiting is not removed until it reaches the top.
    */
   readonly waiting: number[];
   /**
@@ -85,16 +87,21 @@ export class Lanes {
   readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
   readonly #held = new Map<number, HeldJob>();
-  /** The lanes that can deliver a job, in the order of service: by priority, then by `Turn`. */
-  readonly #ready = Array.from({ length: 2 * PRIORITIES }, () => new Ring<Lane>());
+  /** The lanes that can deliver a job, by rank: the order of priorities, and then of `Turn`. */
+  readonly #ready = new Map<number, Ring<Lane>>();
+  /** The ranks that have a ready lane, as a min-heap. */
+  readonly #ranks: number[] = [];
+  #wideLanes = 0;
   #waiting = 0;
 
   /** `perKey`: maximum claimed or delayed jobs per key; with `Infinity`, keys are ignored. */
   constructor(readonly perKey: number, limits = LIMITS) {
     this.#limits = limits;
-    const enqueue = ({ offset, lane, priority }: LaneJob): void =>
-      this.#enqueue(this.#laneOf(lane), offset * PRIORITIES + priority);
-    this.ahead = new Lookahead({ scanned: () => this.scanned, enqueue }, PRIORITIES, limits.ahead);
+    const enqueue = ({ offset, lane: id, priority }: LaneJob): void => {
+      const lane = this.#laneOf(id, priority);
+      this.#enqueue(lane, offset * PRIORITIES + priority - lane.base);
+    };
+    this.ahead = new Lookahead({ scanned: () => this.scanned, enqueue }, limits.ahead);
   }
 
   /** Whether the queues are at their memory limit, so that the log scan has to pause. */
@@ -104,12 +111,13 @@ export class Lanes {
 
   /** The bytes that the lanes count against the job memory. */
   get bytes(): number {
-    return this.#lanes.size * CHARGES.lane + this.#waiting * CHARGES.jobInLane;
+    return this.#lanes.size * CHARGES.lane + this.#waiting * CHARGES.jobInLane +
+      this.#wideLanes * CHARGES.wideLane + this.ahead.size * CHARGES.jobAhead;
   }
 
   /** Whether `take` may find a job. */
   get hasReady(): boolean {
-    return this.#ready.some(({ length }) => length > 0);
+    return this.#ranks.length > 0;
   }
 
   /** Whether the log has jobs that must still be read and queued by key and priority. */
@@ -122,15 +130,16 @@ export class Lanes {
 
   /** Returns the id of the queue (lane) for a job with this key and priority. */
   idOf(key: Uint8Array | null, priority: number): number {
-    return key === null || this.perKey === Infinity ? -1 - priority : hashOf(key);
+    if (key !== null && this.perKey !== Infinity) return hashOf(key);
+    return priority < 0 ? 2 * priority : -1 - 2 * priority;
   }
 
   /** Puts an unfinished job into the in-memory queue (lane) for its key and priority. */
   place(offset: number, key: Uint8Array | null, priority: number, isHeld: boolean): void {
     const isPlaced = !this.unplaced.delete(offset) && this.ahead.has(offset);
     if (!isPlaced && !this.#held.has(offset)) {
-      const lane = this.#laneOf(this.idOf(key, priority));
-      const job = offset * PRIORITIES + priority;
+      const lane = this.#laneOf(this.idOf(key, priority), priority);
+      const job = offset * PRIORITIES + priority - lane.base;
       if (isHeld) this.#hold(lane, offset, job);
       else this.#enqueue(lane, job);
     }
@@ -142,11 +151,8 @@ export class Lanes {
    * concurrency limit of its key.
    */
   take(isWaiting: (offset: number) => boolean): number | undefined {
-    while (this.unplaced.size === 0) {
-      const at = this.#ready.findIndex(({ length }) => length > 0);
-      if (at < 0) break;
-      const lane = this.#ready[at]!.shift()!;
-      lane.turns &= at % 2 === 0 ? ~Turn.resuming : ~Turn.ordinary;
+    while (this.unplaced.size === 0 && this.hasReady) {
+      const lane = this.#nextLane();
       // The lane's other turn may have taken its last job.
       if (nextOf(lane) === undefined || !this.#hasCapacity(lane)) continue;
       const job = hasYielded(lane) ? lane.yielding!.shift()!.job : popLowest(lane.waiting);
@@ -197,11 +203,30 @@ export class Lanes {
     this.#update(held.lane);
   }
 
-  #laneOf(id: number): Lane {
+  /** Removes the first of the ready lanes. */
+  #nextLane(): Lane {
+    const rank = this.#ranks[0]!;
+    const ring = this.#ready.get(rank)!;
+    const lane = ring.shift()!;
+    lane.turns &= rank & 1 ? ~Turn.ordinary : ~Turn.resuming;
+    if (ring.length === 0) {
+      popLowest(this.#ranks);
+      if (lane.base !== 0) this.#ready.delete(rank);
+    }
+    return lane;
+  }
+
+  #laneOf(id: number, priority: number): Lane {
     let lane = this.#lanes.get(id);
     if (lane === undefined) {
       const yielding: Lane["yielding"] = id < 0 ? new Ring() : null;
-      this.#lanes.set(id, lane = { id, waiting: [], yielding, held: 0, blocked: 0, turns: 0 });
+      const base = isWide(priority) ? priority : 0;
+      lane = { id, base, waiting: [], yielding, held: 0, blocked: 0, turns: 0 };
+      this.#lanes.set(id, lane);
+      if (base !== 0) {
+        this.#wideLanes++;
+        this.ahead.widen();
+      }
     }
     return lane;
   }
@@ -232,13 +257,20 @@ export class Lanes {
 
   #update(lane: Lane): void {
     const first = nextOf(lane);
-    if (first === undefined && lane.held === 0) this.#lanes.delete(lane.id);
+    if (first === undefined && lane.held === 0) {
+      this.#lanes.delete(lane.id);
+      if (lane.base !== 0) this.#wideLanes--;
+    }
     if (first === undefined) return;
     const resumes = this.resumed.has(Math.floor(first / PRIORITIES));
     const turn = resumes ? Turn.resuming : Turn.ordinary;
     if (lane.turns & turn || !this.#hasCapacity(lane)) return;
     lane.turns |= turn;
-    this.#ready[2 * (PRIORITIES - 1 - first % PRIORITIES) + (resumes ? 0 : 1)]!.push(lane);
+    const rank = (resumes ? 0 : 1) - 2 * (lane.base + first % PRIORITIES);
+    let ring = this.#ready.get(rank);
+    if (ring === undefined) this.#ready.set(rank, ring = new Ring());
+    if (ring.length === 0) push(this.#ranks, rank);
+    ring.push(lane);
   }
 }
 

@@ -273,7 +273,7 @@ export class JobLedger {
   }
 
   #replay(key: string, stamp: Stamp, offset: number): void {
-    if (stamp.priority > 0) this.#stored.hasPriorities = true;
+    if (stamp.priority !== 0) this.#stored.hasPriorities = true;
     const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
     // Skip this record if its id now has a different delayed job than the one that produced the
     // record. That job was added later and must not be overwritten.
@@ -282,7 +282,7 @@ export class JobLedger {
   }
 
   #apply(key: string, stamp: Stamp, offset: number, hadTimer: boolean): void {
-    if (stamp.priority > 0) this.#stored.hasPriorities = true;
+    if (stamp.priority !== 0) this.#stored.hasPriorities = true;
     if (stamp.schedule !== undefined) this.#applyRun(PREFIX.schedule + stamp.schedule, offset);
     const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
     if (entry === null) return;

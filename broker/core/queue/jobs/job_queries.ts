@@ -18,6 +18,7 @@ import { stampIn, StampKind } from "../journal/job_stamp.ts";
 import { clientBlockOf, termsIn } from "../journal/job_terms.ts";
 import { compareTimers, type TimerPlace, type TimerSlot } from "../journal/timer_queue.ts";
 import type { ChangePage, JobChange } from "../shared/job_changes.ts";
+import type { PriorityPlace, PriorityRange } from "../group/priority_index.ts";
 
 /** A job's status and data. A field is absent if it does not apply or is no longer stored. */
 export interface JobView extends JobStatus {
@@ -62,6 +63,8 @@ export interface ListOptions {
   readonly limit?: number | undefined;
   /** In a list of delayed jobs: includes the retrying and parked ones. */
   readonly withRetrying?: boolean | undefined;
+  /** In a list of waiting jobs: has only those with these priorities, the highest first. */
+  readonly priorities?: PriorityRange | undefined;
 }
 
 /** A page of jobs, after `skipped` jobs that were passed over. */
@@ -196,32 +199,47 @@ export class JobQueries {
     after: string | undefined,
     isDescending = false,
     skip = 0,
-    { limit = PAGE.items, withRetrying = false }: ListOptions = {},
+    { limit = PAGE.items, withRetrying = false, priorities }: ListOptions = {},
   ): Promise<JobPage> {
-    if (after !== undefined && !/^\d{1,15}(\.\d{1,15})?$/.test(after)) {
+    if (after !== undefined && !/^\d{1,15}(\.-?\d{1,15})?$/.test(after)) {
       throw invalid("`after` is not a valid cursor");
     }
     const start = isDescending ? Infinity : 0;
-    const [from = start, version = -1] = after?.split(".").map(Number) ?? [];
+    const [from = start, second] = after?.split(".").map(Number) ?? [];
     const maxItems = Math.max(1, Math.min(limit, PAGE.items));
     if (state === "delayed") {
-      const place = { dueMs: from, version: version + (isDescending ? -1 : 1) };
+      const place = { dueMs: from, version: (second ?? -1) + (isDescending ? -1 : 1) };
       const slots = this.#byDue(group, place, isDescending, withRetrying);
       const passed = passOver(slots, skip);
       return { ...await this.#readDue(group, slots, maxItems, withRetrying), ...passed };
     }
+    const byPriority = priorities && await group.refreshJobs().byPriority();
+    let candidates: IteratorObject<PriorityPlace>;
+    if (priorities && byPriority) {
+      const first = isDescending ? priorities.min : priorities.max;
+      const place = { priority: after === undefined ? first : second ?? 0, offset: from };
+      candidates = byPriority.from(priorities, place, isDescending);
+    } else if (priorities && (priorities.min > 0 || priorities.max < 0)) {
+      return { items: [], next: null };
+    } else {
+      candidates = group.refreshJobs().candidates(state, from, isDescending)
+        .map((offset) => ({ priority: 0, offset }));
+    }
     const items: JobView[] = [];
     let bytes = 0;
-    const candidates = group.refreshJobs().candidates(state, from, isDescending);
     const passed = passOver(candidates, READ_STATES.includes(state) ? 0 : skip);
-    const offsets = candidates.take(MAX_EXAMINED + 1).toArray();
-    for (const [index, offset] of offsets.entries()) {
+    const places = candidates.take(MAX_EXAMINED + 1).toArray();
+    for (const [index, { priority, offset }] of places.entries()) {
       const isFull = items.length === maxItems || bytes >= PAGE.bytes;
-      if (isFull || index === MAX_EXAMINED) return { items, next: `${offset}`, ...passed };
+      if (isFull || index === MAX_EXAMINED) {
+        return { items, next: cursorAt(offset, priority), ...passed };
+      }
       const job = await this.#inStream(group, offset, state);
       if (job === null) continue;
       const next = offset + (isDescending ? -1 : 1);
-      items.push(next < 0 ? job : { ...job, next: `${next}` });
+      if (next >= 0) items.push({ ...job, next: cursorAt(next, priority) });
+      else if (!byPriority) items.push(job);
+      else items.push({ ...job, next: cursorAt(this.#on.shard.tail, priority + 1) });
       bytes += bytesOf(job);
     }
     return { items, next: null, ...passed };
@@ -396,6 +414,10 @@ export class JobQueries {
       throw error;
     }
   }
+}
+
+function cursorAt(offset: number, priority: number): string {
+  return priority === 0 ? `${offset}` : `${offset}.${priority}`;
 }
 
 /** Advances `items` by up to `skip` places. */

@@ -19,7 +19,8 @@ import { compareTimers, TimerQueue } from "../journal/timer_queue.ts";
 
 const time = fc.integer({ min: 0, max: NEVER_MS });
 const name = fc.string({ unit: "grapheme", minLength: 1 });
-const [priority, attempts, request] = [fc.nat(7), fc.nat(0xffff), fc.nat(0xffff_ffff)];
+const priority = fc.oneof(fc.nat(7), fc.integer());
+const [attempts, request] = [fc.nat(0xffff), fc.nat(0xffff_ffff)];
 
 Deno.test("a job's metadata header round-trips; the key and other headers are unchanged", () => {
   const stamp = { kind: fc.nat(2), name, priority, attempts, request, timeMs: time, link: time };

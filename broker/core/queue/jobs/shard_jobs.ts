@@ -18,6 +18,7 @@ import type { Group } from "../group/group.ts";
 import { JobSteps, type Reported, type StepEntries } from "./job_steps.ts";
 import { nextTickOf } from "./next_tick.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
+import { isWide } from "../journal/job_priority.ts";
 
 /** Interval between checkpoints. It bounds how much of the stream a new leader must replay. */
 const UPKEEP_MS = 1000;
@@ -61,6 +62,7 @@ export class ShardJobs {
   readonly #host: JobsHost;
   #pendingBytes = 0;
   #isStarted = false;
+  #storesWidePriorities = false;
   #cancelUpkeep: (() => void) | null = null;
   #skippedUpkeeps = 0;
   /** A sum that every write to either log changes, and the intervals since it has changed. */
@@ -126,9 +128,9 @@ export class ShardJobs {
 
   /**
    * Prepares the journal for jobs. If no group has the `keep` setting yet, turns it on for `group`,
-   * so that retention does not remove that group's unfinished jobs.
+   * so that retention does not remove that group's unfinished jobs. `jobs` are about to be stored.
    */
-  async enable(group: string | null = null): Promise<void> {
+  async enable(group: string | null = null, jobs: readonly JobBody[] = []): Promise<void> {
     const { journal } = this.#on;
     if (!this.isEnabled || this.ledger.origins.isOutdated) {
       await journal.enableJobs();
@@ -137,7 +139,15 @@ export class ShardJobs {
       await journal.fsyncedOnMajority();
       this.start();
     }
+    if (!this.#mayStore(jobs)) {
+      await journal.enableWidePriorities();
+      this.#storesWidePriorities = true;
+    }
     if (group !== null && this.lacksKeep) await this.configure(group, { keep: true });
+  }
+
+  #mayStore(jobs: readonly JobBody[]): boolean {
+    return this.#storesWidePriorities || !jobs.some(({ priority }) => isWide(priority));
   }
 
   /** Whether no group has the `keep` setting, on or off. */
@@ -162,8 +172,9 @@ export class ShardJobs {
       const isDelayed = request.jobs.some(({ dueMs }) => dueMs !== null);
       return isDelayed ? added.finally(() => this.clock.wake()) : added;
     };
-    const isReady = this.isEnabled && !this.lacksKeep && !this.ledger.origins.isOutdated;
-    return this.bounded(bytes, isReady ? add : () => this.enable(group).then(add));
+    const isReady = this.isEnabled && !this.lacksKeep && !this.ledger.origins.isOutdated &&
+      this.#mayStore(request.jobs);
+    return this.bounded(bytes, isReady ? add : () => this.enable(group, request.jobs).then(add));
   }
 
   /**
@@ -241,7 +252,7 @@ export class ShardJobs {
       const schedule: Schedule = { type: "schedule", rule, lastMs, nextMs, body: own, ...fired };
       const growth = chargeOf(schedule) - (before === undefined ? 0 : chargeOf(before));
       this.#on.memory.admit(growth);
-      await this.enable(group);
+      await this.enable(group, [body]);
       await this.ledger.put(key, schedule);
       this.clock.reschedule();
       return before !== undefined;

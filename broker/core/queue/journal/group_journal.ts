@@ -240,6 +240,13 @@ export class GroupJournal {
     if (this.#state.version < version) await this.write(VERSION_KEY, Uint8Array.of(version));
   }
 
+  /** Durably keeps out brokers that would misread a wide priority. @throws {StorageError} */
+  async enableWidePriorities(): Promise<void> {
+    const version = Version.widePriorities;
+    if (this.#state.version < version) await this.write(VERSION_KEY, Uint8Array.of(version));
+    await this.fsyncedOnMajority();
+  }
+
   /** Writes an entry that expires. Needs `enableJobs`. @throws {StorageError} */
   writeFor(ttlMs: number, key: string, value: Uint8Array): Promise<unknown> {
     return this.#append(key, value, ttlMs);

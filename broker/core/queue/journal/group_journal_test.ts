@@ -244,6 +244,6 @@ Deno.test("a journal format conversion loses no group state and no pending write
 Deno.test("a journal of a later version is refused", async () => {
   const world = await GroupWorld.open(1);
   const newer = await CacheLog.open(world.journalLog, journalEnvironment());
-  await newer.put(VERSION_KEY, Uint8Array.of(5), null, 0);
+  await newer.put(VERSION_KEY, Uint8Array.of(6), null, 0);
   await assertRejects(() => world.restart(), StorageError, "newer release");
 });

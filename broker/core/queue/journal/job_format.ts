@@ -3,6 +3,7 @@
 
 import { SEPARATOR } from "./journal_format.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
+import { isWide, WIDE_BYTES, WIDE_MARKER } from "./job_priority.ts";
 
 /** Prefixes of journal keys, by the kind of entry. */
 export const PREFIX = {
@@ -300,19 +301,23 @@ export function decodeEntry(key: string, value: Uint8Array): Entry {
 }
 
 /** An upper bound on the encoded size of a `JobBody`. */
-export function bodyBytes({ publisher, block, payload }: JobBody): number {
-  return 11 + 3 * (publisher?.length ?? 0) + block.length + payload.length;
+export function bodyBytes({ priority, publisher, block, payload }: JobBody): number {
+  const fixedBytes = isWide(priority) ? 11 + WIDE_BYTES : 11;
+  return fixedBytes + 3 * (publisher?.length ?? 0) + block.length + payload.length;
 }
 
 function writeBody(out: FieldWriter, body: JobBody): Uint8Array {
-  const publisher = out.uint(1, body.priority).uint(2, body.attempts).open();
+  if (isWide(body.priority)) out.uint(1, WIDE_MARKER).uint(WIDE_BYTES, body.priority);
+  else out.uint(1, body.priority);
+  const publisher = out.uint(2, body.attempts).open();
   out.text(body.publisher ?? "").close(publisher);
   return out.uint(4, body.block.length).bytes(body.block).bytes(body.payload).written;
 }
 
 function readBody(fields: FieldReader): JobBody {
+  const narrow = fields.uint(1);
   return {
-    priority: fields.uint(1),
+    priority: narrow === WIDE_MARKER ? fields.uint(WIDE_BYTES) | 0 : narrow,
     attempts: fields.uint(2),
     publisher: fields.text(fields.uint(4)) || null,
     block: fields.bytes(fields.uint(4)),

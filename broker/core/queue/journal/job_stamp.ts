@@ -4,6 +4,7 @@
 
 import { NO_BLOCK } from "../../stream/record_batch.ts";
 import { FieldReader, FieldWriter } from "./fields.ts";
+import { isWide, WIDE_BYTES, WIDE_MARKER } from "./job_priority.ts";
 
 /**
  * What `Stamp.name` holds: the producer's name (for a job without an id), the job's id, or the name
@@ -59,7 +60,7 @@ export function keyIn(block: Uint8Array): Uint8Array | null {
 /** An upper bound on the number of bytes that `writeStamped` writes. */
 export function stampedBytes(block: Uint8Array, { name, schedule = "" }: Stamp): number {
   const nameBytes = 3 * (name.length + schedule.length);
-  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + nameBytes;
+  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + WIDE_BYTES + 6 + nameBytes;
 }
 
 /** Writes a record's key and headers (`block`), length-prefixed, with `stamp` as first header. */
@@ -69,10 +70,12 @@ export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp):
   if (block.length === 0) out.uint(1, 0).uint(4, 1);
   else out.bytes(block.subarray(0, at)).uint(4, new FieldReader(block, at).uint(4) + 1);
   const value = out.bytes(NAME).open();
-  const { kind, addedMs, name, schedule } = stamp;
+  const { kind, priority, addedMs, name, schedule } = stamp;
   const link = schedule === undefined ? stamp.link : name.length;
-  out.uint(1, addedMs === undefined ? kind : kind | DATED).uint(1, stamp.priority);
+  out.uint(1, addedMs === undefined ? kind : kind | DATED);
+  out.uint(1, isWide(priority) ? WIDE_MARKER : priority);
   out.uint(2, stamp.attempts).uint(4, stamp.request).uint(6, stamp.timeMs).uint(6, link);
+  if (isWide(priority)) out.uint(WIDE_BYTES, priority);
   if (addedMs !== undefined) out.uint(6, addedMs);
   out.text(schedule === undefined ? name : name + schedule).close(value);
   if (block.length > at + 4) out.bytes(block.subarray(at + 4));
@@ -82,15 +85,17 @@ export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp):
 export function stampIn(block: Uint8Array): Stamp | null {
   const fields = fieldsOf(block);
   if (fields === null) return null;
-  const nameBytes = fields.uint(4) - FIXED_BYTES;
+  const length = fields.uint(4);
   const kind = fields.uint(1);
+  const narrow = fields.uint(1);
+  const nameBytes = length - FIXED_BYTES - (narrow === WIDE_MARKER ? WIDE_BYTES : 0);
   const stamp = {
     kind: kind & ~DATED,
-    priority: fields.uint(1),
     attempts: fields.uint(2),
     request: fields.uint(4),
     timeMs: fields.uint(6),
     link: fields.uint(6),
+    priority: narrow === WIDE_MARKER ? fields.uint(WIDE_BYTES) | 0 : narrow,
     ...kind & DATED ? { addedMs: fields.uint(6) } : {},
     name: fields.text(kind & DATED ? nameBytes - 6 : nameBytes),
   };
@@ -111,7 +116,9 @@ export function kindIn(block: Uint8Array): number {
 
 /** Reads only the priority from a record's job metadata header; 0 if there is no such header. */
 export function priorityIn(block: Uint8Array): number {
-  return fieldsOf(block)?.skip(5).uint(1) ?? 0;
+  const fields = fieldsOf(block);
+  const narrow = fields?.skip(5).uint(1) ?? 0;
+  return narrow === WIDE_MARKER ? fields!.skip(FIXED_BYTES - 2).uint(WIDE_BYTES) | 0 : narrow;
 }
 
 /** Reads only the attempt limit from a record's job metadata header; 0 if it has none. */

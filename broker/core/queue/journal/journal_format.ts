@@ -9,7 +9,14 @@ import type { OffsetSet } from "./offset_set.ts";
 export const SEPARATOR = "\u001f";
 /** The key of the journal's one-byte format version. A journal without it has the legacy format. */
 export const VERSION_KEY = `${SEPARATOR}version`;
-export const Version = { legacy: 0, converting: 1, unified: 2, jobs: 3, records: 4 } as const;
+export const Version = {
+  legacy: 0,
+  converting: 1,
+  unified: 2,
+  jobs: 3,
+  records: 4,
+  widePriorities: 5,
+} as const;
 /** Number of offsets that one bitmap of finished records (`Page`) covers. */
 export const PAGE_OFFSETS = 1024;
 

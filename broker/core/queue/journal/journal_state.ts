@@ -69,7 +69,7 @@ export class JournalState {
   apply(key: string, value: Uint8Array | null): boolean {
     if (key === VERSION_KEY) {
       this.version = value?.length === 1 ? value[0]! : Infinity;
-      return this.version <= Version.records;
+      return this.version <= Version.widePriorities;
     }
     if (!key.startsWith(SEPARATOR)) return this.#applyPosition(key, value);
     const [, type, name, digits] = key.split(SEPARATOR);

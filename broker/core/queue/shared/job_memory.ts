@@ -20,6 +20,11 @@ export const CHARGES = {
   idBlock: 2300,
   lane: 300,
   jobInLane: 12,
+  /** What a lane with a wide priority takes in addition. */
+  wideLane: 400,
+  /** What a job that the lookahead has found takes in addition. */
+  jobAhead: 120,
+  jobByPriority: 48,
   change: 100,
 } as const;
 
@@ -37,6 +42,8 @@ export const SHARES = {
 
 /** Above this part of the budget, shards delete what they keep only for inspection. */
 const SCARCE = 0.7;
+/** The part of the budget that one index for inspection may take, and the use that stops it. */
+const INDEX = { share: 0.25, until: 0.6 } as const;
 /** Minimum interval between a shard's warnings that the job memory is full. */
 const WARN_MS = 60_000;
 const ADVICE = "raise FELIX_JOB_MEMORY_BYTES";
@@ -73,6 +80,13 @@ export class JobMemory {
   /** The bytes of failed jobs that a healthy queue may have, or gain, while the memory is full. */
   get slackBytes(): number {
     return Math.max(64 * 1024, this.#environment.jobs.budgetBytes / 1024);
+  }
+
+  /** The size up to which an index that serves only inspection may grow. */
+  get indexBytes(): number {
+    const { budgetBytes, usedBytes } = this.#environment.jobs;
+    const spare = Math.min(INDEX.share * budgetBytes, INDEX.until * budgetBytes - usedBytes);
+    return Math.max(this.slackBytes, spare);
   }
 
   /** Whether the shard may use `bytes` more, within `share` of what the other shards leave. */
