@@ -45,6 +45,7 @@ export function parseCommandLine(commands: readonly Command[], args: readonly st
   const flags = new FlagValues(given);
   for (const name of values.keys()) {
     if (["N", "MS"].includes(own[name]!.takes ?? "")) flags.count(name);
+    if (own[name]!.takes === "INTEGER") flags.integer(name);
   }
   return { command, args: rest, flags };
 }

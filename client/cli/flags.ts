@@ -63,10 +63,19 @@ export class FlagValues {
 
   /** A flag's value as a number. @throws {InvalidArgumentError} it is not a whole number */
   count(name: string): number | undefined {
+    return this.#number(name, /^\d+$/);
+  }
+
+  /** The value of a flag that takes a whole number, which may be negative. */
+  integer(name: string): number | undefined {
+    return this.#number(name, /^-?\d+$/);
+  }
+
+  #number(name: string, form: RegExp): number | undefined {
     const text = this.#values.get(name);
     if (text === undefined) return undefined;
     const number = Number(text);
-    if (/^\d+$/.test(text) && Number.isSafeInteger(number)) return number;
+    if (form.test(text) && Number.isSafeInteger(number)) return number;
     return usageError(`--${name} takes a whole number, not ${JSON.stringify(text)}`);
   }
 }

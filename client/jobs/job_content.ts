@@ -2,8 +2,10 @@
 // is rejected here first, because the jobs of several calls share one request.
 
 import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
+import { MAX_PRIORITY, requestedPriority } from "@felix/wire/internal";
 import { fromJson, requireKey, requireText, toBytes } from "../internal/bytes.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { checkNumber } from "../groups/worker/worker_options.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
@@ -158,6 +160,12 @@ export function isStrict(job: JobContent): boolean {
 
 /** Rethrows the error of an add or a schedule, naming the options that an older broker lacks. */
 export function explainStrict(cause: unknown): never {
+  if (cause instanceof FelixError && cause.message.includes("priority must be 0 to 7")) {
+    const { operation, resource, broker } = cause;
+    const message = "a priority outside 0 to 7 needs brokers of 0.6.0 or later";
+    const feature = "deno_job_options";
+    throw new UnsupportedError({ message, operation, resource, broker, feature, cause });
+  }
   if (!(cause instanceof UnsupportedError) || !cause.feature?.endsWith("_strict")) throw cause;
   const { operation, resource, broker, feature } = cause;
   const message = "expiresInMs and idempotencyKey need brokers of 0.5.0 or later";
@@ -184,7 +192,8 @@ export function contentOf(
   const job: { -readonly [Name in keyof JobContent]: JobContent[Name] } = { payload };
   if (block?.length) job.block = block;
   if (priority !== undefined) {
-    job.priority = whole(priority, "priority", 0, JOB_LIMITS.priority, operation);
+    whole(priority, "priority", -MAX_PRIORITY, MAX_PRIORITY, operation);
+    Object.assign(job, requestedPriority(priority));
   }
   if (attempts !== undefined) job.attempts = whole(attempts, "attempts", 1, 0xffff, operation);
   if (dedupeMs !== undefined) job.dedupe_ms = milliseconds(dedupeMs, "dedupeMs", operation);

@@ -10,6 +10,7 @@ import {
   nameProblem,
   POSITION_ID,
 } from "@felix/wire";
+import { priorityOf } from "@felix/wire/internal";
 import { fromUtf8 } from "../internal/bytes.ts";
 import { afterWrite } from "../call/call.ts";
 import { CallGuard, guarded, outlast } from "../call/call_guard.ts";
@@ -51,7 +52,7 @@ export function infoOf<Data, Result>(
   shard: number,
   entry: JobEntry,
 ): JobInfo<Data, Result> {
-  const { id, offset, nonce, superseded, priority, attempts, errors = [], truncated } = entry;
+  const { id, offset, nonce, superseded, attempts, errors = [], truncated } = entry;
   const state = entry.parked ? "parked" : entry.state;
   const { key } = entry.block ? decodeRecordBlock(entry.block) : {};
   const { name, parent } = metaOf(entry);
@@ -85,7 +86,7 @@ export function infoOf<Data, Result>(
     ...progress.logs.length > 0 && { logs: logLinesOf(progress) },
     ...entry.steps && callsOf(codec, decodeSteps(entry.steps)),
     ...key && { key: fromUtf8(key) },
-    priority,
+    priority: priorityOf(entry),
     attempts,
     ...time("dueAt", endOf(entry.due_ms)),
     ...time("addedAt", entry.added_ms),
@@ -177,12 +178,13 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
       let full = await read();
       let replacements = this.#replacements;
       for (let entry = full, seen = ""; entry !== undefined;) {
-        const { payload, block, priority = 0, added_ms } = full!;
+        const { payload, block, added_ms } = full!;
         if (replacements !== this.#replacements || (entry.added_ms ?? added_ms) !== added_ms) {
           entry = full = await read();
           [replacements, seen] = [this.#replacements, ""];
           continue;
         }
+        const priority = priorityOf(full!);
         const content = { priority, ...payload && { payload }, ...block && { block } };
         const { state, parked, attempts, progress_version = 0n } = entry;
         const current = [state, parked, attempts, progress_version].join();

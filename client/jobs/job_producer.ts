@@ -337,5 +337,6 @@ function isWanted({ call }: Queued): boolean {
 function mayConcernOneCall(error: unknown): boolean {
   if (!(error instanceof FelixError) || error.detail?.reason === "queue_full") return false;
   if (error.code === "unsupported" || error.detail?.reason === "deno_job_terms") return true;
+  if (error.detail?.reason === "deno_job_options") return true;
   return ["limit_exceeded", "invalid_request", "invalid_argument"].includes(error.code);
 }

@@ -38,6 +38,26 @@ test("an older broker refuses only the jobs with an expiry, and serves requests"
   assert(expiries[1]! < expiries[0]!, "a retry has only the time that is left");
 });
 
+test("an older broker refuses only the jobs with a priority outside 0 to 7", async () => {
+  await using broker = await ScriptedBroker.start(on("deno.job_add", (stream, message) => {
+    const { request_id, jobs } = message;
+    if (jobs.some(({ priority = 0 }) => priority > 7)) {
+      stream.refuse("invalid_request", "fatal", "priority must be 0 to 7");
+    } else {stream.send({
+        type: "deno.job_added",
+        request_id,
+        jobs: jobs.map(() => ({ offset: 0n })),
+      });}
+  }));
+  await using client = await connectTo(broker);
+  const queue = client.queue("orders");
+  await Promise.all([
+    queue.add(1, { priority: 7 }),
+    assertRejects(() => queue.add(2, { priority: -1 }), UnsupportedError, "0.6.0"),
+    queue.add(3),
+  ]);
+});
+
 test("a list continues inside a page of an older broker", async () => {
   await using broker = await ScriptedBroker.start(on("deno.job_list", (stream, message) => {
     const { request_id, after = "0" } = message;

@@ -3,6 +3,7 @@
 
 import type { ScheduleEntry } from "@felix/wire";
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
+import { priorityOf, requestedPriority } from "@felix/wire/internal";
 import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
 import { NotFoundError } from "../errors/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
@@ -300,9 +301,10 @@ export class FelixQueue<Data, Result, Input = Data>
     const [operation, link] = ["queue.runSchedule", this.#link];
     for await (const [shard, schedule] of this.#schedules(options)) {
       if (schedule.name !== name) continue;
-      const { payload, block, priority = 0, attempts = 0, expires_in_ms } = schedule;
+      const { payload, block, attempts = 0, expires_in_ms } = schedule;
       const parts = { ...block && { block }, ...expires_in_ms && { expires_in_ms } };
-      const job = { payload, priority, attempts, schedule: name, ...parts };
+      const priority = requestedPriority(priorityOf(schedule));
+      const job = { payload, ...priority, attempts, schedule: name, ...parts };
       const [placed] = await link.jobs.add(link.scope, [{ job, to: shard }], operation, options);
       return new FelixJob(link, undefined, placed);
     }

@@ -97,7 +97,7 @@ export interface JobBackoff {
 export interface JobFields<Name extends JobName = string> {
   /** Jobs with one key go to one shard, and share `keyConcurrency`. */
   readonly key?: Name | undefined;
-  /** 0 (the default) to 7; higher runs first. */
+  /** An integer within ±2,147,483,647, or 0 to 7 with a `key`; higher runs first. Default 0. */
   readonly priority?: number | undefined;
   /** Deliveries before the job becomes a dead letter; default: the queue's. */
   readonly attempts?: number | undefined;
@@ -295,7 +295,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly steps?: readonly JobStep[];
   /** Like `steps`, but with waits for values and failed steps too. */
   readonly calls?: readonly JobCall[];
-  /** The job's priority, 0 to 7. */
+  /** The job's priority; higher runs first. */
   readonly priority: number;
   /** Attempts so far, the running one included. */
   readonly attempts: number;

@@ -68,7 +68,8 @@ export const BACKOFF = z.strictObject({ baseMs: z.int().min(1), maxMs: z.int().m
 export const JOB_FIELDS = {
   key: z.string().min(1).optional().describe("Chooses the shard, and groups jobs for limits."),
   name: NAME.optional().describe("The kind of job, for workers and the console."),
-  priority: WHOLE.max(7).optional(),
+  priority: z.int().min(1 - 2 ** 31).max(2 ** 31 - 1).optional()
+    .describe("Higher runs first; default 0. With a key, it must be 0 to 7."),
   attempts: z.int().min(1).max(0xffff).optional(),
   attemptTimeoutMs: z.int().min(1).optional(),
   expiresInMs: z.int().min(1).optional()

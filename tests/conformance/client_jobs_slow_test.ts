@@ -116,6 +116,26 @@ testsOnOneBroker("job queues", { durable: true }, {
     },
   ),
 
+  "a job without a key may have any priority": onQueue(async (queue) => {
+    await assertRejects(
+      () => queue.add(0, { key: "k", priority: -1 }),
+      InvalidArgumentError,
+      "key",
+    );
+    const priorities = [1 - 2 ** 31, -1, 0, 7, 8, 2 ** 31 - 1];
+    const [lowest] = await queue.addMany(
+      priorities.map((priority) => ({ data: priority, priority })),
+    );
+    await queue.schedule("yearly", { cron: "0 0 1 1 *" }, -50, { priority: -50 });
+    await queue.runSchedule("yearly");
+    priorities.push(-50);
+    assertEquals(await Array.fromAsync(queue.jobs("waiting"), (job) => job.priority), priorities);
+    const seen: unknown[] = [];
+    await using _worker = queue.work(({ data }) => void seen.push(data), { concurrency: 1 });
+    for await (const { priority } of lowest!.follow()) assertEquals(priority, priorities[0]);
+    assertEquals(seen, priorities.toSorted((one, other) => other - one));
+  }),
+
   "higher priorities run first": onQueue(async (queue) => {
     await queue.addMany([0, 7, 3, 0, 7].map((priority, data) => ({ data, priority })));
     const seen: number[] = [];
@@ -203,7 +223,7 @@ testsOnOneBroker("job queues", { durable: true }, {
       () => queue.add(1, { at: 1, delayMs: 1 }),
       () => queue.add(1, { id: "" }),
       () => queue.add(1, { id: "0@1" }),
-      () => queue.add(1, { priority: 8 }),
+      () => queue.add(1, { priority: 2 ** 31 }),
       () => queue.add(1, { attempts: 0 }),
       () => queue.add(1n),
       () => queue.add("x".repeat(8_000_000)),

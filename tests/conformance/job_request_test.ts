@@ -217,7 +217,7 @@ testsOnOneBroker("requests", { durable: true }, {
 
   "an invalid or aborted request adds nothing": onQueue(async (queue) => {
     await assertRejects(() => queue.request(1, { timeoutMs: 0 }), InvalidArgumentError);
-    await assertRejects(() => queue.request(1, { priority: 8 }), InvalidArgumentError);
+    await assertRejects(() => queue.request(1, { priority: 2 ** 31 }), InvalidArgumentError);
     await assertRejects(() => queue.request(1, { signal: AbortSignal.abort() }), DOMException);
     assertEquals((await queue.add(2)).id, "0@0");
   }),

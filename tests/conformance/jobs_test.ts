@@ -46,6 +46,8 @@ Deno.test("a duplicate add or an invalid add writes nothing to the log", async (
     { block: forged },
     { block: btoa("\x01\xff") },
     { priority: 8 },
+    { priority: 0xffff, wide_priority: -(2 ** 31) },
+    { priority: 0xffff, wide_priority: 8, block: btoa("\x01\0\0\0\x01k\0\0\0\0") },
     { delay_ms: 1 },
     { id: "b", delay_ms: 2 ** 50 },
     { id: "x".repeat(129) },

@@ -214,7 +214,7 @@ testWithPermissions("felix shows steps and parked jobs, and cancels an active jo
     await Promise.all([job.children("parts", parts, [1, 2]), job.waitFor("approval", wait)]);
   });
 
-  await done(felix, "job create events 1 --id a --job-name report");
+  await done(felix, "job create events 1 --id a --job-name report --priority -20");
   await poll(async () => (await queue.counts()).parked === 1);
   assertEquals((await json("queue show events")).parked, 1);
   assertEquals((await json("queue list")).queues[0].parked, 1);

@@ -40,7 +40,11 @@ Deno.test("the HTTP API authenticates and limits its callers", async (test) => {
   await test.step("error responses name the caller's mistake", async () => {
     const mistakes: [string, unknown, RegExp][] = [
       ["POST queues/mail/jobs", { data: 1, delay: 5 }, /^400 .*"delay"/],
-      ["POST queues/mail/jobs", [{ data: 1 }, { data: 1, priority: 9 }], /^400 body\.1\.priority/],
+      [
+        "POST queues/mail/jobs",
+        [{ data: 1 }, { data: 1, priority: 3e9 }],
+        /^400 body\.1\.priority/,
+      ],
       ["POST queues/mail/jobs", { to: "ada" }, /^400 .*goes in "data"/],
       ["GET streams/missing/records", undefined, /^404 .*felix stream create/],
       ["POST queues/mail/jobs", "{", /^400 the body is not valid JSON/],

@@ -30,7 +30,7 @@ export const GROUP: FlagTable = {
 export const JOB_FLAGS: FlagTable = {
   "job-name": { takes: "NAME", summary: "the kind of job, for the handler and the console" },
   key: { takes: "KEY", summary: "jobs with one key share a shard and `--key-concurrency`" },
-  priority: { takes: "N", summary: "0 (default) to 7; higher runs first" },
+  priority: { takes: "INTEGER", summary: "higher runs first; default 0; with --key, 0 to 7" },
   attempts: { takes: "N", summary: "deliveries before a job becomes a dead letter" },
   "expires-in-ms": {
     takes: "MS",
@@ -66,7 +66,7 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
 
 /** Reads a job's name, key, priority, attempts and expiry from the flags. */
 export function jobFields({ flags }: Call): JobFields {
-  const [priority, attempts] = [flags.count("priority"), flags.count("attempts")];
+  const [priority, attempts] = [flags.integer("priority"), flags.count("attempts")];
   const expiresInMs = flags.count("expires-in-ms");
   return { name: flags.text("job-name"), key: flags.text("key"), priority, attempts, expiresInMs };
 }

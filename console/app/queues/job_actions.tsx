@@ -36,9 +36,9 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
         expiry: { label: "Expiry in milliseconds", kind: "count", isOptional: true },
         priority: {
           label: "Priority",
-          kind: "whole",
+          kind: "integer",
           isOptional: true,
-          hint: "0 to 7; higher runs first.",
+          hint: "Higher runs first. The default is 0; with a key, use 0 to 7.",
         },
         attempts: { label: "Attempts", kind: "count", isOptional: true },
       }}

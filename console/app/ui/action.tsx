@@ -12,7 +12,7 @@ import { Problem } from "./states.tsx";
 export interface Field {
   readonly label: string;
   /** The input type; by default one line of text. `count` is an integer from 1, `whole` from 0. */
-  readonly kind?: "count" | "whole" | "lines" | readonly string[];
+  readonly kind?: "count" | "whole" | "integer" | "lines" | readonly string[];
   readonly initial?: string | number | null;
   readonly isOptional?: boolean;
   readonly hint?: string;
@@ -134,6 +134,7 @@ function Input(
       {kind === undefined && <input {...common} autocomplete="off" spellcheck={false} />}
       {kind === "count" && <input {...common} type="number" min={1} />}
       {kind === "whole" && <input {...common} type="number" min={0} />}
+      {kind === "integer" && <input {...common} type="number" />}
       {kind === "lines" && <textarea {...common} rows={5} spellcheck={false} />}
       {typeof kind === "object" && (
         <select {...common}>{kind.map((choice) => <option key={choice}>{choice}</option>)}</select>
