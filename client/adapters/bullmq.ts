@@ -19,8 +19,8 @@ export interface BullmqOptions {
   /** Creates missing queues, which retain finished and failed jobs for this long. */
   readonly create?: { readonly retentionMs: number; readonly deadRetentionMs?: number };
   /**
-   * The queues whose jobs may have a priority. A list of names allows the priorities 1 to 7; an
-   * object gives up to seven other values for each queue. Every process needs the same.
+   * Only brokers of 0.5.0 need this. It limits a queue to a few priorities: a list of names allows
+   * 1 to 7, and an object gives up to seven values for each queue. Every process needs the same.
    */
   readonly priorities?: readonly string[] | Readonly<Record<string, readonly number[]>>;
   /** Time limit of a request, such as an add during an outage; default 5000. */

@@ -10,6 +10,7 @@ import type { JobOptions } from "../../jobs/queue_types.ts";
 import { blocksOf } from "../../publish/record_blocks.ts";
 import { type JobOpts, type NewJob, noFlows, unsupported } from "./bullmq_types.ts";
 import * as format from "./job_format.ts";
+import { nativePriority } from "./priorities.ts";
 import { mapBounded, type Reference, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const OPERATION = "queue.add";
@@ -37,19 +38,18 @@ interface Plan {
 
 /** Builds a job's content. @throws {InvalidArgumentError | UnsupportedError} */
 export function jobContent(
-  { options: { priorities }, name: queue }: SharedQueue,
+  { options: shared, name: queue }: SharedQueue,
   link: QueueLink,
   data: string,
   header: format.Header,
   options: JobOptions = {},
 ): JobContent {
-  const { name, opts: { attempts = 0, priority = 0, lifo, parent } } = header;
+  const { name, opts: { attempts = 0, priority, lifo, parent } } = header;
   if (parent) noFlows();
   if (lifo) unsupported("lifo", "use priorities");
-  const rank = priority === 0 ? 0 : (priorities?.indexOf(priority) ?? -1) + 1;
-  if (priority !== 0 && rank === 0) {
-    const example = `priorities: ${JSON.stringify({ [queue]: [...priorities ?? [], priority] })}`;
-    unsupported(`the priority ${priority} here`, `pass ${example} to bullmqBackend`);
+  const native = nativePriority(shared, priority || 0);
+  if (native === undefined) {
+    unsupported(`the priority ${priority} here`, `remove ${queue} from the option priorities`);
   }
   const headers = {
     [format.HEADER]: JSON.stringify(header),
@@ -62,7 +62,7 @@ export function jobContent(
     ...options,
     // One delivery more than BullMQ's attempts, which do not count a stall.
     attempts: Math.min(Math.max(Math.ceil(Number(attempts)) || 1, 1) + 1, 0xffff),
-    ...priorities && { priority: 7 - rank },
+    ...native !== 0 && { priority: native },
   };
   return contentOf(payload, block, fields, link.jobs.newId, OPERATION);
 }

@@ -340,10 +340,8 @@ export class Backend {
     return this.#lists.counts(types, beforeMs);
   }
 
-  async getCountsPerPriority(priorities: number[]): Promise<number[]> {
-    const waiting = await this.#lists.list({ state: "waiting" });
-    const own = waiting.map(({ block }) => headerOf(block).opts.priority ?? 0);
-    return priorities.map((priority) => own.filter((each) => each === priority).length);
+  getCountsPerPriority(priorities: number[]): Promise<number[]> {
+    return this.#lists.countsPerPriority(priorities);
   }
 
   getRanges(types: string[], start = 0, end = 1, isAscending = false): Promise<string[][]> {

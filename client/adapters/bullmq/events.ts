@@ -6,7 +6,7 @@ import type { JobChange, JobEntry } from "@felix/wire";
 import { guarded, outlast } from "../../call/call_guard.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import type { JobJson } from "./bullmq_types.ts";
-import { jsonOf, notesOf, stateOf } from "./job_format.ts";
+import { isPrioritized, jsonOf, notesOf, stateOf } from "./job_format.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** Maximum unfinished jobs whose last state is remembered. */
@@ -198,7 +198,7 @@ export class Events {
     if (state !== "completed" && state !== "dead") {
       this.#ended.delete(jobId);
       if (prev === undefined ? job.hasEnded : hasEnded(prev)) return [];
-      return [["removed", { jobId, prev: prev === "waiting" ? "wait" : prev }]];
+      return [["removed", { jobId, prev: prev === "waiting" ? job.waitsIn : prev }]];
     }
     see(state === "dead" ? "failed" : state);
     if (state === "completed") return [[state, { jobId, returnvalue, prev: "active" }]];
@@ -221,6 +221,8 @@ interface Job {
   readonly state: string;
   readonly dueMs: bigint | undefined;
   readonly felixId: string;
+  /** The key in which Redis would hold it while it waits. */
+  readonly waitsIn: "wait" | "prioritized";
   /** Its progress as JSON, if it has reported any. */
   readonly progress: string | undefined;
   readonly firstFailedMs: number;
@@ -238,6 +240,7 @@ function jobOf(entry: JobEntry): Job {
     state: entry.removed ? "completed" : stateOf(entry),
     dueMs: entry.due_ms,
     felixId: entry.id ?? json.id,
+    waitsIn: isPrioritized(entry) ? "prioritized" : "wait",
     progress: JSON.stringify(notesOf(entry.progress).progress),
     firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),
     hasEnded: entry.removed === true || hasFailed,

@@ -97,6 +97,11 @@ export function idOf(entry: Entry, header: Header = headerOf(entry.block)): stri
   return own === undefined || superseded ? positionId(0, offset, origin) : own;
 }
 
+/** Whether BullMQ calls a job `prioritized` while it waits. */
+export function isPrioritized({ wide_priority = 0n, block }: Entry): boolean {
+  return wide_priority < 0 || headerOf(block).opts.priority! > 0;
+}
+
 /** BullMQ's state of a job; `unknown` if it was removed. */
 export function stateOf(entry: Entry | undefined): string {
   const state = entry?.state ?? "expired";
@@ -106,6 +111,7 @@ export function stateOf(entry: Entry | undefined): string {
     if ((state === "dead" ? removeOnFail : removeOnComplete) === true) return "unknown";
   }
   if (state === "cancelled" || state === "expired") return "unknown";
+  if (state === "waiting" && isPrioritized(entry!)) return "prioritized";
   return state === "dead" ? "failed" : state === "retrying" ? "delayed" : state;
 }
 

@@ -4,14 +4,16 @@ import { JOB_LIMITS, type JobEntry, type JobListMessage } from "@felix/wire";
 import { retryDead } from "../../jobs/retry_dead.ts";
 import { discard } from "./adds.ts";
 import { headerOf, idOf, jsonOf } from "./job_format.ts";
+import { rangeOfPriority, rangeOfState } from "./priorities.ts";
 import type { Finished } from "./removals.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const FINISHED: Readonly<Record<string, Finished>> = { completed: "completed", failed: "dead" };
 const UNFINISHED = ["wait", "waiting", "active"];
+const WAITING = ["wait", "waiting", "prioritized"];
 const DELAYED: Which = { state: "delayed", with_retrying: true };
 
-type Which = Pick<JobListMessage, "state" | "parked" | "with_retrying">;
+type Which = Pick<JobListMessage, "state" | "parked" | "with_retrying" | "priorities">;
 
 export class Lists {
   readonly #queue: SharedQueue;
@@ -22,15 +24,19 @@ export class Lists {
 
   /** With `beforeMs`, only the delayed jobs that are due before it count. */
   async counts(types: readonly string[], beforeMs?: number): Promise<number[]> {
-    const { ask, removals } = this.#queue;
+    const { ask, removals, options } = this.#queue;
     if (types.some((type) => Object.hasOwn(FINISHED, type))) await removals.flush();
-    const { waiting, active, delayed, retrying, parked = 0n, dead } = await ask(
+    const priorities = [rangeOfState(options, "prioritized")];
+    const { waiting, active, delayed, retrying, parked = 0n, dead, by_priority } = await ask(
       "deno.queue_describe",
-      {},
+      types.some((type) => WAITING.includes(type)) ? { priorities } : {},
     );
+    const prioritized = by_priority?.[0] ?? 0n;
+    const plain = Math.max(0, Number(waiting - prioritized));
     const counts = {
-      wait: waiting,
-      waiting,
+      wait: plain,
+      waiting: plain,
+      prioritized,
       active,
       delayed: delayed + retrying + parked,
       failed: dead,
@@ -49,6 +55,24 @@ export class Lists {
     }));
   }
 
+  async countsPerPriority(wanted: readonly number[]): Promise<number[]> {
+    const { ask, options } = this.#queue;
+    const counts: number[] = [];
+    for (let at = 0; at < wanted.length; at += JOB_LIMITS.batch) {
+      const priorities = wanted.slice(at, at + JOB_LIMITS.batch)
+        .map((priority) => rangeOfPriority(options, priority));
+      const { by_priority } = await ask("deno.queue_describe", { priorities });
+      if (by_priority === undefined) {
+        // Brokers of 0.5.0 do not count by priority.
+        const waiting = await this.list({ state: "waiting" });
+        const own = waiting.map(({ block }) => headerOf(block).opts.priority ?? 0);
+        return wanted.map((priority) => own.filter((each) => each === priority).length);
+      }
+      counts.push(...by_priority.map(Number));
+    }
+    return counts;
+  }
+
   /** The ids from `start` to `end`, in the order in which BullMQ expects them from Redis. */
   async range(type: string, start: number, end: number, isAscending: boolean): Promise<string[]> {
     const [count = 0] = start < 0 || end < -1 ? await this.counts([type]) : [];
@@ -60,8 +84,8 @@ export class Lists {
       ? await this.list(DELAYED, isAscending, skip, max)
       : type === "active"
       ? (await this.#active(isAscending)).slice(skip, skip + max)
-      : UNFINISHED.includes(type)
-      ? await this.list({ state: "waiting" }, isAscending, skip, max)
+      : WAITING.includes(type)
+      ? await this.list(this.#waiting(type), isAscending, skip, max)
       : [];
     const ids = entries.map((entry) => idOf(entry));
     // BullMQ reverses the states that Redis keeps in lists.
@@ -120,11 +144,12 @@ export class Lists {
       await this.cancel(entries.filter(({ block }) => headerOf(block).until! > Date.now()));
       return entries.map((entry) => idOf(entry));
     }
-    const which = type === "delayed" ? DELAYED : type === "wait" && { state: "waiting" as const };
+    const which = type === "delayed" ? DELAYED : WAITING.includes(type) && this.#waiting(type);
     const old: JobEntry[] = [];
     for await (const entry of which ? this.#each(which) : []) {
       const { processedOn, timestamp: addedMs } = jsonOf(entry);
-      if ((processedOn ?? addedMs) <= timestamp && old.push(entry) >= max) break;
+      const sinceMs = type === "prioritized" ? addedMs : processedOn ?? addedMs;
+      if (sinceMs <= timestamp && old.push(entry) >= max) break;
     }
     const gone = await mapBounded(old, (entry) => discard(this.#queue, entry));
     return old.filter((_, at) => gone[at]).map((entry) => idOf(entry));
@@ -149,6 +174,10 @@ export class Lists {
     await mapBounded(entries, (entry) => ask("deno.job_cancel", { ...referenceOf(entry), force }));
   }
 
+  #waiting(type: string): Which {
+    return { state: "waiting", priorities: rangeOfState(this.#queue.options, type) };
+  }
+
   async *#each(
     which: Which,
     isAscending = true,
@@ -165,6 +194,8 @@ export class Lists {
       if (which.with_retrying && !page.with_retrying) {
         return yield* (await this.#sortDelayed(isAscending, skip + max)).slice(skip, skip + max);
       }
+      // Brokers of 0.5.0 do not list by priority, so all their jobs count as `waiting`.
+      if (which.priorities && which.priorities.min < 0 && !page.by_priority) return;
       skip -= page.skipped ?? 0;
       const jobs = page.jobs.slice(skip, skip + max);
       yield* jobs;

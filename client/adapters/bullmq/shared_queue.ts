@@ -16,7 +16,7 @@ import { Removals } from "./removals.ts";
 
 export interface SharedOptions {
   readonly create: QueueOptions["create"] | undefined;
-  /** The priorities that its jobs may have, lowest first; `undefined`: none. */
+  /** The priorities that its jobs may have, lowest first; `undefined`: any. */
   readonly priorities: readonly number[] | undefined;
   readonly timeoutMs: number;
 }

@@ -17,6 +17,7 @@ const QUEUES = [
   ...[
     "counted",
     "edited",
+    "declared",
     "bullmq.bull_a_b.ed63dc9932fdbc751a14a26f",
     "bullmq._x__a_b.b0ccced2566dcb41c6b0c25a",
   ],
@@ -101,9 +102,22 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals(await Promise.all(queues.map((queue) => queue.count())), [5, 0, 0]);
   });
 
+  await step("jobs with declared priorities keep their order without the option", async (open) => {
+    const declaring = bullmqBackend(client, { priorities: { declared: [10, 100] } });
+    const before = new bullmq.Queue("declared", { connection: {} }, declaring);
+    for (const priority of [100, 10, 0]) await before.add("old", priority, { priority });
+    await assertRejects(() => before.add("old", 5, { priority: 5 }), UnsupportedError);
+    await before.close();
+    await open.queue("declared").add("new", 5, { priority: 5 });
+    const ran: number[] = [];
+    open.worker("declared", ({ data }: Untyped) => Promise.resolve(ran.push(data)));
+    await poll(() => ran.length === 4);
+    assertEquals(ran, [0, 10, 100, 5]);
+  });
+
   await step("a refused call has no effect", async (open) => {
     const queue = open.queue("refused");
-    const refused = [{ lifo: true }, { priority: 1 }, { jobId: "0@1" }, {
+    const refused = [{ lifo: true }, { jobId: "0@1" }, {
       jobId: "a",
       deduplication: { id: "a" },
     }];

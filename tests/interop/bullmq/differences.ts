@@ -7,27 +7,6 @@ import type { JobEvent, Side } from "./side.ts";
 /** Redis scores a job with its priority times this, plus a counter. */
 const PRIORITY_SCORE = 2 ** 32;
 
-/** Difference 2: a job with a priority is `waiting`. */
-export function plainState(state: string): string {
-  return state === "prioritized" ? "waiting" : state;
-}
-
-/** Difference 2, in the result of `getJobCounts`. */
-export function plainCounts({ waiting, prioritized, ...others }: Untyped): object {
-  return { waiting: waiting + prioritized, ...others };
-}
-
-/** Difference 2, in the event of a removal. */
-export function plainEvent(event: JobEvent): JobEvent {
-  return event["prev"] === "prioritized" ? { ...event, prev: "wait" } : event;
-}
-
-/** Difference 2: all waiting jobs, in the order in which they will run. */
-export async function waitingJobs({ queue }: Side): Promise<Untyped[]> {
-  const jobs = await queue.getJobs(["waiting", "prioritized"], 0, -1, true);
-  return jobs.sort((one: Untyped, other: Untyped) => one.priority - other.priority);
-}
-
 /**
  * Difference 2: a job that has run comes before the others of its priority, and keeps that priority
  * through `retryJobs` and `promoteJobs`. Rearranges Redis so; `ran` has names by their first runs.
@@ -51,7 +30,8 @@ export async function retake(
   redis: Untyped,
   newest: ReadonlyMap<string, number>,
 ): Promise<void> {
-  for (const { id, name, opts: { deduplication } } of await waitingJobs(side)) {
+  const waiting = await side.queue.getJobs(["waiting", "prioritized"]);
+  for (const { id, name, opts: { deduplication } } of waiting) {
     if (deduplication && !deduplication.ttl && newest.get(deduplication.id) === numberOf(name)) {
       await redis.set(side.queue.toKey(`de:${deduplication.id}`), id, "NX");
     }

@@ -11,16 +11,18 @@ import { connectTo } from "../../support/dev_client.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { bullmq, ioredis } from "./library.ts";
-import { Difference, PRIORITIES, Program } from "./program.ts";
+import { Difference, Program } from "./program.ts";
 import { Side } from "./side.ts";
 
 // ioredis leaves the timer of a forced disconnect running.
 Deno.test.sanitizer({ ops: false, resources: false });
 
 const ADAPTERS = new URL("client/adapters/", REPOSITORY_ROOT);
+const DECLARED = [1, 10, 100];
+const UNDECLARED = [1, 2, 7, 8, 100, 101, 102, 9000, 2_097_151];
 /** A fault, a text in `adds.ts`, its replacement, and a seed that shows the fault. */
 const MUTANTS = [
-  ["priorities are inverted", "priority: 7 - rank", "priority: rank", 1],
+  ["priorities are inverted", "priority: native", "priority: Math.abs(native)", 1],
   ["a jobId is not looked up", "this.#queue.find(jobId)", "undefined", 4],
 ] as const;
 
@@ -31,13 +33,14 @@ async function compare(
   client: FelixClient,
   backend = bullmqBackend,
 ): Promise<void> {
-  const [random, hasPriorities] = [new Random(seed), seed % 2 === 1];
+  const random = new Random(seed);
+  const priorities = [[0], UNDECLARED, DECLARED, UNDECLARED][seed % 4]!;
   const workerOpts = {
     ...random.chance(0.3) && { removeOnComplete: { count: random.below(3) } },
     ...random.chance(0.3) && { removeOnFail: { count: random.below(3) } },
   };
   const factory = backend(client, {
-    priorities: hasPriorities ? { [name]: PRIORITIES } : {},
+    ...priorities === DECLARED && { priorities: { [name]: DECLARED } },
     timeoutMs: 30_000,
   });
   const connection = { host: "127.0.0.1", port };
@@ -46,7 +49,7 @@ async function compare(
   const onRedis = resources.use(new Side(name, connection, bullmq.createRedisBackend, workerOpts));
   const onFelix = resources.use(new Side(name, {}, factory, workerOpts));
   await Promise.all([onRedis.ready(), onFelix.ready()]);
-  await new Program(random, [onRedis, onFelix], redis, hasPriorities).run();
+  await new Program(random, [onRedis, onFelix], redis, priorities).run();
 }
 
 /** Loads a copy of the backend in which `text` is replaced. */

@@ -22,9 +22,8 @@ const DEDUPLICATIONS = [
   { id: "debounce", ttl: DAY_MS, replace: true, extend: true },
   { id: "replace", replace: true },
 ];
-const LISTS = ["active", "delayed", "completed", "failed"];
+const LISTS = ["waiting", "prioritized", "active", "delayed", "completed", "failed"];
 const VALUES = [0, 7, "text", "", null, false, { a: [1, "ü"] }];
-export const PRIORITIES = [1, 10, 100];
 const KEEP_RULES = [true, false, 1, 2, { count: 3 }, { age: 3600, count: 1 }];
 
 /** Redis and Felix gave different answers. */
@@ -53,7 +52,8 @@ export class Program {
     readonly sides: readonly [redis: Side, felix: Side],
     /** A connection to Redis. */
     readonly redis: Untyped,
-    readonly hasPriorities: boolean,
+    /** The priorities that jobs may have. */
+    readonly priorities: readonly number[],
   ) {}
 
   /** @throws {Difference} */
@@ -89,7 +89,7 @@ export class Program {
     const opts = {
       ...identity,
       ...sometimes("deduplication" in identity ? 0.5 : 0.25, { delay }),
-      ...sometimes(this.hasPriorities ? 0.6 : 0, { priority: random.pick(PRIORITIES) }),
+      ...sometimes(0.6, { priority: random.pick(this.priorities) }),
       ...sometimes(0.5, { attempts: 2 + random.below(2), ...sometimes(0.5, { backoff }) }),
       ...sometimes(0.3, { removeOnComplete: random.pick(KEEP_RULES) }),
       ...sometimes(0.3, { removeOnFail: random.pick(KEEP_RULES) }),
@@ -174,7 +174,7 @@ export class Program {
     await this.#same(`the state and log of ${key}`, async (side) => {
       const { id } = side.job(key);
       return [
-        listed.plainState(await side.queue.getJobState(id)),
+        await side.queue.getJobState(id),
         await side.queue.getJobLogs(id),
         await side.queue.getJobLogs(id, 1, 2, false),
       ];
@@ -192,9 +192,7 @@ export class Program {
   #changeQueue(): Promise<void> {
     const { random } = this;
     const [limit, grace] = [random.below(3), random.pick([0, 0, 0, DAY_MS])];
-    const state = random.pick(["completed", "failed", "delayed", "wait"]);
-    // Difference 2: Felix would also clean the jobs with a priority.
-    const cleaned = state === "wait" && this.hasPriorities ? "failed" : state;
+    const cleaned = random.pick(["completed", "failed", "delayed", "wait", "prioritized"]);
     const isForced = random.chance(0.3);
     const clean = async (side: Side) =>
       (await side.queue.clean(grace, limit, cleaned)).map((id: string) => side.keyOf(id)).sort();
@@ -226,7 +224,7 @@ export class Program {
 
   async #read(): Promise<void> {
     const { random } = this;
-    const state = random.pick(this.hasPriorities ? LISTS : [...LISTS, "waiting", "waiting"]);
+    const state = random.pick([...LISTS, "waiting", "prioritized"]);
     const [start, end, isAscending] = [random.below(3), random.below(5) - 1, random.chance(0.5)];
     await this.#same(`getJobs ${state} ${start} ${end} ${isAscending}`, async (side) => {
       const jobs = await side.queue.getJobs([state], start, end, isAscending);
@@ -236,7 +234,7 @@ export class Program {
       await queue.isPaused(),
       await queue.isMaxed(),
       await queue.getGlobalConcurrency(),
-      await queue.getCountsPerPriority([0, ...PRIORITIES]),
+      await queue.getCountsPerPriority([0, 3, ...this.priorities]),
     ]);
     await this.#same("the deduplicated jobs", (side) =>
       Promise.all(
@@ -289,12 +287,11 @@ export class Program {
     const { lists } = await this.#same("the jobs", async (side) => {
       const [counts, ...lists] = await Promise.all([
         side.queue.getJobCounts(),
-        listed.waitingJobs(side),
         ...LISTS.map((state) => side.queue.getJobs([state], 0, -1, true)),
       ]);
-      const entries = ["waiting", ...LISTS]
+      const entries = LISTS
         .map((state, at) => [state, lists[at].map((job: Untyped) => side.shown(job))]);
-      return { counts: listed.plainCounts(counts), lists: Object.fromEntries(entries) };
+      return { counts, lists: Object.fromEntries(entries) };
     });
     const before = new Map(this.#states);
     this.#states.clear();
@@ -322,7 +319,7 @@ export class Program {
       for (const [id, event] of side.events) {
         const key = side.keyOf(id);
         if (!listed.isCompared(event, step, before.has(key) || this.#states.has(key))) continue;
-        (byKey[key] ??= []).push(listed.plainEvent(event));
+        (byKey[key] ??= []).push(event);
       }
       return byKey;
     };
