@@ -2,7 +2,7 @@
 
 import { assertEquals, assertLess } from "@std/assert";
 
-Deno.test("the default memory budgets fit a small heap, and --print-config shows them", async () => {
+Deno.test("the default budgets fit a small heap, and --print-config shows them", async () => {
   const main = import.meta.resolve("../main.ts");
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", "--v8-flags=--max-old-space-size=256", main, "--print-config"],

@@ -4,7 +4,7 @@
 
 import { assert, assertLess } from "@std/assert";
 import { CAPS } from "../../../../broker/core/queue/shared/job_caps.ts";
-import { bullmqBackend } from "../../../../client/adapters/bullmq.ts";
+import { bullmqBackend } from "@felix/client/bullmq";
 import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { add, EXPIRY_MS, type Handles, JOBS, openHandles, OTHERS } from "../cost/activities.ts";
