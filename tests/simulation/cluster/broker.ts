@@ -6,6 +6,7 @@ import { createCertificateAuthority } from "@felix/transport/certificates";
 import { fileURLToPath } from "node:url";
 import { ControlPlane } from "../../../broker/cluster/control_plane/control_plane_client.ts";
 import { loadConfig, type LoadedConfig } from "../../../broker/config/load.ts";
+import { CAPS } from "../../../broker/core/queue/shared/job_caps.ts";
 import { kafkaPortOf, type Machine, portOf } from "../../../broker/machine/plan.ts";
 import { retireSurplus } from "../../../broker/machine/retirement.ts";
 import type { BrokerHost } from "../../../broker/process/host.ts";
@@ -219,4 +220,11 @@ export async function retireWorkers(
     pause: (ms) => sleep(ms).then(() => true),
     print: (line) => plane.process.scheduler.trace("SERVER", line),
   });
+}
+
+/** Runs `work` while all brokers clean up in batches of seven, so that a few jobs need several. */
+export function withSmallBatches(work: () => Promise<void>): Promise<void> {
+  const usual = { ...CAPS };
+  for (const name in CAPS) Object.assign(CAPS, { [name]: 7 });
+  return work().finally(() => Object.assign(CAPS, usual));
 }

@@ -3,9 +3,9 @@
 // and of 10 N.
 
 import { assert, assertLess } from "@std/assert";
-import { CAPS } from "../../../../broker/core/queue/shared/job_caps.ts";
 import { bullmqBackend } from "@felix/client/bullmq";
 import { poll, sleep } from "../../../support/poll.ts";
+import { withSmallBatches } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { add, EXPIRY_MS, type Handles, JOBS, openHandles, OTHERS } from "../cost/activities.ts";
 import { PADDING, RETENTION_MS, worked } from "../cost/activities.ts";
@@ -75,11 +75,7 @@ function afterHistory({ activities, queues = 1, replicas = 1, block }: History):
   return {
     ...SETUP,
     profile: { ...SETUP.profile, brokers: replicas, replicas },
-    run(cluster) {
-      const usual = { ...CAPS };
-      for (const name in CAPS) Object.assign(CAPS, { [name]: 7 });
-      return compare(cluster).finally(() => Object.assign(CAPS, usual));
-    },
+    run: (cluster) => withSmallBatches(() => compare(cluster)),
   };
 }
 
