@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
 import { foundAndReplace, Machines } from "../../tests/support/clusters/machines.ts";
+import { programOf, promisedBy } from "../../tests/support/clusters/shell_page.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { checkConditions } from "./conditions_check.ts";
@@ -290,6 +291,9 @@ Deno.test("the adapters work with Keyv, Express and Socket.IO", async () => {
   const dev = `${deno} '${ROOT}broker/dev/dev.ts' --port 0 --metrics-port 0`;
   await serve(dev, path, () => Deno.stat(`${path}/.felix/dev.json`), async () => {
     await run("env", [env, "npx", "vitest", "run"], path);
+    const guide = programOf(await Deno.readTextFile(`${ROOT}docs/adapters.md`));
+    await Deno.writeTextFile(`${path}/adapters.mjs`, guide);
+    assertEquals(await run("node", ["adapters.mjs"], path), promisedBy(guide));
   });
 });
 

@@ -11,6 +11,7 @@ import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
 import {
   installFelix,
+  programOf,
   promisedBy,
   Shell,
   shellBlocks,
@@ -38,12 +39,6 @@ async function code(page: string, language: string, first = ""): Promise<string>
   const start = blocks.findIndex((block) => block.includes(first));
   assert(start >= 0, `${page} has no ${language} block with "${first}"`);
   return blocks.slice(start).join("\n");
-}
-
-/** Moves the last line of a page's first example after the examples that continue it. */
-function closedLast(program: string): string {
-  const close = "await client.close();\n";
-  return program.replace(close, "") + close;
 }
 
 /** Makes `folder` the Deno project of docs/installation.md, and returns a shell in it. */
@@ -83,7 +78,7 @@ Deno.test("the README's tour and the guides work as printed", async (test) => {
   });
   for (const guide of GUIDES) {
     await test.step(guide, async () => {
-      const program = closedLast(await code(`docs/${guide}.md`, "js"));
+      const program = programOf(await read(`docs/${guide}.md`));
       const expected = promisedBy(program);
       assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
     });

@@ -25,6 +25,13 @@ export function promisedBy(program: string): string {
   return [...program.matchAll(/console\.log\(.*; \/\/ (.*\n)/g)].map(([, line]) => line).join("");
 }
 
+/** A guide's examples as one program: the later ones go before the last line of the first. */
+export function programOf(page: string): string {
+  const close = "await client.close();\n";
+  const blocks = [...page.matchAll(/```js\n([^]*?)```/g)].map(([, block]) => block);
+  return blocks.join("\n").replace(close, "") + close;
+}
+
 /** The entry module of each `felix` subcommand that runs as a server process. */
 const SERVERS = {
   broker: "broker/main.ts",
