@@ -8,7 +8,8 @@ const MAX_EVERY_MS = 2 ** 42;
 const MAX_PATTERN_LENGTH = 256;
 
 /** The first tick after `afterMs`, or `NEVER_MS`. @throws {GroupRefused} the rule is invalid */
-export function nextTick({ cron, time_zone, every_ms }: TickRule, afterMs: number): number {
+export function nextTick(rule: TickRule, afterMs: number): number {
+  const { cron, time_zone, every_ms, offset_ms = 0 } = rule;
   if ((cron === undefined) === (every_ms === undefined)) {
     refuse("give a cron pattern or an interval");
   }
@@ -17,8 +18,10 @@ export function nextTick({ cron, time_zone, every_ms }: TickRule, afterMs: numbe
     if (every_ms < MIN_EVERY_MS || every_ms > MAX_EVERY_MS) {
       refuse(`the interval must be ${MIN_EVERY_MS} to ${MAX_EVERY_MS} ms`);
     }
-    return (Math.floor(afterMs / every_ms) + 1) * every_ms;
+    if (offset_ms >= every_ms) refuse("the offset must be less than the interval");
+    return (Math.floor((afterMs - offset_ms) / every_ms) + 1) * every_ms + offset_ms;
   }
+  if (rule.offset_ms !== undefined) refuse("an offset needs an interval");
   // Reject `:`, because the cron library would also accept a date as a pattern.
   if (cron!.length > MAX_PATTERN_LENGTH || cron!.includes(":")) refuse("not a cron pattern");
   const timezone = time_zone ?? "UTC";

@@ -126,6 +126,7 @@ export const REQUESTS: RequestTable = {
   "deno.schedule_put": SCHEDULE,
   "deno.schedule_set": { ...SCHEDULE, feature: "deno_job_records" },
   "deno.schedule_set_strict": { ...SCHEDULE, feature: "deno_job_terms" },
+  "deno.schedule_upsert": { ...SCHEDULE, feature: "deno_job_options" },
   "deno.schedule_delete": { ...PRODUCE, handle: jobs.deleteSchedule },
   "deno.schedule_list": { ...LIST, handle: jobs.listSchedules },
 };

@@ -27,6 +27,7 @@ import type {
 } from "./group_types.ts";
 import type { Groups } from "./groups.ts";
 import type { PollRequest } from "./polls.ts";
+import type { PollRate } from "./polls.ts";
 import { deadOffsets, readDeadLetters } from "./read_dead_letters.ts";
 import type { Delivery } from "./settle_request.ts";
 import { RemovalWatch } from "./worker/removal_watch.ts";
@@ -293,6 +294,7 @@ export class FelixGroup implements GroupHandle {
     options: GroupWorkerOptions,
     isQueue: boolean,
     gate?: WorkerGate,
+    ratesOf?: (shardCount: number, signal: AbortSignal) => Promise<readonly PollRate[]>,
   ): GroupWorker {
     this.#claims.optionNames.check(operation, options, known.CONSUME);
     this.#groups.checkOpen(operation);
@@ -306,6 +308,7 @@ export class FelixGroup implements GroupHandle {
     );
     const [id] = crypto.getRandomValues(new Uint32Array(1));
     let shards: readonly number[] = [];
+    let rates: readonly PollRate[] = [];
     const worker = new ClaimWorker(
       {
         random: this.#groups.context.core.random,
@@ -314,10 +317,12 @@ export class FelixGroup implements GroupHandle {
           if (gate !== undefined) signal.addEventListener("abort", gate.stop);
           const { ensure } = this.#scope.creation ?? this.#scope.route;
           if (ensure !== null) await ensure();
-          return shards = await this.#allShards({ signal, policy: ONCE });
+          shards = await this.#allShards({ signal, policy: ONCE });
+          if (ratesOf !== undefined) rates = await ratesOf(shards.length, signal);
+          return shards;
         },
         poll: (order, settings, signal, overdue) => {
-          const as = { id: id!, free: order.free, isQueue };
+          const as = { id: id!, free: order.free, isQueue, rate: rates[order.shard] };
           const poll = () => this.#pollForWorker(order, as, settings, signal, overdue);
           return this.#refuseIfResharded(shards.length, operation) ??
             removals.poll(order.shard, poll);

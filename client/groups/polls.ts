@@ -25,6 +25,9 @@ import { EXTENDED_WAIT_MS, PollWatch } from "./poll_watch.ts";
 import { releaseRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 
+/** The rate limit that a worker's polls of one shard carry. */
+export type PollRate = Pick<GroupPollMessage, "rate_max" | "rate_per_ms">;
+
 /** Silence after which a poll fails, beyond the poll's own wait. */
 const ANSWER_MS = 10_000;
 /** A worker asks for as many records as arrive in this time, because their claims already run. */
@@ -52,6 +55,7 @@ export interface PollRequest {
       readonly id: number;
       readonly free: number;
       readonly isQueue: boolean;
+      readonly rate?: PollRate | undefined;
       /** Set if the application makes this one poll, and expects all that it asks for. */
       readonly isManual?: true;
     }
@@ -325,6 +329,8 @@ function pollMessage(
     max_attempts: maxAttempts === Infinity ? undefined : Math.min(maxAttempts, 2 ** 32 - 1),
     worker: worker?.id,
     free: worker?.free,
+    rate_max: worker?.rate?.rate_max,
+    rate_per_ms: worker?.rate?.rate_per_ms,
     max_bytes: request.maxBytes,
     queue: worker?.isQueue || undefined,
   } as GroupPollMessage;

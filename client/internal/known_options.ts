@@ -148,10 +148,10 @@ export const STEP = {
   timeoutMs: true,
   retryIf: "function",
 } as const;
-export const WORK = { steps: STEP, onError: "function" } as const;
+export const WORK = { steps: STEP, rate: { max: true, perMs: true }, onError: "function" } as const;
 export const WAIT_FOR = { timeoutMs: true } as const;
 export const RETRY_AFTER = { wholeKey: "boolean" } as const;
-export const DRAIN_JOBS = { ...CALL, delayed: "boolean" } as const;
+export const DRAIN_JOBS = { ...CALL, delayed: "boolean", retrying: "boolean" } as const;
 export const SCHEDULE = { ...CALL, ...JOB_FIELDS } as const;
 export const CONNECT = {
   ...CALL,

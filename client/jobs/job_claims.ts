@@ -14,7 +14,14 @@ import type { CallOptions } from "../types.ts";
 import { ParentWakes } from "./child_requests.ts";
 import { checkedData, decoded, refuse, whole } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
-import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import {
+  isLostTooOften,
+  isSpent,
+  type JobMeta,
+  LOST_TOO_OFTEN,
+  META_HEADER,
+  parseMeta,
+} from "./job_meta.ts";
 import {
   backoffDelay,
   backoffOfQueue,
@@ -77,16 +84,21 @@ async function start<Data, Result>(
   visibilityMs: number,
 ): Promise<types.ClaimedJob<Data, Result> | null> {
   const { shard, offset, attempts, logId, token, recordKey } = claim;
-  const { name, timeoutMs, backoff, parent } = parseMeta(claim.header(META_HEADER));
+  const header = parseMeta(claim.header(META_HEADER));
+  const { name, timeoutMs, backoff, parent, attempts: limit } = header;
   const grantedMs = timeoutMs === undefined || visibilityMs < timeoutMs
     ? await claim.extend(visibilityMs)
     : await claim.extendToTimeout(timeoutMs, await backoffMsOf(link, claim, backoff, {}), {});
   const deadlineMs = timeoutMs === undefined ? null : Date.now() + timeoutMs;
   const fields = [shard, Number(offset), attempts, token, logId, deadlineMs];
-  const meta = (backoff ?? parent) === undefined ? [] : [{ backoff, parent }];
+  const meta = (backoff ?? parent ?? limit) === undefined
+    ? []
+    : [{ backoff, parent, attempts: limit }];
   const headers = claim.headers.filter(([name]) => name !== META_HEADER);
   const held = new FelixJobClaim<Result>(link, toReceipt([...fields, ...meta]));
-  const content = schema === undefined
+  const content = isLostTooOften(header, claim)
+    ? { error: LOST_TOO_OFTEN, isPermanent: true }
+    : schema === undefined
     ? decoded(link.codec, "data", claim.payload) as { data?: Data }
     : await checkedData(link.codec, schema, claim.payload, "queue.claim");
   if ("error" in content) {
@@ -165,10 +177,11 @@ export class FelixJobClaim<Result> implements types.JobClaim<Result> {
       whole(delayMs, "delayMs", 0, JOB_LIMITS.timeMs, operation);
       refuse(retry ? null : "a job that is not retried has no delayMs", operation);
     }
-    const waitMs = retry ? delayMs ?? await this.#backoffMs(call) : null;
+    const isRetried = retry && !isSpent(this.#held.meta, this.#held.attempts);
+    const waitMs = isRetried ? delayMs ?? await this.#backoffMs(call) : null;
     await this.#claim.fail(waitMs, describeError(error), call).catch((refusal) => {
       // Ignore the refusal to dead-letter a job that has already finished, like other settle calls.
-      if (retry || refusal.code !== "invalid_request") throw refusal;
+      if (isRetried || refusal.code !== "invalid_request") throw refusal;
     });
     await this.#wakeParent("nack");
   }

@@ -25,6 +25,8 @@ export interface JobMeta {
   readonly parent?: ParentPlace | undefined;
   /** Whether the job was added with `replace`. */
   readonly replace?: boolean;
+  /** A limit on attempts that workers enforce instead of the broker, as for jobs of BullMQ. */
+  readonly attempts?: number | undefined;
 }
 
 const NO_META: JobMeta = {};
@@ -72,7 +74,7 @@ function fromBullMq(given: unknown): JobBackoff | undefined {
 export function parseMeta(text: string | undefined): JobMeta {
   if (text === undefined) return NO_META;
   try {
-    const { name, timeoutMs, backoff, parent, replace } = JSON.parse(text);
+    const { name, timeoutMs, backoff, parent, replace, attempts } = JSON.parse(text);
     const isPlace = [parent?.namespace, parent?.queue, parent?.group].every(isText) &&
       [parent.shard, parent.offset].every(isWhole);
     return {
@@ -81,10 +83,27 @@ export function parseMeta(text: string | undefined): JobMeta {
       backoff: [backoff?.baseMs, backoff?.maxMs].every(isWhole) ? backoff : undefined,
       parent: isPlace ? parent : undefined,
       replace: replace === true,
+      ...isWhole(attempts) && { attempts },
     };
   } catch {
     return NO_META;
   }
+}
+
+/** Whether a failure of this attempt ends a job whose header limits its attempts. */
+export function isSpent(meta: JobMeta, attempt: number): boolean {
+  return attempt >= (meta.attempts ?? Infinity);
+}
+
+/** The reason of a job that `isLostTooOften`. */
+export const LOST_TOO_OFTEN = "the job has lost its worker too often";
+
+/** Whether a job must not run again: a lost worker gives it one attempt beyond its header's. */
+export function isLostTooOften(
+  meta: JobMeta,
+  claim: { readonly attempts: number; readonly wasLost: boolean },
+): boolean {
+  return isSpent(meta, claim.attempts - 2) && claim.wasLost;
 }
 
 function isText(value: unknown): boolean {

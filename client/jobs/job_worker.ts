@@ -3,6 +3,7 @@
 
 import { JOB_LIMITS } from "@felix/wire";
 import { ClosedError } from "../errors/classes.ts";
+import type { FelixClaim } from "../groups/claim.ts";
 import type { Claim } from "../groups/claim_types.ts";
 import type { WorkerGate } from "../groups/group_handle.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
@@ -16,7 +17,9 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import { Orphans, ParentWakes } from "./child_requests.ts";
 import { checkedData, refuse, whole } from "./job_content.ts";
 import { backoffDelay, backoffOfQueue, handlerResultOf, wakeParent } from "./job_outcomes.ts";
+import { isLostTooOften, isSpent, LOST_TOO_OFTEN } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
+import { limitsOf, requireOptions } from "./queue_settings.ts";
 import type { JobBackoff, JobSchema, WorkflowJob, WorkOptions } from "./queue_types.ts";
 import { RunningJob } from "./running_job.ts";
 import type { WorkerMemory } from "./steps/handler_run.ts";
@@ -44,12 +47,17 @@ export function work<Data>(
   gate?: WorkerGate,
 ): GroupWorker {
   if (typeof handler !== "function") refuse("the handler must be a function", OPERATION);
-  const { timeoutMs, errors = [], steps: _steps, onError: _, ...rest } = options;
+  const { timeoutMs, rate, errors = [], steps: _steps, onError: _, ...rest } = options;
   if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, OPERATION);
   const areClasses = Array.isArray(errors) && errors.every((each) => typeof each === "function");
   refuse(areClasses ? null : "errors must be an array of error classes", OPERATION);
   const runner = new JobRunner(link, schema, handler, options);
-  return link.group.startWorker(OPERATION, runner.run, rest, true, gate);
+  if (rate) limitsOf({ rate }, 0, 1);
+  const ratesOf = !rate ? undefined : async (length: number, signal: AbortSignal) => {
+    await requireOptions(link, "a worker's rate", OPERATION, { signal });
+    return Array.from({ length }, (_, shard) => limitsOf({ rate }, shard, length));
+  };
+  return link.group.startWorker(OPERATION, runner.run, rest, true, gate, ratesOf);
 }
 
 /** Runs the jobs of one worker, and decides how each is settled. */
@@ -84,9 +92,9 @@ export class JobRunner<Data> {
       const message = "a step's error has a class that the worker's `errors` do not list";
       link.core.hooks.log("info", message, { queue: link.group.stream, class: name });
     });
-    const { steps = {}, onError } = options;
+    const { steps = {}, onError, rate } = options;
     refuse(steps && typeof steps === "object" ? null : "steps must be an object", OPERATION);
-    link.core.hooks.optionNames.check(OPERATION, { steps, onError }, known.WORK);
+    link.core.hooks.optionNames.check(OPERATION, { steps, onError, rate }, known.WORK);
     checkStepOptions(steps, OPERATION);
     const { maxAttempts } = this.#retry;
     const warned = new Set<string>();
@@ -107,6 +115,9 @@ export class JobRunner<Data> {
     const job = new RunningJob<Data>(this.#memory, held);
     const { timeoutMs = this.#options.timeoutMs, parent } = job.meta;
     if (parent !== undefined && await this.#orphans.cancel(parent, claim)) return undefined;
+    if (isLostTooOften(job.meta, claim as FelixClaim)) {
+      return await this.#fail(job, claim, LOST_TOO_OFTEN, true);
+    }
     const content = this.#schema === undefined
       ? this.#decode(claim)
       : await this.#check(job, claim, this.#schema);
@@ -165,7 +176,7 @@ export class JobRunner<Data> {
       reason: failure.reason,
     });
     let verdict = await this.#ask(error, job);
-    if (isFinal && verdict !== "ack") verdict = "deadLetter";
+    if ((isFinal || isSpent(job.meta, attempts)) && verdict !== "ack") verdict = "deadLetter";
     verdict ??= attempts >= this.#retry.maxAttempts ? "deadLetter" : "nack";
     if (verdict === "nack") verdict = await this.#withBackoff(job, claim.shard);
     if (verdict === "deadLetter" || (verdict !== "ack" && job.isLastAttempt)) {

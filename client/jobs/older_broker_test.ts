@@ -93,3 +93,21 @@ test("an older broker refuses a rerun, and a value for a delayed job", async () 
   assertEquals(script.seen, 2, "no plain retry takes the place of the rerun");
   await assertRejects(() => job.send("approval", true), JobError, `a value ${needs}`);
 });
+
+test("options that an older broker would ignore are refused", async () => {
+  const types = ["deno.queue_describe", "deno.schedule_upsert"] as const;
+  await using broker = await ScriptedBroker.start(on(types, (stream, { type, request_id }) => {
+    const counts = { delayed: 0n, waiting: 0n, active: 0n, retrying: 0n, dead: 0n };
+    if (type === "deno.schedule_upsert") {
+      stream.send({ type: "unsupported", request_type: type, request_id });
+    } else stream.send({ type: "deno.queue_info", request_id, settings: {}, ...counts });
+  }));
+  await using client = await connectTo(broker);
+  const queue = client.queue("orders");
+  const calls = [
+    () => queue.drain({ retrying: false }),
+    () => queue.schedule("a", { everyMs: 1000, offsetMs: 1 }, 0),
+    () => queue.work(() => {}, { rate: { max: 1, perMs: 1 } }).done,
+  ];
+  for (const call of calls) await assertRejects(call, UnsupportedError, "deno_job_options");
+});

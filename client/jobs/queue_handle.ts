@@ -1,7 +1,6 @@
 // The application's handle to a job queue. Handles are cheap and hold no connection; a missing
 // stream is reported by the first call.
 
-import type { ScheduleEntry } from "@felix/wire";
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { priorityOf, requestedPriority } from "@felix/wire/internal";
 import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
@@ -32,7 +31,14 @@ import { isTraced, startAddSpan } from "./job_spans.ts";
 import { work } from "./job_worker.ts";
 import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
-import { configure, limitsOf, settingsOf } from "./queue_settings.ts";
+import {
+  configure,
+  JOB_OPTIONS,
+  limitsOf,
+  requireOptions,
+  settingsOf,
+  tooOld,
+} from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
 import { cancelOrphans, CHILD_MARKERS } from "./child_requests.ts";
 import type { ChildQueue } from "./steps/children.ts";
@@ -181,10 +187,14 @@ export class FelixQueue<Data, Result, Input = Data>
     return parked > 0 ? { ...counts, parked } : counts;
   }
 
-  async drain(options: CallOptions & { readonly delayed?: boolean } = {}): Promise<number> {
+  async drain(
+    options: CallOptions & { readonly delayed?: boolean; readonly retrying?: boolean } = {},
+  ): Promise<number> {
     this.#core.hooks.optionNames.check("queue.drain", options, known.DRAIN_JOBS);
     const [operation, link] = ["queue.drain", this.#link];
-    const fields = { delayed: Boolean(options.delayed), markers: CHILD_MARKERS };
+    const spared = options.retrying === false && { keep_retrying: true };
+    if (spared) await requireOptions(link, "retrying: false", operation, options);
+    const fields = { delayed: Boolean(options.delayed), markers: CHILD_MARKERS, ...spared };
     let total = 0;
     const drain = async (shard: number, from: { before?: bigint } = {}): Promise<void> => {
       const body: typeof fields = { ...fields, ...from };
@@ -219,10 +229,12 @@ export class FelixQueue<Data, Result, Input = Data>
     this.#core.hooks.optionNames.check(operation, options, known.SCHEDULE);
     refuse(nameProblem("a schedule's name", name), operation);
     refuse(when && typeof when === "object" ? null : "give { cron } or { everyMs }", operation);
-    const { cron, timeZone, everyMs, missed, startAt, endAt, count, overlap, ...rest } = when;
+    const { cron, timeZone, everyMs, missed, startAt, endAt, count, overlap, ...more } = when;
+    const { offsetMs, skipIfWaiting, ...rest } = more;
     // Reject unknown members: with a misspelled `timeZone`, the job would run at the wrong hour.
     for (const other in rest) {
-      const members = "cron, timeZone, everyMs, missed, startAt, endAt, count and overlap";
+      const members = "cron, timeZone, everyMs, offsetMs, missed, startAt, endAt, count, " +
+        "overlap and skipIfWaiting";
       refuse(`a rule has ${members}, not ${other}`, operation);
     }
     if (![undefined, "one", "none", "all"].includes(missed)) {
@@ -238,7 +250,14 @@ export class FelixQueue<Data, Result, Input = Data>
       ...count !== undefined && { count: whole(count, "count", 1, 2 ** 32 - 1, operation) },
       ...overlap === "skip" && { skip_overlap: true },
     };
+    const isFlag = typeof (skipIfWaiting ?? false) === "boolean";
+    refuse(isFlag ? null : "skipIfWaiting is true or false", operation);
+    const newer = {
+      ...offsetMs !== undefined && { offset_ms: milliseconds(offsetMs, "offsetMs", operation) },
+      ...skipIfWaiting && { skip_waiting: true },
+    };
     const rule = {
+      ...newer,
       ...bounds,
       ...cron !== undefined && { cron: requireText(cron, "cron", operation) },
       ...timeZone !== undefined && { time_zone: requireText(timeZone, "timeZone", operation) },
@@ -255,7 +274,14 @@ export class FelixQueue<Data, Result, Input = Data>
       link.scope.route.shardOf(routingKey(textOf(key, "key", operation) ?? name, operation)!) ?? 0;
     const type = Object.keys(bounds).length > 0 ? "deno.schedule_set" : "deno.schedule_put";
     const sent = isStrict(job) ? "deno.schedule_set_strict" : type;
-    await link.ask(own, sent, { name, rule, job }, options).catch(explainStrict);
+    if (Object.keys(newer).length === 0) {
+      await link.ask(own, sent, { name, rule, job }, options).catch(explainStrict);
+    } else {
+      await link.ask(own, "deno.schedule_upsert", { name, rule, job }, options).catch((error) => {
+        const option = skipIfWaiting ? "skipIfWaiting" : "offsetMs";
+        throw error.code === "unsupported" ? tooOld(option, operation, JOB_OPTIONS) : error;
+      });
+    }
     // An earlier version of the schedule with another key may be on another shard; delete it.
     const others = shards.filter((shard) => shard !== own);
     const deleted = others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options));
@@ -273,9 +299,20 @@ export class FelixQueue<Data, Result, Input = Data>
     this.#core.hooks.optionNames.check("queue.schedules", options, known.CALL);
     const all: types.ScheduleInfo<Data>[] = [];
     const date = (ms: bigint): Date => new Date(Number(ms));
-    for await (const [, schedule] of this.#schedules(options)) {
+    const shards = await this.#link.shards(options);
+    const lists = await Promise.all(shards.map((shard) => this.#link.schedules(shard, options)));
+    for (const schedule of lists.flat()) {
       const { name, rule, payload, next_ms, fired, expires_in_ms } = schedule;
-      const { time_zone, every_ms, start_ms, end_ms, skip_overlap, ...rest } = rule;
+      const {
+        time_zone,
+        every_ms,
+        start_ms,
+        end_ms,
+        skip_overlap,
+        skip_waiting,
+        offset_ms,
+        ...rest
+      } = rule;
       all.push({
         name,
         ...rest,
@@ -284,6 +321,8 @@ export class FelixQueue<Data, Result, Input = Data>
         ...start_ms !== undefined && { startAt: date(start_ms) },
         ...end_ms !== undefined && { endAt: date(end_ms) },
         ...skip_overlap && { overlap: "skip" as const },
+        ...skip_waiting && { skipIfWaiting: true },
+        ...offset_ms !== undefined && { offsetMs: Number(offset_ms) },
         ...fired !== undefined && { fired },
         ...expires_in_ms !== undefined && { expiresInMs: Number(expires_in_ms) },
         ...decoded(this.#link.codec, "data", payload),
@@ -299,8 +338,9 @@ export class FelixQueue<Data, Result, Input = Data>
   ): Promise<types.AddedJob<Data, Result>> {
     this.#core.hooks.optionNames.check("queue.runSchedule", options, known.CALL);
     const [operation, link] = ["queue.runSchedule", this.#link];
-    for await (const [shard, schedule] of this.#schedules(options)) {
-      if (schedule.name !== name) continue;
+    for (const shard of nameProblem("a name", name) === null ? await link.shards(options) : []) {
+      const [schedule] = await link.schedules(shard, options, name);
+      if (schedule === undefined) continue;
       const { payload, block, attempts = 0, expires_in_ms } = schedule;
       const parts = { ...block && { block }, ...expires_in_ms && { expires_in_ms } };
       const priority = requestedPriority(priorityOf(schedule));
@@ -344,17 +384,6 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async resume(options: CallOptions = {}): Promise<void> {
     await this.configure({ paused: false }, options);
-  }
-
-  async *#schedules(options: CallOptions): AsyncGenerator<[shard: number, ScheduleEntry]> {
-    for (const shard of await this.#link.shards(options)) {
-      for (let after: string | undefined = ""; after !== undefined;) {
-        const body: { after: string } = { after };
-        const page = await this.#link.ask(shard, "deno.schedule_list", body, options);
-        for (const schedule of page.schedules) yield [shard, schedule];
-        after = page.next;
-      }
-    }
   }
 
   #add(operation: string, jobs: readonly NewJob<Input>[], options: CallOptions) {

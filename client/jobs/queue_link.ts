@@ -1,6 +1,6 @@
 // Sends a queue's infrequent requests to the leaders of its shards. All are safe to retry.
 
-import type { Message } from "@felix/wire";
+import type { Message, ScheduleEntry } from "@felix/wire";
 import { allWrites } from "../call/call.ts";
 import { guarded, outlast } from "../call/call_guard.ts";
 import { NotFoundError, TimeoutError } from "../errors/classes.ts";
@@ -40,6 +40,7 @@ const ANSWERS = {
   "deno.schedule_put": ["deno.job_changed", "repeatable"],
   "deno.schedule_set": ["deno.job_changed", "repeatable"],
   "deno.schedule_set_strict": ["deno.job_changed", "repeatable"],
+  "deno.schedule_upsert": ["deno.job_changed", "repeatable"],
   "deno.schedule_delete": ["deno.job_changed", "repeatable"],
   "deno.schedule_list": ["deno.schedule_page", "read"],
 } as const;
@@ -102,6 +103,19 @@ export class QueueLink implements WaitLink {
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;
+  }
+
+  /** The schedules of a shard, or only the one with `name`. */
+  async schedules(shard: number, options: CallOptions, name?: string): Promise<ScheduleEntry[]> {
+    const found: ScheduleEntry[] = [];
+    for (let after: string | undefined = ""; after !== undefined;) {
+      const body: { after: string } = { after, ...name !== undefined && { name } };
+      const { schedules, next } = await this.ask(shard, "deno.schedule_list", body, options);
+      // Brokers of 0.5.0 and earlier ignore the name.
+      found.push(...schedules.filter((each) => each.name === (name ?? each.name)));
+      after = next;
+    }
+    return found;
   }
 
   /** Retries a dead job. Resolves to false if the broker finds that the job is not dead. */

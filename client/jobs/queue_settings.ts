@@ -17,6 +17,21 @@ const OPERATION = "queue.configure";
 export const JOB_TERMS =
   "brokers of 0.5.0 or later, and in a cluster `felix feature finalize deno_job_terms`";
 
+/** What a worker's rate and the newer options of schedules and drains need. */
+export const JOB_OPTIONS =
+  "brokers of 0.6.0 or later, and in a cluster `felix feature finalize deno_job_options`";
+
+/** Refuses `option` if a broker might ignore it. @throws {UnsupportedError} */
+export async function requireOptions(
+  link: QueueLink,
+  option: string,
+  operation: string,
+  options: CallOptions,
+): Promise<void> {
+  const { has_options } = await link.askFirst("deno.queue_describe", {}, options);
+  if (!has_options) throw tooOld(option, operation, JOB_OPTIONS);
+}
+
 /** The error for an option that an older broker ignored. */
 export function tooOld(
   option: string,

@@ -626,6 +626,11 @@ export interface BatchOptions<Data = unknown> extends WorkOptions<Data> {
 export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "onError"> {
   /** Fails an attempt whose handler runs longer, and fires `job.signal`; default: no limit. */
   readonly timeoutMs?: number;
+  /**
+   * The workers with this option together start at most `max` jobs in any `perMs` milliseconds. It
+   * is not stored, and is divided among the shards. A `rate` of the queue takes its place.
+   */
+  readonly rate?: { readonly max: number; readonly perMs: number };
   /** Defaults for the options of every step, such as `{ attempts: 5 }`. */
   readonly steps?: StepOptions;
   /**
@@ -702,6 +707,8 @@ export interface ScheduleRule {
   readonly timeZone?: string | undefined;
   /** Fires at each multiple of this many milliseconds since the Unix epoch; at least 100. */
   readonly everyMs?: number | undefined;
+  /** Shifts the ticks of `everyMs` by this many milliseconds; less than `everyMs`. */
+  readonly offsetMs?: number | undefined;
   /** How many missed ticks to run after an outage; default `one`. `all` runs at most 1,000. */
   readonly missed?: "one" | "none" | "all" | undefined;
   /** The schedule does not fire before this time. */
@@ -712,6 +719,11 @@ export interface ScheduleRule {
   readonly count?: number | undefined;
   /** `skip`: a tick adds nothing while the previous job is unfinished. Default `allow`. */
   readonly overlap?: "allow" | "skip" | undefined;
+  /**
+   * A tick adds nothing while the previous job has not started, so jobs do not pile up without a
+   * worker. `unschedule` then also cancels the job of the last tick, if that job has not started.
+   */
+  readonly skipIfWaiting?: boolean | undefined;
 }
 
 /** A stored schedule. */
@@ -895,9 +907,12 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   jobs(state: JobState, options?: JobListOptions): AsyncGenerator<JobInfo<Data, Result>>;
   /**
    * Cancels all waiting and retrying jobs, and with `delayed` the delayed ones too; resolves to the
-   * number cancelled. Their children are cancelled too, and not counted.
+   * number cancelled. Their children are cancelled too, and not counted. With `retrying: false`,
+   * the jobs that wait for a retry stay.
    */
-  drain(options?: CallOptions & { readonly delayed?: boolean }): Promise<number>;
+  drain(
+    options?: CallOptions & { readonly delayed?: boolean; readonly retrying?: boolean },
+  ): Promise<number>;
   /** Counts unfinished and dead jobs. */
   counts(options?: CallOptions): Promise<JobCounts>;
   /** Retries every dead job; resolves to their number. */

@@ -13,7 +13,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
 import { encode, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
-import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import { isSpent, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
 import { isTraced, startRunSpan } from "./job_spans.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
@@ -72,7 +72,9 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
   }
 
   get isLastAttempt(): boolean {
-    if (this.attempts >= this.#worker.maxAttempts) return true;
+    if (this.attempts >= this.#worker.maxAttempts || isSpent(this.#meta, this.attempts)) {
+      return true;
+    }
     return (this.#claim.record.is_last ?? false) && !this.#calls?.store.isRenewed;
   }
 

@@ -14,6 +14,8 @@ const RULE = {
   cron: z.string().optional().describe("Five fields, or six with seconds first."),
   timeZone: z.string().optional().describe("The IANA zone of `cron`; default UTC."),
   everyMs: z.int().min(100).optional().describe("In place of `cron`."),
+  offsetMs: z.int().min(0).optional().describe("Shifts the ticks of `everyMs`."),
+  skipIfWaiting: z.boolean().optional().describe("No job while the last one has not started."),
   missed: z.enum(["one", "none", "all"]).optional()
     .meta({ title: "MissedTicks", description: "Ticks to run after an outage; default `one`." }),
   overlap: z.enum(["allow", "skip"]).optional()
@@ -43,9 +45,9 @@ const put = route({
   responses: { 204: ["Stored; repeating the request does not move its ticks", null] },
   async handle(call) {
     const { cron, timeZone, everyMs, missed, overlap, startAt, endAt, count, ...job } = call.body;
-    const { data: _, text: __, base64: ___, ...fields } = job;
+    const { data: _, text: __, base64: ___, offsetMs, skipIfWaiting, ...fields } = job;
     const rule = {
-      ...{ cron, timeZone, everyMs, missed, overlap, count },
+      ...{ cron, timeZone, everyMs, missed, overlap, count, offsetMs, skipIfWaiting },
       ...startAt && { startAt: new Date(startAt) },
       ...endAt && { endAt: new Date(endAt) },
     };

@@ -147,6 +147,7 @@ import type {
   QueueEventsMessage,
   ScheduleSetMessage,
   ScheduleSetStrictMessage,
+  ScheduleUpsertMessage,
 } from "./messages_job_steps.ts";
 import type { JobWaitedMessage, JobWaitMessage } from "./messages_job_wait.ts";
 import type {
@@ -298,6 +299,7 @@ export type Message =
   | QueueEventPageMessage
   | ScheduleSetMessage
   | ScheduleSetStrictMessage
+  | ScheduleUpsertMessage
   | JobWaitedMessage
   | JobListMessage
   | JobPageMessage

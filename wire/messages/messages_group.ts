@@ -43,6 +43,10 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
   readonly max_bytes?: number;
   /** With `worker`: the group is a job queue, so the broker journals claims and job outcomes. */
   readonly queue?: boolean;
+  /** With `worker`: deliveries in `rate_per_ms` to all such polls, unless the group has a rate. */
+  readonly rate_max?: number;
+  /** The window of `rate_max`. */
+  readonly rate_per_ms?: number;
 }
 
 /** Acknowledges a record as processed. */

@@ -174,6 +174,10 @@ export interface ScheduleRule {
   readonly count?: number;
   /** Skips a tick while the previous job is unfinished. */
   readonly skip_overlap?: boolean;
+  /** Skips a tick while the previous job has not started. */
+  readonly skip_waiting?: boolean;
+  /** Shifts the ticks of `every_ms` by this time, which is less than the interval. */
+  readonly offset_ms?: bigint;
 }
 
 /** A stored schedule. */
@@ -196,6 +200,8 @@ export interface ScheduleEntry {
   readonly attempts?: number;
   /** If the rule has a `count`: the number of jobs that the schedule has added so far. */
   readonly fired?: number;
+  /** With `skip_waiting`: a job of the schedule has not started yet. */
+  readonly waiting?: boolean;
   /** The expiry of the jobs that the schedule adds, counted from each tick. */
   readonly expires_in_ms?: bigint;
 }
@@ -364,6 +370,10 @@ export interface QueueDrainMessage extends AboutGroup, WithRequestId {
   readonly before?: bigint;
   /** Asks for the step entries of the cancelled jobs whose first line contains one of these. */
   readonly markers?: readonly string[];
+  /** Spares the jobs that wait for a retry. */
+  readonly keep_retrying?: boolean;
+  /** Spares the jobs that a schedule with `skip_waiting` waits for. */
+  readonly keep_scheduled?: boolean;
 }
 
 /** Confirms that one batch of a queue's jobs was cancelled, in response to `deno.queue_drain`. */
@@ -389,6 +399,8 @@ export interface JobChangedMessage extends WithRequestId {
   readonly found: boolean;
   /** The stored steps of a cancelled job, from which the client finds its child jobs. */
   readonly steps?: readonly Uint8Array[];
+  /** With `cancel_waiting`: a job was cancelled. */
+  readonly cancelled?: boolean;
 }
 
 /** Asks for one job; answered by `deno.job_page`. */
@@ -495,6 +507,12 @@ export interface QueueInfoMessage extends WithRequestId {
   readonly parked?: bigint;
   /** The waiting jobs in each requested range of priorities; absent from older brokers. */
   readonly by_priority?: readonly bigint[];
+  /** The fleet feature `deno_job_options` is enabled, so no broker ignores its members. */
+  readonly has_options?: boolean;
+  /** The deliveries that count against the rate of the group or of its polls; absent: 0. */
+  readonly rate_used?: number;
+  /** With `rate_used`: the time until the oldest of those deliveries stops counting. */
+  readonly rate_left_ms?: number;
 }
 
 /** Creates or updates a schedule; answered by `deno.job_changed`. */
@@ -525,6 +543,14 @@ export interface ScheduleListMessage extends AboutGroup, WithRequestId {
   readonly type: "deno.schedule_list";
   /** `next` of the previous page. */
   readonly after?: string;
+  /** Lists only the schedule with this name. */
+  readonly name?: string;
+  /** Orders by the next tick instead of the name. Such a list is continued with `skip`. */
+  readonly order?: "soonest" | "latest";
+  /** Leaves out this many schedules at the start. */
+  readonly skip?: number;
+  /** Maximum number of schedules in the page. */
+  readonly limit?: number;
 }
 
 /** A page of schedules, ordered by name. */
@@ -535,6 +561,8 @@ export interface SchedulePageMessage extends WithRequestId {
   readonly schedules: readonly ScheduleEntry[];
   /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
+  /** The number of schedules on the shard; absent if the broker has applied only `after`. */
+  readonly total?: number;
 }
 
 /** Sets whether a group's claims are durable; answered by `group_configured`. */

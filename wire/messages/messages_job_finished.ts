@@ -74,6 +74,8 @@ export interface JobReportMessage extends AboutGroup, WithRequestId {
   readonly progress: Uint8Array;
   /** The version of the entry that it replaces; 0 if the job has none. */
   readonly progress_version: bigint;
+  /** Replaces the job's step entry of the kind `data`, if the progress is stored. */
+  readonly data?: Uint8Array;
 }
 
 /** The outcome of a `deno.job_report`. */

@@ -257,3 +257,19 @@ export interface ScheduleSetStrictMessage extends AboutShard, WithRequestId {
   /** The job that each tick adds. */
   readonly job: JobContent;
 }
+
+/** Like `deno.schedule_set_strict`, for a rule with `offset_ms` or `skip_waiting`. */
+export interface ScheduleUpsertMessage extends AboutShard, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.schedule_upsert";
+  /** The consumer group whose unfinished jobs retention must preserve, as in `deno.job_add`. */
+  readonly group?: string;
+  /** Name of the schedule. */
+  readonly name: string;
+  /** When the schedule adds its job. */
+  readonly rule: ScheduleRule;
+  /** The job that each tick adds. */
+  readonly job: JobContent;
+  /** Cancels the jobs that the schedule, if it had `skip_waiting`, was waiting for. */
+  readonly cancel_waiting?: boolean;
+}

@@ -268,6 +268,8 @@ export const SCHEDULE_RULE: JsonShape = object(
   optional("end_ms", U64),
   optional("count", U32),
   optional("skip_overlap", BOOL),
+  optional("skip_waiting", BOOL),
+  optional("offset_ms", U64),
 );
 export const SCHEDULE_ENTRY: JsonShape = object(
   required("name", TEXT),
@@ -279,6 +281,7 @@ export const SCHEDULE_ENTRY: JsonShape = object(
   optional("wide_priority", I64),
   optional("attempts", U16),
   optional("fired", U32),
+  optional("waiting", BOOL),
   optional("expires_in_ms", U64),
 );
 export const GROUP_LIMITS: JsonShape = object(

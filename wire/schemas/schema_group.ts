@@ -48,6 +48,8 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("free", U32),
     optional("max_bytes", U32),
     optional("queue", BOOL),
+    optional("rate_max", U32),
+    optional("rate_per_ms", U32),
   ),
   message(
     "group_ack",

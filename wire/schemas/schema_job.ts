@@ -104,6 +104,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("delayed", BOOL),
     optional("before", U64),
     optional("markers", list(TEXT)),
+    optional("keep_retrying", BOOL),
+    optional("keep_scheduled", BOOL),
   ),
   message(
     "deno.queue_drained",
@@ -117,6 +119,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("found", BOOL),
     optional("steps", list(BYTES)),
+    optional("cancelled", BOOL),
   ),
   message(
     "deno.job_get",
@@ -196,6 +199,9 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("dead", U64),
     optional("parked", U64),
     optional("by_priority", list(U64)),
+    optional("has_options", BOOL),
+    optional("rate_used", U32),
+    optional("rate_left_ms", U32),
   ),
   message(
     "deno.schedule_put",
@@ -227,12 +233,17 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("group", TEXT),
     optional("after", TEXT),
+    optional("name", TEXT),
+    optional("order", word("soonest", "latest")),
+    optional("skip", U32),
+    optional("limit", U32),
   ),
   message(
     "deno.schedule_page",
     required("request_id", U64),
     required("schedules", list(SCHEDULE_ENTRY)),
     optional("next", TEXT),
+    optional("total", U32),
   ),
   message(
     "deno.queue_list",

@@ -36,6 +36,7 @@ export const JOB_FINISHED_MESSAGES: readonly MessageSchema[] = [
     optional("origin", TEXT),
     required("progress", BYTES),
     required("progress_version", U64),
+    optional("data", BYTES),
   ),
   message(
     "deno.job_reported",

@@ -12,6 +12,13 @@ const SHARD = [
   required("request_id", U64),
 ];
 export const GROUP: readonly JsonMember[] = [...SHARD, required("group", TEXT)];
+const SCHEDULE = [
+  ...SHARD,
+  optional("group", TEXT),
+  required("name", TEXT),
+  required("rule", SCHEDULE_RULE),
+  required("job", JOB_CONTENT),
+];
 const CLAIM = [
   ...GROUP,
   required("offset", U64),
@@ -108,14 +115,7 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
     required("next", TEXT),
     optional("gap", BOOL),
   ),
-  ...(["deno.schedule_set", "deno.schedule_set_strict"] as const).map((type) =>
-    message(
-      type,
-      ...SHARD,
-      optional("group", TEXT),
-      required("name", TEXT),
-      required("rule", SCHEDULE_RULE),
-      required("job", JOB_CONTENT),
-    )
-  ),
+  message("deno.schedule_set", ...SCHEDULE),
+  message("deno.schedule_set_strict", ...SCHEDULE),
+  message("deno.schedule_upsert", ...SCHEDULE, optional("cancel_waiting", BOOL)),
 ];

@@ -38,6 +38,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     throw new GroupRefused("invalid_request", "fatal", message);
   }
   const { worker: id, free = Infinity, queue: isDurable = false } = request;
+  const rate = rateOf(request);
   if (isDurable && groups.jobs.mayUpgrade) await groups.jobs.enable();
   const retains = isDurable && groups.jobs.lacksKeep && mayRetain(request, call);
   // On an empty shard the first add may still name another group, which must not lose its `keep`.
@@ -45,7 +46,9 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     await groups.jobs.enable(request.group);
   }
   const group = groups.group(request.group);
-  const worker = id === undefined ? undefined : { id, token: group.nextToken(), free, isDurable };
+  const worker = id === undefined
+    ? undefined
+    : { id, token: group.nextToken(), free, isDurable, rate };
   const member = consumer === undefined ? null : JSON.stringify([client.grants.subject, consumer]);
   const startedMs = context.nowMs();
   const records = await group.poll({
@@ -87,10 +90,19 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     request_id,
     log_id: claim?.log_id,
     visible_ms: claim?.visible_ms,
-    limited: request.tell_jobs ? group.policy.isLimited : undefined,
+    limited: request.tell_jobs ? group.policy.isLimited || rate !== undefined : undefined,
     token: worker?.token,
     origin,
   } as GroupRecordsMessage;
+}
+
+function rateOf(
+  { rate_max: max, rate_per_ms: perMs, worker }: GroupPollMessage,
+): { max: number; perMs: number } | undefined {
+  if (max === undefined && perMs === undefined) return undefined;
+  if (max && perMs && worker !== undefined) return { max, perMs };
+  const message = "a poll's rate needs a worker, and a positive rate_max and rate_per_ms";
+  throw new GroupRefused("invalid_request", "fatal", message);
 }
 
 /**

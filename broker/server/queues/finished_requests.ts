@@ -3,6 +3,7 @@
 import { JOB_LIMITS } from "@felix/wire";
 import type * as wire from "@felix/wire";
 import type { Selected } from "../../core/mod.ts";
+import { featureRefusal } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { check } from "./job_requests.ts";
 
@@ -36,13 +37,15 @@ export async function retry(request: wire.JobRetryMessage, { groups }: JournalCa
 }
 
 /** Bytes charged for a pending `deno.job_report` and its response. */
-export function reportBytes({ progress }: wire.JobReportMessage): number {
-  return progress.length + JOB_LIMITS.progressBytes;
+export function reportBytes({ progress, data }: wire.JobReportMessage): number {
+  return progress.length + (data?.length ?? 0) + JOB_LIMITS.progressBytes;
 }
 
 export async function report(request: wire.JobReportMessage, call: JournalCall): Reply {
   const { groups, groups: { jobs }, shard } = call;
-  const { offset, progress, progress_version, request_id } = request;
+  const { offset, progress, progress_version, data, request_id } = request;
+  const refusal = data && featureRefusal(call.context, "deno_job_options");
+  if (refusal) return refusal;
   check(offset < shard.tail ? null : `offset ${offset} is past the end of the log`);
   check(progress.length > 0 ? null : "a progress entry must not be empty");
   if (!jobs.isEnabled) await jobs.enable();
@@ -52,6 +55,7 @@ export async function report(request: wire.JobReportMessage, call: JournalCall):
     Number(offset),
     progress,
     Number(progress_version),
+    data,
   );
   return { type: "deno.job_reported", request_id, progress_version: BigInt(version), ...rest };
 }

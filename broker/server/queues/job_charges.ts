@@ -35,13 +35,14 @@ function costOf(request: Message, { groups, shard }: JournalCall): Cost {
     case "deno.schedule_put":
     case "deno.schedule_set":
     case "deno.schedule_set_strict":
+    case "deno.schedule_upsert":
       return [1, bytesOf(request.job)];
     case "deno.job_save": {
       const bytes = request.steps.map(({ length }) => length);
       return [bytes.length, sum(bytes) + (request.progress?.length ?? 0)];
     }
     case "deno.job_report":
-      return [0, request.progress.length];
+      return [request.data ? 1 : 0, request.progress.length + (request.data?.length ?? 0)];
     case "deno.job_send": {
       // A sender asks every shard, and pays where the job is.
       const isHere = request.offset !== undefined || ledger.mayKnow(request.id);

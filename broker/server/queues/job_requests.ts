@@ -113,6 +113,7 @@ export async function drain(request: wire.QueueDrainMessage, { groups }: Journal
     before === undefined ? undefined : Number(before),
     delayed,
     markersOf(request),
+    { retrying: request.keep_retrying, scheduled: request.keep_scheduled },
   );
   return { type: "deno.queue_drained", request_id, ...drained, ...converted({ next }, BigInt) };
 }
@@ -192,7 +193,7 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
 
 export async function describe(
   { group, priorities, request_id }: Omit<wire.QueueDescribeMessage, "type">,
-  { groups }: JournalCall,
+  { groups, context }: JournalCall,
 ): Reply {
   const { batch } = JOB_LIMITS;
   check(priorities && priorities.length > batch ? `count at most ${batch} ranges` : null);
@@ -201,6 +202,7 @@ export async function describe(
   const counts = priorities && await jobs.countByPriority(priorities.map(rangeOf));
   const { retention_ms, dead_retention_ms, ...settings } = policy.settings;
   const { waiting, active, retrying, parked, dead } = jobs.counts();
+  const rate = policy.rateUsage();
   return {
     type: "deno.queue_info",
     request_id,
@@ -216,15 +218,25 @@ export async function describe(
     dead: BigInt(dead),
     ...parked > 0 && { parked: BigInt(parked) },
     ...counts && { by_priority: counts.map(BigInt) },
+    ...featureRefusal(context, "deno_job_options") === null && { has_options: true },
+    ...rate && { rate_used: rate.used, rate_left_ms: rate.leftMs },
   };
 }
 
-/** Answers `deno.schedule_put`, `deno.schedule_set` and `deno.schedule_set_strict`. */
+/** Answers `deno.schedule_put` and its later forms. */
 export async function putSchedule(
-  request: wire.SchedulePutMessage | wire.ScheduleSetMessage | wire.ScheduleSetStrictMessage,
+  request:
+    | wire.SchedulePutMessage
+    | wire.ScheduleSetMessage
+    | wire.ScheduleSetStrictMessage
+    | wire.ScheduleUpsertMessage,
   call: JournalCall,
 ): Reply {
-  const { type, name, job, rule: { every_ms, start_ms, end_ms, ...rest } } = request;
+  const { type, name, job, rule: { every_ms, start_ms, end_ms, offset_ms, ...rest } } = request;
+  const hasOptions = (offset_ms ?? rest.skip_waiting) !== undefined;
+  check(
+    hasOptions && type !== "deno.schedule_upsert" ? "this rule needs deno.schedule_upsert" : null,
+  );
   const isBounded = (start_ms ?? end_ms ?? rest.count ?? rest.skip_overlap) !== undefined;
   check(isBounded && type === "deno.schedule_put" ? "this rule needs deno.schedule_set" : null);
   const isTooLate = [start_ms, end_ms].some((ms = 0n) => ms > JOB_LIMITS.timeMs);
@@ -235,32 +247,47 @@ export async function putSchedule(
   const notEnabled = priorityRefusal([job], call);
   if (notEnabled !== null) return notEnabled;
   const [body] = jobsOf(request, call);
-  const rule: TickRule = { ...rest, ...converted({ every_ms, start_ms, end_ms }, Number) };
-  return changed(
-    request,
-    await call.groups.jobs.putSchedule(name, rule, body!, retainedGroup(request)),
-  );
+  const rule: TickRule = {
+    ...rest,
+    ...converted({ every_ms, start_ms, end_ms, offset_ms }, Number),
+  };
+  const { jobs, actions } = call.groups;
+  const stale = "cancel_waiting" in request && request.cancel_waiting
+    ? jobs.unstartedOf(jobs.scheduleNamed(name))
+    : [];
+  const found = await jobs.putSchedule(name, rule, body!, retainedGroup(request));
+  const cancelled = stale.length > 0 && await actions.cancelUnstarted(stale);
+  return { ...changed(request, found), ...cancelled && { cancelled } };
 }
 
 export async function deleteSchedule(
   request: wire.ScheduleDeleteMessage,
   call: JournalCall,
 ): Reply {
-  return changed(request, await call.groups.jobs.deleteSchedule(request.name));
+  const { jobs, actions } = call.groups;
+  const schedule = jobs.scheduleNamed(request.name);
+  const found = await jobs.deleteSchedule(request.name);
+  // Only the job of a tick goes with its schedule, and not a run that was asked for.
+  if (schedule?.fired?.earlier === undefined) {
+    await actions.cancelUnstarted(jobs.unstartedOf(schedule));
+  }
+  return changed(request, found);
 }
 
 export function listSchedules(request: wire.ScheduleListMessage, { groups }: JournalCall): Reply {
-  const { items, next } = groups.queries.schedules(request.after);
+  const { items, next, total } = groups.queries.schedules(request);
   return Promise.resolve({
     type: "deno.schedule_page",
     request_id: request.request_id,
-    schedules: items.map(([name, { rule, nextMs, body, fired }]) => {
-      const { every_ms, start_ms, end_ms, ...rest } = rule;
+    total,
+    schedules: items.map(([name, schedule]) => {
+      const { rule, nextMs, body, fired } = schedule;
+      const { every_ms, start_ms, end_ms, offset_ms, ...rest } = rule;
       const { payload, priority, attempts } = body;
       const [block, terms] = [clientBlockOf(body.block), termsIn(body.block)];
       return {
         name,
-        rule: { ...rest, ...converted({ every_ms, start_ms, end_ms }, BigInt) },
+        rule: { ...rest, ...converted({ every_ms, start_ms, end_ms, offset_ms }, BigInt) },
         payload,
         ...nextMs !== NEVER_MS && { next_ms: BigInt(nextMs) },
         ...block.length > 0 && { block },
@@ -268,6 +295,7 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
         ...attempts > 0 && { attempts },
         ...terms && { expires_in_ms: BigInt(terms.expiresMs) },
         ...rule.count !== undefined && { fired: fired?.count ?? 0 },
+        ...groups.jobs.unstartedOf(schedule).length > 0 && { waiting: true },
       };
     }),
     ...next !== null && { next },

@@ -115,6 +115,8 @@ async function putSchedule(call: Call): Promise<void> {
     endAt: timeFlag(call, "end-at"),
     count: flags.count("count"),
     overlap: flags.text("overlap") as ScheduleRule["overlap"],
+    offsetMs: flags.count("offset-ms"),
+    skipIfWaiting: flags.has("skip-if-waiting"),
   };
   const [fields, data] = [jobFields(call), await jobData(call, text ?? "")];
   await using client = await call.connect();
@@ -136,6 +138,8 @@ async function listSchedules(call: Call): Promise<void> {
     count: rest.count ?? null,
     fired: rest.fired ?? null,
     overlap: rest.overlap ?? "allow",
+    ...rest.offsetMs !== undefined && { offset_ms: rest.offsetMs },
+    ...rest.skipIfWaiting && { skip_if_waiting: true },
     next_at: nextAt?.toISOString() ?? null,
     ...data && bytesMember("data", data),
   }));
@@ -146,6 +150,8 @@ async function listSchedules(call: Call): Promise<void> {
       rest.end_at && `until ${rest.end_at}`,
       rest.count && `${rest.fired ?? 0} of ${rest.count} runs`,
       rest.overlap === "skip" && "no overlap",
+      rest.skip_if_waiting && "no backlog",
+      rest.offset_ms && `shifted by ${duration(rest.offset_ms)}`,
     ];
     return [
       name,
@@ -256,6 +262,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
       cron: { takes: "PATTERN", summary: "five fields, or six with seconds first" },
       "time-zone": { takes: "ZONE", summary: "IANA zone of the pattern; default UTC" },
       "every-ms": { takes: "MS", summary: "at a fixed interval instead" },
+      "offset-ms": { takes: "MS", summary: "shift the runs of --every-ms by this time" },
       missed: {
         takes: "MODE",
         summary: "missed runs to catch up after an outage: one, none or all",
@@ -264,6 +271,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
       "end-at": { takes: "TIME", summary: "no run after this time (ISO 8601)" },
       count: { takes: "N", summary: "end after this many jobs" },
       overlap: { takes: "MODE", summary: "allow, or skip a run while the last job is unfinished" },
+      "skip-if-waiting": { summary: "skip a run while the last job has not started" },
       ...JOB_FLAGS,
     },
     examples: ["schedule create events digest --cron '0 3 * * *' --time-zone Europe/Berlin"],

@@ -18,13 +18,16 @@ function ruleText({ cron, timeZone = "UTC", everyMs }: ScheduleInfo): string {
 
 /** Describes a schedule's limits, if it has any. */
 function limitsText(
-  { startAt, endAt, count: runs, fired = 0, overlap, missed }: ScheduleInfo,
+  { startAt, endAt, count: runs, fired = 0, overlap, missed, offsetMs = 0, skipIfWaiting }:
+    ScheduleInfo,
 ): string[] {
   return [
     startAt !== undefined && `from ${time(new Date(startAt))}`,
     endAt !== undefined && `until ${time(new Date(endAt))}`,
     runs !== undefined && `${count(fired)} of ${count(runs)} runs`,
     overlap === "skip" && "no overlap",
+    skipIfWaiting === true && "no backlog",
+    offsetMs > 0 && `shifted by ${duration(offsetMs)}`,
     missed === "all" && "makes up all missed runs",
     missed === "none" && "skips missed runs",
   ].filter((text) => text !== false);

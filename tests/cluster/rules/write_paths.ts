@@ -201,6 +201,9 @@ export const WRITE_PATHS: readonly WritePath[] = [
   native("deno.schedule_set_strict", "schedule", async (w, value) => {
     await (await queue(w)).schedule(value, HOURLY, value, { expiresInMs: HOURLY.everyMs });
   }),
+  native("deno.schedule_upsert", "schedule", async (w, value) => {
+    await (await queue(w)).schedule(value, { ...HOURLY, skipIfWaiting: true }, value);
+  }),
   native("cache_put", "entry", async (w, value) => (await cache(w)).put(value, value)),
   native("cache_put_if", "entry", async (w, key) => (await cache(w)).putIf(key, key, "absent"), {
     position: POSITIONS.version,

@@ -5,12 +5,13 @@
 
 import { TrimmedError } from "@felix/storage";
 import type { Group, GroupActions } from "../group/group.ts";
+import type { Spared } from "../group/group_jobs.ts";
 import { TIMED_OUT, WORKER_LOST } from "../group/group_progress.ts";
 import type { FinishedJobs, Selected, Selection } from "../jobs/finished_jobs.ts";
 import type { JobQueries, JobReference } from "../jobs/job_queries.ts";
 import type { Sent } from "../jobs/job_steps.ts";
 import { allEnded } from "../jobs/key_locks.ts";
-import type { ShardJobs } from "../jobs/shard_jobs.ts";
+import type { ShardJobs, UnstartedJob } from "../jobs/shard_jobs.ts";
 import type { EarlyValue } from "../journal/job_terms.ts";
 import { type LettersView, UNDATED } from "../journal/stored_letters.ts";
 import type { Delivery } from "../shared/claim.ts";
@@ -80,6 +81,22 @@ export class JobActions implements GroupActions {
     });
   }
 
+  /** Cancels those of `jobs` that no worker has got yet; resolves to whether there were any. */
+  async cancelUnstarted(jobs: readonly UnstartedJob[]): Promise<boolean> {
+    let hasCancelled = false;
+    await allEnded(
+      jobs.map(([group, offset]) =>
+        this.#lock.jobsAndIds(group, [offset], async (ids) => {
+          const current = group.refreshJobs();
+          if (!current.isUnstarted(offset) || !current.isDrainable(offset)) return;
+          await this.#end(group, [offset], CAUSES.cancel, ids);
+          hasCancelled = true;
+        })
+      ),
+    );
+    return hasCancelled;
+  }
+
   /** Cancels the first of the jobs with these ids by force; see `cancelWithSteps`. */
   async cancelMany(
     group: Group,
@@ -109,6 +126,7 @@ export class JobActions implements GroupActions {
     before: number | undefined,
     withDelayed: boolean,
     markers: readonly string[] = [],
+    keep: { retrying?: boolean | undefined; scheduled?: boolean | undefined } = {},
   ): Promise<Drained> {
     await this.#jobs.enable();
     if (before === undefined || before === OPEN_END) {
@@ -117,7 +135,10 @@ export class JobActions implements GroupActions {
       before = timers?.hasMore ? OPEN_END : this.#on.shard.tail;
       if (timers?.hasMore || timers?.count) return { count: timers.count, next: before };
     }
-    const drained = await this.#drainStream(group, before, withDelayed, markers);
+    const schedules = keep.scheduled ? [...this.#on.journal.jobs.schedules.values()] : [];
+    const offsets = schedules.flatMap((each) => this.#jobs.unstartedOf(each)).map(([, at]) => at);
+    const spared = { retrying: keep.retrying, offsets: new Set(offsets) };
+    const drained = await this.#drainStream(group, before, withDelayed, markers, spared);
     if (drained.count > 0 || !withDelayed) return drained;
     // A replacement may have turned a job in the stream into a timer. Also, a previous leader of
     // 0.5.0 or earlier left the timers for the end.
@@ -349,19 +370,20 @@ export class JobActions implements GroupActions {
     before: number,
     withDelayed: boolean,
     markers: readonly string[],
+    spared: Spared,
   ): Promise<Drained> {
     let count = 0;
     const cancel = (batch: readonly number[]): Promise<number[]> =>
       this.#lock.jobsAndIds(group, batch, async (ids) => {
         const jobs = group.refreshJobs();
-        const drained = batch.filter((offset) => jobs.isDrainable(offset, withDelayed));
+        const drained = batch.filter((offset) => jobs.isDrainable(offset, withDelayed, spared));
         await this.#end(group, drained, CAUSES.drain, ids);
         count = drained.length;
         return drained;
       });
     // Other actions may take all jobs of a batch, so only an empty selection ends the drain.
     for (;;) {
-      const offsets = group.refreshJobs().drainable(before, withDelayed, CAPS.drainedJobs);
+      const offsets = group.refreshJobs().drainable(before, withDelayed, CAPS.drainedJobs, spared);
       if (offsets.length === 0) return { count };
       const first = (length: number) => cancel(offsets.slice(0, length));
       const stored = this.#jobs.steps;

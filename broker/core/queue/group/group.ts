@@ -177,7 +177,7 @@ export class Group {
         const records = await this.#claim(request);
         const leftMs = endMs - nowMs();
         if (records.length > 0 || leftMs <= 0 || request.maxRecords === 0) return records;
-        if (!await this.#wait(leftMs, request.stopWaiting)) return [];
+        if (!await this.#wait(leftMs, request)) return [];
       }
     } finally {
       this.#operations--;
@@ -525,9 +525,9 @@ export class Group {
     return true;
   }
 
-  #hasWork(): boolean {
+  #hasWork(worker?: WorkerPoll): boolean {
     const { tracker } = this.#current();
-    return this.policy.allowance() > 0 && tracker.hasWork(this.#on.shard.tail);
+    return this.policy.allowance(worker?.rate) > 0 && tracker.hasWork(this.#on.shard.tail);
   }
 
   async #operate<Result>(operation: () => Promise<Result>): Promise<Result> {
@@ -576,11 +576,11 @@ export class Group {
     return place === "open";
   }
 
-  async #wait(waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
+  async #wait(waitMs: number, { stopWaiting, worker }: PollRequest): Promise<boolean> {
     const { waiting } = this.#on;
     waiting.add(this);
     try {
-      return await this.#waiting.wait(waitMs, stopWaiting);
+      return await this.#waiting.wait(waitMs, stopWaiting, this.policy.throttledMs(worker?.rate));
     } finally {
       if (this.#waiting.size === 0) waiting.delete(this);
     }
@@ -615,7 +615,7 @@ export class Group {
       const claimed = tracker.claim({
         nowMs: nowMs(),
         tail: shard.tail,
-        max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance()),
+        max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance(worker?.rate)),
         // Claim without a timeout for now; the real one starts just before the response. A claim
         // that expired before the client got it would waste an attempt.
         visibilityMs: Infinity,
@@ -625,7 +625,7 @@ export class Group {
         free: worker?.free,
       });
       if (claimed.capped) counters.capped++;
-      const spent = policy.spend(claimed.claims.length);
+      const spent = policy.spend(claimed.claims.length, worker?.rate);
       try {
         if (claimed.exhausted.length > 0) await this.#writeDeadLetters(state, claimed.exhausted);
         const committed = state.commit();
@@ -638,7 +638,8 @@ export class Group {
         if (records.length === 0) {
           // Try again if the claimed offsets held only internal records, or if the scan of the log
           // may find more jobs.
-          const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 && this.#hasWork();
+          const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 &&
+            this.#hasWork(worker);
           if (claimed.claims.length > 0 || mayFindMore) continue;
           return records;
         }
@@ -674,7 +675,7 @@ export class Group {
     worker: WorkerPoll | undefined,
   ): Promise<unknown> | undefined {
     if (!state.storeClaims(claims, visibilityMs, worker)) return undefined;
-    const stored = Promise.all([state.commit(), this.policy.storeRate()]);
+    const stored = Promise.all([state.commit(), this.policy.storeRate(worker?.rate)]);
     stored.catch(() => {});
     return stored;
   }

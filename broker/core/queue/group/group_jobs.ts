@@ -6,11 +6,17 @@ import { EventKind, type JobEvent } from "../journal/history_format.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import type { JobRecord } from "../journal/job_history.ts";
 import type { GroupProgress } from "./group_progress.ts";
-import { isPrefetched, type OpenState, reportedStateOf } from "./job_state.ts";
+import { isPrefetched, type OpenState, reportedStateOf, wasLost } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
 import type { LettersView } from "../journal/stored_letters.ts";
 import { PriorityIndex, type PriorityRange } from "./priority_index.ts";
+
+/** The jobs that a drain leaves alone. */
+export interface Spared {
+  readonly retrying?: boolean | undefined;
+  readonly offsets?: ReadonlySet<number>;
+}
 
 /**
  * The job states that are known without a disk read. `finished` stands for completed, cancelled or
@@ -145,13 +151,22 @@ export class GroupJobs {
     return ["waiting", "retrying", "parked"].includes(this.stateOf(offset));
   }
 
+  /** Whether a job waits for its first run. */
+  isUnstarted(offset: number): boolean {
+    const { tracker } = this.#progress;
+    const held = tracker.held.get(offset);
+    return this.stateOf(offset) === "waiting" && !wasLost(held) && !tracker.isResumed(offset) &&
+      tracker.attemptsOf(offset) === Number(isPrefetched(held)) && !this.#letters.has(offset);
+  }
+
   /** The first jobs below `before` that are `isDrainable`, ascending; `max` of each state. */
-  drainable(before: number, withDelayed: boolean, max: number): number[] {
+  drainable(before: number, withDelayed: boolean, max: number, spared: Spared = {}): number[] {
     const restarting = withDelayed
       ? this.restarting().map(([at]) => at).filter((at) => at < before)
       : [];
-    return (["retrying", "waiting"] as const).flatMap((state) =>
-      this.candidates(state, 0).filter((at) => this.isDrainable(at)).take(max)
+    const states: OpenState[] = spared.retrying ? ["waiting"] : ["retrying", "waiting"];
+    return states.flatMap((state) =>
+      this.candidates(state, 0).filter((at) => this.isDrainable(at, false, spared)).take(max)
         .filter((at) => at < before).toArray()
     ).concat(restarting.slice(0, max)).sort((one, other) => one - other);
   }
@@ -160,12 +175,13 @@ export class GroupJobs {
    * Whether a drain cancels the job: it is waiting or retrying, and not claimed or resumed. With
    * `withDelayed`, it may also be in the delay of a restart.
    */
-  isDrainable(offset: number, withDelayed = false): boolean {
+  isDrainable(offset: number, withDelayed = false, spared: Spared = {}): boolean {
+    if (spared.offsets?.has(offset)) return false;
     const { tracker } = this.#progress;
     if (withDelayed && this.#progress.isRestarting(offset)) return true;
     if (tracker.stateOf(offset) === "claimed" || tracker.isResumed(offset)) return false;
     const state = this.stateOf(offset);
-    return state === "waiting" || state === "retrying";
+    return state === "waiting" || state === "retrying" && !spared.retrying;
   }
 
   /**

@@ -4,7 +4,7 @@ import { encodeJson, hasDurableClaims, hasLimits, PREFIX } from "../journal/job_
 import type { QueueSettings } from "../journal/job_format.ts";
 import type { GroupTracker } from "./group_tracker.ts";
 import type { GroupShard } from "../shared/group_types.ts";
-import { type RateBucket, RateWindow } from "../journal/rate_window.ts";
+import { type Rate, type RateBucket, RateWindow } from "../journal/rate_window.ts";
 import { SEPARATOR } from "../journal/journal_format.ts";
 import { KeyRate } from "./key_rate.ts";
 
@@ -21,7 +21,9 @@ const CLOCK_MARGIN_MS = 10_000;
 export class GroupPolicy {
   readonly #name: string;
   readonly #on: GroupShard;
-  #rate: RateWindow | null = null;
+  #ownRate: Rate | undefined;
+  /** The deliveries that have counted against the group's rate, or against that of a poll. */
+  #window: RateWindow | null = null;
   #keyRate: KeyRate | null = null;
   /** A counter that keeps journal keys of per-key rate entries unique within a millisecond. */
   #entries = 0;
@@ -55,7 +57,7 @@ export class GroupPolicy {
 
   /** When an exhausted rate limit next allows a delivery; `Infinity` if none is exhausted. */
   get opensMs(): number {
-    return Math.min(this.#rate?.opensMs ?? Infinity, this.#keyRate?.opensMs ?? Infinity);
+    return Math.min(this.#windowFor()?.opensMs ?? Infinity, this.#keyRate?.opensMs ?? Infinity);
   }
 
   /**
@@ -81,31 +83,43 @@ export class GroupPolicy {
     const perKey = key_concurrency ??
       (needsKeys || keyRate !== null ? NO_KEY_LIMIT : isRanked ? Infinity : null);
     tracker.setRules({ attempts, concurrency, perKey, keyRate });
-    const { journal, environment: { nowMs, wallMs } } = this.#on;
-    const used = this.#rate?.store(nowMs(), wallMs()) ?? journal.jobs.rates.get(this.#name);
-    this.#rate = rate_max === undefined ? null : new RateWindow(rate_max, rate_per_ms!);
-    if (used !== undefined) this.#rate?.restore(used, nowMs(), wallMs());
+    this.#ownRate = rate_max === undefined ? undefined : { max: rate_max, perMs: rate_per_ms! };
+    this.#windowFor();
+  }
+
+  /** See `RateWindow.usage`. */
+  rateUsage(): ReturnType<RateWindow["usage"]> {
+    return this.#window?.usage(this.#on.environment.nowMs()) ?? null;
+  }
+
+  /** For how long a poll's own rate allows no delivery; 0 if it allows one, or does not apply. */
+  throttledMs(polled: Rate | undefined): number {
+    if (polled === undefined || this.#ownRate !== undefined) return 0;
+    const [window, nowMs] = [this.#windowFor(polled)!, this.#on.environment.nowMs()];
+    return window.allowance(nowMs) > 0 ? 0 : Math.ceil(window.opensMs - nowMs);
   }
 
   /** Number of jobs that the rate limits allow to be delivered now; 0 while the group is paused. */
-  allowance(): number {
+  allowance(polled?: Rate): number {
     const { nowMs } = this.#on.environment;
     this.#keyRate?.advance(nowMs(), (key) => this.#applied!.tracker.lanes?.reopened(key));
-    const allowance = this.#rate?.allowance(nowMs()) ?? Infinity;
+    const allowance = this.#windowFor(polled)?.allowance(nowMs()) ?? Infinity;
     return this.settings.paused ? 0 : Math.min(allowance, this.#keyRate?.allowance ?? Infinity);
   }
 
-  /** Counts deliveries against the group's rate limit, if it has one. */
-  spend(count: number): RateBucket | null {
-    return count === 0 ? null : this.#rate?.spend(count, this.#on.environment.nowMs()) ?? null;
+  /** Counts deliveries against the group's rate, or else the poll's. */
+  spend(count: number, polled?: Rate): RateBucket | null {
+    if (count === 0) return null;
+    return this.#windowFor(polled)?.spend(count, this.#on.environment.nowMs()) ?? null;
   }
 
   /**
    * Journals the rate limiters' state, so that a failover does not reset them.
    * @throws {StorageError}
    */
-  storeRate(): Promise<unknown> | null {
-    const [rate, keyRate] = [this.#rate, this.#keyRate];
+  storeRate(polled?: Rate): Promise<unknown> | null {
+    // The entry is deleted with the group's settings, so a group without any must not get one.
+    const [rate, keyRate] = [this.isConfigured ? this.#windowFor(polled) : null, this.#keyRate];
     if (rate === null && keyRate === null) return null;
     const { journal, environment: { nowMs, wallMs } } = this.#on;
     const deliveries = keyRate?.takeEntry(wallMs());
@@ -114,6 +128,18 @@ export class GroupPolicy {
       rate && journal.write(PREFIX.rate + this.#name, encodeJson(rate.store(nowMs(), wallMs()))),
       deliveries && journal.writeFor(keyRate!.perMs + CLOCK_MARGIN_MS, key, deliveries),
     ]);
+  }
+
+  /** The window, resized to the rate that applies to a poll; `null` if none does. */
+  #windowFor(polled?: Rate): RateWindow | null {
+    const rate = this.#ownRate ?? polled;
+    if (rate === undefined) return null;
+    if (this.#window !== null) return this.#window.resize(rate);
+    const { journal, environment: { nowMs, wallMs } } = this.#on;
+    this.#window = new RateWindow(rate.max, rate.perMs);
+    const used = journal.jobs.rates.get(this.#name);
+    if (used !== undefined) this.#window.restore(used, nowMs(), wallMs());
+    return this.#window;
   }
 
   get #deliveriesPrefix(): string {

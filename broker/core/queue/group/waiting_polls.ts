@@ -26,6 +26,8 @@ export class WaitingPolls {
   readonly #environment: GroupEnvironment;
   readonly #awaited: Awaited;
   readonly #wakes = new Set<(isWork: boolean) => void>();
+  /** The polls that their own rate holds back, which work must not wake. */
+  readonly #throttled = new Set<(isWork: boolean) => void>();
   #lapse: { readonly atMs: number; readonly cancel: () => void } | null = null;
   #closed = false;
   /** Number of transitions since the polls were last woken for them. */
@@ -37,23 +39,29 @@ export class WaitingPolls {
   }
 
   get size(): number {
-    return this.#wakes.size;
+    return this.#wakes.size + this.#throttled.size;
   }
 
-  /** Waits for work. Resolves to `false` if the wait timed out or `stopWaiting` fired. */
-  async wait(waitMs: number, stopWaiting: AbortSignal): Promise<boolean> {
+  /**
+   * Waits for work, or else for `throttledMs` if that is not 0. Resolves to `false` if the wait
+   * timed out or `stopWaiting` fired.
+   */
+  async wait(waitMs: number, stopWaiting: AbortSignal, throttledMs = 0): Promise<boolean> {
     if (stopWaiting.aborted) return false;
-    if (this.#awaited.hasWork()) return true;
+    if (throttledMs === 0 && this.#awaited.hasWork()) return true;
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const stop = (): void => resolve(false);
-    const cancel = this.#environment.after(waitMs, stop);
+    const cancel = throttledMs > 0 && throttledMs < waitMs
+      ? this.#environment.after(throttledMs, () => resolve(true))
+      : this.#environment.after(waitMs, stop);
     stopWaiting.addEventListener("abort", stop);
-    this.#wakes.add(resolve);
+    const polls = throttledMs > 0 ? this.#throttled : this.#wakes;
+    polls.add(resolve);
     this.#armLapse();
     const isWork = await promise;
     cancel();
     stopWaiting.removeEventListener("abort", stop);
-    this.#wakes.delete(resolve);
+    polls.delete(resolve);
     if (this.#wakes.size === 0) {
       this.#disarm();
       this.#armLapse();
@@ -82,7 +90,7 @@ export class WaitingPolls {
   }
 
   end(): void {
-    for (const wake of this.#wakes) wake(false);
+    for (const wake of [...this.#wakes, ...this.#throttled]) wake(false);
   }
 
   /** Ends every wait, and stops the timer permanently. */

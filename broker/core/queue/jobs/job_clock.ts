@@ -32,6 +32,7 @@ interface DueTimer {
 export class JobClock {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
+  readonly #isWaiting: (schedule: Schedule) => boolean;
   readonly #onFailure: (error: unknown) => void;
   /** No schedule is due before this time. */
   #nextTickMs = 0;
@@ -42,7 +43,13 @@ export class JobClock {
   #hadBurst = false;
   #cancel: (() => void) | null = null;
 
-  constructor(on: GroupShard, ledger: JobLedger, onFailure: (error: unknown) => void) {
+  constructor(
+    on: GroupShard,
+    ledger: JobLedger,
+    isWaiting: (schedule: Schedule) => boolean,
+    onFailure: (error: unknown) => void,
+  ) {
+    this.#isWaiting = isWaiting;
     this.#on = on;
     this.#ledger = ledger;
     this.#onFailure = onFailure;
@@ -160,6 +167,7 @@ export class JobClock {
   #isSkipped(schedule: Schedule, nowMs: number): boolean {
     const { rule, nextMs } = schedule;
     if (rule.missed === "none" && nowMs - nextMs > GRACE_MS) return true;
+    if (this.#isWaiting(schedule)) return true;
     return rule.skip_overlap === true && this.#ledger.unfinishedOf(schedule).length > 0;
   }
 

@@ -25,6 +25,7 @@ import {
   retentionMsOf,
   type Schedule,
   type Timer,
+  watchesJobs,
 } from "../journal/job_format.ts";
 import { idHash, mayHold } from "../journal/id_block.ts";
 import { type Stamp, stampIn, StampKind } from "../journal/job_stamp.ts";
@@ -144,7 +145,7 @@ export class JobLedger {
     return entry === undefined || this.#stored.entries.has(entry.key) ? undefined : entry;
   }
 
-  /** The offsets of the jobs that a schedule with `skip_overlap` waits for. */
+  /** The offsets of the unfinished jobs of a schedule that `watchesJobs`. */
   unfinishedOf({ fired }: Schedule): number[] {
     const { journal, log } = this.#on;
     const offsets = fired === undefined ? [] : [...fired.earlier ?? [], fired.offset];
@@ -290,10 +291,10 @@ export class JobLedger {
     this.#dirty.set(key, entry);
   }
 
-  /** Makes a schedule with `skip_overlap` wait for its job at `offset`, which was run on demand. */
+  /** Makes a schedule that `watchesJobs` wait for its job at `offset`, which was run on demand. */
   #applyRun(key: string, offset: number): void {
     const before = this.#stored.schedules.get(key);
-    if (before?.rule.skip_overlap !== true) return;
+    if (before === undefined || !watchesJobs(before.rule)) return;
     const earlier = this.unfinishedOf(before).filter((at) => at !== offset).slice(-MAX_EARLIER);
     const entry = { ...before, fired: { count: before.fired?.count ?? 0, offset, earlier } };
     this.#set(key, entry, false);
@@ -345,7 +346,7 @@ function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): En
   if (kind === StampKind.schedule) {
     const isNew = before?.type === "schedule" && timeMs >= before.nextMs;
     if (!isNew) return null;
-    const isCounted = before.rule.count !== undefined || before.rule.skip_overlap === true;
+    const isCounted = before.rule.count !== undefined || watchesJobs(before.rule);
     const fired = isCounted && { fired: { count: (before.fired?.count ?? 0) + 1, offset } };
     return { ...before, lastMs: timeMs, nextMs: link, ...fired };
   }

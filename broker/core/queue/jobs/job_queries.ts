@@ -48,6 +48,15 @@ export interface JobView extends JobStatus {
  */
 export type JobReference = number | { readonly id: string; readonly request?: number | undefined };
 
+/** Which schedules to list. Without `order`, they are sorted by name. */
+interface ScheduleQuery {
+  readonly name?: string;
+  readonly after?: string;
+  readonly order?: "soonest" | "latest";
+  readonly skip?: number;
+  readonly limit?: number;
+}
+
 /** A job's offset, or its state if it never entered the stream; `null` if the job is unknown. */
 export type JobPlace = number | "delayed" | "cancelled" | null;
 
@@ -278,19 +287,30 @@ export class JobQueries {
     return { ...page, changes };
   }
 
-  /** Lists one page of schedules, sorted by name and starting after the name `after`. */
-  schedules(after = ""): ListPage<readonly [name: string, Schedule]> {
-    const { schedules } = this.#on.journal.jobs;
-    const names = [...schedules.keys()].map((key) => key.slice(PREFIX.schedule.length));
-    const items: [string, Schedule][] = [];
+  /** Lists one page of schedules. `total` counts all schedules of the shard. */
+  schedules(
+    { name, after = "", order, skip = 0, limit = Infinity }: ScheduleQuery,
+  ): ListPage<readonly [name: string, Schedule]> & { readonly total: number } {
+    const { schedules, schedules: { size: total } } = this.#on.journal.jobs;
+    const keys = limit === 0
+      ? []
+      : name === undefined
+      ? [...schedules.keys()]
+      : [PREFIX.schedule + name];
+    const afterKey = PREFIX.schedule + after;
+    const found = keys.filter((key) => key > afterKey && schedules.has(key)).sort()
+      .map((key) => [key.slice(PREFIX.schedule.length), schedules.get(key)!] as const);
+    if (order !== undefined) found.sort(([, one], [, other]) => one.nextMs - other.nextMs);
+    if (order === "latest") found.reverse();
+    const items: typeof found = [];
     let bytes = 0;
-    for (const name of names.filter((name) => name > after).sort()) {
-      const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
-      if (isFull) return { items, next: items.at(-1)![0] };
-      items.push([name, schedules.get(PREFIX.schedule + name)!]);
-      bytes += bodyBytes(items.at(-1)![1].body);
+    for (const item of found.slice(skip)) {
+      const isFull = items.length === Math.min(limit, PAGE.items) || bytes >= PAGE.bytes;
+      if (isFull) return { items, next: items.at(-1)![0], total };
+      items.push(item);
+      bytes += bodyBytes(item[1].body);
     }
-    return { items, next: null };
+    return { items, next: null, total };
   }
 
   async #find(job: JobReference): Promise<Found | null> {

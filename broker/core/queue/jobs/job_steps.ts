@@ -151,10 +151,12 @@ export class JobSteps {
     offset: number,
     entry: Uint8Array,
     version: number,
+    data?: Uint8Array,
   ): Promise<Reported> {
     const owner = await group.storedStepOwner();
     return await this.#locks.run([offset], async () => {
       if (this.progressVersion(owner, offset) === version) {
+        if (data !== undefined) await this.#writeData(owner, offset, data);
         await this.#write(owner, offset, { steps: [], progress: entry });
         return { stored: true, version: this.progressVersion(owner, offset) };
       }
@@ -399,6 +401,21 @@ export class JobSteps {
     return pages.has(offset)
       ? Math.floor((await pages.originOf(offset)).timestampMicros / 1000)
       : 0;
+  }
+
+  /** Adds or replaces a job's entry of the kind `data`, under the job's lock. */
+  async #writeData(owner: string, offset: number, data: Uint8Array): Promise<void> {
+    await this.#prepare(owner, offset);
+    const entry = entryOf({ kind: "data" }, data);
+    const { steps } = await this.read(owner, offset, true);
+    const at = steps.findIndex((step) => headOf(step).kind === "data");
+    if (at < 0) return await this.#write(owner, offset, { steps: [entry] });
+    const bytes = steps.with(at, entry).reduce((sum, step) => sum + step.length, 0);
+    checkLimit(bytes, STEP_LIMITS.stepBytes, "bytes of steps", "step_limit");
+    const { journal, log } = this.#on;
+    log.checkSpace(entry.length);
+    await journal.write(stepKey(owner, offset, FIRST_SLOT + at), entry);
+    if (log.isSynced) await journal.durableAsPublish();
   }
 
   /** Call it under the job's lock. `reason` is that of a refusal for a limit. */

@@ -9,7 +9,7 @@ import { type AddedJob, addJobs, type AddRequest, type Supersede } from "./add_j
 import { EntrySweeper } from "./entry_sweeper.ts";
 import { HistorySweeper } from "./history_sweeper.ts";
 import { JobClock } from "./job_clock.ts";
-import { bodyBytes, encodeJson, NEVER_MS, PREFIX } from "../journal/job_format.ts";
+import { bodyBytes, encodeJson, NEVER_MS, PREFIX, watchesJobs } from "../journal/job_format.ts";
 import type { JobBody, QueueSettings, Schedule, TickRule } from "../journal/job_format.ts";
 import { chargeOf, JobLedger } from "./job_ledger.ts";
 import { JobMover } from "./job_mover.ts";
@@ -45,6 +45,9 @@ interface JobsHost {
   onUpkeep(): Promise<void>;
 }
 
+/** A job that has not started in a group. */
+export type UnstartedJob = readonly [Group, offset: number];
+
 /** The jobs of one shard; made by `ShardGroups`. */
 export class ShardJobs {
   readonly ledger: JobLedger;
@@ -74,7 +77,12 @@ export class ShardJobs {
     this.#host = host;
     this.ledger = new JobLedger(on);
     this.steps = new JobSteps(on, this.locks, host.groupOf);
-    this.clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
+    this.clock = new JobClock(
+      on,
+      this.ledger,
+      (schedule) => this.unstartedOf(schedule).length > 0,
+      (error) => this.#failed(error),
+    );
     this.#sweeper = new EntrySweeper(on, this.ledger);
     this.#history = new HistorySweeper(on, () => this.ledger.writeCheckpoint());
     this.#mover = new JobMover(on);
@@ -202,10 +210,16 @@ export class ShardJobs {
   }
 
   /** Replaces a job's progress entry without a claim; see `JobSteps.report`. */
-  report(group: Group, offset: number, entry: Uint8Array, version: number): Promise<Reported> {
-    return this.bounded(JOB_BYTES + entry.length, async () => {
+  report(
+    group: Group,
+    offset: number,
+    entry: Uint8Array,
+    version: number,
+    data?: Uint8Array,
+  ): Promise<Reported> {
+    return this.bounded(JOB_BYTES + entry.length + (data?.length ?? 0), async () => {
       if (this.steps.bytesOf(group.stepOwner, offset) === 0) await this.#on.secureStream();
-      return await this.steps.report(group, offset, entry, version);
+      return await this.steps.report(group, offset, entry, version, data);
     });
   }
 
@@ -243,8 +257,8 @@ export class ShardJobs {
       if (nextMs === NEVER_MS && jobs.nextTick(rule, afterMs) === NEVER_MS) {
         throw invalid(`the pattern "${rule.cron}" never matches`);
       }
-      // A changed rule resets the job count, but remembers the last job for `skip_overlap`.
-      const isCounted = rule.count !== undefined || rule.skip_overlap === true;
+      // A changed rule resets the job count, but remembers the last job.
+      const isCounted = rule.count !== undefined || watchesJobs(rule);
       const fired = isCounted && before?.fired &&
         { fired: isSame ? before.fired : { ...before.fired, count: 0 } };
       if (before === undefined) checkCount(schedules.size, MAX_SCHEDULES, "schedules");
@@ -257,6 +271,20 @@ export class ShardJobs {
       this.clock.reschedule();
       return before !== undefined;
     }, JOB_BYTES + bodyBytes(body));
+  }
+
+  scheduleNamed(name: string): Schedule | undefined {
+    return this.#on.journal.jobs.schedules.get(PREFIX.schedule + name);
+  }
+
+  /** The jobs that a schedule with `skip_waiting` waits for, in the groups with `keep`. */
+  unstartedOf(schedule: Schedule | undefined): UnstartedJob[] {
+    if (!schedule?.rule.skip_waiting) return [];
+    return this.ledger.unfinishedOf(schedule).flatMap((offset) =>
+      [...this.#on.journal.jobs.settings].filter(([, { keep }]) => keep)
+        .map(([name]) => [this.#host.groupOf(name), offset] as const)
+        .filter(([group]) => group.refreshJobs().isUnstarted(offset))
+    );
   }
 
   /** Deletes a schedule; resolves to whether it existed. */

@@ -81,6 +81,14 @@ export interface TickRule {
   readonly end_ms?: number;
   readonly count?: number;
   readonly skip_overlap?: boolean;
+  /** `skip_waiting` and `offset_ms` need `deno_job_options`. */
+  readonly skip_waiting?: boolean;
+  readonly offset_ms?: number;
+}
+
+/** Whether a schedule's ticks depend on the state of its earlier jobs. */
+export function watchesJobs({ skip_overlap, skip_waiting }: TickRule): boolean {
+  return skip_overlap === true || skip_waiting === true;
 }
 
 /** A recurring job. */
@@ -92,7 +100,7 @@ export interface Schedule {
   readonly body: JobBody;
   /**
    * The number of jobs that ticks have added, and the offset of the schedule's latest job. Tracked
-   * only if the rule has `count` or `skip_overlap`. If that job was run on demand, `earlier` has
+   * only if the rule has `count` or `watchesJobs`. If that job was run on demand, `earlier` has
    * the offsets of the jobs that were unfinished then.
    */
   readonly fired?: {

@@ -2,6 +2,12 @@
 // Deliveries that are close in time share a bucket. The whole bucket counts until its newest
 // delivery leaves the window.
 
+/** At most `max` deliveries in any `perMs` milliseconds. */
+export interface Rate {
+  readonly max: number;
+  readonly perMs: number;
+}
+
 /** The state of a rate limiter, as stored in the journal. */
 export interface StoredRate {
   /** Unix time at which this state was written to the journal. */
@@ -25,8 +31,8 @@ const BUCKETS = 32;
 const SHORT_MS = 60_000;
 
 export class RateWindow {
-  readonly #max: number;
-  readonly #perMs: number;
+  #max: number;
+  #perMs: number;
   readonly #buckets: RateBucket[] = [];
 
   constructor(max: number, perMs: number) {
@@ -41,6 +47,20 @@ export class RateWindow {
 
   get #used(): number {
     return this.#buckets.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** Changes the limit. Earlier deliveries count against the new one. */
+  resize({ max, perMs }: Rate): this {
+    this.#max = max;
+    this.#perMs = perMs;
+    return this;
+  }
+
+  /** The deliveries that count at `nowMs`, and for how long the oldest does; `null` if none. */
+  usage(nowMs: number): { used: number; leftMs: number } | null {
+    this.allowance(nowMs);
+    if (this.#used === 0) return null;
+    return { used: this.#used, leftMs: Math.ceil(this.#buckets[0]!.lastMs - nowMs + this.#perMs) };
   }
 
   /** Number of deliveries that the limit allows at `nowMs`. */

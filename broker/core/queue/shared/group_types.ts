@@ -12,6 +12,7 @@ import type { RecordPages } from "./record_pages.ts";
 import type { Watchers } from "./watchers.ts";
 import type { JobChanges } from "./job_changes.ts";
 import type { JobMemory } from "./job_memory.ts";
+import type { Rate } from "../journal/rate_window.ts";
 
 export interface PollRequest {
   /** Maximum number of records to return. */
@@ -45,6 +46,8 @@ export interface WorkerPoll {
   readonly free: number;
   /** Set by a queue's worker, whose claims are journaled if the journal's version supports it. */
   readonly isDurable: boolean;
+  /** Limits the deliveries to all polls with a rate, unless the group has a rate of its own. */
+  readonly rate?: Rate | undefined;
 }
 
 /** Details that a consumer sends with a nack. */
