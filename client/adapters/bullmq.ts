@@ -3,7 +3,7 @@
  *
  * @example
  * ```ts ignore
- * setDefaultBackendFactory(bullmqBackend(client, { create: { retentionMs: 7 * DAY } }));
+ * setDefaultBackendFactory(bullmqBackend(connect, { create: { retentionMs: 7 * DAY } }));
  * ```
  * @module
  */
@@ -12,6 +12,7 @@ import type { FelixClient } from "../client_types.ts";
 import { checkTimeout } from "../call/call_guard.ts";
 import { refuse } from "../jobs/job_content.ts";
 import { Backend } from "./bullmq/backend.ts";
+import { ClientSource } from "./bullmq/client_source.ts";
 import { SharedQueue } from "./bullmq/shared_queue.ts";
 
 /** Options of `bullmqBackend`. */
@@ -38,15 +39,21 @@ const OPERATION = "bullmqBackend";
 const LEVELS = [1, 2, 3, 4, 5, 6, 7];
 
 /**
- * Creates the argument of BullMQ's `setDefaultBackendFactory`. `client` may also be one of its
- * namespaces. Closing it is up to the caller, after the queues and workers.
+ * Creates the argument of BullMQ's `setDefaultBackendFactory`. Given a function such as `connect`,
+ * the backend connects for its first queue, and closes that client with its last queue or worker.
+ * `client` may also be a client or a namespace, or a promise of either, which the caller closes.
  */
 export function bullmqBackend(
-  client: Pick<FelixClient, "queue">,
+  client:
+    | Pick<FelixClient, "queue">
+    | PromiseLike<Pick<FelixClient, "queue">>
+    | (() => Promise<Pick<FelixClient, "queue" | "close">>),
   options: BullmqOptions = {},
 ): BullmqFactory {
   const { create, priorities = [], timeoutMs = 5000, ...rest } = options;
-  refuse(typeof client?.queue === "function" ? null : "pass a connected client", OPERATION);
+  const isClient = typeof client === "function" ||
+    ["queue", "then"].some((method) => typeof Object(client)[method] === "function");
+  refuse(isClient ? null : "pass connect, a client or a promise of a client", OPERATION);
   for (const name in rest) {
     refuse(`the options are create, priorities and timeoutMs, not ${name}`, OPERATION);
   }
@@ -64,13 +71,17 @@ export function bullmqBackend(
     refuse(isValid ? null : `priorities.${name} must be up to 7 positive integers`, OPERATION);
   }
   const queues = new Map<string, SharedQueue>();
+  const source = new ClientSource(client, () => queues.size > 0);
   return <QueueBackend>(...[name, opts, role]: Parameters<BullmqFactory>) => {
     const { prefix = "bull" } = opts as { prefix?: string };
     const key = `${prefix}:${name}`;
     const priorities = levels.get(name)?.toSorted((one, other) => one - other);
     const queue = queues.get(key) ??
-      new SharedQueue(client, prefix, name, { create, priorities, timeoutMs });
-    const backend = new Backend(queue, opts, role?.blocking ?? false, () => queues.delete(key));
+      new SharedQueue(source, prefix, name, { create, priorities, timeoutMs });
+    const backend = new Backend(queue, opts, role?.blocking ?? false, () => {
+      queues.delete(key);
+      return source.closeIfUnused();
+    });
     queues.set(key, queue);
     return backend as QueueBackend;
   };

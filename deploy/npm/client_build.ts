@@ -19,8 +19,11 @@ const PACKAGES = ["wire", "transport", "client"];
  */
 const CERTIFICATES = "transport/certificates";
 const UNCHECKED = "// @ts-nocheck\n";
-/** The CLI's entry point, which runs only in Deno and has no CommonJS build. */
-const CLI = "./cli";
+/**
+ * The entry points without a CommonJS build. The CLI runs only in Deno, and the other has an effect
+ * when it is loaded, which the shared bundle must not have.
+ */
+const ONLY_MODULES = ["./cli", "./bullmq/register"];
 
 /** What `@felix/client/testing` imports besides the public entry points. */
 export const ENGINE = "client/jobs/steps/engine";
@@ -75,7 +78,7 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   const roots = [...paths, ...substitutes, ENGINE];
   await compile(root, roots, folder);
   const files = await filesIn(folder);
-  const required = entries.filter(([name]) => name !== CLI).map(([, path]) => path);
+  const required = entries.filter(([name]) => !ONLY_MODULES.includes(name)).map(([, path]) => path);
   await writeCommonJs(folder, [...required, ENGINE]);
   const kept = await keepReached(folder, files, roots, ".js");
   await rewrite(folder, kept, (text) => text.replace(COMPUTED_IMPORT, `import(${BUNDLER_HINTS} `));
@@ -160,7 +163,7 @@ function manifestOf(
 ): ClientManifest {
   const conditionsOf = (name: string, path: string) => {
     const [types, esm] = [`./cjs/${path}.d.ts`, `./${path}.js`];
-    if (name === CLI) return { types, default: esm };
+    if (ONLY_MODULES.includes(name)) return { types, default: esm };
     // Prefer ES modules wherever `require` can load them, so that a program has only one copy of
     // the error classes.
     return { types, "module-sync": esm, module: esm, import: esm, default: `./cjs/${path}.js` };

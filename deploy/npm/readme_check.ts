@@ -32,7 +32,7 @@ const SERVERS: Readonly<Record<string, string>> = {
 const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.0.0.1:0";
 /** Guides whose first script is part of a web page, or needs a cluster's credentials. */
 const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
-const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.7.12";
+const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0";
 
 /** The terminals of a user in one folder. */
 class Terminals implements AsyncDisposable {

@@ -19,6 +19,8 @@ const TAKEN_MS = 60_000;
 /** Maximum wait for a job that is due to enter the stream. */
 const FIRING_MS = 1000;
 const POLL_MS = 10;
+/** The broker's highest limit, because the workers count attempts and stalls. */
+const MAX_DELIVERIES = 0xffff;
 
 const OPEN = ["waiting", "active", "retrying"];
 
@@ -26,6 +28,8 @@ export interface JobToAdd {
   readonly job: NewJob;
   readonly jobId?: string | undefined;
 }
+
+export type OnAdded = (index: number, id: string) => void;
 
 /** How one job is added. */
 interface Plan {
@@ -53,15 +57,17 @@ export function jobContent(
   }
   const headers = {
     [format.HEADER]: JSON.stringify(header),
-    ...nameProblem("", name) === null && { [META_HEADER]: JSON.stringify({ name }) },
+    [META_HEADER]: JSON.stringify({
+      ...nameProblem("", name) === null && { name },
+      attempts: Math.min(Math.max(Math.ceil(Number(attempts)) || 1, 1), MAX_DELIVERIES),
+    }),
   };
   const payload = toBytes(data, OPERATION);
   const block =
     blocksOf([{ payload, headers }], {}, link.core.settings.tracing, OPERATION)!.each[0];
   const fields = {
     ...options,
-    // One delivery more than BullMQ's attempts, which do not count a stall.
-    attempts: Math.min(Math.max(Math.ceil(Number(attempts)) || 1, 1) + 1, 0xffff),
+    attempts: MAX_DELIVERIES,
     ...native !== 0 && { priority: native },
   };
   return contentOf(payload, block, fields, link.jobs.newId, OPERATION);
@@ -76,11 +82,22 @@ export class Adds {
     this.#queue = queue;
   }
 
-  /** Resolves to the jobs' ids. */
-  async add(jobs: readonly JobToAdd[]): Promise<string[]> {
+  /** Resolves to the jobs' ids. `onAdded` hears of each, also if a later part of the call fails. */
+  async add(jobs: readonly JobToAdd[], onAdded?: OnAdded): Promise<string[]> {
     jobs.forEach(check);
-    const at = jobs.length > 1 ? firstReplacing(jobs) : -1;
-    if (at > 0) return [...await this.add(jobs.slice(0, at)), ...await this.add(jobs.slice(at))];
+    const ids: string[] = [];
+    while (ids.length < jobs.length) {
+      const rest = jobs.slice(ids.length);
+      const at = rest.length > 1 ? firstReplacing(rest) : -1;
+      for (const id of await this.#addPart(at > 0 ? rest.slice(0, at) : rest)) {
+        onAdded?.(ids.length, id);
+        ids.push(id);
+      }
+    }
+    return ids;
+  }
+
+  async #addPart(jobs: readonly JobToAdd[]): Promise<string[]> {
     const before = this.#turn;
     if (before === null && jobs.every(({ job, jobId }) => !jobId && !job.opts.deduplication)) {
       return await this.#send(jobs.map(({ job }) => plainPlan(job)));

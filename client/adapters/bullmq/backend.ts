@@ -6,7 +6,7 @@ import { outlast } from "../../call/call_guard.ts";
 import { refuse } from "../../jobs/job_content.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
-import { Adds, discard, type JobToAdd } from "./adds.ts";
+import { Adds, discard, type JobToAdd, type OnAdded } from "./adds.ts";
 import { noFlows, rangeOf, unsupported } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
@@ -49,12 +49,17 @@ export class Backend {
   readonly #lists: Lists;
   readonly #schedulers: Schedulers;
   readonly #events: Events | null;
-  readonly #unused: () => void;
+  readonly #unused: () => Promise<void>;
   readonly #errorListeners = new Set<Listener>();
   #erredMs = 0;
 
   /** `unused` is called when the queue's last backend closes. */
-  constructor(queue: SharedQueue, opts: OwnerOpts, readsEvents: boolean, unused: () => void) {
+  constructor(
+    queue: SharedQueue,
+    opts: OwnerOpts,
+    readsEvents: boolean,
+    unused: () => Promise<void>,
+  ) {
     if (readsEvents && (opts.lastEventId ?? "$") !== "$") {
       unsupported("lastEventId", "events are not stored, so read the jobs' states");
     }
@@ -91,7 +96,7 @@ export class Backend {
     return this.closing ??= (async () => {
       await this.disconnect();
       await this.#queue.removals.flush();
-      if (--this.#queue.users === 0) this.#unused();
+      if (--this.#queue.users === 0) await this.#unused();
     })();
   }
 
@@ -140,8 +145,8 @@ export class Backend {
     return (await this.#adds.add([{ job, jobId }]))[0]!;
   }
 
-  addJobs(jobs: readonly JobToAdd[]): Promise<string[]> {
-    return this.#adds.add(jobs);
+  addJobs(jobs: readonly JobToAdd[], onAdded?: OnAdded): Promise<string[]> {
+    return this.#adds.add(jobs, onAdded);
   }
 
   async getDeduplicationJobId(id: string): Promise<string | null> {
@@ -210,7 +215,8 @@ export class Backend {
     return next?.[0] ? next : [];
   }
 
-  async retryJob(id: string, _lifo: boolean, token?: string, opts: MoveOpts = {}): Promise<void> {
+  async retryJob(id: string, lifo: boolean, token?: string, opts: MoveOpts = {}): Promise<void> {
+    if (lifo) unsupported("lifo", "use priorities");
     const call = { id, token, command: "retryJob" };
     await this.#outcomes.fail(call, opts.fieldsToUpdate, { delayMs: 0 });
   }
@@ -435,9 +441,12 @@ export class Backend {
     return Promise.resolve();
   }
 
-  getRateLimitTtl(): Promise<number> {
+  async getRateLimitTtl(maxJobs?: number): Promise<number> {
     const leftMs = this.#queue.limitedUntilMs - Date.now();
-    return Promise.resolve(leftMs > 0 ? leftMs : -2);
+    if (leftMs > 0) return leftMs;
+    const info = await this.#queue.ask("deno.queue_describe", {});
+    const { settings, rate_used = 0, rate_left_ms = -2 } = info;
+    return rate_used < (maxJobs || settings.rate_max || 0) ? 0 : rate_left_ms;
   }
 
   removeRateLimitKey(): Promise<number> {
@@ -461,8 +470,7 @@ export class Backend {
     first: JobOpts,
   ): Promise<[string, number]> {
     if (this.#opts.settings?.repeatStrategy) unsupported("repeatStrategy", "use a `pattern`");
-    // BullMQ shows `immediately` only by the first job's delay.
-    return await this.#schedulers.put(id, repeat, data, opts, first.delay === 0);
+    return await this.#schedulers.put(id, repeat, data, opts, first);
   }
 
   async removeJobScheduler(id: string): Promise<number> {
@@ -478,16 +486,16 @@ export class Backend {
     return await this.#schedulers.get(id) !== undefined;
   }
 
-  async getJobSchedulerData(id: string): Promise<Record<string, string>> {
-    return (await this.#schedulers.get(id))?.fields ?? {};
+  getJobSchedulerData(id: string): Promise<Record<string, string>> {
+    return this.#schedulers.fieldsOf(id);
   }
 
   getJobSchedulersRange(start: number, end: number, isAscending: boolean): Promise<string[]> {
     return this.#schedulers.range(start, end, isAscending);
   }
 
-  async getJobSchedulersCount(): Promise<number> {
-    return (await this.#schedulers.all()).length;
+  getJobSchedulersCount(): Promise<number> {
+    return this.#schedulers.count();
   }
 
   // Events.

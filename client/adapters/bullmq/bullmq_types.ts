@@ -17,7 +17,7 @@ export interface JobOpts {
   readonly removeOnComplete?: KeepRule;
   readonly removeOnFail?: KeepRule;
   readonly stackTraceLimit?: number;
-  readonly repeat?: object;
+  readonly repeat?: { readonly count?: number; readonly offset?: number | null };
   readonly deduplication?: {
     readonly id: string;
     readonly ttl?: number;

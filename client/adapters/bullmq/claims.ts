@@ -4,16 +4,17 @@
 
 import type { FelixClaim } from "../../groups/claim.ts";
 import { whileGrowing } from "../../groups/worker/ack_batches.ts";
-import type { QueueLink } from "../../jobs/queue_link.ts";
+import type { PollRate } from "../../groups/polls.ts";
 import type { JobJson, OwnerOpts } from "./bullmq_types.ts";
 import type { JobChanges } from "./job_changes.ts";
-import { headerOf, jsonOf, STALLED } from "./job_format.ts";
+import { felixId, headerOf, jsonOf, STALLED } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** BullMQ asks again at once after an error, so each is reported only after this pause. */
 const PAUSE_MS = 1000;
 const UNTAKEN_MS = 200;
 const MAX_POLLED = 1000;
+const MAX_RATE = 2 ** 32 - 1;
 
 /** The job or `null`, its id, the time that a rate limit has left, and that of the next job. */
 export type NextJob = readonly [JobJson | null, string | null, number, number];
@@ -37,7 +38,7 @@ export class Claims {
   readonly #opts: OwnerOpts;
   readonly #changes: JobChanges;
   #workerId = newWorkerId();
-  #limited: Promise<unknown> | undefined;
+  #rate: Promise<PollRate | undefined> | undefined;
   /** Claimed jobs that BullMQ has not taken yet. */
   readonly #ready: Claimed[] = [];
   #untaken: ReturnType<typeof setTimeout> | undefined;
@@ -46,6 +47,8 @@ export class Claims {
   readonly #unserved = new Set<Caller>();
   /** Slots that have a job, or for which a poll is in flight. */
   #used = 0;
+  /** The slots that BullMQ was seen to fill, since it does not report a changed `concurrency`. */
+  #slots = Infinity;
   #stop = new AbortController();
 
   constructor(queue: SharedQueue, opts: OwnerOpts, changes: JobChanges) {
@@ -64,7 +67,7 @@ export class Claims {
     if (this.#stop.signal.aborted) return NONE;
     const limitedMs = this.#queue.limitedUntilMs - Date.now();
     if (limitedMs > 0) return [null, null, limitedMs, 0];
-    const claimed = this.#ready.shift() ?? await this.#ask();
+    const claimed = this.#take(1)[0] ?? await this.#ask();
     if (claimed === undefined) return NONE;
     const [{ claim, notes, json, json: { id, attemptsMade } }, { held }] = [claimed, this.#queue];
     const job = { id, claim, notes, attemptsMade, token, ended: this.#ended };
@@ -125,15 +128,18 @@ export class Claims {
 
   /** Claims for all free slots, and at least for `wanted`. The claimed jobs use their slots. */
   async #poll(wanted: number, wait: { waitMs: number; signal?: AbortSignal }): Promise<Claimed[]> {
-    const { concurrency = 1, lockDuration: visibilityMs = 30_000 } = this.#opts;
-    const free = Math.min(Math.max(wanted, Math.floor(concurrency) - this.#used), MAX_POLLED);
+    const { concurrency = 1, lockDuration: visibilityMs = 30_000, limiter } = this.#opts;
+    this.#slots = Math.max(this.#slots, this.#used + wanted);
+    // A claim counts against a rate even if it is given back.
+    const slots = limiter ? 0 : Math.min(Math.floor(concurrency), this.#slots);
+    const free = Math.min(Math.max(wanted, slots - this.#used), MAX_POLLED);
     const options = { ...wait, maxRecords: free, visibilityMs };
     let claims: FelixClaim[] = [];
     this.#used += free;
     try {
       claims = await this.#queue.recreating(async (link) => {
-        if (this.#opts.limiter) await this.#limit(link, this.#opts.limiter);
-        const worker = { id: this.#workerId, free, isQueue: true };
+        const rate = limiter && await this.#rateOf(limiter);
+        const worker = { id: this.#workerId, free, isQueue: true, rate };
         return await link.group.pollAs(worker, options) as FelixClaim[];
       });
       const claimed = await Promise.all(claims.map((claim) => this.#load(claim, visibilityMs)));
@@ -149,16 +155,22 @@ export class Claims {
     }
   }
 
-  /** Makes the worker's `limiter` the queue's rate, once. */
-  #limit(link: QueueLink, { max, duration }: NonNullable<OwnerOpts["limiter"]>): Promise<unknown> {
-    return this.#limited ??= (async () => {
-      const { settings } = await this.#queue.ask("deno.queue_describe", {});
-      if (settings.rate_max === max && settings.rate_per_ms === duration) return;
-      await link.askFirst("deno.queue_configure", {
-        settings: { rate_max: Math.floor(max), rate_per_ms: Math.ceil(duration) },
-      }, this.#queue.call);
+  /** The rate for the polls. For an older broker, it is stored as the queue's instead. */
+  #rateOf({ max, duration }: NonNullable<OwnerOpts["limiter"]>): Promise<PollRate | undefined> {
+    return this.#rate ??= (async () => {
+      const [queue, whole] = [this.#queue, (value: number) => Math.min(Math.ceil(value), MAX_RATE)];
+      // Redis starts one job in each window even for a `max` of 0.
+      const rate = { rate_max: Math.max(1, whole(max)), rate_per_ms: whole(Math.abs(duration)) };
+      if (!rate.rate_max || !rate.rate_per_ms) return undefined;
+      if (await queue.hasOptions("a limiter replaces the global rate limit, and stays")) {
+        return rate;
+      }
+      const { settings } = await queue.ask("deno.queue_describe", {});
+      if (settings.rate_max !== rate.rate_max || settings.rate_per_ms !== rate.rate_per_ms) {
+        await queue.ask("deno.queue_configure", { settings: rate });
+      }
     })().catch((error) => {
-      this.#limited = undefined;
+      this.#rate = undefined;
       throw error;
     });
   }
@@ -179,7 +191,7 @@ export class Claims {
     const json = jsonOf({ ...entry, state: "active" }, header);
     const { maxStalledCount = 1, name: processedBy } = this.#opts;
     const own = { processedOn: Date.now(), processedBy };
-    if (wasLost && json.stalledCounter > maxStalledCount) {
+    if (wasLost && json.stalledCounter > maxStalledCount && !await this.#isScheduled(json)) {
       Object.assign(own, { deferredFailure: STALLED });
     }
     if (header.isNative) {
@@ -190,19 +202,41 @@ export class Claims {
     return { ...seen, json: Object.assign(json, own) };
   }
 
+  /** Whether a job's scheduler exists, in which case BullMQ allows it any number of stalls. */
+  async #isScheduled({ repeatJobKey: id }: JobJson): Promise<boolean> {
+    if (typeof id !== "string") return false;
+    const link = await this.#queue.link();
+    return (await link.schedules(0, this.#queue.call, await felixId(id))).length > 0;
+  }
+
   #hold(claimed: readonly Claimed[]): void {
     if (claimed.length === 0) return;
     this.#ready.push(...claimed);
     if (this.#stop.signal.aborted) return void this.#giveBack();
-    this.#untaken ??= setTimeout(() => void this.#giveBack(), UNTAKEN_MS);
+    this.#untaken ??= setTimeout(() => {
+      this.#slots = this.#used - this.#ready.length;
+      void this.#giveBack();
+    }, UNTAKEN_MS);
+  }
+
+  #take(count: number): Claimed[] {
+    if (count >= this.#ready.length) {
+      clearTimeout(this.#untaken);
+      this.#untaken = undefined;
+    }
+    return this.#ready.splice(0, count);
   }
 
   async #giveBack(): Promise<void> {
-    clearTimeout(this.#untaken);
-    this.#untaken = undefined;
     this.#used -= this.#ready.length;
     // A claim that cannot be given back expires.
-    await Promise.allSettled(this.#ready.splice(0).map(({ claim }) => claim.release()));
+    await Promise.allSettled(
+      this.#take(Infinity).map(async (job) => {
+        // The job comes back as a lost one, and its stall is counted then.
+        if (job.claim.wasLost) await this.#changes.write(job, (notes) => notes.stalls!--);
+        await job.claim.release();
+      }),
+    );
   }
 
   /** Resolves to false if the worker is interrupted first. */

@@ -3,7 +3,7 @@
 // (spec/jobs.md §11).
 
 import { JOB_LIMITS, type JobEntry } from "@felix/wire";
-import { fromUtf8 } from "../../internal/bytes.ts";
+import { fromUtf8, toBytes } from "../../internal/bytes.ts";
 import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
 import { jobContent, untilFired } from "./adds.ts";
@@ -158,20 +158,33 @@ export class JobChanges {
     for (;;) {
       const notes = notesOf(seen.notes.progress);
       change(notes);
+      const apart = await this.#takeLargeData(notes);
       const progress = encodeProgress(notes);
       const isTooLarge = progress.length > JOB_LIMITS.progressBytes;
       refuse(
-        isTooLarge ? "a job's changed data and progress take over 64 KiB" : null,
+        isTooLarge ? "a job's progress entry takes over 64 KiB" : null,
         "job.report",
       );
       const { progress_version = 0n } = seen.notes;
-      const body = { ...referenceOf(job), progress, progress_version };
+      const body = { ...referenceOf(job), progress, progress_version, ...apart };
       const answer = await outlast(() =>
         this.#queue.send("deno.job_report", "deno.job_reported", body)
       );
       seen.notes = answer.stored ? { ...answer, progress } : answer;
       if (answer.stored) return notes;
     }
+  }
+
+  /** Takes the data out of `notes` if they do not fit into a progress entry. */
+  async #takeLargeData(notes: Notes): Promise<{ data: Uint8Array } | null> {
+    if (typeof notes.data !== "string") return null;
+    delete notes.dataId;
+    const fits = encodeProgress({ ...notes, logs: [] }).length <= JOB_LIMITS.progressBytes;
+    if (fits || !await this.#queue.hasOptions("changed data has at most 64 KiB")) return null;
+    const data = toBytes(notes.data, "job.report");
+    delete notes.data;
+    notes.dataId = crypto.randomUUID();
+    return { data };
   }
 
   #inTurn<Result>(id: string, change: () => Promise<Result>): Promise<Result> {

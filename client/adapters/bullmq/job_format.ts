@@ -16,6 +16,8 @@ export const DEDUPLICATED = "bullmq.de.";
 const RESERVED = /^(?:bullmq\.|felix\.child\.|\d{1,4}@~)/;
 /** The last line of a failed attempt's text. */
 const FAILED_LINE = /\n?\[BullMQ attempt (\d+)(?:, retry in (\d+) ms)?: (".*")\]$/;
+/** The first line of the step entry with changed data. */
+const DATA_HEAD = '{"kind":"data"}\n';
 const MAX_REASON_LENGTH = 2000;
 
 /** The value of `HEADER`. */
@@ -35,6 +37,8 @@ export interface Header {
 export interface Notes extends ProgressEntry {
   /** The data of the last `updateData`, as JSON. */
   data?: string;
+  /** Without `data`: the data is in a step entry. Each such change gets a new value. */
+  dataId?: string;
   /** Starts that no failed attempt, stall or outcome accounts for. */
   starts?: number;
   stalls?: number;
@@ -164,6 +168,12 @@ function delayOf(
   return asked ?? Math.max(0, Number(due_ms) - Date.now());
 }
 
+/** The data in a job's step entry, or else as it was added. */
+function storedData({ steps, payload = new Uint8Array(0) }: Entry): string {
+  const changed = steps?.find((step) => fromUtf8(step.subarray(0, DATA_HEAD.length)) === DATA_HEAD);
+  return fromUtf8(changed?.subarray(DATA_HEAD.length) ?? payload);
+}
+
 /** A job for BullMQ. */
 export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): JobJson {
   const { state, errors = [], attempts = 0, result, started_ms, finished_ms } = entry;
@@ -183,7 +193,7 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   return {
     id: idOf(entry, header),
     name,
-    data: typeof data === "string" ? data : fromUtf8(entry.payload ?? new Uint8Array(0)),
+    data: typeof data === "string" ? data : storedData(entry),
     opts,
     timestamp,
     delay: state === "delayed" || state === "retrying" ? delayOf(entry, header, last) : 0,

@@ -157,13 +157,14 @@ export class Lists {
 
   async drain(delayed: boolean): Promise<void> {
     const { ask } = this.#queue;
-    const { active, retrying } = await ask("deno.queue_describe", {});
-    if (!delayed && active + retrying > 0) {
-      // The broker's drain would also take the jobs that wait for a retry.
+    const { active, retrying, has_options } = await ask("deno.queue_describe", {});
+    if (!has_options && !delayed && active + retrying > 0) {
+      // An older broker's drain would also take the jobs that wait for a retry.
       return await this.cancel(await this.list({ state: "waiting" }));
     }
+    const spared = { keep_retrying: !delayed, keep_scheduled: true };
     for (let from: { before?: bigint } | null = {}; from !== null;) {
-      const body: { delayed: boolean } = { delayed, ...from };
+      const body: { delayed: boolean } = { delayed, ...from, ...spared };
       const { next } = await ask("deno.queue_drain", body);
       from = next === undefined ? null : { before: next };
     }

@@ -1,14 +1,24 @@
 // BullMQ's job schedulers as native schedules, which the broker advances (spec/jobs.md §11).
 
-import { cronProblem, JOB_LIMITS, jobProblem, type ScheduleEntry } from "@felix/wire";
+import {
+  cronProblem,
+  JOB_LIMITS,
+  jobProblem,
+  type ScheduleEntry,
+  type ScheduleRule,
+} from "@felix/wire";
 import { fromUtf8 } from "../../internal/bytes.ts";
 import { refuse } from "../../jobs/job_content.ts";
+import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
 import { jobContent } from "./adds.ts";
 import { type JobOpts, rangeOf, unsupported } from "./bullmq_types.ts";
 import { felixId, headerOf, idOf } from "./job_format.ts";
 import type { SharedQueue } from "./shared_queue.ts";
 
 const OPERATION = "queue.schedule";
+const MAX_INDEX = 2 ** 31;
+const OLDER_TICKS = "a job scheduler skips ticks while its last job is unfinished, " +
+  "and `every` ticks at its multiples in UTC";
 
 /** When a scheduler adds its job. */
 export interface RepeatOpts {
@@ -25,59 +35,60 @@ export interface RepeatOpts {
 interface Scheduler {
   readonly id: string;
   readonly nextMs: number;
+  readonly entry: ScheduleEntry;
   /** Its fields, as Redis would store them. */
   readonly fields: Record<string, string>;
 }
 
 export class Schedulers {
   readonly #queue: SharedQueue;
-  /** BullMQ asks for each scheduler of a list by itself, so calls of one moment share a read. */
-  #reading: Promise<Scheduler[]> | null = null;
+  /** The schedulers of a range, until BullMQ has asked for their fields, which it does at once. */
+  readonly #listed = new Map<string, Scheduler>();
 
   constructor(queue: SharedQueue) {
     this.#queue = queue;
   }
 
-  /** Resolves to the id of the next job, and its delay. `isDue`: a pattern runs at once. */
+  /** Resolves to the id of the next job, and its delay. `first` has that job's options. */
   async put(
     id: string,
-    { name, offset, ...repeat }: RepeatOpts,
+    { name, ...repeat }: RepeatOpts,
     data: string,
     opts: JobOpts,
-    isDue: boolean,
+    first: JobOpts,
   ): Promise<[string, number]> {
-    const { pattern, tz, every, limit, startDate, endDate } = repeat;
-    if (every && (offset || (startDate ?? 0) % every !== 0)) {
-      unsupported("`every` with an offset, or a startDate between its ticks", "use a `pattern`");
-    }
     const [queue, link, schedule] = [this.#queue, await this.#queue.link(), await felixId(id)];
-    const header = { name, opts: { ...opts, repeat }, scheduler: id };
+    const [before, hasOptions] = await Promise.all([this.get(id), queue.hasOptions(OLDER_TICKS)]);
+    const { every, offset, startDate = 0, pattern, limit } = repeat;
+    if (!hasOptions && every && (offset || startDate % every !== 0)) {
+      unsupported("`every` with an offset or startDate here", `it needs ${JOB_OPTIONS}`);
+    }
+    const isSame = !!every && before?.entry.rule.every_ms === BigInt(Math.ceil(every));
+    const { rule, startsNow } = planOf(repeat, first, isSame ? before!.entry : undefined);
+    // Redis keeps showing the first offset, also when the ticks have moved.
+    const shown = {
+      ...repeat,
+      offset: offset ?? Number(before?.fields["offset"] ?? rule.offset_ms ?? 0),
+    };
+    const header = { name, opts: { ...opts, repeat: shown }, scheduler: id };
     const job = jobContent(queue, link, data, header);
     refuse(jobProblem(job, JOB_LIMITS.scheduledBytes) ?? cronProblem(pattern), OPERATION);
-    const before = await this.get(id);
-    const startsNow = every ? !(startDate! > Date.now()) : isDue;
-    const isSame = every !== undefined && before?.fields["every"] === `${every}`;
-    // A run at once is one of the `limit`, and an unchanged scheduler must keep its rule.
-    const count = limit && limit - Number(every ? startDate === undefined : isDue);
-    const rule = {
-      ...every ? { every_ms: BigInt(Math.ceil(every)) } : {
-        cron: pattern!,
-        time_zone: tz ?? Intl.DateTimeFormat().resolvedOptions().timeZone,
-      },
-      ...startDate !== undefined && { start_ms: BigInt(startDate) },
-      ...endDate !== undefined && { end_ms: BigInt(endDate) },
-      ...count === 0 ? { end_ms: 1n } : count !== undefined && { count: Math.min(count, 2 ** 31) },
-      skip_overlap: true,
-    };
-    const { found } = await queue.ask("deno.schedule_set", { name: schedule, rule, job }).catch(
-      (error) => {
-        if (error.code !== "invalid_request") throw error;
-        const reason = error.message.replace(/^.*not served: /, "");
-        return unsupported(`this schedule (${reason})`, "see the native queues' cron patterns");
-      },
-    );
+    // Redis replaces the job that has not started. An equal job may just as well stay.
+    const { fields } = schedulerOf({ ...job, name: schedule, rule });
+    const isKept = isSame && !limit &&
+      ["name", "data", "opts"].every((field) => fields[field] === before!.fields[field]);
+    const { offset_ms: _, ...older } = rule;
+    const body = { name: schedule, job, cancel_waiting: before !== undefined && !isKept };
+    const stored = hasOptions
+      ? queue.ask("deno.schedule_upsert", { ...body, rule: { ...rule, skip_waiting: true } })
+      : queue.ask("deno.schedule_set", { ...body, rule: { ...older, skip_overlap: true } });
+    const { found, cancelled } = await stored.catch((error) => {
+      if (error.code !== "invalid_request") throw error;
+      const reason = error.message.replace(/^.*not served: /, "");
+      return unsupported(`this schedule (${reason})`, "see the native queues' cron patterns");
+    });
     // Of several processes that create one scheduler at a time, only the first runs its job.
-    if (startsNow && !isSame && (!found || before !== undefined)) {
+    if (isSame ? cancelled : startsNow && (!found || before !== undefined)) {
       const run = [{ job: { ...job, schedule }, to: 0 }];
       const [placed] = await link.jobs.add(link.scope, run, OPERATION, queue.call);
       return [idOf(placed!.receipt, header), 0];
@@ -91,42 +102,110 @@ export class Schedulers {
   }
 
   async get(id: string): Promise<Scheduler | undefined> {
-    return (await this.all()).find((each) => each.id === id);
+    const link = await this.#queue.link();
+    const name = await felixId(id);
+    const [entry] = await link.recreating(() => link.schedules(0, this.#queue.call, name));
+    return entry && schedulerOf(entry);
+  }
+
+  async fieldsOf(id: string): Promise<Record<string, string>> {
+    const listed = this.#listed.get(id);
+    this.#listed.delete(id);
+    return (listed ?? await this.get(id))?.fields ?? {};
+  }
+
+  async count(): Promise<number> {
+    const { total } = await this.#queue.ask("deno.schedule_list", { limit: 0 });
+    return total ?? (await this.all()).length;
   }
 
   /** Ids, each followed by the time of its next job. */
   async range(start: number, end: number, isAscending: boolean): Promise<string[]> {
-    const sorted = (await this.all()).toSorted((one, other) => one.nextMs - other.nextMs);
-    return rangeOf(isAscending ? sorted : sorted.reverse(), start, end)
-      .flatMap(({ id, nextMs }) => [id, `${nextMs}`]);
-  }
-
-  all(): Promise<Scheduler[]> {
-    if (this.#reading === null) queueMicrotask(() => this.#reading = null);
-    return this.#reading ??= this.#read();
-  }
-
-  async #read(): Promise<Scheduler[]> {
-    const all: Scheduler[] = [];
-    for (let after: string | undefined = ""; after !== undefined;) {
-      const body: { after: string } = { after };
-      const { schedules, next } = await this.#queue.ask("deno.schedule_list", body);
-      all.push(...schedules.map(schedulerOf));
-      after = next;
+    // Ticks reorder the schedulers between two pages, so a complete list is read by name.
+    let found = start === 0 && end === -1 ? null : await this.#page(start, end, isAscending);
+    if (found === null) {
+      const sorted = (await this.all()).sort((one, other) => dueOf(one) - dueOf(other));
+      found = rangeOf(isAscending ? sorted : sorted.reverse(), start, end);
     }
-    return all;
+    for (const scheduler of found) this.#listed.set(scheduler.id, scheduler);
+    return found.flatMap(({ id, nextMs }) => [id, `${nextMs}`]);
+  }
+
+  async all(): Promise<Scheduler[]> {
+    const entries = await this.#queue.recreating((link) => link.schedules(0, this.#queue.call));
+    return entries.map(schedulerOf);
+  }
+
+  /** Resolves to `null` if the broker is too old to select a range. */
+  async #page(start: number, end: number, isAscending: boolean): Promise<Scheduler[] | null> {
+    const count = start < 0 || end < 0 ? await this.count() : 0;
+    const indexOf = (at: number) => Math.min(at < 0 ? count + at : at, MAX_INDEX);
+    const [order, last] = [isAscending ? "soonest" : "latest", indexOf(end)] as const;
+    const found: Scheduler[] = [];
+    for (let skip = Math.max(0, indexOf(start)); skip <= last;) {
+      const body = { order, skip, limit: last - skip + 1 };
+      const { schedules, next, total } = await this.#queue.ask("deno.schedule_list", body);
+      if (total === undefined) return null;
+      found.push(...schedules.map(schedulerOf));
+      if (next === undefined) break;
+      skip += schedules.length;
+    }
+    return found;
   }
 }
 
-function schedulerOf({ name: schedule, rule, payload, block, next_ms }: ScheduleEntry): Scheduler {
+/** A scheduler's rule, and whether it has a job at once. `same` had this interval before. */
+function planOf(
+  { pattern, tz, every, offset, limit, startDate, endDate }: Omit<RepeatOpts, "name">,
+  first: JobOpts,
+  same: ScheduleEntry | undefined,
+): { rule: ScheduleRule; startsNow: boolean } {
+  const [nowMs, everyMs] = [Date.now(), Math.ceil(every ?? 0)];
+  // BullMQ shows `immediately` only by the first job's delay.
+  let [startsNow, startMs, offsetMs] = [first.delay === 0, startDate ?? 0, 0];
+  if (same !== undefined) {
+    startsNow = same.waiting === true;
+    [startMs, offsetMs] = [Number(same.rule.start_ms ?? 0), Number(same.rule.offset_ms ?? 0)];
+  } else if (every) {
+    const slotMs = nowMs - nowMs % everyMs + Math.floor(offset ?? 0);
+    const firstMs = startDate || !(offset! > 0)
+      ? Math.max(startMs, nowMs)
+      : slotMs + (slotMs > nowMs ? 0 : everyMs);
+    startsNow = firstMs === nowMs;
+    // A broker whose clock is behind must not tick for the job that is added at once.
+    [startMs, offsetMs] = [firstMs + Number(startsNow), firstMs % everyMs];
+  }
+  // On Redis each upsert counts anew, which a schedule does when its rule changes.
+  if (limit) startMs = Math.max(startMs, nowMs);
+  const count = limit && limit - (first.repeat?.count ?? 1) + Number(!startsNow);
+  const rule = {
+    ...every ? { every_ms: BigInt(everyMs), offset_ms: BigInt(offsetMs) } : {
+      cron: pattern!,
+      time_zone: tz ?? Intl.DateTimeFormat().resolvedOptions().timeZone,
+    },
+    ...startMs > 0 && { start_ms: BigInt(startMs) },
+    ...endDate !== undefined && { end_ms: BigInt(endDate) },
+    ...count === 0 ? { end_ms: 1n } : count !== undefined && { count: Math.min(count, 2 ** 31) },
+  };
+  return { rule, startsNow };
+}
+
+/** Sorts a scheduler that has ended last, as the broker does. */
+function dueOf({ nextMs }: Scheduler): number {
+  return nextMs || Number.MAX_SAFE_INTEGER;
+}
+
+function schedulerOf(entry: ScheduleEntry): Scheduler {
+  const { name: schedule, rule, payload, block, next_ms } = entry;
   const { name, scheduler: id = schedule, opts: { repeat, ...opts } } = headerOf(block);
   const native = { pattern: rule.cron, tz: rule.time_zone, every: rule.every_ms };
   const job = { name, data: fromUtf8(payload), opts: JSON.stringify(opts) };
-  const all = { ...job, ...repeat ?? native, offset: 0 };
+  const all = { ...job, ...repeat ?? native, offset: repeat?.offset ?? rule.offset_ms ?? 0 };
   const fields = Object.entries(all).filter(([, value]) =>
     ![undefined, "{}", ""].includes(value as string)
   );
   return {
+    entry,
     id,
     nextMs: Number(next_ms ?? 0),
     fields: Object.fromEntries(fields.map(([field, value]) => [field, `${value}`])),

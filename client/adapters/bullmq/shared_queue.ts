@@ -1,7 +1,6 @@
 // One BullMQ queue, as all its `Queue`, `Worker` and `QueueEvents` objects in a process share it.
 
 import { type JobEntry, type Message, POSITION_ID } from "@felix/wire";
-import type { FelixClient } from "../../client_types.ts";
 import { guarded } from "../../call/call_guard.ts";
 import { NotFoundError, StaleClaimError } from "../../errors/classes.ts";
 import type { FelixClaim } from "../../groups/claim.ts";
@@ -9,9 +8,11 @@ import { groupFields } from "../../groups/group_scope.ts";
 import type { GroupAnswer } from "../../groups/group_stream.ts";
 import type { FelixQueue } from "../../jobs/queue_handle.ts";
 import type { QueueLink } from "../../jobs/queue_link.ts";
+import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
 import type { QueueOptions } from "../../jobs/queue_types.ts";
 import { unsupported } from "./bullmq_types.ts";
-import { DEDUPLICATED, felixId, headerOf, stateOf, streamName } from "./job_format.ts";
+import type { ClientSource } from "./client_source.ts";
+import { DEDUPLICATED, felixId, headerOf, notesOf, stateOf, streamName } from "./job_format.ts";
 import { Removals } from "./removals.ts";
 
 export interface SharedOptions {
@@ -70,13 +71,15 @@ export class SharedQueue {
   limitedUntilMs = 0;
   users = 0;
   readonly call: { readonly timeoutMs: number };
-  readonly #client: Pick<FelixClient, "queue">;
+  readonly #client: ClientSource;
+  #hasOptions = false;
+  readonly #warned = new Set<string>();
   #link: Promise<QueueLink> | undefined;
   /** Set once the callers that waited for `#link` have resumed, so that none is overtaken. */
   #opened: QueueLink | undefined;
 
   constructor(
-    client: Pick<FelixClient, "queue">,
+    client: ClientSource,
     readonly prefix: string,
     readonly name: string,
     readonly options: SharedOptions,
@@ -106,6 +109,17 @@ export class SharedQueue {
   readonly ask: QueueLink["askFirst"] = (type, body, options = this.call) =>
     this.recreating((link) => link.askFirst(type, body, options));
 
+  /** Whether the brokers have `deno_job_options`. If not, warns once of the `difference`. */
+  async hasOptions(difference?: string): Promise<boolean> {
+    this.#hasOptions ||= (await this.ask("deno.queue_describe", {})).has_options === true;
+    if (!this.#hasOptions && difference !== undefined && !this.#warned.has(difference)) {
+      this.#warned.add(difference);
+      const message = `${this.name}: ${difference}; to work as on Redis, it needs ${JOB_OPTIONS}`;
+      (await this.link()).core.hooks.warn(message);
+    }
+    return this.#hasOptions;
+  }
+
   /** Sends a frequent request on the stream that carries the queue's acks. */
   async send<Type extends GroupAnswer["type"]>(
     type: Message["type"],
@@ -125,8 +139,12 @@ export class SharedQueue {
   /** Looks a job up, also a removed one. With `isBrief`, its payload and headers are left out. */
   async entry(job: Reference, isBrief = false): Promise<JobEntry | undefined> {
     const body = isBrief ? { ...job, wait_ms: 0, progress_version: 0n } : job;
+    const get = async (body: object) =>
+      (await this.send("deno.job_get", "deno.job_page", body)).jobs[0];
     try {
-      return (await this.send("deno.job_get", "deno.job_page", body)).jobs[0];
+      const entry = await get(body);
+      const hasDataEntry = entry?.progress && notesOf(entry.progress).dataId !== undefined;
+      return hasDataEntry ? await get({ ...body, with_steps: true }) : entry;
     } catch (error) {
       if (error instanceof StaleClaimError) return undefined;
       throw error;
@@ -156,7 +174,13 @@ export class SharedQueue {
   async #open(): Promise<QueueLink> {
     const { create = false } = this.options;
     const stream = await streamName(this.prefix, this.name);
-    const queue = this.#client.queue(stream, { create }) as FelixQueue<unknown, unknown>;
+    const client = await guarded(
+      "connect",
+      {},
+      this.call.timeoutMs,
+      (guard) => guard.wait(this.#client.get()),
+    );
+    const queue = client.queue(stream, { create }) as FelixQueue<unknown, unknown>;
     const timeoutMs = Math.max(this.call.timeoutMs, CREATE_MS);
     const link = await guarded("queue.create", {}, timeoutMs, (guard) => guard.wait(queue.link()));
     const shards = await link.shards(this.call).catch((error) => {

@@ -8,12 +8,14 @@ import { once } from "node:events";
 import { connectTo } from "../../support/dev_client.ts";
 import { freePortRange } from "../../support/free_ports.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
+import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
-import { bullmq, type Untyped } from "./library.ts";
+import { bullmq, FOLDER, type Untyped } from "./library.ts";
 
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
 const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
+  ...["limit", "large", "many", "older", "line", "untaken", "bulk"],
   ...[
     "counted",
     "edited",
@@ -93,6 +95,134 @@ Deno.test("BullMQ on Felix", async (test) => {
     assertEquals((await queue.getJob(job.id)).attemptsMade, 2);
   });
 
+  await step("a BullMQ job gets its attempts from native workers", async (open) => {
+    const [queue, native] = [open.queue("limit"), client.queue("limit")];
+    const claimed = await queue.add("claimed", {});
+    await (await native.claim())[0]!.fail("no");
+    assert(await claimed.isFailed());
+    const lost = await queue.add("lost", {});
+    for (const _ of [1, 2]) await poll(async () => (await native.claim({ visibilityMs: 500 }))[0]);
+    const [failing, runs] = [await queue.add("failing", {}, { attempts: 2 }), [] as boolean[]];
+    const fail = (job: Untyped) => Promise.reject(new Error(`${runs.push(job.isLastAttempt)}`));
+    await using _ = native.work(fail, { retry: { baseMs: 1 }, onError() {} });
+    await poll(async () => await failing.isFailed() && await lost.isFailed());
+    assertEquals(runs, [false, true]);
+  });
+
+  await step("large data can be changed again and again", async (open) => {
+    const [queue, worker] = [open.queue("large"), open.worker("large", null)];
+    const added = await queue.add("large", "first", { attempts: 2 });
+    for (const digit of "12345") await added.updateData(digit.repeat(1_000_000));
+    await assertRejects(() => added.updateData("x".repeat(4_200_000)), Error, "bytes");
+    await added.updateProgress(1);
+    const job = await worker.getNextJob("token");
+    assert(job.data === "5".repeat(1_000_000));
+    await job.updateData("small");
+    assertEquals((await queue.getJob(job.id)).data, "small");
+  });
+
+  await step("addBulk reports each stored job", async (open) => {
+    const [queue, heard] = [open.queue("bulk"), [] as string[]];
+    const opts = { delay: 60_000, deduplication: { id: "a", replace: true } };
+    const jobs = ["a", "b"].map((name) => ({ name, data: {}, opts }));
+    await bullmq.Job.createBulk(queue, jobs, ({ name }: Untyped) => heard.push(name));
+    assertEquals(heard, ["a", "b"]);
+  });
+
+  await step("claims that BullMQ does not take are not made again", async (open) => {
+    const [queue, worker] = [
+      open.queue("untaken"),
+      open.worker("untaken", null, { concurrency: 5 }),
+    ];
+    await queue.addBulk(Array(5).fill({ name: "job", data: {} }));
+    await worker.getNextJob("token");
+    await poll(async () => await queue.getActiveCount() === 1);
+    await worker.getNextJob("token");
+    assertEquals(await queue.getActiveCount(), 2);
+  });
+
+  /** A native queue whose answers pass through `change`, and a backend on it. */
+  const watched = async (name: string, change: (answer: Untyped) => unknown) => {
+    const native: Untyped = client.queue(name);
+    const link = await native.link();
+    const ask = link.ask.bind(link);
+    link.ask = (...request: unknown[]) => ask(...request).then(change);
+    return [native, bullmqBackend(Promise.resolve({ queue: () => native }))];
+  };
+
+  await test.step("a call about few schedulers reads only those", async () => {
+    let read = 0;
+    const [native, factory] = await watched(
+      "many",
+      (page) => (read += page.schedules?.length ?? 0, page),
+    );
+    const queue = new bullmq.Queue("many", { connection: {} }, factory);
+    await using _closes = { [Symbol.asyncDispose]: () => queue.close() };
+    const upsert = (n: number) => queue.upsertJobScheduler(`s${n}`, { pattern: `${n} 3 29 2 *` });
+    await Promise.all(Array.from({ length: 30 }, (_, n) => upsert(n)));
+    read = 0;
+    await upsert(0);
+    await native.runSchedule("s9");
+    const pages = [await queue.getJobSchedulers(9, 10, true), await queue.getJobSchedulers(-1, -1)];
+    assertEquals(pages.flat().map(({ key }) => key), ["s9", "s10", "s0"]);
+    assertEquals([await queue.getJobSchedulersCount(), read], [30, 6]);
+  });
+
+  await test.step("without deno_job_options, schedulers and limiters work, and warn", async () => {
+    const [native, factory] = await watched(
+      "older",
+      (info) => ({ ...info, has_options: undefined }),
+    );
+    const [{ core: { hooks } }, warnings] = [await native.link(), [] as string[]];
+    hooks.warn = (message: string) => warnings.push(message);
+    const opts = { connection: {}, limiter: { max: 5, duration: 1000 } };
+    const queue = new bullmq.Queue("older", opts, factory);
+    const worker = new bullmq.Worker("older", null, opts, factory);
+    await using _closes = {
+      [Symbol.asyncDispose]: () => worker.close(true).then(() => queue.close()),
+    };
+    await queue.upsertJobScheduler("s", { every: 60_000 });
+    await assertRejects(
+      () => queue.upsertJobScheduler("s", { every: 9000, offset: 1 }),
+      UnsupportedError,
+    );
+    assert(await worker.getNextJob("token"));
+    assertEquals([await queue.getGlobalRateLimit(), warnings.length], [opts.limiter, 2]);
+  });
+
+  await test.step("a backend connects again after a failure, and closes its client", async () => {
+    const clients: Untyped[] = [];
+    let isDown = true;
+    const factory = bullmqBackend(async () => {
+      if (isDown) throw new Error("down");
+      clients.push(await connectTo(broker));
+      return clients.at(-1);
+    });
+    for (const length of [1, 2]) {
+      const queue = new bullmq.Queue("line", { connection: {} }, factory).on("error", () => {});
+      if (isDown) await assertRejects(() => queue.add("job", {}), Error, "down");
+      isDown = false;
+      await queue.add("job", {});
+      await queue.close();
+      assertEquals(clients.length, length);
+      await assertRejects(async () => await clients.at(-1).queue("line").counts(), Error, "closed");
+    }
+  });
+
+  await test.step("importing bullmq/register sets the default backend", async () => {
+    const program = `import "${import.meta.resolve("@felix/client/bullmq/register")}";
+      import { bullmq } from "${import.meta.resolve("./library.ts")}";
+      const isRedis = bullmq.getDefaultBackendFactory() === bullmq.createRedisBackend;
+      console.log(isRedis ? "redis" : "felix");`;
+    const args = ["eval", "--config", `${REPOSITORY_ROOT.pathname}deno.json`, program];
+    const { stdout } = await new Deno.Command(Deno.execPath(), {
+      args,
+      cwd: FOLDER,
+      stderr: "inherit",
+    }).output();
+    assertEquals(new TextDecoder().decode(stdout), "felix\n");
+  });
+
   await step("names and ids that Felix does not allow stay apart", async (open) => {
     const queues = [open.queue("a b"), open.queue("a_b"), open.queue("a b", { prefix: "{x}" })];
     const ids = ["x".repeat(200), "x".repeat(201), "felix.child.1", "é/\ud800", "é/\ud801"];
@@ -125,8 +255,6 @@ Deno.test("BullMQ on Felix", async (test) => {
       const jobs = [{ name: "fine", data: {} }, { name: "not", data: {}, opts }];
       await assertRejects(() => queue.addBulk(jobs), UnsupportedError);
     }
-    const every = { every: 60_000, offset: 1000 };
-    await assertRejects(() => queue.upsertJobScheduler("s", every), UnsupportedError, "pattern");
     await assertRejects(
       () => queue.upsertJobScheduler("s", { pattern: "H * * * *" }),
       UnsupportedError,

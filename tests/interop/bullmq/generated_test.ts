@@ -4,7 +4,7 @@
 
 import type { FelixClient } from "@felix/client";
 import { bullmqBackend } from "@felix/client/bullmq";
-import { assert, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { findProgram, startRedis } from "../../bench/load/peer_servers.ts";
 import { Random } from "../../simulation/random.ts";
 import { connectTo } from "../../support/dev_client.ts";
@@ -12,6 +12,7 @@ import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { bullmq, ioredis } from "./library.ts";
 import { Difference, Program } from "./program.ts";
+import { SCENES, Stage } from "./scenes.ts";
 import { Side } from "./side.ts";
 
 // ioredis leaves the timer of a forced disconnect running.
@@ -52,6 +53,23 @@ async function compare(
   await new Program(random, [onRedis, onFelix], redis, priorities).run();
 }
 
+/** Plays every scene on both sides at once, with the options of the guide. */
+async function compareScenes(seed: number, port: number, client: FelixClient): Promise<void> {
+  const play = (backend: () => unknown) =>
+    Promise.all(
+      Object.entries(SCENES).map(async ([name, scene]) => {
+        await using stage = new Stage(`${name}-${seed}`, { host: "127.0.0.1", port }, backend);
+        return [name, await scene(stage, new Random(seed)).catch(String)];
+      }),
+    );
+  const [onRedis, onFelix] = await Promise.all([
+    play(() => bullmq.createRedisBackend),
+    play(() => bullmqBackend(client, { create: { retentionMs: 7 * 86_400_000 } })),
+  ]);
+  assertEquals(onFelix, onRedis);
+  assertEquals(onRedis.filter(([, seen]) => typeof seen === "string"), []);
+}
+
 /** Loads a copy of the backend in which `text` is replaced. */
 async function mutant(text: string, replacement: string): Promise<typeof bullmqBackend> {
   const folder = await Deno.makeTempDir();
@@ -87,13 +105,17 @@ Deno.test({
     const length = Number(Deno.env.get("BULLMQ_SEEDS") ?? 4);
     const seeds = Array.from({ length }, (_, at) => first + at);
     const streams = [...seeds.map((seed) => `seed-${seed}`), "mutant-1", "mutant-2"]
-      .flatMap((name) => [name, `${name}-scheduled`]).map((name) => ({ name, durable: true }));
+      .flatMap((name) => [name, `${name}-scheduled`])
+      .concat(seeds.flatMap((seed) => Object.keys(SCENES).map((name) => `${name}-${seed}`))).map((
+        name,
+      ) => ({ name, durable: true }));
     const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
     await using broker = await DevBroker.start({ durable: true, catalog });
     await using client = await connectTo(broker);
     for (const seed of seeds) {
       const run = () => compare(`seed-${seed}`, seed, redis.port, client);
       await test.step(`BULLMQ_SEED=${seed}`, run);
+      await test.step(`BULLMQ_SEED=${seed}, scenes`, () => compareScenes(seed, redis.port, client));
     }
     for (const [at, [fault, text, replacement, seed]] of MUTANTS.entries()) {
       await test.step(`the comparison fails if ${fault}`, async () => {

@@ -5,12 +5,17 @@
 import { createRequire } from "node:module";
 import { installedPeer } from "../../support/install.ts";
 
-const PACKAGES = "bullmq@6.7.12 ioredis@6.2.0";
-const folder = await installedPeer("bullmq-6.7.12", `echo {} >package.json; npm i ${PACKAGES}`);
+const PACKAGES = "bullmq@6.9.0 ioredis@6.2.0";
+export const FOLDER = await installedPeer(
+  "bullmq-6.9.0",
+  `echo {} >package.json; npm i ${PACKAGES}`,
+);
+
+export const DECLARATIONS = `${FOLDER}/node_modules/bullmq/dist/esm`;
 
 /** An object of the library. */
 export type Untyped = any;
 
-const require = createRequire(`${folder}/package.json`);
+const require = createRequire(`${FOLDER}/package.json`);
 export const bullmq: Untyped = require("bullmq");
 export const ioredis: Untyped = require("ioredis");

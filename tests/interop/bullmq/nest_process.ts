@@ -8,7 +8,7 @@ import { installedPeer, run } from "../../support/install.ts";
 import { poll, within } from "../../support/poll.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 
-const PACKAGES = "bullmq@6.7.12 @bull-board/{api,express,nestjs}@9.10.1 @nestjs/bullmq@12.0.0 " +
+const PACKAGES = "bullmq@6.9.0 @bull-board/{api,express,nestjs}@9.10.1 @nestjs/bullmq@12.0.0 " +
   "@nestjs/common@12.7.2 @nestjs/core@12.7.0 @nestjs/platform-express@12.6.3 " +
   "reflect-metadata@0.2.2 rxjs@7.8.2";
 const MANIFEST = {

@@ -249,8 +249,7 @@ export class Program {
   async #schedule(): Promise<void> {
     const { random } = this;
     const id = random.pick(["daily", "report", "sync"]);
-    // Difference 7: Redis ignores a changed `startDate` if `every` stays the same.
-    const startDate = this.#midnightMs + (id.length - 2) * DAY_MS;
+    const startDate = this.#midnightMs + (id.length - 2) * DAY_MS + this.#trace.length * 61_001;
     const repeat = {
       ...random.pick<object>([
         { every: HOUR_MS },
@@ -272,6 +271,7 @@ export class Program {
       await scheduled.getJobSchedulersCount(),
       listed.plainScheduler(await scheduled.getJobScheduler(id)),
       (await scheduled.getJobSchedulers(0, -1, isAscending)).map(listed.plainScheduler),
+      (await scheduled.getJobSchedulers(1, 1, isAscending)).map(listed.plainScheduler),
     ]);
   }
 
