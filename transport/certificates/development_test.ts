@@ -79,7 +79,7 @@ Deno.test("a certificate is reissued only when it is about to expire", () =>
       cert: made.ca,
       key: await Deno.readTextFile(join(directory, "ca_key.pem")),
     };
-    for (const [days, kept] of [[13, false], [15, true]] as const) {
+    for (const [days, kept] of [[59, false], [61, true]] as const) {
       const planted = await issueCertificate(authority, {
         names: ["localhost", "127.0.0.1", "::1"],
         validUntil: new Date(Date.now() + days * 24 * 60 * 60 * 1000),

@@ -4,6 +4,7 @@
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { connectTo } from "../../support/dev_client.ts";
+import { freePorts } from "../../support/free_ports.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { bytesIn, mebibytes } from "./disk_use.ts";
@@ -17,7 +18,8 @@ const env = {
   DENO_V8_FLAGS: "--max-old-space-size=512",
   FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "2",
 };
-await using broker = await DevBroker.start({ durable: true, env });
+const [port] = await freePorts(1);
+await using broker = await DevBroker.start({ durable: true, env, port });
 await using client = await connectTo(broker, { transport: "tcp" });
 await using neighbour = await connectTo(broker, { transport: "tcp" });
 const [mail, other] = [client.queue<Job>("events"), neighbour.queue("wide")];
