@@ -7,7 +7,7 @@ import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
 import { IN_MEMORY } from "../support/permissions.ts";
-import { poll } from "../support/poll.ts";
+import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const HOUR_MS = 3_600_000;
@@ -290,8 +290,36 @@ test("parents that fill the job memory leave room for their children", async (qu
   assertEquals(await first.result(SOON), ["done", "done", "done"]);
 }, { FELIX_JOB_MEMORY_BYTES: "40000" });
 
-// It takes ten minutes, so it needs the virtual clock.
+// These take minutes, so they need the virtual clock.
 if (IN_MEMORY) {
+  test("dead jobs that fill the job memory can run their steps once retried", async (queue) => {
+    let isDown = true;
+    await queue.addMany(Array.from({ length: 300 }, () => ({ data: null, attempts: 1 })));
+    await using _ = queue.work(
+      (job) => isDown ? Promise.reject("down") : job.step("send", () => "sent"),
+      { concurrency: 10, onError() {} },
+    );
+    await poll(async () => (await queue.counts()).dead === 300);
+    isDown = false;
+    await queue.retryDead();
+    const isEmpty = async () => Object.values(await queue.counts()).every((count) => !count);
+    await poll(isEmpty, { everyMs: 1000, deadlineMs: 120_000 });
+  }, { FELIX_JOB_MEMORY_BYTES: "40000" });
+
+  test("dead jobs that are retried too early stay within the job memory", async (queue) => {
+    await queue.configure({ attempts: 1, backoff: { baseMs: 600_000 } });
+    await queue.addMany(Array.from({ length: 400 }, () => ({ data: null })));
+    await using _ = queue.work(() => Promise.reject("down"), { concurrency: 10, onError() {} });
+    await poll(async () => (await queue.counts()).dead === 400);
+    await queue.configure({ attempts: 2 });
+    await queue.retryDead();
+    await sleep(60_000);
+    const { retrying } = await queue.counts();
+    assert(retrying > 0 && retrying < 200, `${retrying} jobs back off`);
+    const patient = { everyMs: 60_000, deadlineMs: 7_200_000 };
+    await poll(async () => (await queue.counts()).dead === 400, patient);
+  }, { FELIX_JOB_MEMORY_BYTES: "80000" });
+
   test("children that are nested beyond the job memory die, and say why", async (queue) => {
     await using _ = queue.work((job) => job.children("deeper", queue, [null]));
     const top = await queue.add(null);

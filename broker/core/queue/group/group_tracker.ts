@@ -239,7 +239,7 @@ export class GroupTracker {
     if (this.#freeSlots <= 0) return false;
     if (this.#lost.next !== undefined) return true;
     if (this.#lanes === null) {
-      return !this.#owed.empty || (this.#highWater < tail && this.#takesNew);
+      return this.#nextOwed !== undefined || (this.#highWater < tail && this.#takesNew);
     }
     return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
   }
@@ -521,7 +521,14 @@ export class GroupTracker {
       this.#highWater = Math.min(offset + 1, tail);
       if (offset < tail && !this.#held.has(offset) && !this.#owed.has(offset)) return offset;
     }
-    return this.#redeliveries.before(Infinity);
+    return this.#nextOwed;
+  }
+
+  /** A redriven job needs more memory if it fails again, so it waits for those that back off. */
+  get #nextOwed(): number | undefined {
+    const offset = this.#redeliveries.before(Infinity);
+    if (offset === undefined || this.#delayed === 0 || this.#attempts.has(offset)) return offset;
+    return offset >= this.committed || this.#takesNew ? offset : undefined;
   }
 
   readonly #isReady = (offset: number): boolean => this.stateOf(offset) === "ready";

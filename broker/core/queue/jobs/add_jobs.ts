@@ -197,9 +197,12 @@ export function addJobs(
       on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
     }
     const areChildren = newBytes > 0 && jobs.every(({ id }) => id?.startsWith(CHILD_ID_PREFIX));
-    on.memory.admit(newBytes, areChildren ? SHARES.children : SHARES.timersAndIds);
-    if (!entries.has(producerKey)) on.memory.admit(chargeOf(), SHARES.plainJobs);
-    if (appends.length > 0 && plainOffsets().length === 0) on.memory.admitPlainJobs();
+    if (areChildren) on.memory.admitToFinish(newBytes, SHARES.children);
+    else {
+      on.memory.admit(newBytes);
+      if (!entries.has(producerKey)) on.memory.admit(chargeOf(), SHARES.plainJobs);
+      if (appends.length > 0 && plainOffsets().length === 0) on.memory.admitPlainJobs();
+    }
     if (restarts.size > 0) {
       // Cancel first, so that no crash leaves two jobs under one id.
       await allEnded(

@@ -434,7 +434,7 @@ export class JobSteps {
       const isChild = journal.jobs.children.has(offset);
       const { start, store } = isChild ? SHARES.firstStepOfChild : SHARES.firstStep;
       const isResult = steps.length > 0 && reason === "step_limit";
-      this.#on.memory.admit(CHARGES.jobWithSteps, isResult ? store : start);
+      this.#on.memory.admitToFinish(CHARGES.jobWithSteps, isResult ? store : start);
     }
     if (steps.length === 0 && progress === undefined) return log.checkSpace(1);
     const first = Math.max(sizes.length, PROGRESS_SLOT + 1);

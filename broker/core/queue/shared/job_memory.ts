@@ -40,6 +40,8 @@ export const SHARES = {
   plainJobs: 0.9,
 } as const;
 
+/** Against steps and children, failed jobs count only beyond `free` and up to `atMost`. */
+const FAILED = { free: 0.2, atMost: 0.5 } as const;
 /** Above this part of the budget, shards delete what they keep only for inspection. */
 const SCARCE = 0.7;
 /** The part of the budget that one index for inspection may take, and the use that stops it. */
@@ -98,6 +100,20 @@ export class JobMemory {
   /** Throws unless `bytes` more fit. @throws {GroupRefused} */
   admit(bytes: number, share: number = SHARES.timersAndIds): void {
     if (bytes > 0 && !this.fits(bytes, share)) this.#refuse();
+  }
+
+  /**
+   * Like `admit`, for what a job needs in order to finish. Jobs that wait for space or for a retry
+   * take memory themselves, and would otherwise wait for each other forever.
+   */
+  admitToFinish(bytes: number, share: number): void {
+    const { budgetBytes, usedBytes } = this.#environment.jobs;
+    const failed = this.#failedBytes;
+    const counted = Math.min(
+      failed - FAILED.free * budgetBytes - this.slackBytes,
+      FAILED.atMost * (budgetBytes - usedBytes + this.#bytes),
+    );
+    if (!this.fits(bytes - failed + Math.max(0, counted), share)) this.#refuse();
   }
 
   /** Throws if failed jobs have filled the memory, since any new job may fail too. */
