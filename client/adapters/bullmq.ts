@@ -28,7 +28,7 @@ export interface BullmqOptions {
   readonly timeoutMs?: number;
 }
 
-/** What BullMQ calls for each `Queue`, `Worker` and `QueueEvents`. */
+/** What BullMQ calls for each `Queue`, `Worker`, `QueueEvents` and `FlowProducer`. */
 export type BullmqFactory = <QueueBackend>(
   name: string,
   opts: object,
@@ -72,17 +72,18 @@ export function bullmqBackend(
   }
   const queues = new Map<string, SharedQueue>();
   const source = new ClientSource(client, () => queues.size > 0);
-  return <QueueBackend>(...[name, opts, role]: Parameters<BullmqFactory>) => {
+  const open = (...[name, opts, role]: Parameters<BullmqFactory>): Backend => {
     const { prefix = "bull" } = opts as { prefix?: string };
     const key = `${prefix}:${name}`;
     const priorities = levels.get(name)?.toSorted((one, other) => one - other);
     const queue = queues.get(key) ??
       new SharedQueue(source, prefix, name, { create, priorities, timeoutMs });
-    const backend = new Backend(queue, opts, role?.blocking ?? false, () => {
+    const backend = new Backend(queue, opts, role?.blocking ?? false, open, () => {
       queues.delete(key);
       return source.closeIfUnused();
     });
     queues.set(key, queue);
-    return backend as QueueBackend;
+    return backend;
   };
+  return open as BullmqFactory;
 }

@@ -8,14 +8,14 @@ import { META_HEADER } from "../../jobs/job_meta.ts";
 import type { QueueLink } from "../../jobs/queue_link.ts";
 import type { JobOptions } from "../../jobs/queue_types.ts";
 import { blocksOf } from "../../publish/record_blocks.ts";
-import { type JobOpts, type NewJob, noFlows, unsupported } from "./bullmq_types.ts";
+import { type JobOpts, type NewJob, noLateChildren, unsupported } from "./bullmq_types.ts";
 import * as format from "./job_format.ts";
 import { nativePriority } from "./priorities.ts";
 import { mapBounded, type Reference, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const OPERATION = "queue.add";
 /** A `jobId` stays taken at the broker for this long, for adds that looked it up at one time. */
-const TAKEN_MS = 60_000;
+export const TAKEN_MS = 60_000;
 /** Maximum wait for a job that is due to enter the stream. */
 const FIRING_MS = 1000;
 const POLL_MS = 10;
@@ -49,9 +49,11 @@ export function jobContent(
   options: JobOptions = {},
 ): JobContent {
   const { name, opts: { attempts = 0, priority, lifo, parent } } = header;
-  if (parent) noFlows();
+  if (parent && header.flow === undefined) noLateChildren();
   if (lifo) unsupported("lifo", "use priorities");
-  const native = nativePriority(shared, priority || 0);
+  // Redis puts a parent whose children have finished before the jobs that wait.
+  const isFirst = header.waits === false && !priority && !shared.priorities && !header.opts.delay;
+  const native = isFirst ? 1 : nativePriority(shared, priority || 0);
   if (native === undefined) {
     unsupported(`the priority ${priority} here`, `remove ${queue} from the option priorities`);
   }
@@ -220,7 +222,7 @@ function firstReplacing(jobs: readonly JobToAdd[]): number {
   );
 }
 
-function plainPlan(job: NewJob): Plan {
+export function plainPlan(job: NewJob): Plan {
   const { name, timestamp, opts: { attempts, delay } } = job;
   // JSON has no `Infinity`.
   const opts = attempts === Infinity
@@ -234,7 +236,7 @@ function plainPlan(job: NewJob): Plan {
   return { job, header, options };
 }
 
-function check({ job: { opts: { deduplication } }, jobId }: JobToAdd): void {
+export function check({ job: { opts: { deduplication } }, jobId }: JobToAdd): void {
   if (jobId && (POSITION_ID.test(jobId) || jobId.startsWith(format.DEDUPLICATED))) {
     unsupported(`the jobId ${jobId}, which looks like a generated one`, "give it a prefix");
   }

@@ -7,10 +7,14 @@ import { refuse } from "../../jobs/job_content.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
 import { Adds, discard, type JobToAdd, type OnAdded } from "./adds.ts";
-import { noFlows, rangeOf, unsupported } from "./bullmq_types.ts";
+import { rangeOf, unsupported } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
 import { Events } from "./events.ts";
+import type { FlowEntry } from "./flow_adds.ts";
+import { type Child, memberOf } from "./flow_format.ts";
+import { checkCompletable, childrenOfType, dependenciesOf, valuesOf } from "./flows.ts";
+import { Flows, type Pages } from "./flows.ts";
 import { JobChanges } from "./job_changes.ts";
 import { deduplicatedId, headerOf, idOf, jsonOf, notesOf, stateOf } from "./job_format.ts";
 import { Lists } from "./lists.ts";
@@ -49,6 +53,10 @@ export class Backend {
   readonly #lists: Lists;
   readonly #schedulers: Schedulers;
   readonly #events: Events | null;
+  readonly #flows: Flows;
+  /** The backends for the other queues of flows, which close with this one. */
+  readonly #others = new Map<string, Backend>();
+  readonly #open: (name: string, opts: object) => Backend;
   readonly #unused: () => Promise<void>;
   readonly #errorListeners = new Set<Listener>();
   #erredMs = 0;
@@ -58,17 +66,19 @@ export class Backend {
     queue: SharedQueue,
     opts: OwnerOpts,
     readsEvents: boolean,
+    open: (name: string, opts: object) => Backend,
     unused: () => Promise<void>,
   ) {
     if (readsEvents && (opts.lastEventId ?? "$") !== "$") {
       unsupported("lastEventId", "events are not stored, so read the jobs' states");
     }
-    [this.#queue, this.#opts, this.#unused] = [queue, opts, unused];
+    [this.#queue, this.#opts, this.#open, this.#unused] = [queue, opts, open, unused];
     this.qualifiedName = `${queue.prefix}:${queue.name}`;
     this.#adds = new Adds(queue);
     this.#changes = new JobChanges(queue, this.#outlast);
     this.#claims = new Claims(queue, opts, this.#changes);
-    this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#failed);
+    this.#flows = new Flows(queue, (name, prefix) => this.forQueue(name, prefix).#queue);
+    this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#flows, this.#failed);
     this.#lists = new Lists(queue);
     this.#schedulers = new Schedulers(queue);
     this.#events = readsEvents ? new Events(queue) : null;
@@ -88,6 +98,8 @@ export class Backend {
   // Lifecycle and names.
 
   async waitUntilReady(): Promise<void> {
+    // A `FlowProducer` has no queue of its own.
+    if (this.#queue.name === "") return;
     const events = this.#events;
     await (events === null ? this.#queue.link() : this.#outlast(() => events.start()));
   }
@@ -96,6 +108,7 @@ export class Backend {
     return this.closing ??= (async () => {
       await this.disconnect();
       await this.#queue.removals.flush();
+      await Promise.all([...this.#others.values()].map((other) => other.close()));
       if (--this.#queue.users === 0) await this.#unused();
     })();
   }
@@ -159,6 +172,60 @@ export class Backend {
     return isTaken ? idOf(entry!) : null;
   }
 
+  // Flows.
+
+  forQueue(name: string, prefix = this.#queue.prefix): Backend {
+    const key = `${prefix}:${name}`;
+    if (key === this.qualifiedName) return this;
+    const other = this.#others.get(key) ?? this.#open(name, { prefix });
+    this.#others.set(key, other);
+    if (this.closing) other.close().catch(this.#failed);
+    return other;
+  }
+
+  parseNodeKey(key: string): { prefix: string; queueName: string; id: string } {
+    const { prefix, queue: queueName, id } = memberOf(key);
+    return { prefix, queueName, id };
+  }
+
+  async addFlow(entries: readonly FlowEntry[]): Promise<[null, string][]> {
+    await this.#flows.add(entries);
+    return entries.map(({ jobId }) => [null, jobId]);
+  }
+
+  async getProcessedChildrenValues(id: string): Promise<Record<string, string>> {
+    return valuesOf(await this.#children(id));
+  }
+
+  async getDependencies(id: string, pages: Pages = {}): Promise<object> {
+    const { processed, unprocessed, ignored, failed } = pages;
+    return dependenciesOf(await this.#children(id), { processed, unprocessed, ignored, failed });
+  }
+
+  async getDependencyCounts(id: string, types: string[]): Promise<number[]> {
+    const children = await this.#children(id);
+    return types.map((type) => childrenOfType(children, type).length);
+  }
+
+  async removeUnprocessedChildren(id: string): Promise<void> {
+    if ((await this.#children(id)).length === 0) return;
+    unsupported("removeUnprocessedChildren", "remove each child");
+  }
+
+  async paginate(key: string): Promise<object> {
+    const id = key.slice(this.toKey("").length, key.lastIndexOf(":"));
+    if ((await this.#children(id)).length > 0) {
+      unsupported("queue.getDependencies", "use `job.getDependencies`");
+    }
+    return { cursor: "0", items: [], total: 0, jobs: [] };
+  }
+
+  /** An outage must not fail a running parent. */
+  #children(id: string): Promise<Child[]> {
+    const read = () => this.#flows.children(id);
+    return this.#queue.held.has(id) ? this.#outlast(read) : read();
+  }
+
   // Working.
 
   async waitForJob(seconds: number): Promise<{ member: string; score: number } | null> {
@@ -179,6 +246,9 @@ export class Backend {
     fetchNext: boolean,
   ): Promise<object> {
     const call = { id, token, fetchNext, command: "moveToFinished" };
+    if (this.#queue.held.get(id)?.[0]?.header.failure !== undefined) {
+      checkCompletable(id, await this.#children(id));
+    }
     const result = await this.#outcomes.complete(
       call,
       value,
@@ -239,6 +309,8 @@ export class Backend {
 
   /** The broker recovers stalled jobs; these are the ones that this worker has got since. */
   moveStalledJobsToWait(): Promise<string[]> {
+    const { stopping } = this.#claims;
+    this.#flows.checkInTurn(stopping).catch((error) => stopping.aborted || this.#failed(error));
     return Promise.resolve(this.#claims.stalled.splice(0));
   }
 
@@ -335,8 +407,9 @@ export class Backend {
     await this.#changes.retry(id, { made, started });
   }
 
-  async remove(id: string): Promise<number> {
+  async remove(id: string, withChildren = true): Promise<number> {
     const entry = await this.#queue.existing(id);
+    if (headerOf(entry?.block).flow) return Number(await this.#flows.remove(entry!, withChildren));
     return Number(entry === undefined || await discard(this.#queue, entry));
   }
 
@@ -365,12 +438,15 @@ export class Backend {
     return 0;
   }
 
-  drain(delayed: boolean): Promise<void> {
-    return this.#lists.drain(delayed);
+  async drain(delayed: boolean): Promise<void> {
+    await this.#lists.drain(delayed);
+    await this.#flows.check();
   }
 
-  cleanJobsByState(state: string, timestamp: number, limit = 0): Promise<string[]> {
-    return this.#lists.clean(state, timestamp, limit || Number.MAX_SAFE_INTEGER);
+  async cleanJobsByState(state: string, timestamp: number, limit = 0): Promise<string[]> {
+    const entries = await this.#lists.clean(state, timestamp, limit || Number.MAX_SAFE_INTEGER);
+    if (state !== "completed") await this.#flows.drained(entries);
+    return entries.map((entry) => idOf(entry));
   }
 
   async obliterate({ force }: { force: boolean }): Promise<0> {
@@ -378,6 +454,7 @@ export class Backend {
     const isBusy = active.length > 0 && !force;
     refuse(isBusy ? "Cannot obliterate queue with active jobs" : null, "queue.obliterate");
     await mapBounded(await this.#schedulers.all(), ({ id }) => this.#schedulers.remove(id));
+    for await (const parent of this.#lists.parents()) await discard(this.#queue, parent);
     await this.#lists.cancel(active, true);
     await this.#lists.drain(true);
     await this.#lists.cancel(await this.#lists.delayed());
@@ -506,35 +583,26 @@ export class Backend {
   }
 
   // Calls for which there is nothing to do or to tell: the broker advances schedules, stores no
-  // events, and has no children, metrics or names of connections.
+  // events, and has no ignored children, metrics or names of connections.
 
   readonly setName = answer(() => undefined);
   readonly updateJobSchedulerNextMillis = answer(() => null);
   readonly trimEvents = answer(() => 0);
   readonly removeOrphanedJobs = answer(() => 0);
   readonly removeDeprecatedPriorityKey = answer(() => 0);
-  readonly removeUnprocessedChildren = answer(() => undefined);
   /** BullMQ takes this error for "unknown". With an empty list, Bull Board warns "No workers". */
   readonly getClientList = answer(() => Promise.reject(new Error("ERR unknown command 'client'")));
   readonly getMetrics = answer(() => [[], [], 0]);
-  readonly getProcessedChildrenValues = answer(() => ({}));
   readonly getIgnoredChildrenFailures = answer(() => ({}));
-  readonly getDependencies = answer(() => ({
-    processed: {},
-    unprocessed: [],
-    ignored: {},
-    failed: [],
-  }));
-  readonly getDependencyCounts = answer((_id: string, types: string[]) => types.map(() => 0));
-  readonly paginate = answer(() => ({ cursor: "0", items: [], total: 0, jobs: [] }));
 
   // Calls that are refused.
 
-  readonly forQueue = noFlows;
-  readonly parseNodeKey = noFlows;
-  readonly addFlow = answer(noFlows);
-  readonly moveToWaitingChildren = answer(noFlows);
-  readonly removeChildDependency = answer(noFlows);
+  readonly moveToWaitingChildren = answer(() =>
+    unsupported("moveToWaitingChildren", "add the whole tree with a `FlowProducer`")
+  );
+  readonly removeChildDependency = answer(() =>
+    unsupported("removeChildDependency", "remove the child")
+  );
   readonly changePriority = answer(() =>
     unsupported("changePriority", "remove the job and add it again")
   );

@@ -13,7 +13,9 @@ export interface JobOpts {
   readonly timestamp?: number;
   readonly priority?: number;
   readonly lifo?: boolean;
-  readonly parent?: unknown;
+  readonly jobId?: string;
+  readonly parent?: { readonly id: string; readonly queue: string };
+  readonly failParentOnFailure?: boolean;
   readonly removeOnComplete?: KeepRule;
   readonly removeOnFail?: KeepRule;
   readonly stackTraceLimit?: number;
@@ -52,6 +54,8 @@ export interface JobJson extends NewJob {
   readonly finishedOn: number | undefined;
   readonly repeatJobKey: string | undefined;
   readonly deduplicationId: string | undefined;
+  readonly parentKey: string | undefined;
+  readonly parent: object | undefined;
 }
 
 /** What BullMQ reports of a failed attempt. `stacktrace` is a JSON array. */
@@ -74,7 +78,14 @@ export interface OwnerOpts {
 }
 
 /** BullMQ's error codes. */
-export const ErrorCode = { noJob: -1, noLock: -2, notInState: -3, otherLock: -6 } as const;
+export const ErrorCode = {
+  noJob: -1,
+  noLock: -2,
+  notInState: -3,
+  pendingChildren: -4,
+  otherLock: -6,
+  failedChildren: -9,
+} as const;
 
 /** The error that Redis gives for `code`, whose text applications and dashboards match. */
 export function jobError(code: number, id: string, command: string, state = "active"): Error {
@@ -92,9 +103,9 @@ export function unsupported(feature: string, instead: string): never {
   throw new UnsupportedError({ message, operation: "bullmq", feature });
 }
 
-/** Refuses a flow, or one of its parts. */
-export function noFlows(): never {
-  unsupported("flows", "use `job.children` in a native worker");
+/** Refuses a child that is added apart from its parent. */
+export function noLateChildren(): never {
+  unsupported("the option parent", "add the whole tree with a `FlowProducer`");
 }
 
 /** The elements from `start` to `end`, both included; a negative index counts from the end. */

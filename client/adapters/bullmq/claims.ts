@@ -7,7 +7,7 @@ import { whileGrowing } from "../../groups/worker/ack_batches.ts";
 import type { PollRate } from "../../groups/polls.ts";
 import type { JobJson, OwnerOpts } from "./bullmq_types.ts";
 import type { JobChanges } from "./job_changes.ts";
-import { felixId, headerOf, jsonOf, STALLED } from "./job_format.ts";
+import { felixId, headerOf, jsonOf, parentFailure, STALLED } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** BullMQ asks again at once after an error, so each is reported only after this pause. */
@@ -19,7 +19,7 @@ const MAX_RATE = 2 ** 32 - 1;
 /** The job or `null`, its id, the time that a rate limit has left, and that of the next job. */
 export type NextJob = readonly [JobJson | null, string | null, number, number];
 
-interface Claimed extends Pick<Held, "claim" | "notes"> {
+interface Claimed extends Pick<Held, "claim" | "notes" | "header"> {
   readonly json: JobJson;
 }
 
@@ -70,7 +70,15 @@ export class Claims {
     const claimed = this.#take(1)[0] ?? await this.#ask();
     if (claimed === undefined) return NONE;
     const [{ claim, notes, json, json: { id, attemptsMade } }, { held }] = [claimed, this.#queue];
-    const job = { id, claim, notes, attemptsMade, token, ended: this.#ended };
+    const job = {
+      id,
+      claim,
+      notes,
+      header: claimed.header,
+      attemptsMade,
+      token,
+      ended: this.#ended,
+    };
     held.set(id, [...held.get(id) ?? [], job]);
     if (claim.wasLost && this.stalled.length < MAX_POLLED) this.stalled.push(id);
     return [json, id, 0, 0];
@@ -191,6 +199,9 @@ export class Claims {
     const json = jsonOf({ ...entry, state: "active" }, header);
     const { maxStalledCount = 1, name: processedBy } = this.#opts;
     const own = { processedOn: Date.now(), processedBy };
+    if (header.waits !== undefined) {
+      Object.assign(own, { deferredFailure: parentFailure(entry, header) });
+    }
     if (wasLost && json.stalledCounter > maxStalledCount && !await this.#isScheduled(json)) {
       Object.assign(own, { deferredFailure: STALLED });
     }
@@ -199,7 +210,7 @@ export class Claims {
       const backoff = { type: "exponential", delay: 1000, jitter: 0.5 };
       Object.assign(own, { opts: { attempts: json.attemptsMade + (is_last ? 1 : 2), backoff } });
     }
-    return { ...seen, json: Object.assign(json, own) };
+    return { ...seen, header, json: Object.assign(json, own) };
   }
 
   /** Whether a job's scheduler exists, in which case BullMQ allows it any number of stalls. */

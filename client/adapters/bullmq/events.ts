@@ -6,7 +6,7 @@ import type { JobChange, JobEntry } from "@felix/wire";
 import { guarded, outlast } from "../../call/call_guard.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import type { JobJson } from "./bullmq_types.ts";
-import { isPrioritized, jsonOf, notesOf, stateOf } from "./job_format.ts";
+import { headerOf, isPrioritized, jsonOf, notesOf, stateOf } from "./job_format.ts";
 import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** Maximum unfinished jobs whose last state is remembered. */
@@ -42,6 +42,7 @@ export class Events {
   readonly #timers = new Map<string, string>();
   #cursor: Promise<string> | undefined;
   #count = 0;
+  readonly #startMs = Date.now();
 
   constructor(queue: SharedQueue) {
     this.#queue = queue;
@@ -165,6 +166,12 @@ export class Events {
         if (isNew && !opts.delay) return [...added, [state, { jobId }]];
         return [[state, { jobId, prev: prev ?? (isNew ? "delayed" : "failed") }]];
       case "delayed": {
+        if (job.waits !== undefined && (isNew || job.waits || !opts.delay)) {
+          // A parent is written again for each child, and is a timer for a moment after the last.
+          see("waiting-children");
+          const isAdded = isNew && timestamp >= this.#startMs;
+          return isAdded ? [...added, ["waiting-children", { jobId }]] : [];
+        }
         if (jobId !== felixId) this.#timers.set(felixId, jobId);
         const removed: Event[] = timer !== jobId && this.#seen.delete(timer!)
           ? [["removed", { jobId: timer, prev: state }]]
@@ -221,6 +228,8 @@ interface Job {
   readonly state: string;
   readonly dueMs: bigint | undefined;
   readonly felixId: string;
+  /** As in its header. */
+  readonly waits: boolean | undefined;
   /** The key in which Redis would hold it while it waits. */
   readonly waitsIn: "wait" | "prioritized";
   /** Its progress as JSON, if it has reported any. */
@@ -231,8 +240,9 @@ interface Job {
 }
 
 function jobOf(entry: JobEntry): Job {
+  const header = headerOf(entry.block);
   // An id that a newer job has since taken was this job's when the event happened.
-  const json = jsonOf({ ...entry, payload: undefined, superseded: false });
+  const json = jsonOf({ ...entry, payload: undefined, superseded: false }, header);
   const { removeOnFail, attempts = 0 } = json.opts;
   const hasFailed = json.attemptsMade > 0 && (!!removeOnFail || json.attemptsMade >= attempts);
   return {
@@ -240,6 +250,7 @@ function jobOf(entry: JobEntry): Job {
     state: entry.removed ? "completed" : stateOf(entry),
     dueMs: entry.due_ms,
     felixId: entry.id ?? json.id,
+    waits: header.waits,
     waitsIn: isPrioritized(entry) ? "prioritized" : "wait",
     progress: JSON.stringify(notesOf(entry.progress).progress),
     firstFailedMs: Number(entry.errors?.[0]?.at_ms ?? Infinity),

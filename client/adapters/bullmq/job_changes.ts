@@ -8,7 +8,8 @@ import { refuse } from "../../jobs/job_content.ts";
 import { encodeProgress } from "../../jobs/step_format.ts";
 import { jobContent, untilFired } from "./adds.ts";
 import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
-import { headerOf, jsonOf, type Notes, notesOf } from "./job_format.ts";
+import { partsOf, payloadOf } from "./flow_format.ts";
+import { headerOf, jsonOf, type Notes, notesOf, stateOf } from "./job_format.ts";
 import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** A broker of 0.5.0 replaces unconditionally, so a job that is due this soon might run twice. */
@@ -37,7 +38,7 @@ export class JobChanges {
       if (held !== undefined) return await this.write(held, change);
       const entry = await this.#existing(id, command);
       if (entry.state === "delayed") {
-        unsupported(`${command} on a delayed job`, "wait until it is due");
+        unsupported(`${command} on a ${stateOf(entry)} job`, "wait until it is due");
       }
       return await this.#write(entry, { notes: entry }, change);
     });
@@ -57,7 +58,8 @@ export class JobChanges {
     while (!this.#queue.held.has(id)) {
       const entry = await this.#toReplace(id, "updateData");
       if (entry.state !== "delayed") break;
-      if (await this.#replace(entry, data)) return;
+      const isParent = headerOf(entry.block).waits !== undefined;
+      if (await this.#replace(entry, isParent ? payloadOf(data, partsOf(entry)[1]) : data)) return;
     }
     await this.note(id, "updateData", (notes) => notes.data = data);
   }
@@ -68,7 +70,7 @@ export class JobChanges {
       if (entry.state === "retrying") {
         unsupported("changeDelay on a job that has run", "promote it");
       }
-      if (entry.state !== "delayed") {
+      if (stateOf(entry) !== "delayed") {
         throw jobError(ErrorCode.notInState, id, "changeDelay", "delayed");
       }
       if (await this.#replace(entry, fromUtf8(entry.payload!), delay)) return;
@@ -77,7 +79,10 @@ export class JobChanges {
 
   async promote(id: string): Promise<void> {
     const entry = await this.#queue.existing(id);
-    if (entry === undefined || !await this.promoteEntry(entry)) {
+    if (
+      entry === undefined || stateOf(entry) === "waiting-children" ||
+      !await this.promoteEntry(entry)
+    ) {
       throw jobError(ErrorCode.notInState, id, "promote", "delayed");
     }
   }

@@ -31,6 +31,12 @@ export interface Header {
   readonly until?: number | undefined;
   /** The id of the job scheduler that adds it. */
   readonly scheduler?: string | undefined;
+  /** A random value that the jobs of one `FlowProducer` call share. */
+  readonly flow?: string | undefined;
+  /** Only of a parent: whether it waits for children. */
+  readonly waits?: boolean | undefined;
+  /** The reason with which a parent fails at its first start. */
+  readonly failure?: string | undefined;
 }
 
 /** A progress entry, with what else may change about a job. */
@@ -44,6 +50,8 @@ export interface Notes extends ProgressEntry {
   stalls?: number;
   /** Attempts that failed up to this Unix time no longer count. */
   resetMs?: number;
+  /** Like the header's, for the start that follows the failed attempt at `afterMs`. */
+  failure?: { readonly reason: string; readonly afterMs: number };
 }
 
 /** What a poll or a lookup tells of a job. */
@@ -115,6 +123,7 @@ export function stateOf(entry: Entry | undefined): string {
     if ((state === "dead" ? removeOnFail : removeOnComplete) === true) return "unknown";
   }
   if (state === "cancelled" || state === "expired") return "unknown";
+  if (state === "delayed" && headerOf(entry!.block).waits) return "waiting-children";
   if (state === "waiting" && isPrioritized(entry!)) return "prioritized";
   return state === "dead" ? "failed" : state === "retrying" ? "delayed" : state;
 }
@@ -151,6 +160,27 @@ function failureOf({ attempt, at_ms, text }: NonNullable<JobEntry["errors"]>[num
   }
 }
 
+/** Unix time of a job's last failed attempt, or 0. */
+export function lastFailedMs({ errors }: Entry): number {
+  return Number(errors?.findLast(({ lapsed }) => !lapsed)?.at_ms ?? 0);
+}
+
+/** Whether a job that has been removed had failed, with no attempt to follow. */
+export function hasFailedLast({ errors, block }: Entry): boolean {
+  const last = errors?.at(-1);
+  if (last === undefined || last.lapsed) return false;
+  const { attempt, stack } = failureOf(last);
+  return attempt >= (headerOf(block).opts.attempts ?? 0) || stack.startsWith("UnrecoverableError");
+}
+
+/** The reason with which BullMQ fails a parent instead of running it. */
+export function parentFailure(entry: Entry, header: Header): string | undefined {
+  const [{ failure }, failedMs] = [notesOf(entry.progress), lastFailedMs(entry)];
+  if (failure?.afterMs === failedMs) return failure.reason;
+  if (failedMs > 0) return undefined;
+  return header.waits ? "the job was promoted before its children finished" : header.failure;
+}
+
 export const STALLED = "job stalled more than allowable limit";
 
 export function notesOf(progress: Uint8Array | undefined): Notes {
@@ -160,18 +190,24 @@ export function notesOf(progress: Uint8Array | undefined): Notes {
 /** The delay of a job that waits: as it was asked for if that is known, or else what is left. */
 function delayOf(
   { state, due_ms }: Entry,
-  { opts }: Header,
+  { opts, waits }: Header,
   last?: { atMs: number; delayMs: number },
 ): number {
+  if (waits) return opts.delay ?? 0;
   const isBackoff = last !== undefined && Math.abs(Number(due_ms) - last.atMs - last.delayMs) < 100;
   const asked = state === "delayed" ? opts.delay : isBackoff ? last.delayMs : undefined;
   return asked ?? Math.max(0, Number(due_ms) - Date.now());
 }
 
 /** The data in a job's step entry, or else as it was added. */
-function storedData({ steps, payload = new Uint8Array(0) }: Entry): string {
+function storedData({ steps, payload = new Uint8Array(0) }: Entry, header: Header): string {
   const changed = steps?.find((step) => fromUtf8(step.subarray(0, DATA_HEAD.length)) === DATA_HEAD);
-  return fromUtf8(changed?.subarray(DATA_HEAD.length) ?? payload);
+  const text = fromUtf8(changed?.subarray(DATA_HEAD.length) ?? payload);
+  return header.waits === undefined ? text : text.split("\n", 1)[0]!;
+}
+
+export function parentKeyOf({ parent }: JobOpts): string | undefined {
+  return parent ? `${parent.queue}:${parent.id}` : undefined;
 }
 
 /** A job for BullMQ. */
@@ -193,7 +229,7 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   return {
     id: idOf(entry, header),
     name,
-    data: typeof data === "string" ? data : storedData(entry),
+    data: typeof data === "string" ? data : storedData(entry, header),
     opts,
     timestamp,
     delay: state === "delayed" || state === "retrying" ? delayOf(entry, header, last) : 0,
@@ -209,5 +245,12 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
     finishedOn: Number(finished_ms) || undefined,
     repeatJobKey: scheduler,
     deduplicationId: opts.deduplication?.id,
+    parentKey: parentKeyOf(opts),
+    parent: opts.parent &&
+      {
+        id: opts.parent.id,
+        queueKey: opts.parent.queue,
+        ...opts.failParentOnFailure && { fpof: true },
+      },
   };
 }

@@ -3,6 +3,7 @@
 import { JOB_LIMITS, type JobEntry, type JobListMessage } from "@felix/wire";
 import { retryDead } from "../../jobs/retry_dead.ts";
 import { discard } from "./adds.ts";
+import { NEVER_MS } from "./flow_format.ts";
 import { headerOf, idOf, jsonOf } from "./job_format.ts";
 import { rangeOfPriority, rangeOfState } from "./priorities.ts";
 import type { Finished } from "./removals.ts";
@@ -12,8 +13,14 @@ const FINISHED: Readonly<Record<string, Finished>> = { completed: "completed", f
 const UNFINISHED = ["wait", "waiting", "active"];
 const WAITING = ["wait", "waiting", "prioritized"];
 const DELAYED: Which = { state: "delayed", with_retrying: true };
+const TIMERS: Which = { state: "delayed" };
+const PARENTS = "waiting-children";
 
 type Which = Pick<JobListMessage, "state" | "parked" | "with_retrying" | "priorities">;
+
+function isParent({ due_ms = 0n }: JobEntry): boolean {
+  return due_ms >= NEVER_MS;
+}
 
 export class Lists {
   readonly #queue: SharedQueue;
@@ -33,19 +40,22 @@ export class Lists {
     );
     const prioritized = by_priority?.[0] ?? 0n;
     const plain = Math.max(0, Number(waiting - prioritized));
+    const hasTimers = delayed > 0 && (types.includes("delayed") || types.includes(PARENTS));
+    const parents = hasTimers ? await this.#countParents(Number(delayed)) : 0;
     const counts = {
       wait: plain,
       waiting: plain,
       prioritized,
       active,
-      delayed: delayed + retrying + parked,
+      delayed: Number(delayed + retrying + parked) - parents,
+      [PARENTS]: parents,
       failed: dead,
     };
     return await Promise.all(types.map(async (type) => {
       if (type === "delayed" && beforeMs !== undefined) {
         let count = 0;
         for await (const { due_ms } of this.#each(DELAYED)) {
-          if (due_ms! >= beforeMs) break;
+          if (due_ms! >= Math.min(beforeMs, NEVER_MS)) break;
           count++;
         }
         return count;
@@ -80,8 +90,8 @@ export class Lists {
     const max = end === -1 ? Infinity : Math.max(0, (end < 0 ? count + end : end) - skip + 1);
     const entries = Object.hasOwn(FINISHED, type)
       ? await this.#entriesAt(await this.finished(FINISHED[type]!, isAscending, skip, max))
-      : type === "delayed"
-      ? await this.list(DELAYED, isAscending, skip, max)
+      : type === "delayed" || type === PARENTS
+      ? await this.#timed(type, isAscending, skip, max)
       : type === "active"
       ? (await this.#active(isAscending)).slice(skip, skip + max)
       : WAITING.includes(type)
@@ -116,7 +126,16 @@ export class Lists {
 
   /** The jobs that wait for a time, by that time. */
   delayed(): Promise<JobEntry[]> {
-    return this.list(DELAYED);
+    return this.#timed("delayed", true, 0, Infinity);
+  }
+
+  /** The jobs that wait for children, newest first. */
+  async *parents(): AsyncGenerator<JobEntry> {
+    if (await this.#countParents(1) === 0) return;
+    for await (const entry of this.#each(TIMERS, false)) {
+      if (!isParent(entry)) return;
+      yield entry;
+    }
   }
 
   /** Jobs without their payloads. */
@@ -133,8 +152,8 @@ export class Lists {
     await retryDead(await this.#queue.link(), 0, dead, this.#queue.call);
   }
 
-  /** Removes up to `max` jobs from before `timestamp`; resolves to their ids. */
-  async clean(type: string, timestamp: number, max: number): Promise<string[]> {
+  /** Removes up to `max` jobs from before `timestamp`; resolves to them. */
+  async clean(type: string, timestamp: number, max: number): Promise<JobEntry[]> {
     const { removals } = this.#queue;
     if (Object.hasOwn(FINISHED, type)) {
       await removals.flush();
@@ -142,20 +161,26 @@ export class Lists {
       const entries = await this.#entriesAt(offsets);
       // Unlike a rule, this ends the `ttl` of a job's deduplication.
       await this.cancel(entries.filter(({ block }) => headerOf(block).until! > Date.now()));
-      return entries.map((entry) => idOf(entry));
+      return entries;
     }
     const which = type === "delayed" ? DELAYED : WAITING.includes(type) && this.#waiting(type);
     const old: JobEntry[] = [];
     for await (const entry of which ? this.#each(which) : []) {
+      if (isParent(entry)) break;
       const { processedOn, timestamp: addedMs } = jsonOf(entry);
       const sinceMs = type === "prioritized" ? addedMs : processedOn ?? addedMs;
       if (sinceMs <= timestamp && old.push(entry) >= max) break;
     }
     const gone = await mapBounded(old, (entry) => discard(this.#queue, entry));
-    return old.filter((_, at) => gone[at]).map((entry) => idOf(entry));
+    return old.filter((_, at) => gone[at]);
   }
 
   async drain(delayed: boolean): Promise<void> {
+    if (delayed && await this.#countParents(1) > 0) {
+      // The broker's drain would also take the parents.
+      await this.cancel((await this.delayed()).filter(({ block }) => !headerOf(block).scheduler));
+      return await this.drain(false);
+    }
     const { ask } = this.#queue;
     const { active, retrying, has_options } = await ask("deno.queue_describe", {});
     if (!has_options && !delayed && active + retrying > 0) {
@@ -173,6 +198,30 @@ export class Lists {
   async cancel(entries: readonly JobEntry[], force = false): Promise<void> {
     const { ask } = this.#queue;
     await mapBounded(entries, (entry) => ask("deno.job_cancel", { ...referenceOf(entry), force }));
+  }
+
+  /** Parents are the last of the `timers`, so a binary search counts them. */
+  async #countParents(timers: number): Promise<number> {
+    let [low, high] = [0, timers];
+    for (let skip = 0; low < high; skip = Math.floor((low + high) / 2)) {
+      if ((await this.list(TIMERS, false, skip, 1)).some(isParent)) low = skip + 1;
+      else high = skip;
+    }
+    return low;
+  }
+
+  /** The broker has one list of the delayed jobs and, after them, the parents. */
+  async #timed(type: string, isAscending: boolean, skip: number, max: number): Promise<JobEntry[]> {
+    const areParents = type === PARENTS;
+    const [before = 0] = areParents === isAscending
+      ? await this.counts([areParents ? "delayed" : PARENTS])
+      : [];
+    const found: JobEntry[] = [];
+    for await (const entry of this.#each(DELAYED, isAscending, before + skip, max)) {
+      if (isParent(entry) === areParents) found.push(entry);
+      else if (areParents !== isAscending) break;
+    }
+    return found;
   }
 
   #waiting(type: string): Which {

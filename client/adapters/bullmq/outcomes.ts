@@ -17,6 +17,7 @@ import {
   unsupported,
 } from "./bullmq_types.ts";
 import type { Claims, NextJob } from "./claims.ts";
+import type { Flows } from "./flows.ts";
 import type { JobChanges } from "./job_changes.ts";
 import { failureText, stateOf } from "./job_format.ts";
 import type { Finished } from "./removals.ts";
@@ -39,6 +40,7 @@ export class Outcomes {
     readonly queue: SharedQueue,
     readonly claims: Claims,
     readonly changes: JobChanges,
+    readonly flows: Flows,
     readonly failed: (error: unknown) => void,
   ) {}
 
@@ -54,6 +56,7 @@ export class Outcomes {
         core.hooks.warn(`the result of job ${call.id} is not stored: ${outcome.resultError}`);
       }
       await this.#finished(held, "completed", rule);
+      if (held.header.opts.parent) await this.#report(held, JSON.stringify(value));
     });
   }
 
@@ -68,7 +71,12 @@ export class Outcomes {
       const detail = failureText(held.attemptsMade + 1, fields, delayMs);
       const failure = { reason: String(fields.failedReason ?? "") || "failed", detail };
       await this.#persist(() => held.claim.fail(delayMs, failure));
-      if ("rule" in next) await this.#finished(held, "dead", next.rule);
+      if (!("rule" in next)) return;
+      await this.#finished(held, "dead", next.rule);
+      if (!held.header.opts.parent) return;
+      // A parent does not wait for a failed child that a rule has removed.
+      await this.queue.removals.flush();
+      await this.#report(held);
     });
   }
 
@@ -111,6 +119,8 @@ export class Outcomes {
     else this.queue.held.set(id, all.filter((each) => each !== held));
     // A progress report that the handler did not await still comes before the outcome.
     const sent = this.changes.pending(id)?.then(() => send(held)) ?? send(held);
+    // The next job may be this one's parent.
+    if (held.header.opts.parent) await sent.catch(() => {});
     held.ended();
     const next = fetchNext ? this.claims.next(token).catch(() => undefined) : undefined;
     try {
@@ -145,6 +155,11 @@ export class Outcomes {
     // Its id may be added again as soon as another process sees the job finish, and only the job's
     // own `true` shows there without the removal.
     if (isRemoved && rule !== true && claim.record.job_id !== undefined) await removals.flush();
+  }
+
+  /** The job has its outcome whether or not its parent hears of it now. */
+  async #report({ claim, header }: Held, value?: string): Promise<void> {
+    await this.#persist(() => this.flows.report(claim.record, header, value)).catch(this.failed);
   }
 
   async #persist(send: () => Promise<unknown>): Promise<void> {

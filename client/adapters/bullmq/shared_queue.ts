@@ -13,6 +13,7 @@ import type { QueueOptions } from "../../jobs/queue_types.ts";
 import { unsupported } from "./bullmq_types.ts";
 import type { ClientSource } from "./client_source.ts";
 import { DEDUPLICATED, felixId, headerOf, notesOf, stateOf, streamName } from "./job_format.ts";
+import type { Header } from "./job_format.ts";
 import { Removals } from "./removals.ts";
 
 export interface SharedOptions {
@@ -29,6 +30,7 @@ export type Reference = { readonly id: string } | { readonly offset: bigint; ori
 export interface Held {
   readonly id: string;
   readonly claim: FelixClaim;
+  readonly header: Header;
   readonly attemptsMade: number;
   /** The token under which BullMQ got the job. */
   token: string;

@@ -106,7 +106,9 @@ Deno.test({
     const seeds = Array.from({ length }, (_, at) => first + at);
     const streams = [...seeds.map((seed) => `seed-${seed}`), "mutant-1", "mutant-2"]
       .flatMap((name) => [name, `${name}-scheduled`])
-      .concat(seeds.flatMap((seed) => Object.keys(SCENES).map((name) => `${name}-${seed}`))).map((
+      .concat(seeds.flatMap((seed) => Object.keys(SCENES).map((name) => `${name}-${seed}`)))
+      .flatMap((name) => name.includes("Flows") ? [name, `${name}-other`] : name)
+      .map((
         name,
       ) => ({ name, durable: true }));
     const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };

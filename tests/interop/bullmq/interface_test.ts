@@ -10,7 +10,8 @@ import { DECLARATIONS, type Untyped } from "./library.ts";
 
 /** By the feature that their error names. */
 const REFUSED = {
-  flows: "forQueue parseNodeKey addFlow moveToWaitingChildren removeChildDependency",
+  moveToWaitingChildren: "moveToWaitingChildren",
+  removeChildDependency: "removeChildDependency",
   changePriority: "changePriority",
   "custom events": "publishEvent",
   "deduplication key": "removeDeduplicationKey deleteDeduplicationKey",
@@ -18,9 +19,7 @@ const REFUSED = {
 
 /** By the reason for which they change nothing. A method stands for all of its parameters. */
 const UNREAD = {
-  "no job has children": `addJob.parentKeyOpts remove.removeChildren removeUnprocessedChildren
-    getDependencyCounts getDependencies getProcessedChildrenValues getIgnoredChildrenFailures
-    paginate`,
+  "it serves what is refused": "addJob.parentKeyOpts getIgnoredChildrenFailures paginate.opts",
   "the call does all batches": "retryFinishedJobs.count promoteJobs.count obliterate.opts.count",
   "the broker advances schedules": `updateJobSchedulerNextMillis addJobScheduler.nextMillis
     addJobScheduler.producerId`,

@@ -3,6 +3,7 @@
 
 import type { Random } from "../../simulation/random.ts";
 import { poll, sleep } from "../../support/poll.ts";
+import { FLOW_SCENES } from "./flow_scenes.ts";
 import { bullmq, type Untyped } from "./library.ts";
 
 const HOUR_MS = 3_600_000;
@@ -11,7 +12,7 @@ const SHORT_LOCKS = { lockDuration: 1500, stalledInterval: 300 };
 /** One queue on Redis or on Felix. Each worker has a backend of its own, as in another process. */
 export class Stage implements AsyncDisposable {
   readonly queue: Untyped;
-  readonly #workers: Untyped[] = [];
+  readonly #owners: Untyped[] = [];
 
   constructor(readonly name: string, readonly connection: object, readonly backend: () => unknown) {
     this.queue = new bullmq.Queue(name, { connection }, backend());
@@ -20,12 +21,32 @@ export class Stage implements AsyncDisposable {
   worker(handler: ((job: Untyped) => unknown) | null, opts: object = {}): Untyped {
     const all = { connection: this.connection, ...opts };
     const worker = new bullmq.Worker(this.name, handler, all, this.backend());
-    this.#workers.push(worker.on("error", () => {}));
+    this.#owners.push(worker.on("error", () => {}));
     return worker;
   }
 
+  /** A second queue, which the caller closes. */
+  other(): Stage {
+    return new Stage(`${this.name}-other`, this.connection, this.backend);
+  }
+
+  producer(): Untyped {
+    this.#owners.push(new bullmq.FlowProducer({ connection: this.connection }, this.backend()));
+    return this.#owners.at(-1);
+  }
+
+  async events(): Promise<Untyped> {
+    const [{ name, connection }, backend] = [this, this.backend()];
+    // Redis would miss the events before its first read.
+    const from = backend === bullmq.createRedisBackend && { lastEventId: "0" };
+    const events = new bullmq.QueueEvents(name, { connection, ...from }, backend);
+    this.#owners.push(events);
+    await events.waitUntilReady();
+    return events;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([this.queue, ...this.#workers].map((owner) => owner.close(true)));
+    await Promise.all([this.queue, ...this.#owners].map((owner) => owner.close(true)));
   }
 }
 
@@ -122,4 +143,10 @@ async function limiters(stage: Stage, random: Random): Promise<unknown> {
   return [...seen, runs];
 }
 
-export const SCENES = { killedWorkers, failingSchedulers, changedSchedulers, limiters };
+export const SCENES = {
+  killedWorkers,
+  failingSchedulers,
+  changedSchedulers,
+  limiters,
+  ...FLOW_SCENES,
+};

@@ -1,0 +1,142 @@
+// Generated flows over two queues. Rule: after each call, every job of the flows is observed, so a
+// parent that starts too early or too late shows at once.
+
+import type { Random } from "../../simulation/random.ts";
+import { poll, sleep } from "../../support/poll.ts";
+import { bullmq, type Untyped } from "./library.ts";
+import type { Stage } from "./scenes.ts";
+
+const HOUR_MS = 3_600_000;
+const STATES = ["waiting-children", "waiting", "prioritized", "delayed", "completed", "failed"];
+
+/** A tree whose ids start with `id`. Each job's name is its id. */
+function treeOf(random: Random, queues: string[], id: string, opts: () => object): Untyped {
+  const length = [2 + random.below(2), random.below(3), 0][id.length - 1]!;
+  const children = Array.from({ length }, (_, at) => treeOf(random, queues, id + at, opts));
+  const own = { jobId: id, ...opts() };
+  return { name: id, queueName: random.pick(queues), data: { id }, opts: own, children };
+}
+
+function jobsIn({ job, children = [] }: Untyped): Untyped[] {
+  return [job, ...children.flatMap(jobsIn)];
+}
+
+async function observed(added: Untyped, queue: Untyped): Promise<unknown> {
+  const job = await queue.getJob(added.id);
+  if (!job) return `${added.id} is gone`;
+  const { processed, unprocessed, failed } = await job.getDependencies();
+  return JSON.stringify([
+    ...[job.id, await job.getState(), job.data, job.parent?.id, job.parentKey, job.attemptsMade],
+    ...[Object.entries(processed).sort(), unprocessed.sort(), failed.sort()],
+    await job.getDependenciesCount(),
+  ]);
+}
+
+async function steppedFlows(stage: Stage, random: Random): Promise<unknown> {
+  await using other = stage.other();
+  const [stages, names, producer] = [[stage, other], [stage.name, other.name], stage.producer()];
+  const workers = stages.map((each) => each.worker(null));
+  const opts = () => ({
+    failParentOnFailure: random.chance(0.4),
+    removeOnComplete: random.chance(0.3),
+    removeOnFail: random.chance(0.2),
+    ...random.pick([{}, {}, {}, { delay: HOUR_MS }, { priority: 5 }, { attempts: 2 }]),
+  });
+  const trees = ["a", "b", "c"].map((id) => treeOf(random, names, id, opts));
+  const added = [await producer.add(trees[0]), ...await producer.addBulk(trees.slice(1))];
+  await producer.add(trees[1]);
+  const [jobs, seen] = [added.flatMap(jobsIn), [] as unknown[]];
+  const queueOf = (job: Untyped) => stages[names.indexOf(job.queueName)]!.queue;
+  const work = async () => {
+    const [worker, taken] = [random.pick(workers), [] as Untyped[]];
+    for (let job; (job = await worker.getNextJob("token", { block: false }));) taken.push(job);
+    // Differences 2 and 13: the order among retried jobs and parents.
+    for (const job of taken.sort((one, other) => one.id.localeCompare(other.id))) {
+      seen.push([job.id, !!job.deferredFailure, await job.getChildrenValues()]);
+      try {
+        if (job.deferredFailure) throw new bullmq.UnrecoverableError("a child failed");
+        if (random.chance(0.3)) throw new Error("503");
+        await job.moveToCompleted(random.pick([job.id, { n: 1 }, null]), "token", false);
+      } catch (error) {
+        seen.push(String(error));
+        await job.moveToFailed(error, "token", false);
+      }
+      // A read makes the worker's process apply its rules for removal.
+      await bullmq.Job.fromId(worker, job.id);
+    }
+  };
+  const calls: ((job: Untyped) => Promise<unknown>)[] = [
+    ...[work, work, work, work],
+    (job) => job.remove({ removeChildren: random.chance(0.5) }),
+    (job) => job.promote(),
+    (job) => job.updateData({ text: "two\nlines" }),
+    async (job) => {
+      for (const each of await queueOf(job).getFailed()) await each.retry();
+    },
+    async (job) => {
+      for (const each of await queueOf(job).getDelayed()) await each.promote();
+    },
+    async (job) => (await queueOf(job).clean(-1000, 0, "failed")).sort(),
+  ];
+  for (let step = 0; step < 20; step++) {
+    const [at, job] = [random.below(calls.length), random.pick(jobs)];
+    seen.push(`call ${at} on ${job.id}: ${await calls[at]!(job).catch(String)}`);
+    seen.push(...await Promise.all(jobs.map((job) => observed(job, queueOf(job)))));
+    for (const { queue } of stages) {
+      const parents = (await queue.getWaitingChildren()).map(({ id }: Untyped) => id);
+      seen.push(JSON.stringify([await queue.getJobCounts(...STATES), parents.sort()]));
+    }
+  }
+  return seen;
+}
+
+/** Workers in several processes, of which the first is killed. A parent uses one start of a rate. */
+async function runningFlows(stage: Stage, random: Random): Promise<unknown> {
+  await using other = stage.other();
+  const opts = () => ({ jobId: undefined, removeOnComplete: random.chance(0.5) });
+  const children = ["a", "b", "c"].map((id) => treeOf(random, [other.name], id, opts));
+  const [runs, locks] = [[] as string[], { lockDuration: 3000, stalledInterval: 300 }];
+  const run = async (job: Untyped) => {
+    runs.push(job.name);
+    return `${job.name}(${Object.values(await job.getChildrenValues()).sort()})`;
+  };
+  const [events, listener] = [[] as string[], await stage.events()];
+  for (const name of ["added", "waiting-children", "delayed", "waiting", "removed", "completed"]) {
+    listener.on(name, ({ prev, returnvalue }: Untyped) => {
+      events.push(`${name} ${prev} ${returnvalue}`);
+    });
+  }
+  stage.worker(run, { limiter: { max: 1, duration: HOUR_MS } });
+  await stage.producer().add({ name: "root", queueName: stage.name, children });
+  const killed = other.worker((job) => new Promise(() => runs.push(job.name)), locks);
+  await poll(() => runs.length > 0);
+  await killed.close(true);
+  for (const concurrency of [1, 3, 5]) other.worker(run, { ...locks, concurrency });
+  await poll(() => events.at(-1)?.startsWith("completed"), { deadlineMs: 30_000 });
+  return [runs.sort(), events];
+}
+
+/** A parent overtakes a backlog, and is no delayed job to the calls for many jobs. */
+async function drainedFlows(stage: Stage, random: Random): Promise<unknown> {
+  await using other = stage.other();
+  const [{ queue }, producer, runs] = [stage, stage.producer(), [] as string[]];
+  const add = (name: string, queueName: string, opts = {}) =>
+    producer.add({ name, queueName: stage.name, children: [{ name: "child", queueName, opts }] });
+  await add("drained", stage.name, { delay: random.pick([0, HOUR_MS]) });
+  const { job: { id } } = await add("spared", other.name, { delay: random.pick([0, HOUR_MS]) });
+  await queue.drain(true);
+  await queue.promoteJobs();
+  await queue.clean(0, 0, "delayed");
+  const tree = jobsIn(await producer.getFlow({ id, queueName: stage.name }));
+  const seen = [await queue.getJobCounts(...STATES), tree.map(({ name }) => name)];
+  await add("urgent", stage.name);
+  await queue.addBulk(["first", "second"].map((name) => ({ name, data: {} })));
+  stage.worker((job) => runs.push(job.name), { stalledInterval: 300 });
+  await poll(() => runs.length >= 4);
+  await other.queue.drain(true);
+  await poll(() => runs.length >= 5, { deadlineMs: 30_000 });
+  await sleep(500);
+  return [seen, runs];
+}
+
+export const FLOW_SCENES = { steppedFlows, runningFlows, drainedFlows };

@@ -1,0 +1,157 @@
+// Flows where Redis is no oracle: refused calls, a process that dies between two writes, and a
+// broker that restarts.
+
+import { bullmqBackend } from "@felix/client/bullmq";
+import { ClosedError, UnsupportedError } from "@felix/client/errors";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { connectTo } from "../../support/dev_client.ts";
+import { freePortRange } from "../../support/free_ports.ts";
+import { poll } from "../../support/poll.ts";
+import { DevBroker } from "../../support/servers.ts";
+import type { Untyped } from "./library.ts";
+import { Stage } from "./scenes.ts";
+
+const QUEUES = ["refused", "producer", "worker", "many", "reused", "promoted", "restart"];
+const CHECKS = { stalledInterval: 200 };
+
+// BullMQ leaves short timers running.
+Deno.test.sanitizer({ ops: false, resources: false });
+
+function node({ name: queueName }: Stage, name: string, children: object[] = [], opts = {}) {
+  return { name, queueName, children, opts };
+}
+
+Deno.test("BullMQ's flows on Felix", async (test) => {
+  const streams = QUEUES.flatMap((name) => [name, `${name}-other`])
+    .map((name) => ({ name, durable: true }));
+  const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+  const port = await freePortRange(1);
+  await using broker = await DevBroker.start({ durable: true, catalog, port });
+  await using client = await connectTo(broker);
+  const runs: string[] = [];
+  const run = async (job: Untyped) => {
+    const result = `${job.name}(${Object.values(await job.getChildrenValues()).sort()})`;
+    runs.push(result);
+    return result;
+  };
+  const ran = (count: number) => poll(() => runs.length >= count, { deadlineMs: 30_000 });
+  const step = (what: string, name: string, play: (one: Stage, two: Stage) => Promise<void>) =>
+    test.step(what, async () => {
+      await using one = new Stage(name, {}, () => bullmqBackend(client, { timeoutMs: 30_000 }));
+      await using two = one.other();
+      runs.length = 0;
+      await play(one, two);
+    });
+  /** Calls `act` in a process that gets no further than its first `adds` writes of jobs. */
+  const dying = async (name: string, adds: number, act: (stage: Stage) => Promise<unknown>) => {
+    await using own = await connectTo(broker);
+    const { jobs } = await (own.queue(name) as Untyped).link();
+    const add = jobs.add.bind(jobs);
+    const death = new ClosedError({ message: "died", operation: "queue.add" });
+    jobs.add = (...all: unknown[]) => adds-- > 0 ? add(...all) : Promise.reject(death);
+    await using stage = new Stage(name, {}, () => bullmqBackend(own));
+    await act(stage);
+  };
+
+  await step("what is not built is refused before any effect", "refused", async (one, two) => {
+    const producer = one.producer();
+    const flow = (opts = {}, own = {}) => node(one, "root", [node(two, "leaf", [], opts)], own);
+    const { job } = await producer.add(flow({ jobId: "leaf" }, { jobId: "root" }));
+    const parent = { id: job.id, queue: job.queueQualifiedName };
+    const bulk = (last: object) => () => producer.addBulk([flow(), last]);
+    const calls = {
+      continueParentOnFailure: bulk(flow({ continueParentOnFailure: true })),
+      ignoreDependencyOnFailure: bulk(flow({ ignoreDependencyOnFailure: true })),
+      removeDependencyOnFailure: bulk(flow({ removeDependencyOnFailure: true })),
+      lifo: bulk(flow({ lifo: true })),
+      deduplication: bulk(node(one, "alone", [], { deduplication: { id: "same" } })),
+      "jobId leaf": bulk(flow({ jobId: "leaf" })),
+      "jobId root": bulk(flow({}, { jobId: "root" })),
+      "7 MB": bulk({ ...flow(), data: "x".repeat(7_000_000) }),
+      "option parent": bulk(flow({}, { parent })),
+      parent: () => two.queue.add("late", {}, { parent }),
+      removeUnprocessedChildren: () => job.removeUnprocessedChildren(),
+      "queue.getDependencies": () => one.queue.getDependencies(job.id, "pending", 0, -1),
+      updateProgress: () => job.updateProgress(1),
+    };
+    for (const [name, call] of Object.entries(calls)) {
+      await assertRejects(call, UnsupportedError, name);
+    }
+    assertEquals([await one.queue.count(), await two.queue.count()], [1, 1]);
+    await one.queue.obliterate();
+    assertEquals(await one.queue.count(), 0);
+  });
+
+  await step("workers add what a dead producer left out", "producer", async (one, two) => {
+    const leaf = (stage: Stage, name: string) => node(stage, name, [], { removeOnComplete: true });
+    const flow = node(one, "root", [node(two, "mid", [leaf(two, "a"), leaf(one, "b")])]);
+    for (const stage of [one, one, two]) stage.worker(run, CHECKS);
+    for (const adds of [0, 1, 2, 3]) {
+      await dying(one.name, adds, (stage) => {
+        return assertRejects(() => stage.producer().addBulk([flow, leaf(two, "c")]), Error, "died");
+      });
+      if (adds === 0) continue;
+      await ran(5);
+      const expected = ["a()", "b()", "c()", "mid(a(),b())", "root(mid(a(),b()))"];
+      assertEquals(runs.splice(0).sort(), expected);
+    }
+  });
+
+  await step("a parent gets the outcomes of a dead worker", "worker", async (one, two) => {
+    const opts = { removeOnComplete: true, removeOnFail: true, failParentOnFailure: true };
+    const [, { job, children }] = await one.producer()
+      .addBulk(["good", "bad"].map((name) => node(one, name, [node(two, name, [], opts)])));
+    await dying(two.name, 0, async (stage) => {
+      const worker = stage.worker(null);
+      await (await worker.getNextJob("token")).moveToCompleted(7, "token", false);
+      await (await worker.getNextJob("token")).moveToFailed(new Error("503"), "token", false);
+    });
+    assertEquals(await one.queue.getWaitingChildrenCount(), 2);
+    one.worker(run, CHECKS);
+    await Promise.all([ran(1), poll(() => job.isFailed())]);
+    const reason = `child bull:${two.name}:${children[0].job.id} failed`;
+    assertEquals([runs, (await one.queue.getJob(job.id)).failedReason], [["good(7)"], reason]);
+  });
+
+  await step("simultaneous outcomes are all stored, large ones too", "many", async (one, two) => {
+    const children = Array.from({ length: 1000 }, (_, at) => node(two, `${at}`));
+    const value = ({ name }: Untyped) => name === "999" ? "x".repeat(70_000) : name;
+    for (const concurrency of [5, 10, 20]) two.worker(value, { concurrency });
+    await one.producer().add(node(one, "root", children));
+    one.worker(run, { skipStalledCheck: true });
+    await ran(1);
+    assertEquals(runs, [`root(${children.map(value).sort()})`]);
+  });
+
+  await step("a removed job's outcome does not count for its id", "reused", async (one, two) => {
+    const opts = { jobId: "same", removeOnComplete: true };
+    const flow = (name: string) => node(one, "root", [node(two, name, [], opts)], opts);
+    for (const stage of [one, two]) stage.worker(run, CHECKS);
+    await one.producer().add(flow("old"));
+    await poll(async () => !await one.queue.getJob("same"));
+    await dying(one.name, 1, (stage) => assertRejects(() => stage.producer().add(flow("new"))));
+    await ran(4);
+    assertEquals(runs, ["old()", "root(old())", "new()", "root(new())"]);
+  });
+
+  await step("a parent that is promoted natively fails", "promoted", async (one, two) => {
+    const { job } = await one.producer().add(node(one, "root", [node(two, "leaf")]));
+    await client.queue(one.name).job(job.id).promote();
+    one.worker(run);
+    await poll(() => job.isFailed());
+    assertStringIncludes((await one.queue.getJob(job.id)).failedReason, "promoted");
+    assertEquals(runs, []);
+  });
+
+  await step("a flow continues after the broker restarts", "restart", async (one, two) => {
+    await one.producer().add(node(one, "root", [node(two, "a"), node(two, "b")]));
+    const worker = two.worker(null, { lockDuration: 120_000 });
+    await (await worker.getNextJob("token")).moveToCompleted(1, "token", false);
+    const last = await worker.getNextJob("token");
+    await broker.stop();
+    await Promise.all([last.moveToCompleted(2, "token", false), broker.restart()]);
+    one.worker(run, { skipStalledCheck: true });
+    await ran(1);
+    assertEquals(runs, ["root(1,2)"]);
+  });
+});
