@@ -52,8 +52,8 @@ export function jobContent(
   if (parent && header.flow === undefined) noLateChildren();
   if (lifo) unsupported("lifo", "use priorities");
   // Redis puts a parent whose children have finished before the jobs that wait.
-  const isFirst = header.waits === false && !priority && !shared.priorities && !header.opts.delay;
-  const native = isFirst ? 1 : nativePriority(shared, priority || 0);
+  const isFirst = header.isUrgent || header.waits === false && !priority && !header.opts.delay;
+  const native = isFirst && !shared.priorities ? 1 : nativePriority(shared, priority || 0);
   if (native === undefined) {
     unsupported(`the priority ${priority} here`, `remove ${queue} from the option priorities`);
   }

@@ -107,6 +107,7 @@ export class Backend {
   close(): Promise<void> {
     return this.closing ??= (async () => {
       await this.disconnect();
+      await Promise.all(this.#outcomes.reports);
       await this.#queue.removals.flush();
       await Promise.all([...this.#others.values()].map((other) => other.close()));
       if (--this.#queue.users === 0) await this.#unused();

@@ -14,6 +14,8 @@ import { mapBounded } from "./shared_queue.ts";
 const OPERATION = "queue.add";
 /** Leaves room in a job for the outcomes of its children. */
 const MAX_BYTES = 7_000_000;
+/** A parent with more children than this takes long to write. */
+const MANY = 50;
 const CATCH = "catch the error in the child, and return it as a result";
 /** The options that a job of a flow must not have, and what to do instead. */
 const REFUSED = {
@@ -122,7 +124,9 @@ function jobsOf(nodes: readonly Node[]): [FlowJob | undefined, FlowJob[]] {
   const jobOf = ({ member, job }: Node, unadded?: FlowJob[]): FlowJob => {
     const children = families.get(keyOf(member))
       ?.map(({ member, job }) => ({ ...member, failsParent: job.opts.failParentOnFailure }));
-    const header = { ...plainPlan(job).header, id: member.id, flow, waits: children && true };
+    const siblings = job.opts.parent ? families.get(parentKeyOf(job.opts))!.length : 0;
+    const role = { waits: children && true, isOneOfMany: siblings > MANY || undefined };
+    const header = { ...plainPlan(job).header, id: member.id, flow, ...role };
     const payload = children ? payloadOf(job.data, { children, unadded }) : job.data;
     return { ...member, header, payload };
   };

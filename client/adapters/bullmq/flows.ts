@@ -18,6 +18,8 @@ import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 const VALUE_BYTES = 6_000_000;
 /** A worker rests this many times as long as its check of the parents took. */
 const REST = 10;
+/** The outcomes of many children gather for this long before their parent is written. */
+const GATHER_MS = 100;
 
 /** Changes a parent's family. It is applied again if another process has written first. */
 type Change = (family: Family) => unknown;
@@ -162,11 +164,16 @@ export class Flows {
     return parent !== undefined && await this.#change(parent, header.flow, ({ children }) => {
       const child = children.find((each) => each.id === header.id && keyOf(each) === key);
       if (child !== undefined && child.outcome === undefined) change(child);
-    });
+    }, header.isOneOfMany);
   }
 
   /** Resolves to false, and changes nothing, if the parent no longer waits. */
-  #change(parent: string, flow: string | undefined, change: Change): Promise<boolean> {
+  #change(
+    parent: string,
+    flow: string | undefined,
+    change: Change,
+    gathers = false,
+  ): Promise<boolean> {
     const key = `${flow} ${parent}`;
     const last = this.#batches.get(key);
     if (last?.changes.length) {
@@ -175,6 +182,7 @@ export class Flows {
     }
     const changes = [change];
     const written = Promise.allSettled([last?.written])
+      .then(() => gathers && new Promise((end) => setTimeout(end, GATHER_MS)))
       .then(() => this.#write(parent, flow, changes.splice(0)))
       .finally(() => this.#batches.get(key)?.changes === changes && this.#batches.delete(key));
     this.#batches.set(key, { changes, written });
@@ -205,10 +213,9 @@ export class Flows {
       if (toBytes(payloadOf(data, family), "queue.add").length > VALUE_BYTES) {
         for (const child of open) delete child.value;
       }
-      // Redis skips the delay of a parent whose last child was removed.
-      const hasDelay = failed || open.some(({ outcome }) => outcome === "completed");
-      const delayMs = hasDelay && header.opts.delay! > 0 ? Number(header.opts.delay) : 0;
-      const next = { ...header, waits, failure: failed && failureOf(keyOf(failed)) };
+      const isUrgent = !waits && !failed && !open.some(({ outcome }) => outcome === "completed");
+      const delayMs = !isUrgent && header.opts.delay! > 0 ? Number(header.opts.delay) : 0;
+      const next = { ...header, waits, isUrgent, failure: failed && failureOf(keyOf(failed)) };
       const due = waits ? { at: Number(entry.due_ms) } : { delayMs };
       const options = { id: entry.id!, replace: true, dedupeMs: TAKEN_MS, ...due };
       const link = await queue.link();

@@ -35,6 +35,10 @@ export interface Header {
   readonly flow?: string | undefined;
   /** Only of a parent: whether it waits for children. */
   readonly waits?: boolean | undefined;
+  /** Of a child: its parent has so many that its worker does not wait for the report. */
+  readonly isOneOfMany?: boolean | undefined;
+  /** Of a parent: its last child was removed, so Redis ignores its delay and priority. */
+  readonly isUrgent?: boolean | undefined;
   /** The reason with which a parent fails at its first start. */
   readonly failure?: string | undefined;
 }
@@ -111,7 +115,8 @@ export function idOf(entry: Entry, header: Header = headerOf(entry.block)): stri
 
 /** Whether BullMQ calls a job `prioritized` while it waits. */
 export function isPrioritized({ wide_priority = 0n, block }: Entry): boolean {
-  return wide_priority < 0 || headerOf(block).opts.priority! > 0;
+  const { opts, isUrgent } = headerOf(block);
+  return wide_priority < 0 || opts.priority! > 0 && !isUrgent;
 }
 
 /** BullMQ's state of a job; `unknown` if it was removed. */

@@ -25,6 +25,8 @@ import type { Held, SharedQueue } from "./shared_queue.ts";
 
 /** BullMQ's token for a call that ignores the job's lock. */
 const ANY_TOKEN = "0";
+/** Maximum reports that nothing waits for. Each has a result of at most 64 KiB. */
+const MAX_REPORTS = 512;
 
 /** One call of BullMQ that ends a claim. */
 export interface Settling {
@@ -36,6 +38,9 @@ export interface Settling {
 }
 
 export class Outcomes {
+  /** The reports to parents that no call of BullMQ waits for. None rejects. */
+  readonly reports = new Set<Promise<unknown>>();
+
   constructor(
     readonly queue: SharedQueue,
     readonly claims: Claims,
@@ -56,7 +61,13 @@ export class Outcomes {
         core.hooks.warn(`the result of job ${call.id} is not stored: ${outcome.resultError}`);
       }
       await this.#finished(held, "completed", rule);
-      if (held.header.opts.parent) await this.#report(held, JSON.stringify(value));
+      if (!held.header.opts.parent) return;
+      const unstored = outcome.resultError && JSON.stringify(value);
+      const report = this.#report(held, unstored);
+      const mayGoOn = held.header.isOneOfMany && !unstored && this.reports.size < MAX_REPORTS;
+      if (!mayGoOn) return await report;
+      this.reports.add(report);
+      void report.then(() => this.reports.delete(report));
     });
   }
 

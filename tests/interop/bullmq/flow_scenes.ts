@@ -90,7 +90,7 @@ async function steppedFlows(stage: Stage, random: Random): Promise<unknown> {
   return seen;
 }
 
-/** Workers in several processes, of which the first is killed. A parent uses one start of a rate. */
+/** Several workers, of which the first is killed. A parent uses one start of a rate. */
 async function runningFlows(stage: Stage, random: Random): Promise<unknown> {
   await using other = stage.other();
   const opts = () => ({ jobId: undefined, removeOnComplete: random.chance(0.5) });

@@ -10,6 +10,7 @@ import { Random } from "../../simulation/random.ts";
 import { connectTo } from "../../support/dev_client.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
+import { FLOW_SCENES } from "./flow_scenes.ts";
 import { bullmq, ioredis } from "./library.ts";
 import { Difference, Program } from "./program.ts";
 import { SCENES, Stage } from "./scenes.ts";
@@ -54,10 +55,15 @@ async function compare(
 }
 
 /** Plays every scene on both sides at once, with the options of the guide. */
-async function compareScenes(seed: number, port: number, client: FelixClient): Promise<void> {
+async function compareScenes(
+  scenes: typeof SCENES | typeof FLOW_SCENES,
+  seed: number,
+  port: number,
+  client: FelixClient,
+): Promise<void> {
   const play = (backend: () => unknown) =>
     Promise.all(
-      Object.entries(SCENES).map(async ([name, scene]) => {
+      Object.entries(scenes).map(async ([name, scene]) => {
         await using stage = new Stage(`${name}-${seed}`, { host: "127.0.0.1", port }, backend);
         return [name, await scene(stage, new Random(seed)).catch(String)];
       }),
@@ -106,7 +112,11 @@ Deno.test({
     const seeds = Array.from({ length }, (_, at) => first + at);
     const streams = [...seeds.map((seed) => `seed-${seed}`), "mutant-1", "mutant-2"]
       .flatMap((name) => [name, `${name}-scheduled`])
-      .concat(seeds.flatMap((seed) => Object.keys(SCENES).map((name) => `${name}-${seed}`)))
+      .concat(
+        seeds.flatMap((seed) =>
+          Object.keys({ ...SCENES, ...FLOW_SCENES }).map((name) => `${name}-${seed}`)
+        ),
+      )
       .flatMap((name) => name.includes("Flows") ? [name, `${name}-other`] : name)
       .map((
         name,
@@ -117,7 +127,10 @@ Deno.test({
     for (const seed of seeds) {
       const run = () => compare(`seed-${seed}`, seed, redis.port, client);
       await test.step(`BULLMQ_SEED=${seed}`, run);
-      await test.step(`BULLMQ_SEED=${seed}, scenes`, () => compareScenes(seed, redis.port, client));
+      for (const [name, scenes] of Object.entries({ scenes: SCENES, flows: FLOW_SCENES })) {
+        const play = () => compareScenes(scenes, seed, redis.port, client);
+        await test.step(`BULLMQ_SEED=${seed}, ${name}`, play);
+      }
     }
     for (const [at, [fault, text, replacement, seed]] of MUTANTS.entries()) {
       await test.step(`the comparison fails if ${fault}`, async () => {

@@ -3,7 +3,6 @@
 
 import type { Random } from "../../simulation/random.ts";
 import { poll, sleep } from "../../support/poll.ts";
-import { FLOW_SCENES } from "./flow_scenes.ts";
 import { bullmq, type Untyped } from "./library.ts";
 
 const HOUR_MS = 3_600_000;
@@ -143,10 +142,4 @@ async function limiters(stage: Stage, random: Random): Promise<unknown> {
   return [...seen, runs];
 }
 
-export const SCENES = {
-  killedWorkers,
-  failingSchedulers,
-  changedSchedulers,
-  limiters,
-  ...FLOW_SCENES,
-};
+export const SCENES = { killedWorkers, failingSchedulers, changedSchedulers, limiters };
