@@ -309,7 +309,7 @@ if (IN_MEMORY) {
   test("dead jobs that are retried too early stay within the job memory", async (queue) => {
     await queue.configure({ attempts: 1, backoff: { baseMs: 600_000 } });
     await queue.addMany(Array.from({ length: 400 }, () => ({ data: null })));
-    await using _ = queue.work(() => Promise.reject("down"), { concurrency: 10, onError() {} });
+    await using _ = queue.work(() => Promise.reject("down"), { prefetch: 0, onError() {} });
     await poll(async () => (await queue.counts()).dead === 400);
     await queue.configure({ attempts: 2 });
     await queue.retryDead();
