@@ -27,6 +27,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["million-timers", "queue/million_timers.ts"],
   ["five-million-jobs", "queue/five_million_jobs.ts"],
   ["bad-day", "queue/bad_day.ts"],
+  ["idle-queues", "queue/idle_queues.ts"],
   ["cache-memory", "../cluster/cache_memory.ts"],
   ["cache-start", "../cluster/cache_start.ts"],
   ["failover", "../cluster/replication/fail_over.ts"],
