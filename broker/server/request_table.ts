@@ -119,6 +119,7 @@ export const REQUESTS: RequestTable = {
   "deno.queue_events": { ...LIST, waits: true, handle: steps.events },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
+  "deno.queue_throttle": { ...CONSUME, feature: "deno_job_options", handle: jobs.throttle },
   "deno.queue_describe": { ...INSPECT, handle: jobs.describe },
   "deno.queue_list": { ...SURVEY, handle: listQueues },
   "deno.kafka_groups": { ...SURVEY, handle: listKafkaGroups },
@@ -127,6 +128,7 @@ export const REQUESTS: RequestTable = {
   "deno.schedule_set": { ...SCHEDULE, feature: "deno_job_records" },
   "deno.schedule_set_strict": { ...SCHEDULE, feature: "deno_job_terms" },
   "deno.schedule_upsert": { ...SCHEDULE, feature: "deno_job_options" },
+  "deno.schedule_promote": { ...PRODUCE, feature: "deno_job_options", handle: jobs.promoteTick },
   "deno.schedule_delete": { ...PRODUCE, handle: jobs.deleteSchedule },
   "deno.schedule_list": { ...LIST, handle: jobs.listSchedules },
 };

@@ -36,11 +36,13 @@ const ANSWERS = {
   "deno.job_list": ["deno.job_page", "read"],
   "deno.job_wait": ["deno.job_waited", "read"],
   "deno.queue_configure": ["deno.queue_info", "repeatable"],
+  "deno.queue_throttle": ["deno.job_changed", "repeatable"],
   "deno.queue_describe": ["deno.queue_info", "read"],
   "deno.schedule_put": ["deno.job_changed", "repeatable"],
   "deno.schedule_set": ["deno.job_changed", "repeatable"],
   "deno.schedule_set_strict": ["deno.job_changed", "repeatable"],
   "deno.schedule_upsert": ["deno.job_changed", "repeatable"],
+  "deno.schedule_promote": ["deno.job_changed", "repeatable"],
   "deno.schedule_delete": ["deno.job_changed", "repeatable"],
   "deno.schedule_list": ["deno.schedule_page", "read"],
 } as const;

@@ -145,6 +145,8 @@ import type {
   JobWakeMessage,
   QueueEventPageMessage,
   QueueEventsMessage,
+  QueueThrottleMessage,
+  SchedulePromoteMessage,
   ScheduleSetMessage,
   ScheduleSetStrictMessage,
   ScheduleUpsertMessage,
@@ -300,6 +302,8 @@ export type Message =
   | ScheduleSetMessage
   | ScheduleSetStrictMessage
   | ScheduleUpsertMessage
+  | SchedulePromoteMessage
+  | QueueThrottleMessage
   | JobWaitedMessage
   | JobListMessage
   | JobPageMessage

@@ -399,8 +399,8 @@ export interface JobChangedMessage extends WithRequestId {
   readonly found: boolean;
   /** The stored steps of a cancelled job, from which the client finds its child jobs. */
   readonly steps?: readonly Uint8Array[];
-  /** With `cancel_waiting`: a job was cancelled. */
-  readonly cancelled?: boolean;
+  /** The run that `deno.schedule_upsert` has added. */
+  readonly run?: JobReceipt;
 }
 
 /** Asks for one job; answered by `deno.job_page`. */
@@ -513,6 +513,8 @@ export interface QueueInfoMessage extends WithRequestId {
   readonly rate_used?: number;
   /** With `rate_used`: the time until the oldest of those deliveries stops counting. */
   readonly rate_left_ms?: number;
+  /** The time that the hold of `deno.queue_throttle` has left. */
+  readonly throttled_ms?: number;
 }
 
 /** Creates or updates a schedule; answered by `deno.job_changed`. */

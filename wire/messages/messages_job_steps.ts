@@ -272,4 +272,26 @@ export interface ScheduleUpsertMessage extends AboutShard, WithRequestId {
   readonly job: JobContent;
   /** Cancels the jobs that the schedule, if it had `skip_waiting`, was waiting for. */
   readonly cancel_waiting?: boolean;
+  /** Adds a run too: `always`, if the schedule is `new`, or if a job was `cancelled`. */
+  readonly run?: "always" | "new" | "cancelled";
+  /** Required with `run`: a name that only this request has, so that a repeat adds nothing. */
+  readonly producer?: string;
+}
+
+/** Adds the job of a schedule's next tick now, in place of that tick. */
+export interface SchedulePromoteMessage extends AboutShard, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.schedule_promote";
+  /** Name of the schedule. */
+  readonly name: string;
+  /** Unix time of the tick. Nothing happens unless it is the next one. */
+  readonly next_ms: bigint;
+}
+
+/** Holds back, for some time, all polls of a group to which a rate applies. */
+export interface QueueThrottleMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.queue_throttle";
+  /** The time from now. It replaces an earlier one, so 0 ends the hold. */
+  readonly for_ms: number;
 }

@@ -119,7 +119,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("found", BOOL),
     optional("steps", list(BYTES)),
-    optional("cancelled", BOOL),
+    optional("run", JOB_RECEIPT),
   ),
   message(
     "deno.job_get",
@@ -202,6 +202,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("has_options", BOOL),
     optional("rate_used", U32),
     optional("rate_left_ms", U32),
+    optional("throttled_ms", U32),
   ),
   message(
     "deno.schedule_put",

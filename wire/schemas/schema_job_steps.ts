@@ -117,5 +117,13 @@ export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
   ),
   message("deno.schedule_set", ...SCHEDULE),
   message("deno.schedule_set_strict", ...SCHEDULE),
-  message("deno.schedule_upsert", ...SCHEDULE, optional("cancel_waiting", BOOL)),
+  message(
+    "deno.schedule_upsert",
+    ...SCHEDULE,
+    optional("cancel_waiting", BOOL),
+    optional("run", word("always", "new", "cancelled")),
+    optional("producer", TEXT),
+  ),
+  message("deno.schedule_promote", ...SHARD, required("name", TEXT), required("next_ms", U64)),
+  message("deno.queue_throttle", ...GROUP, required("for_ms", U32)),
 ];

@@ -13,7 +13,7 @@ const NOT_ACTIONS = {
   "does not depend on the job's state, and leaves it unchanged": "deno.job_report deno.job_hold",
   "concerns a whole group or a schedule": `group_seek group_delete deno.queue_configure
     deno.schedule_put deno.schedule_set deno.schedule_set_strict deno.schedule_upsert
-    deno.schedule_delete`,
+    deno.schedule_delete deno.schedule_promote deno.queue_throttle`,
 };
 
 Deno.test("B18: every request that acts on a job has a row in the table of actions", () => {

@@ -35,8 +35,13 @@ function costOf(request: Message, { groups, shard }: JournalCall): Cost {
     case "deno.schedule_put":
     case "deno.schedule_set":
     case "deno.schedule_set_strict":
-    case "deno.schedule_upsert":
       return [1, bytesOf(request.job)];
+    case "deno.schedule_upsert":
+      return request.run ? [2, 2 * bytesOf(request.job)] : [1, bytesOf(request.job)];
+    case "deno.schedule_promote": {
+      const schedule = groups.jobs.scheduleNamed(request.name);
+      return schedule ? [1, bytesOf(schedule.body)] : FREE;
+    }
     case "deno.job_save": {
       const bytes = request.steps.map(({ length }) => length);
       return [bytes.length, sum(bytes) + (request.progress?.length ?? 0)];
@@ -59,7 +64,7 @@ function costOf(request: Message, { groups, shard }: JournalCall): Cost {
   }
 }
 
-function bytesOf({ payload, block }: JobContent): number {
+function bytesOf({ payload, block }: Pick<JobContent, "payload" | "block">): number {
   return payload.length + (block?.length ?? 0);
 }
 

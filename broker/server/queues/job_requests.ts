@@ -191,6 +191,11 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
   return await describe(request, call);
 }
 
+export async function throttle(request: wire.QueueThrottleMessage, { groups }: JournalCall): Reply {
+  const hold = () => groups.group(request.group).throttle(request.for_ms);
+  return changed(request, await groups.jobs.change([], hold));
+}
+
 export async function describe(
   { group, priorities, request_id }: Omit<wire.QueueDescribeMessage, "type">,
   { groups, context }: JournalCall,
@@ -220,6 +225,7 @@ export async function describe(
     ...counts && { by_priority: counts.map(BigInt) },
     ...featureRefusal(context, "deno_job_options") === null && { has_options: true },
     ...rate && { rate_used: rate.used, rate_left_ms: rate.leftMs },
+    ...policy.heldMs > 0 && { throttled_ms: policy.heldMs },
   };
 }
 
@@ -252,12 +258,32 @@ export async function putSchedule(
     ...converted({ every_ms, start_ms, end_ms, offset_ms }, Number),
   };
   const { jobs, actions } = call.groups;
-  const stale = "cancel_waiting" in request && request.cancel_waiting
-    ? jobs.unstartedOf(jobs.scheduleNamed(name))
-    : [];
+  const upsert: Partial<wire.ScheduleUpsertMessage> = type === "deno.schedule_upsert"
+    ? request
+    : {};
+  const { cancel_waiting, run, producer = "" } = upsert;
+  if (run) check(nameProblem("a producer", producer));
+  if (run && call.shard.log!.isOverfull) return REFUSAL.overfull;
+  // A repeated request must not cancel its own run.
+  const hasRun = run !== undefined && jobs.knowsProducer(producer);
+  const stale = cancel_waiting && !hasRun ? jobs.unstartedOf(jobs.scheduleNamed(name)) : [];
   const found = await jobs.putSchedule(name, rule, body!, retainedGroup(request));
   const cancelled = stale.length > 0 && await actions.cancelUnstarted(stale);
-  return { ...changed(request, found), ...cancelled && { cancelled } };
+  const isDue = run && { always: true, new: !found, cancelled }[run];
+  if (!isDue && !hasRun) return changed(request, found);
+  const { job: _, ...about } = request;
+  const added = await add(
+    { ...about, type: "deno.job_add", producer, sequence: 0, jobs: [{ ...job, schedule: name }] },
+    call,
+  );
+  if (!("type" in added) || added.type !== "deno.job_added") return added;
+  return { ...changed(request, found), run: added.jobs[0]! };
+}
+
+export async function promoteTick(request: wire.SchedulePromoteMessage, call: JournalCall): Reply {
+  if (call.shard.log!.isOverfull) return REFUSAL.overfull;
+  const { name, next_ms } = request;
+  return changed(request, await call.groups.jobs.promoteTick(name, Number(next_ms)));
 }
 
 export async function deleteSchedule(

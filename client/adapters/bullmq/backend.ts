@@ -294,7 +294,7 @@ export class Backend {
 
   async moveJobFromActiveToWait(id: string, token?: string): Promise<number> {
     await this.#outcomes.park({ id, token, command: "moveJobFromActiveToWait" }, 0);
-    return Math.max(0, this.#queue.limitedUntilMs - Date.now());
+    return await this.getRateLimitTtl(Infinity);
   }
 
   async extendLock(id: string, token: string, durationMs: number): Promise<number> {
@@ -394,8 +394,8 @@ export class Backend {
     return this.#changes.changeDelay(id, delayMs);
   }
 
-  promote(id: string): Promise<void> {
-    return this.#changes.promote(id);
+  async promote(id: string): Promise<void> {
+    if (!await this.#schedulers.promote(id)) await this.#changes.promote(id);
   }
 
   async retryFinishedJob(
@@ -436,6 +436,7 @@ export class Backend {
 
   async promoteJobs(): Promise<0> {
     await mapBounded(await this.#lists.delayed(), (entry) => this.#changes.promoteEntry(entry));
+    await this.#schedulers.promoteAll();
     return 0;
   }
 
@@ -461,6 +462,7 @@ export class Backend {
     await this.#lists.cancel(await this.#lists.delayed());
     for (const state of ["completed", "failed"]) await this.cleanJobsByState(state, Infinity);
     await this.#configure({ paused: false, concurrency: 0, rate_max: 0, rate_per_ms: 0 });
+    await this.#queue.throttle(0);
     return 0;
   }
 
@@ -514,23 +516,21 @@ export class Backend {
     return active >= (settings.concurrency ?? Infinity);
   }
 
-  setRateLimit(durationMs: number): Promise<void> {
-    this.#queue.limitedUntilMs = Date.now() + durationMs;
-    return Promise.resolve();
+  async setRateLimit(durationMs: number): Promise<void> {
+    await this.#queue.throttle(durationMs);
   }
 
   async getRateLimitTtl(maxJobs?: number): Promise<number> {
     const leftMs = this.#queue.limitedUntilMs - Date.now();
     if (leftMs > 0) return leftMs;
     const info = await this.#queue.ask("deno.queue_describe", {});
-    const { settings, rate_used = 0, rate_left_ms = -2 } = info;
+    const { settings, rate_used = 0, rate_left_ms = -2, throttled_ms } = info;
+    if (throttled_ms) return throttled_ms;
     return rate_used < (maxJobs || settings.rate_max || 0) ? 0 : rate_left_ms;
   }
 
-  removeRateLimitKey(): Promise<number> {
-    const wasLimited = this.#queue.limitedUntilMs > Date.now();
-    this.#queue.limitedUntilMs = 0;
-    return Promise.resolve(Number(wasLimited));
+  async removeRateLimitKey(): Promise<number> {
+    return Number(await this.#queue.throttle(0));
   }
 
   #configure(settings: GroupLimits): Promise<unknown> {

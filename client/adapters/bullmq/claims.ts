@@ -8,7 +8,7 @@ import type { PollRate } from "../../groups/polls.ts";
 import type { JobJson, OwnerOpts } from "./bullmq_types.ts";
 import type { JobChanges } from "./job_changes.ts";
 import { felixId, headerOf, jsonOf, parentFailure, STALLED } from "./job_format.ts";
-import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
+import { type Held, recordOf, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** BullMQ asks again at once after an error, so each is reported only after this pause. */
 const PAUSE_MS = 1000;
@@ -185,7 +185,8 @@ export class Claims {
 
   /** Builds BullMQ's job, with what has happened to it before. */
   async #load(claim: FelixClaim, visibilityMs: number): Promise<Claimed> {
-    const { record, record: { job_id: id, block, stored, is_last }, attempts, wasLost } = claim;
+    const [record, { attempts, wasLost }] = [recordOf(claim), claim];
+    const { job_id: id, block, stored, is_last } = record;
     // The job may have killed its last worker, so this attempt has to count before it starts.
     if (wasLost) await claim.extend(visibilityMs, this.#queue.call);
     const hasPast = attempts > 1 || stored || wasLost;

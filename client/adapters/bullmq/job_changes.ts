@@ -10,7 +10,7 @@ import { jobContent, untilFired } from "./adds.ts";
 import { ErrorCode, jobError, unsupported } from "./bullmq_types.ts";
 import { partsOf, payloadOf } from "./flow_format.ts";
 import { headerOf, jsonOf, type Notes, notesOf, stateOf } from "./job_format.ts";
-import { type Held, referenceOf, type SharedQueue } from "./shared_queue.ts";
+import { type Held, recordOf, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 /** A broker of 0.5.0 replaces unconditionally, so a job that is due this soon might run twice. */
 const UNCONDITIONAL_MS = 250;
@@ -150,7 +150,7 @@ export class JobChanges {
 
   /** Changes the progress entry of a claimed job at once. */
   write(held: Pick<Held, "claim" | "notes">, change: Change): Promise<Notes> {
-    return this.#write(held.claim.record, held, change, this.#outlast);
+    return this.#write(recordOf(held.claim), held, change, this.#outlast);
   }
 
   /** Applies `change` to the entry in `seen`, or to a newer one that another process has stored. */

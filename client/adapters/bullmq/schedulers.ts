@@ -13,7 +13,7 @@ import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
 import { jobContent } from "./adds.ts";
 import { type JobOpts, rangeOf, unsupported } from "./bullmq_types.ts";
 import { felixId, headerOf, idOf } from "./job_format.ts";
-import type { SharedQueue } from "./shared_queue.ts";
+import { mapBounded, type SharedQueue } from "./shared_queue.ts";
 
 const OPERATION = "queue.schedule";
 const MAX_INDEX = 2 ** 31;
@@ -79,22 +79,39 @@ export class Schedulers {
       ["name", "data", "opts"].every((field) => fields[field] === before!.fields[field]);
     const { offset_ms: _, ...older } = rule;
     const body = { name: schedule, job, cancel_waiting: before !== undefined && !isKept };
+    // Of several processes that create one scheduler at a time, only the first runs its job.
+    const run = isSame ? !isKept && "cancelled" : startsNow && (before ? "always" : "new");
     const stored = hasOptions
-      ? queue.ask("deno.schedule_upsert", { ...body, rule: { ...rule, skip_waiting: true } })
+      ? queue.ask("deno.schedule_upsert", {
+        ...body,
+        rule: { ...rule, skip_waiting: true },
+        ...run && { run, producer: crypto.randomUUID() },
+      })
       : queue.ask("deno.schedule_set", { ...body, rule: { ...older, skip_overlap: true } });
-    const { found, cancelled } = await stored.catch((error) => {
+    const { found, run: added } = await stored.catch((error) => {
       if (error.code !== "invalid_request") throw error;
       const reason = error.message.replace(/^.*not served: /, "");
       return unsupported(`this schedule (${reason})`, "see the native queues' cron patterns");
     });
-    // Of several processes that create one scheduler at a time, only the first runs its job.
-    if (isSame ? cancelled : startsNow && (!found || before !== undefined)) {
-      const run = [{ job: { ...job, schedule }, to: 0 }];
-      const [placed] = await link.jobs.add(link.scope, run, OPERATION, queue.call);
+    if (added !== undefined) return [idOf(added, header), 0];
+    if (!hasOptions && (run === "always" || run === "new" && !found)) {
+      const jobs = [{ job: { ...job, schedule }, to: 0 }];
+      const [placed] = await link.jobs.add(link.scope, jobs, OPERATION, queue.call);
       return [idOf(placed!.receipt, header), 0];
     }
     const { nextMs = 0 } = await this.get(id) ?? {};
     return [`repeat:${id}:${nextMs}`, Math.max(0, nextMs - Date.now())];
+  }
+
+  /** Runs a scheduler's next job now; resolves to whether `jobId` names such a job. */
+  async promote(jobId: string): Promise<boolean> {
+    const [, id, nextMs] = /^repeat:(.+):(\d{1,15})$/s.exec(jobId) ?? [];
+    return id !== undefined && await this.#promote(await felixId(id), Number(nextMs));
+  }
+
+  async promoteAll(): Promise<void> {
+    const own = (await this.all()).filter(({ entry }) => !headerOf(entry.block).isNative);
+    await mapBounded(own, ({ entry, nextMs }) => this.#promote(entry.name, nextMs));
   }
 
   async remove(id: string): Promise<boolean> {
@@ -134,6 +151,12 @@ export class Schedulers {
   async all(): Promise<Scheduler[]> {
     const entries = await this.#queue.recreating((link) => link.schedules(0, this.#queue.call));
     return entries.map(schedulerOf);
+  }
+
+  async #promote(name: string, nextMs: number): Promise<boolean> {
+    if (!await this.#queue.hasOptions("a job scheduler's next job is not promoted")) return false;
+    const tick = { name, next_ms: BigInt(nextMs) };
+    return (await this.#queue.ask("deno.schedule_promote", tick)).found;
   }
 
   /** Resolves to `null` if the broker is too old to select a range. */

@@ -57,6 +57,11 @@ export async function mapBounded<Item, Result>(
   return results;
 }
 
+/** A claim's record with its origin, which a poll's answer may have only once for all records. */
+export function recordOf({ record, origin }: FelixClaim): FelixClaim["record"] {
+  return origin === undefined ? record : { ...record, origin };
+}
+
 export function referenceOf({ id, offset, origin }: Partial<JobEntry>): Reference {
   return offset === undefined ? { id: id! } : { offset, ...origin && { origin } };
 }
@@ -69,7 +74,7 @@ export class SharedQueue {
   readonly awaited = new Set<string>();
   /** The fields that BullMQ sets to describe itself. */
   readonly meta = new Map<string, string>();
-  /** Unix time until which `rateLimit` has stopped this process's workers. */
+  /** Unix time until which `rateLimit` stops this process's workers, unless the broker does. */
   limitedUntilMs = 0;
   users = 0;
   readonly call: { readonly timeoutMs: number };
@@ -120,6 +125,18 @@ export class SharedQueue {
       (await this.link()).core.hooks.warn(message);
     }
     return this.#hasOptions;
+  }
+
+  /** Stops the workers that have a rate; resolves to whether they were stopped before. */
+  async throttle(durationMs: number): Promise<boolean> {
+    const for_ms = Math.min(Math.max(0, Math.ceil(durationMs)), 2 ** 32 - 1);
+    const wasLimited = this.limitedUntilMs > Date.now();
+    this.limitedUntilMs = Date.now() + for_ms;
+    const difference = for_ms > 0 ? "rateLimit stops only the workers of its process" : undefined;
+    if (!await this.hasOptions(difference)) return wasLimited;
+    const { found } = await this.ask("deno.queue_throttle", { for_ms });
+    this.limitedUntilMs = 0;
+    return found;
   }
 
   /** Sends a frequent request on the stream that carries the queue's acks. */

@@ -292,9 +292,13 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
   "records a consumer's progress with records that are stored already": {
     native: `group_poll group_ack group_nack group_extend group_dead_letter group_redrive group_seek
       deno.job_ack deno.job_promote deno.job_save deno.job_park deno.job_wake deno.job_hold
-      deno.job_time_out deno.job_restart deno.job_rerun deno.job_report deno.job_retry`,
+      deno.job_time_out deno.job_restart deno.job_rerun deno.job_report deno.job_retry
+      deno.queue_throttle`,
     http: "claimJobs extendClaim reportProgress completeJob failJob retryJob retryDeadJobs",
     kafka: "OffsetCommit JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat",
+  },
+  "has no data of its own: it brings a stored schedule's tick forward": {
+    native: "deno.schedule_promote",
   },
   "is administration": {
     native: "group_configure deno.queue_configure deno.restore_open",

@@ -15,7 +15,7 @@ import { bullmq, FOLDER, type Untyped } from "./library.ts";
 /** The last two are the streams of `bull:a b` and `{x}:a b` (spec/jobs.md §11). */
 const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
-  ...["limit", "large", "many", "older", "line", "untaken", "bulk"],
+  ...["limit", "large", "many", "older", "line", "untaken", "bulk", "upsert", "kept", "ids"],
   ...[
     "counted",
     "edited",
@@ -30,7 +30,8 @@ Deno.test.sanitizer({ ops: false, resources: false });
 
 Deno.test("BullMQ on Felix", async (test) => {
   const port = await freePortRange(1);
-  const streams = QUEUES.map((name) => ({ name, durable: true }));
+  // With a `creation`, generated ids have an origin, as in a cluster.
+  const streams = QUEUES.map((name) => ({ name, durable: true, creation: 7 }));
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
   await using broker = await DevBroker.start({ durable: true, catalog, port });
   await using client = await connectTo(broker);
@@ -84,6 +85,12 @@ Deno.test("BullMQ on Felix", async (test) => {
     ]);
     assertEquals(results, ["native 0", "native 1", "native 2", "bull 3", "bull 4", "bull 5"]);
     assertEquals(Object.values(ran).flat().sort(), [0, 1, 2, 3, 4, 5]);
+  });
+
+  await step("a worker knows a job by the id that its add returned", async (open) => {
+    const added = await open.queue("ids").add("job", {});
+    const job = await open.worker("ids", null).getNextJob("token");
+    assertEquals([added.id, job.id], ["0@0~7", "0@0~7"]);
   });
 
   await step("a native job gets its native attempts from a BullMQ worker", async (open) => {
@@ -150,6 +157,25 @@ Deno.test("BullMQ on Felix", async (test) => {
     return [native, bullmqBackend(Promise.resolve({ queue: () => native }))];
   };
 
+  await step("an upsert has one run if its answer is lost, also when repeated", async (open) => {
+    const [native, factory] = await watched("upsert", (answer) => answer);
+    const [queue, link] = [open.queue("upsert"), await native.link()];
+    const { ask } = link;
+    link.ask = async (...request: unknown[]) => {
+      const answer = await ask(...request);
+      if (!request.includes("deno.schedule_upsert")) return answer;
+      assertEquals((await ask(...request)).run, answer.run);
+      throw new Error("crashed");
+    };
+    const crashing = new bullmq.Queue("upsert", { connection: {} }, factory);
+    await using _closes = { [Symbol.asyncDispose]: () => crashing.close() };
+    for (const [n, every] of [600_000, 600_000, 900_000].entries()) {
+      const upsert = () => crashing.upsertJobScheduler("s", { every }, { data: { n } });
+      await assertRejects(upsert, Error, "crashed");
+      assertEquals((await queue.getWaiting()).map(({ data }: Untyped) => data), [{ n }]);
+    }
+  });
+
   await test.step("a call about few schedulers reads only those", async () => {
     let read = 0;
     const [native, factory] = await watched(
@@ -188,6 +214,9 @@ Deno.test("BullMQ on Felix", async (test) => {
     );
     assert(await worker.getNextJob("token"));
     assertEquals([await queue.getGlobalRateLimit(), warnings.length], [opts.limiter, 2]);
+    await queue.promoteJobs();
+    await queue.rateLimit(60_000);
+    assertEquals([await queue.removeRateLimitKey(), warnings.length], [1, 4]);
   });
 
   await test.step("a backend connects again after a failure, and closes its client", async () => {
@@ -328,6 +357,20 @@ Deno.test("BullMQ on Felix", async (test) => {
     await broker.restart();
     assertEquals([await result, runs], ["done", 1]);
     assert(await job.isCompleted());
+  });
+
+  await step("a rateLimit and a promoted tick outlast a restart of the broker", async (open) => {
+    const queue = open.queue("kept");
+    await (await queue.upsertJobScheduler("s", { pattern: "0 3 29 2 *" })).promote();
+    const scheduler = await queue.getJobScheduler("s");
+    await queue.rateLimit(3_600_000);
+    await broker.stop();
+    await broker.restart();
+    const worker = open.worker("kept", null, { limiter: { max: 9, duration: 1 } });
+    assertEquals([await queue.getJobScheduler("s"), await queue.count()], [scheduler, 1]);
+    assertEquals(await worker.getNextJob("token", { block: false }), undefined);
+    await queue.obliterate();
+    assertEquals(await queue.getRateLimitTtl(1), 0);
   });
 
   await test.step("progress and a wait for a job outlast the time limit in an outage", async () => {

@@ -120,7 +120,7 @@ Deno.test({
       .flatMap((name) => name.includes("Flows") ? [name, `${name}-other`] : name)
       .map((
         name,
-      ) => ({ name, durable: true }));
+      ) => ({ name, durable: true, creation: 7 }));
     const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
     await using broker = await DevBroker.start({ durable: true, catalog });
     await using client = await connectTo(broker);

@@ -122,6 +122,42 @@ async function changedSchedulers(stage: Stage, random: Random): Promise<unknown>
   return seen;
 }
 
+async function promotedSchedulers(stage: Stage, random: Random): Promise<unknown> {
+  const [{ queue }, worker, startDate] = [stage, stage.worker(null), Date.now() + HOUR_MS];
+  const repeat = random.pick([{ every: HOUR_MS, startDate }, { pattern: "0 3 29 2 *" }]);
+  const first = await queue.upsertJobScheduler("a:b", { ...repeat, limit: 3 });
+  await first.promote();
+  const seen: unknown[] = [await first.promote().catch(() => "not delayed")];
+  for (let step = 0; step < 4; step++) {
+    await Promise.all([queue.promoteJobs(), queue.promoteJobs()]);
+    seen.push(await queue.getWaitingCount());
+    await (await worker.getNextJob("token", { block: false }))?.moveToCompleted(0, "token", false);
+    if (step > 1) continue;
+    const { next } = await queue.getJobScheduler("a:b");
+    seen.push(next - (repeat.startDate ?? 0));
+  }
+  return seen;
+}
+
+async function manualLimits(stage: Stage, random: Random): Promise<unknown> {
+  const [{ queue }, isGlobal] = [stage, random.chance(0.5)];
+  if (isGlobal) await queue.setGlobalRateLimit(100, 100);
+  const limiter = isGlobal ? undefined : { max: 100, duration: 100 };
+  let runs = 0;
+  stage.worker(() => runs++, { limiter, maximumRateLimitDelay: 200, drainDelay: 60 });
+  const seen: unknown[] = [];
+  for (const end of [() => queue.removeRateLimitKey(), () => queue.rateLimit(300)]) {
+    await stage.worker(null).rateLimit(HOUR_MS);
+    const job = await queue.add("job", {});
+    await sleep(700);
+    seen.push(runs, Math.round(await queue.getRateLimitTtl(1) / HOUR_MS), await end());
+    await until(() => job.isCompleted());
+  }
+  await queue.rateLimit(HOUR_MS);
+  await queue.add("unlimited", {});
+  return [...seen, runs, (await stage.worker(null).getNextJob("token", { block: false }))?.name];
+}
+
 async function limiters(stage: Stage, random: Random): Promise<unknown> {
   const [{ queue }, total, max] = [stage, 12, 3 + random.below(4)];
   const global = random.pick([0, 0, 2, 8]);
@@ -142,4 +178,11 @@ async function limiters(stage: Stage, random: Random): Promise<unknown> {
   return [...seen, runs];
 }
 
-export const SCENES = { killedWorkers, failingSchedulers, changedSchedulers, limiters };
+export const SCENES = {
+  killedWorkers,
+  failingSchedulers,
+  changedSchedulers,
+  promotedSchedulers,
+  manualLimits,
+  limiters,
+};

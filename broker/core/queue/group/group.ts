@@ -473,6 +473,11 @@ export class Group {
     this.#state?.tracker.verify();
   }
 
+  /** See `GroupPolicy.hold`. */
+  throttle(forMs: number): Promise<boolean> {
+    return this.#operate(() => this.policy.hold(forMs).finally(() => this.#waiting.retry()));
+  }
+
   /** Wakes a waiting poll after records were appended. */
   appended(): void {
     this.#waiting.changed();

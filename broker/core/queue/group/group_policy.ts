@@ -16,6 +16,7 @@ const NO_KEY_LIMIT = Number.MAX_SAFE_INTEGER;
  * leaders.
  */
 const CLOCK_MARGIN_MS = 10_000;
+const MAX_HOLD_MS = 2 ** 32 - 1;
 
 /** Decides from its settings how many jobs a group may deliver on one shard. */
 export class GroupPolicy {
@@ -24,6 +25,8 @@ export class GroupPolicy {
   #ownRate: Rate | undefined;
   /** The deliveries that have counted against the group's rate, or against that of a poll. */
   #window: RateWindow | null = null;
+  /** Unix time at which the hold ends; `undefined`: as in the journal. */
+  #heldUntilMs: number | undefined;
   #keyRate: KeyRate | null = null;
   /** A counter that keeps journal keys of per-key rate entries unique within a millisecond. */
   #entries = 0;
@@ -92,8 +95,25 @@ export class GroupPolicy {
     return this.#window?.usage(this.#on.environment.nowMs()) ?? null;
   }
 
-  /** For how long a poll's own rate allows no delivery; 0 if it allows one, or does not apply. */
+  /** The time that the hold has left. */
+  get heldMs(): number {
+    const { journal, environment: { wallMs } } = this.#on;
+    const untilMs = this.#heldUntilMs ?? journal.jobs.rates.get(this.#name)?.until ?? 0;
+    return Math.min(Math.max(0, Math.ceil(untilMs - wallMs())), MAX_HOLD_MS);
+  }
+
+  /** Holds back the polls to which a rate applies; resolves to whether they already were. */
+  async hold(forMs: number): Promise<boolean> {
+    const wasHeld = this.heldMs > 0;
+    if (!wasHeld && forMs === 0) return false;
+    this.#heldUntilMs = this.#on.environment.wallMs() + forMs;
+    if (this.isConfigured) await this.#writeRate();
+    return wasHeld;
+  }
+
+  /** For how long a hold or a poll's own rate allows it no delivery; 0 if neither stops it. */
   throttledMs(polled: Rate | undefined): number {
+    if (this.#isHeld(polled)) return this.heldMs;
     if (polled === undefined || this.#ownRate !== undefined) return 0;
     const [window, nowMs] = [this.#windowFor(polled)!, this.#on.environment.nowMs()];
     return window.allowance(nowMs) > 0 ? 0 : Math.ceil(window.opensMs - nowMs);
@@ -104,7 +124,8 @@ export class GroupPolicy {
     const { nowMs } = this.#on.environment;
     this.#keyRate?.advance(nowMs(), (key) => this.#applied!.tracker.lanes?.reopened(key));
     const allowance = this.#windowFor(polled)?.allowance(nowMs()) ?? Infinity;
-    return this.settings.paused ? 0 : Math.min(allowance, this.#keyRate?.allowance ?? Infinity);
+    if (this.settings.paused || this.#isHeld(polled)) return 0;
+    return Math.min(allowance, this.#keyRate?.allowance ?? Infinity);
   }
 
   /** Counts deliveries against the group's rate, or else the poll's. */
@@ -121,13 +142,25 @@ export class GroupPolicy {
     // The entry is deleted with the group's settings, so a group without any must not get one.
     const [rate, keyRate] = [this.isConfigured ? this.#windowFor(polled) : null, this.#keyRate];
     if (rate === null && keyRate === null) return null;
-    const { journal, environment: { nowMs, wallMs } } = this.#on;
+    const { journal, environment: { wallMs } } = this.#on;
     const deliveries = keyRate?.takeEntry(wallMs());
     const key = `${this.#deliveriesPrefix}${Math.floor(wallMs())}.${this.#entries++}`;
     return Promise.all([
-      rate && journal.write(PREFIX.rate + this.#name, encodeJson(rate.store(nowMs(), wallMs()))),
+      rate && this.#writeRate(),
       deliveries && journal.writeFor(keyRate!.perMs + CLOCK_MARGIN_MS, key, deliveries),
     ]);
+  }
+
+  #isHeld(polled: Rate | undefined): boolean {
+    return (this.#ownRate ?? polled) !== undefined && this.heldMs > 0;
+  }
+
+  #writeRate(): Promise<unknown> {
+    const [{ journal, environment: { nowMs, wallMs } }, { heldMs }] = [this.#on, this];
+    const { at, buckets } = this.#window?.store(nowMs(), wallMs()) ??
+      journal.jobs.rates.get(this.#name) ?? { at: wallMs(), buckets: [] };
+    const stored = { at, buckets, ...heldMs > 0 && { until: wallMs() + heldMs } };
+    return journal.write(PREFIX.rate + this.#name, encodeJson(stored));
   }
 
   /** The window, resized to the rate that applies to a poll; `null` if none does. */

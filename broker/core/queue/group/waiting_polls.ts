@@ -89,6 +89,11 @@ export class WaitingPolls {
     this.#armLapse();
   }
 
+  /** Makes every poll try again, and find out anew how long it is held back. */
+  retry(): void {
+    for (const wake of [...this.#wakes, ...this.#throttled]) wake(true);
+  }
+
   end(): void {
     for (const wake of [...this.#wakes, ...this.#throttled]) wake(false);
   }

@@ -4,7 +4,7 @@
 import type { CacheEntry } from "@felix/storage";
 import type { GroupShard } from "../shared/group_types.ts";
 import type { StampedJob } from "./job_appender.ts";
-import { decodeTimer, PREFIX, type Schedule } from "../journal/job_format.ts";
+import { decodeTimer, NEVER_MS, PREFIX, type Schedule } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
 import { allEnded } from "./key_locks.ts";
@@ -89,6 +89,25 @@ export class JobClock {
     const { after, wallMs } = this.#on.environment;
     const waitMs = Math.min(Math.max(nextMs - wallMs(), minWaitMs), MAX_WAIT_MS);
     this.#cancel = after(waitMs, () => void this.#round());
+  }
+
+  /**
+   * Fires a schedule's tick now, if it is the next one and would not be skipped; resolves to
+   * whether it has. The caller must hold the lock of `key`.
+   */
+  async fireEarly(key: string, tickMs: number): Promise<boolean> {
+    const { journal, environment: { jobs, wallMs } } = this.#on;
+    const [schedule, nowMs] = [journal.jobs.schedules.get(key), Math.floor(wallMs())];
+    if (schedule?.nextMs !== tickMs || tickMs === NEVER_MS) return false;
+    if (this.#isSkipped(schedule, nowMs)) return false;
+    const followingMs = nextTickOf(jobs, schedule.rule, tickMs, (schedule.fired?.count ?? 0) + 1);
+    // Move the tick first: a job's record advances its schedule only if it has the tick's time.
+    const nextMs = Math.min(tickMs, Math.max(nowMs, schedule.lastMs + 1));
+    const due = { ...schedule, nextMs };
+    await this.#ledger.put(key, due);
+    await this.#append([tickOf(key, due, followingMs)]);
+    this.reschedule();
+    return true;
   }
 
   async #round(): Promise<void> {

@@ -273,6 +273,17 @@ export class ShardJobs {
     }, JOB_BYTES + bodyBytes(body));
   }
 
+  /** See `JobClock.fireEarly`. */
+  promoteTick(name: string, tickMs: number): Promise<boolean> {
+    const key = PREFIX.schedule + name;
+    return this.change([key], () => this.clock.fireEarly(key, tickMs));
+  }
+
+  /** Whether a job of this producer is remembered. */
+  knowsProducer(producer: string): boolean {
+    return this.#on.journal.jobs.entries.get(PREFIX.producer + producer) !== undefined;
+  }
+
   scheduleNamed(name: string): Schedule | undefined {
     return this.#on.journal.jobs.schedules.get(PREFIX.schedule + name);
   }

@@ -13,6 +13,8 @@ export interface StoredRate {
   /** Unix time at which this state was written to the journal. */
   readonly at: number;
   readonly buckets: readonly (readonly [ageMs: number, count: number])[];
+  /** Unix time until which no poll with a rate gets a job. */
+  readonly until?: number;
 }
 
 /** A count of deliveries between two monotonic times. Decrease `count` to undo deliveries. */
