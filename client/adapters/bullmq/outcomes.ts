@@ -21,7 +21,7 @@ import type { Flows } from "./flows.ts";
 import type { JobChanges } from "./job_changes.ts";
 import { failureText, stateOf } from "./job_format.ts";
 import type { Finished } from "./removals.ts";
-import type { Held, SharedQueue } from "./shared_queue.ts";
+import { type Held, recordOf, type SharedQueue } from "./shared_queue.ts";
 
 /** BullMQ's token for a call that ignores the job's lock. */
 const ANY_TOKEN = "0";
@@ -170,7 +170,7 @@ export class Outcomes {
 
   /** The job has its outcome whether or not its parent hears of it now. */
   async #report({ claim, header }: Held, value?: string): Promise<void> {
-    await this.#persist(() => this.flows.report(claim.record, header, value)).catch(this.failed);
+    await this.#persist(() => this.flows.report(recordOf(claim), header, value)).catch(this.failed);
   }
 
   async #persist(send: () => Promise<unknown>): Promise<void> {

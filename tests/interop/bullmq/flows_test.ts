@@ -23,7 +23,7 @@ function node({ name: queueName }: Stage, name: string, children: object[] = [],
 
 Deno.test("BullMQ's flows on Felix", async (test) => {
   const streams = QUEUES.flatMap((name) => [name, `${name}-other`])
-    .map((name) => ({ name, durable: true }));
+    .map((name) => ({ name, durable: true, creation: 7 }));
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
   const port = await freePortRange(1);
   await using broker = await DevBroker.start({ durable: true, catalog, port });
