@@ -16,7 +16,8 @@ Deno.test("timers and retrying jobs are listed together by due time, in any page
   for (const isDescending of [false, true]) {
     for (const [limit, skip] of [[1, 0], [2, 1], [9, 3]] as const) {
       const found = [];
-      for (let after: string | null | undefined; after !== null;) {
+      let after: string | null | undefined;
+      while (after !== null) {
         const how = [isDescending, after ? 0 : skip, { limit, withRetrying: true }] as const;
         const page = await world.groups.queries.list(world.group(), "delayed", after, ...how);
         assert(page.items.length <= limit);

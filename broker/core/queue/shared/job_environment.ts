@@ -16,6 +16,8 @@ export interface JobEnvironment {
   /** The broker's memory budget for jobs; `JobMemory` has what is charged to it. */
   readonly budgetBytes: number;
   usedBytes: number;
+  /** The part of `usedBytes` in shards that have many failed jobs. */
+  failingBytes: number;
   readonly counters: JobCounters;
   /**
    * Returns a schedule's first tick after `afterMs`, or `NEVER_MS` if it has none.
@@ -30,5 +32,5 @@ export function jobEnvironment(
   budgetBytes: number = 512 * 1024 * 1024,
 ): JobEnvironment {
   const counters = { added: 0, duplicates: 0, fired: 0, refused: 0 };
-  return { budgetBytes, usedBytes: 0, counters, nextTick };
+  return { budgetBytes, usedBytes: 0, failingBytes: 0, counters, nextTick };
 }

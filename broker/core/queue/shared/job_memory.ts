@@ -42,6 +42,8 @@ export const SHARES = {
 
 /** Against steps and children, failed jobs count only beyond `free` and up to `atMost`. */
 const FAILED = { free: 0.2, atMost: 0.5 } as const;
+/** The most of the budget that failing shards take, as a healthy shard counts it. */
+const FAILING_SHARE = 0.85;
 /** Above this part of the budget, shards delete what they keep only for inspection. */
 const SCARCE = 0.7;
 /** The part of the budget that one index for inspection may take, and the use that stops it. */
@@ -59,6 +61,7 @@ export class JobMemory {
   /** The parts of `#bytes` that are measured as a whole. */
   readonly #measured = { journal: 0, delivery: 0 };
   #warnedMs = -Infinity;
+  #isFailing = false;
   #isClosed = false;
 
   constructor(label: string, journal: GroupJournal, environment: GroupEnvironment) {
@@ -93,8 +96,7 @@ export class JobMemory {
 
   /** Whether the shard may use `bytes` more, within `share` of what the other shards leave. */
   fits(bytes: number, share: number): boolean {
-    const { budgetBytes, usedBytes } = this.#environment.jobs;
-    return this.#bytes + bytes <= share * (budgetBytes - usedBytes + this.#bytes);
+    return this.#bytes + bytes <= share * this.#leftBytes;
   }
 
   /** Throws unless `bytes` more fit. @throws {GroupRefused} */
@@ -107,18 +109,18 @@ export class JobMemory {
    * take memory themselves, and would otherwise wait for each other forever.
    */
   admitToFinish(bytes: number, share: number): void {
-    const { budgetBytes, usedBytes } = this.#environment.jobs;
+    const { budgetBytes } = this.#environment.jobs;
     const failed = this.#failedBytes;
     const counted = Math.min(
       failed - FAILED.free * budgetBytes - this.slackBytes,
-      FAILED.atMost * (budgetBytes - usedBytes + this.#bytes),
+      FAILED.atMost * this.#leftBytes,
     );
     if (!this.fits(bytes - failed + Math.max(0, counted), share)) this.#refuse();
   }
 
   /** Throws if failed jobs have filled the memory, since any new job may fail too. */
   admitPlainJobs(): void {
-    if (this.isFull && this.#failedBytes > this.slackBytes) this.#refuse();
+    if (this.#isFailing && this.isFull) this.#refuse();
   }
 
   /** Reports that a group delivers no new jobs, because too many of its jobs have failed. */
@@ -129,8 +131,12 @@ export class JobMemory {
   /** Counts `bytes` against the budget. A negative value releases them. */
   charge(bytes: number): void {
     if (this.#isClosed) return;
+    const { jobs } = this.#environment;
+    if (this.#isFailing) jobs.failingBytes -= this.#bytes;
     this.#bytes += bytes;
-    this.#environment.jobs.usedBytes += bytes;
+    jobs.usedBytes += bytes;
+    this.#isFailing = this.#failedBytes > this.slackBytes;
+    if (this.#isFailing) jobs.failingBytes += this.#bytes;
   }
 
   /** Replaces the charge for a part of the shard's memory. */
@@ -143,6 +149,13 @@ export class JobMemory {
   close(): void {
     this.charge(-this.#bytes);
     this.#isClosed = true;
+  }
+
+  /** What the other shards leave. Failing ones never take everything from a healthy one. */
+  get #leftBytes(): number {
+    const { budgetBytes, usedBytes, failingBytes } = this.#environment.jobs;
+    const excess = this.#isFailing ? 0 : Math.max(0, failingBytes - FAILING_SHARE * budgetBytes);
+    return budgetBytes - usedBytes + this.#bytes + excess;
   }
 
   get #failedBytes(): number {

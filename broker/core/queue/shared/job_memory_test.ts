@@ -62,6 +62,18 @@ Deno.test("a healthy queue keeps working while other shards have all the memory"
   assertEquals(await world.poll(1), "10#1");
 });
 
+Deno.test("failed jobs beyond the budget leave space for another queue's ids", async () => {
+  const [failing, healthy] = [await GroupWorld.open(), await GroupWorld.open()];
+  healthy.jobEnvironment = failing.jobEnvironment;
+  await healthy.crash();
+  Object.assign(failing.jobEnvironment, { budgetBytes: 100_000 });
+  await addNumbered(failing, 1000, { attempts: 1 });
+  while (await failSome(failing) > 0);
+  assertLess(100_000, failing.jobEnvironment.usedBytes);
+  assertEquals(await resultOf(() => addNumbered(healthy, 1, { id: "a" })), "ok");
+  assertEquals(await resultOf(() => addNumbered(failing, 1, { id: "a" })), "limit_exceeded fatal");
+});
+
 Deno.test("finished jobs give up their steps when memory is scarce", async () => {
   const world = await withBudget(200_000);
   await world.group().ack(await withStep(world));
