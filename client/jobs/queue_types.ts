@@ -895,7 +895,8 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /** Returns a handle for the job with this id; sends no request. */
   job(id: JobName): JobHandle<Data, Result>;
   /**
-   * The jobs in one state, shard by shard, in the order in which they were added.
+   * The jobs in one state, shard by shard, in the order in which they were added. Delayed jobs are
+   * in the order in which they are due.
    *
    * @example
    * ```ts
