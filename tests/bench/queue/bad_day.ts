@@ -18,7 +18,7 @@ const env = {
   DENO_V8_FLAGS: "--max-old-space-size=512",
   FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "2",
 };
-const [port] = await freePorts(1);
+const port = (await freePorts(1))[0]!;
 await using broker = await DevBroker.start({ durable: true, env, port });
 await using client = await connectTo(broker, { transport: "tcp" });
 await using neighbour = await connectTo(broker, { transport: "tcp" });
