@@ -10,6 +10,8 @@ const EXEMPT = [
   // Caches with a small fixed bound.
   /^(WriterPool.#free|Verdicts.#entries|TokenGrants.#memo|Feed.#items|Orphans.#states)$/,
   /^(GroupStreams.#(streams|unended)|ConnectionActivity.#polls)$/,
+  // A token counts as one object, however many permissions it has.
+  /^TokenGrants.#patterns$/,
   // These are weak references, which go some time after a garbage collection.
   /^(AbortSignal\.|RouteTable.#known$)/,
   // A deleted shard's last generation fences its former replicas, and so has to stay.
