@@ -50,6 +50,9 @@ export function operationOf(kind: CacheKind): string {
   return KINDS[kind].operation;
 }
 
+/** From this size on, a value delays the other requests on a slow connection. */
+const LARGE_BYTES = 128 * 1024;
+
 /** Per-cache state that requests share. */
 export interface CacheScope {
   readonly namespace: string;
@@ -100,6 +103,10 @@ export class CacheRequest implements CallWork {
   /** Whether the request needs a stream that has offered versions. */
   get isVersioned(): boolean {
     return this.other?.feature === "cacheConditional";
+  }
+
+  get isLarge(): boolean {
+    return this.value !== null && this.value.length >= LARGE_BYTES;
   }
 
   get operation(): string {

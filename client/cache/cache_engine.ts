@@ -6,7 +6,7 @@ import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import { Deque } from "../internal/deque.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { FelixError } from "../errors/felix_error.ts";
-import type { Broker } from "../connection/broker.ts";
+import type { Broker, SideLink } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import type { BrokerSet } from "../connection/broker_set.ts";
 import { endedAtOnce } from "../connection/connection.ts";
@@ -20,8 +20,9 @@ import { CachePieces } from "./cache_frames.ts";
 import { CacheStream } from "./cache_stream.ts";
 import type { CacheStreamHost } from "./cache_stream.ts";
 import { FailFast } from "./fail_fast.ts";
+import { MUTEX_SUFFIX } from "./lock.ts";
 import { Locks } from "./locks.ts";
-import { SharedLoads } from "./shared_loads.ts";
+import { LOCK_SUFFIX, SharedLoads } from "./shared_loads.ts";
 
 /** Number of outstanding requests at which a stream counts as busy. */
 const BUSY_REQUESTS = 64;
@@ -29,10 +30,32 @@ const BUSY_REQUESTS = 64;
 const STALL_MS = 30_000;
 
 /** The plain or the versioned streams to a broker. Responses on plain ones carry no version. */
-interface BrokerStreams {
-  readonly isVersioned: boolean;
-  readonly open: CacheStream[];
-  opening: Promise<void> | null;
+class BrokerStreams {
+  readonly open: CacheStream[] = [];
+  opening: Promise<void> | null = null;
+
+  constructor(readonly isVersioned: boolean, readonly side?: SideLink) {}
+}
+
+type StreamPair = readonly [plain: BrokerStreams, versioned: BrokerStreams];
+
+/** A broker's streams, by connection: over TCP, a large value delays its whole connection. */
+class BrokerLanes {
+  readonly usual: StreamPair = [new BrokerStreams(false), new BrokerStreams(true)];
+  readonly detour: StreamPair = [
+    new BrokerStreams(false, "detour"),
+    new BrokerStreams(true, "detour"),
+  ];
+  readonly lease: BrokerStreams = new BrokerStreams(true, "lease");
+  readonly all: readonly BrokerStreams[] = [...this.usual, ...this.detour, this.lease];
+  /** Until this slow call is done, small requests take the detour. */
+  blocker: CacheCall | undefined;
+
+  /** Updates `blocker`. */
+  sweep(): void {
+    if (this.blocker?.isDone) this.blocker = undefined;
+    for (const { open } of this.usual) for (const stream of open) this.blocker ??= stream.delayed;
+  }
 }
 
 /** All cache requests of one client. */
@@ -45,7 +68,7 @@ export class CacheEngine implements CacheStreamHost {
   readonly #core: ClientCore;
   readonly #brokers: BrokerSet;
   readonly #routes: Routes;
-  readonly #streams = new Map<Broker, readonly [plain: BrokerStreams, BrokerStreams]>();
+  readonly #streams = new Map<Broker, BrokerLanes>();
   readonly #waiting: Deque<CacheCall> = new Deque();
   /** Calls that wait for a route, a stream or their next attempt. */
   readonly #parked = new Set<CacheCall>();
@@ -100,6 +123,7 @@ export class CacheEngine implements CacheStreamHost {
     for (const call of this.#waiting) call.expire(nowMs);
     for (const call of this.#parked) call.expire(nowMs);
     for (const stream of this.#open()) stream.sweep(nowMs);
+    for (const lanes of this.#streams.values()) lanes.sweep();
   }
 
   /** Fails pending calls and closes all streams. */
@@ -131,23 +155,28 @@ export class CacheEngine implements CacheStreamHost {
   }
 
   ended(stream: CacheStream): void {
-    for (const { open } of [...this.#streams.values()].flat()) {
+    for (const { open } of [...this.#streams.values()].flatMap(({ all }) => all)) {
       const at = open.indexOf(stream);
       if (at >= 0) open.splice(at, 1);
     }
   }
 
   #open(): CacheStream[] {
-    return [...this.#streams.values()].flat().flatMap(({ open }) => open);
+    return [...this.#streams.values()].flatMap(({ all }) => all).flatMap(({ open }) => open);
   }
 
-  #streamsTo(broker: Broker, { work }: CacheCall): BrokerStreams {
-    let both = this.#streams.get(broker);
-    if (both === undefined) {
-      const none = (isVersioned: boolean) => ({ isVersioned, open: [], opening: null });
-      this.#streams.set(broker, both = [none(false), none(true)]);
-    }
-    return both[work.isVersioned ? 1 : 0];
+  /** Chooses the streams on which a call does not wait behind a large value. */
+  #streamsTo(broker: Broker, call: CacheCall): BrokerStreams {
+    let lanes = this.#streams.get(broker);
+    if (lanes === undefined) this.#streams.set(broker, lanes = new BrokerLanes());
+    const { isVersioned, isLarge, key } = call.work;
+    if (isLarge && broker.roundTripMs > 0) lanes.blocker = call;
+    const isBlocked = !isLarge && lanes.blocker?.isDone === false && lanes.blocker !== call;
+    // Most loads are short, so their locks are worth a dial only during a slow transfer.
+    const isLease = isVersioned && (key.endsWith(MUTEX_SUFFIX) ||
+      key.endsWith(LOCK_SUFFIX) && (isBlocked || lanes.lease.open.length > 0));
+    if (isLease) return lanes.lease;
+    return (isBlocked ? lanes.detour : lanes.usual)[isVersioned ? 1 : 0];
   }
 
   #later(call: CacheCall, delayMs: number | null): void {
@@ -181,7 +210,7 @@ export class CacheEngine implements CacheStreamHost {
     }
     const { entry } = this.#brokers;
     if (broker === null && entry.connected && !entry.suspect) broker = entry;
-    const stream = broker === null ? undefined : this.#pick(broker, call);
+    const stream = broker === null ? undefined : this.#pick(broker, this.#streamsTo(broker, call));
     if (stream !== undefined) return this.#send(call, stream);
     this.#parked.add(call);
     void this.#openFor(call, broker);
@@ -193,8 +222,7 @@ export class CacheEngine implements CacheStreamHost {
     stream.send(call, this.#core.nextRequestId(), nowMs);
   }
 
-  #pick(broker: Broker, call: CacheCall): CacheStream | undefined {
-    const streams = this.#streamsTo(broker, call);
+  #pick(broker: Broker, streams: BrokerStreams): CacheStream | undefined {
     let least: CacheStream | undefined;
     for (const stream of streams.open) {
       if (!stream.usable) continue;
@@ -217,7 +245,7 @@ export class CacheEngine implements CacheStreamHost {
         await (streams.opening ??= this.#openStream(broker, streams));
       }
       if (call.state !== "waiting") return;
-      const stream = this.#pick(broker, call);
+      const stream = this.#pick(broker, streams);
       if (stream === undefined) throw endedAtOnce(call.operation, broker.address.text);
       this.#send(call, stream);
     } catch (error) {
@@ -232,8 +260,10 @@ export class CacheEngine implements CacheStreamHost {
       const { cacheStreams } = this.#core.settings.pools;
       const pool = broker.pool("cache");
       const usable = streams.open.filter((stream) => stream.usable).length;
-      const link = await pool.acquireNth(Math.floor(usable / cacheStreams));
-      const { isVersioned } = streams;
+      const { isVersioned, side } = streams;
+      const link = side === undefined
+        ? await pool.acquireNth(Math.floor(usable / cacheStreams))
+        : await broker.sideLink(side);
       const channel = await link.openChannel(isVersioned ? FEATURE_CACHE_CONDITIONAL : 0);
       streams.open.push(new CacheStream(this, link, channel, isVersioned));
     } finally {

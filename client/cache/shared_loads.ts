@@ -13,7 +13,7 @@ import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
 
 const OPERATION = "cache.getOrSet";
 /** The lock key is the key plus a suffix, so a permission on a key prefix covers the lock too. */
-const LOCK_SUFFIX = "\u001flock";
+export const LOCK_SUFFIX = "\u001flock";
 /** After this many loads of other clients without a value, a waiter runs its own loader. */
 const MAX_AWAITED_LOADS = 2;
 

@@ -82,6 +82,7 @@ export class Versioned {
         };
         return ttlMs === null ? put : Object.assign(put, { ttl_ms: BigInt(ttlMs) });
       },
+      value,
     );
     return answer.applied ? versionIn(answer) : null;
   }
@@ -109,9 +110,10 @@ export class Versioned {
     key: string,
     options: CallOptions,
     message: (requestId: bigint) => Message,
+    value: Uint8Array | null = null,
   ): Promise<Answer<Type>> {
     const other = { feature: "cacheConditional", message } as const;
-    const request = new CacheRequest(this.scope, kind, key, false, null, null, other);
+    const request = new CacheRequest(this.scope, kind, key, false, value, null, other);
     // The cast is safe: `CacheStream` rejects a response of any other type.
     return this.send(request, options) as Promise<Answer<Type>>;
   }

@@ -4,7 +4,7 @@
 import type { CloseInfo } from "@felix/transport";
 import type { BrokerAddress } from "../internal/address.ts";
 import type { Negotiated } from "../config/features.ts";
-import { ClosedError, ConnectionError } from "../errors/classes.ts";
+import { ClosedError, ConnectionError, OverloadedError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { ConnectionRole } from "../types.ts";
 import type { ClientCore } from "./client_core.ts";
@@ -14,6 +14,12 @@ import { LinkPool } from "./connection_pool.ts";
 
 /** What a transport stream carries: subscription events, cache requests or publishes. */
 export type Workload = Exclude<ConnectionRole, "shared">;
+
+/**
+ * A connection that keeps large and small frames apart: `lease` keeps locks and claims alive,
+ * `detour` carries small cache requests, and `bulk` the polls for large jobs.
+ */
+export type SideLink = "lease" | "detour" | "bulk";
 
 /** Number of subscriptions on an event connection at which the pool opens another connection. */
 const EVENT_BUSY = 64;
@@ -54,7 +60,7 @@ export class Broker {
   roundTripMs = 0;
   readonly #core: ClientCore;
   readonly #isUnproven: () => boolean;
-  readonly #pools: ReadonlyMap<ConnectionRole, LinkPool>;
+  readonly #pools: ReadonlyMap<ConnectionRole | SideLink, LinkPool>;
   readonly #closing = new AbortController();
   readonly #dials = new Map<Promise<unknown>, Dial>();
   readonly #observer: LinkObserver = {
@@ -78,14 +84,17 @@ export class Broker {
       new LinkPool({ maximum, busyLoad, dial: () => this.#dialInReach(role) });
     this.#pools = pools.shared
       ? new Map([["shared", pool("shared", pools.sharedConnections, pools.sharedStreams)]])
-      : new Map<ConnectionRole, LinkPool>([
+      : new Map<ConnectionRole | SideLink, LinkPool>([
         ["event", pool("event", pools.eventConnections, EVENT_BUSY)],
         ["cache", pool("cache", pools.cacheConnections, pools.cacheStreams)],
         ["publish", pool("publish", pools.publishConnections, Infinity)],
+        ["detour", pool("cache", 1, Infinity)],
+        ["bulk", pool("event", 1, Infinity)],
+        ["lease", pool("cache", 1, Infinity)],
       ]);
   }
 
-  pool(workload: Workload): LinkPool {
+  pool(workload: Workload | SideLink): LinkPool {
     return this.#pools.get("shared") ?? this.#pools.get(workload)!;
   }
 
@@ -124,6 +133,16 @@ export class Broker {
     if (!standIn?.isDistant) return own;
     own.catch(() => undefined);
     return Promise.resolve(standIn);
+  }
+
+  /** The connection for `purpose`, or any other if a connection quota is reached. */
+  async sideLink(purpose: SideLink): Promise<Link> {
+    try {
+      return await this.pool(purpose).acquire();
+    } catch (error) {
+      if (error instanceof OverloadedError && this.connected) return await this.anyLink();
+      throw error;
+    }
   }
 
   /** Closes all connections and cancels dials; resolves once they have ended. */

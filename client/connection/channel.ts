@@ -289,11 +289,11 @@ export class Channel {
         let frame = reader.next();
         if (frame === null) {
           progress.partMs = nowMs;
-          firstPartMs = Math.min(firstPartMs, nowMs);
+          progress.downloadSinceMs = firstPartMs = Math.min(firstPartMs, nowMs);
           continue;
         }
         this.downloadMs = Math.max(0, nowMs - firstPartMs);
-        firstPartMs = Infinity;
+        progress.downloadSinceMs = firstPartMs = Infinity;
         for (; frame !== null; frame = reader.next()) {
           assertKnownFlags(frame.flags);
           if (isUploadProgress(frame.flags, frame.payload)) progress.partMs = nowMs;

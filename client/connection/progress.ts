@@ -3,15 +3,25 @@
 
 /** From this round trip on, the client spends streams and requests to save round trips. */
 const DISTANT_MS = 10;
+/** A transfer is slow if it takes this much longer than a round trip. */
+export const SLOW_MS = 250;
 
 export class ConnectionProgress {
   /** When a part of a frame last arrived, at either end, on the monotonic clock. */
   partMs = -Infinity;
+  /** When the latest incoming frame that is still incomplete began to arrive; else `Infinity`. */
+  downloadSinceMs = Infinity;
   /** The shortest time in which a request got a response, and at most a second. */
   roundTripMs = 1000;
 
   get isDistant(): boolean {
     return this.roundTripMs >= DISTANT_MS;
+  }
+
+  /** Whether a frame has been arriving slowly, and still is. */
+  isDownloading(nowMs: number): boolean {
+    return this.partMs - this.downloadSinceMs > this.roundTripMs + SLOW_MS &&
+      nowMs - this.partMs < 4 * SLOW_MS;
   }
 
   /** Records that a response took `elapsedMs`. */

@@ -54,6 +54,10 @@ export class Unanswered<C extends PipelinedCall> {
     return this.#calls.size;
   }
 
+  get oldest(): C | undefined {
+    return this.#calls.peek();
+  }
+
   push(call: C): void {
     this.#calls.push(call);
   }

@@ -384,12 +384,12 @@ export class FelixGroup implements GroupHandle {
     options: CallOptions,
   ): Promise<HeldClaim[]> {
     const { shard, visibilityMs } = request;
-    const asked = Object.assign(request, { scope: this.#scope, consumer: this.#consumer });
+    const lifeMs = visibilityMs === 0 ? this.#visibilityMs : visibilityMs;
+    const asked = Object.assign(request, { scope: this.#scope, consumer: this.#consumer, lifeMs });
     const answer = await this.#groups.polls.poll(asked, options);
     const { records, claimedAtMs, logId, isLimited, token, origin, sentAtMs } = answer;
     const polled = { logId, isLimited, token, origin, sentAtMs };
-    const lapsesMs = answer.lapsesMs ??
-      claimedAtMs + (visibilityMs === 0 ? this.#visibilityMs : visibilityMs);
+    const lapsesMs = answer.lapsesMs ?? claimedAtMs + lifeMs;
     return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, polled));
   }
 

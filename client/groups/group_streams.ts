@@ -6,6 +6,7 @@ import type { Broker } from "../connection/broker.ts";
 import { endedAtOnce } from "../connection/connection.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Route } from "../routing/route.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { GroupScope } from "./group_scope.ts";
 import { GroupStream } from "./group_stream.ts";
 import type { StreamRequest } from "./group_stream.ts";
@@ -18,13 +19,15 @@ const STALL_MS = { trusted: 10_000, suspect: 500 };
 
 /** Group streams per broker, then shared between shards: a connection allows only 1,024. */
 const MAX_LANES = 128;
+/** The stream on the lease connection, for extensions that would wait behind a download. */
+const LEASE_LANE = MAX_LANES;
 
 interface BrokerStream {
   open: GroupStream | null;
   opening: Promise<GroupStream> | null;
 }
 
-type Target = Pick<StreamRequest, "scope" | "shard">;
+type Target = Pick<StreamRequest, "scope" | "shard"> & Partial<Pick<StreamRequest, "answer">>;
 
 /** A client's streams for group requests: one per shard, up to `MAX_LANES` per broker. */
 export class GroupStreams {
@@ -51,7 +54,7 @@ export class GroupStreams {
 
   /** The stream to a broker, if it is open and takes requests. */
   ready(broker: Broker, target: Target): GroupStream | null {
-    const open = this.#streams.get(broker)?.[this.#laneOf(target)]?.open;
+    const open = this.#streams.get(broker)?.[this.#laneOf(broker, target)]?.open;
     return open?.usable ? open : null;
   }
 
@@ -65,14 +68,18 @@ export class GroupStreams {
   async take(broker: Broker, target: Target): Promise<GroupStream> {
     let lanes = this.#streams.get(broker);
     if (lanes === undefined) this.#streams.set(broker, lanes = []);
-    const streams = lanes[this.#laneOf(target)] ??= { open: null, opening: null };
+    const lane = this.#laneOf(broker, target);
+    const streams = lanes[lane] ??= { open: null, opening: null };
     if (streams.open?.usable) return streams.open;
-    const stream = await (streams.opening ??= this.#open(broker, streams));
+    const stream = await (streams.opening ??= this.#open(broker, streams, lane));
     if (!stream.usable) throw endedAtOnce("group", broker.address.text);
     return stream;
   }
 
-  #laneOf({ scope: { route }, shard }: Target): number {
+  #laneOf(broker: Broker, { scope: { route }, shard, answer }: Target): number {
+    const isDelayed = answer === "group_extended" &&
+      broker.pool("event").links.some(({ router }) => router.progress.isDownloading(monotonicMs()));
+    if (isDelayed) return LEASE_LANE;
     let lanes = this.#lanes.get(route);
     if (lanes === undefined) this.#lanes.set(route, lanes = []);
     return lanes[shard] ??= this.#shards++ % MAX_LANES;
@@ -82,13 +89,14 @@ export class GroupStreams {
   sweep(nowMs: number): void {
     for (const [stream, broker] of [...this.#unended]) {
       if (stream.isOnStandIn && broker.pool("event").anyOpen) stream.channel.isSuperseded = true;
-      stream.sweep(nowMs, stream.isTrusted ? STALL_MS.trusted : STALL_MS.suspect);
+      const repeat = async (asked: StreamRequest) => (await this.take(broker, asked)).ask(asked);
+      stream.sweep(nowMs, stream.isTrusted ? STALL_MS.trusted : STALL_MS.suspect, repeat);
     }
   }
 
-  async #open(broker: Broker, streams: BrokerStream): Promise<GroupStream> {
+  async #open(broker: Broker, streams: BrokerStream, lane: number): Promise<GroupStream> {
     try {
-      const link = await broker.requestLink();
+      const link = await (lane === LEASE_LANE ? broker.sideLink("lease") : broker.requestLink());
       const channel = await link.openChannel();
       link.replenish();
       const { core } = this.#context;

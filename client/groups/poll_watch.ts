@@ -21,6 +21,8 @@ export interface WatchedPoll {
   /** Only of an extended poll: whether a new poll would still go the same way. */
   isCurrent?: (() => boolean) | undefined;
   readonly overdue: (() => void) | undefined;
+  /** Called periodically while a large frame arrives, which may be or delay the poll's response. */
+  readonly moving?: (nowMs: number) => void;
 }
 
 interface ConnectionPolls {
@@ -39,6 +41,8 @@ export class PollWatch {
    * ones, so that a slow broker is not mistaken for a dead one.
    */
   #toleranceMs = OVERDUE_MS.least;
+  /** The overdue polls, whose download may resume. */
+  readonly #overdue = new Set<WatchedPoll>();
 
   /** Whether enough short polls watch the connection of `channel` for another to be extended. */
   mayExtend({ carrier }: Channel): boolean {
@@ -61,16 +65,20 @@ export class PollWatch {
       return found;
     } finally {
       remove(own, poll);
+      if (this.#overdue.size > 0) this.#overdue.delete(poll);
     }
   }
 
   sweep(nowMs: number): void {
+    for (const poll of this.#overdue) reportProgress(poll, nowMs);
     for (const [carrier, own] of this.#byConnection) {
       let isSuspect = false;
       own.polls.forEach((toleranceMs, poll) => {
+        reportProgress(poll, nowMs);
         if (poll.waitedMs > nowMs) return;
         if (poll.channel.stallsAtMs(poll.waitedMs, toleranceMs) > nowMs) return;
         isSuspect = true;
+        this.#overdue.add(poll);
         giveUp(own, poll);
       });
       if (isSuspect || nowMs - own.checkedMs >= OVERDUE_MS.least / 2) {
@@ -92,6 +100,10 @@ function checkExtended(own: ConnectionPolls, isSuspect: boolean, nowMs: number):
     [poll.isCurrent, poll.waitedMs, isWatched] = [undefined, nowMs, true];
     if (isSuspect) giveUp(own, poll);
   }
+}
+
+function reportProgress({ channel, moving }: WatchedPoll, nowMs: number): void {
+  if (nowMs - channel.carrier.router.progress.partMs < OVERDUE_MS.least) moving?.(nowMs);
 }
 
 function giveUp(own: ConnectionPolls, poll: WatchedPoll): void {

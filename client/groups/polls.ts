@@ -34,6 +34,8 @@ const ANSWER_MS = 10_000;
 const DOWNLOAD_MS = 1000;
 /** A worker asks for this many bytes until a large response has shown the speed of its link. */
 const FIRST_BYTES = 128 * 1024;
+/** How long a group counts as bulky after records that took `DOWNLOAD_MS` each. */
+const BULKY_MS = 60_000;
 const OPERATION = "group.poll";
 
 export interface PollRequest {
@@ -45,6 +47,8 @@ export interface PollRequest {
   readonly mayExtend?: boolean;
   /** Duration of the claims in milliseconds; 0 means the broker's default. */
   readonly visibilityMs: number;
+  /** The expected duration of the claims, also if `visibilityMs` is 0. */
+  readonly lifeMs?: number;
   readonly consumer: string | undefined;
   readonly reclaim: boolean;
   /** Maximum deliveries per record; if absent or infinite, the broker's own limit applies. */
@@ -93,6 +97,15 @@ export interface PollAnswer {
   readonly origin: string | undefined;
 }
 
+/** The renewals of one poll's claims during its download. Times are on the monotonic clock. */
+interface Renewals {
+  requestId: bigint;
+  /** When the poll was sent or the last renewal began; `Infinity` while one is in flight. */
+  askedMs: number;
+  /** When the renewed claims expire. */
+  lapsesMs: number;
+}
+
 export class Polls {
   /** Limits a worker's polls of a group whose records have arrived slowly. */
   readonly #maxRecords = new WeakMap<GroupScope, number>();
@@ -100,7 +113,10 @@ export class Polls {
   readonly #measured = new WeakSet<GroupScope>();
   readonly #context: LeaderContext;
   readonly #settles: Settles;
-  readonly #streams = new PollStreams();
+  readonly #streams = new PollStreams((broker) => broker.pool("event").acquire());
+  readonly #bulkStreams = new PollStreams((broker) => broker.sideLink("bulk"));
+  /** Until when a group's polls use `#bulkStreams`, so that its acks do not wait behind them. */
+  readonly #bulkUntilMs = new WeakMap<GroupScope, number>();
   readonly #shared: GroupStreams;
   /** Whether the last poll of each shard returned records; no entry until the first response. */
   readonly #hadRecords = new WeakMap<GroupScope, Map<number, boolean>>();
@@ -118,13 +134,14 @@ export class Polls {
   /** Whether round trips, rather than bandwidth, limit the polls of a shard. */
   isDistant(scope: GroupScope, shard: number): boolean {
     const isDistant = this.#shared.current({ scope, shard })?.progress.isDistant ?? false;
-    return isDistant && !this.#maxRecords.has(scope);
+    return isDistant && !this.#maxRecords.has(scope) && !this.#isBulky(scope);
   }
 
   /** Detects overdue polls, and ends unusable streams. */
   sweep(nowMs: number): void {
     this.#watch.sweep(nowMs);
     this.#streams.sweep();
+    this.#bulkStreams.sweep();
   }
 
   /**
@@ -180,31 +197,67 @@ export class Polls {
     const hadRecords = this.#hadRecords.get(scope)?.get(shard);
     if (hadRecords === undefined || (!hadRecords && waitMs > 0)) return null;
     const broker = this.#shared.brokerOf(scope, shard);
-    if (broker === null) return null;
+    if (broker === null || this.#isBulky(scope)) return null;
     try {
       const stream = this.#shared.ready(broker, request) ??
         await this.#shared.take(broker, request);
       if (!neededFeatures(request).every((feature) => stream.serves(feature))) return null;
       const sentAtMs = monotonicMs();
+      const renewals = { requestId: 0n, askedMs: sentAtMs, lapsesMs: -Infinity };
       const asked = stream.ask({
         operation: OPERATION,
         scope,
         shard,
         feature: "consumerGroup",
         answer: "group_records",
-        message: (requestId) => pollMessage(request, requestId, 0),
+        message: (requestId) => pollMessage(request, renewals.requestId = requestId, 0),
       });
       const [{ channel }, { overdue }] = [stream, request];
-      const watched = { channel, waitedMs: sentAtMs, isShort: false, overdue };
+      const moving = (nowMs: number) => void this.#renew(broker, request, renewals, nowMs);
+      const watched = { channel, waitedMs: sentAtMs, isShort: false, overdue, moving };
       const answer = await this.#watch.during(watched, asked);
       if (answer instanceof Redirect || answer.type !== "group_records") return null;
       this.#fitToLink(scope, answer, stream.channel);
-      const found = this.#answerOf(answer, sentAtMs);
+      const found = this.#answerOf(answer, sentAtMs, renewals);
       this.#note(request, found);
       return found.records.length === 0 && waitMs > 0 ? null : found;
     } catch (error) {
       if (error instanceof FelixError) return null;
       throw error;
+    }
+  }
+
+  /**
+   * Renews the claims of a worker's poll whose response may be on its way, if that is due. To an
+   * older broker, the request is a poll for no records. Never rejects.
+   */
+  async #renew(
+    broker: Broker,
+    request: PollRequest,
+    renewals: Renewals,
+    nowMs: number,
+  ): Promise<void> {
+    const { worker, scope, shard, lifeMs = Infinity } = request;
+    if (worker === undefined || nowMs - renewals.askedMs < lifeMs / 4) return;
+    renewals.askedMs = Infinity;
+    const guard = new CallGuard(OPERATION, {}, ANSWER_MS);
+    let channel: Channel | undefined;
+    try {
+      channel = await (await broker.sideLink("lease")).openChannel();
+      const poll = pollMessage(request, BigInt(this.#context.core.nextRequestId()), 0);
+      const message = { ...poll, max_records: 0, reclaim: false, renews: renewals.requestId };
+      const context = { operation: OPERATION, resource: groupResource(scope, shard), attempts: 1 };
+      const sentAtMs = monotonicMs();
+      const answer = await guard.wait(exchange(channel, message, context, guard.signal));
+      if (answer.type === "group_records" && answer.renewed_ms !== undefined) {
+        renewals.lapsesMs = sentAtMs + Number(answer.renewed_ms);
+      }
+    } catch {
+      // The next renewal may still be in time.
+    } finally {
+      renewals.askedMs = nowMs;
+      guard.dispose();
+      void channel?.finish();
     }
   }
 
@@ -216,6 +269,14 @@ export class Polls {
     }
     if (downloadMs < DOWNLOAD_MS / 10) this.#maxRecords.delete(scope);
     else this.#maxRecords.set(scope, Math.ceil(records.length * DOWNLOAD_MS / downloadMs));
+    if (downloadMs >= records.length * DOWNLOAD_MS) {
+      this.#bulkUntilMs.set(scope, monotonicMs() + BULKY_MS);
+    }
+  }
+
+  #isBulky(scope: GroupScope): boolean {
+    const untilMs = this.#bulkUntilMs.get(scope);
+    return untilMs !== undefined && monotonicMs() < untilMs;
   }
 
   #isIdle({ scope, shard, mayExtend = false }: PollRequest): boolean {
@@ -234,10 +295,12 @@ export class Polls {
    * Builds a poll's result. `claimedAtMs` is the earliest time at which the broker can have made
    * the claims: not before the poll was sent, nor more than an idle timeout ago.
    */
-  #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
+  #answerOf(answer: GroupRecordsMessage, sentAtMs: number, renewals: Renewals): PollAnswer {
     const { records, visible_ms, log_id: logId, limited: isLimited, token, origin } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
-    const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
+    const lapsesMs = visible_ms === undefined
+      ? undefined
+      : Math.max(sentAtMs + Number(visible_ms), renewals.lapsesMs);
     const claimedAtMs = Math.max(sentAtMs, leftAtMs);
     return { records, lapsesMs, logId, isLimited, token, origin, sentAtMs, claimedAtMs };
   }
@@ -249,10 +312,11 @@ export class Polls {
     attempts: number,
     { timeoutMs }: CallOptions,
   ): Promise<PollAnswer | Redirect> {
-    const stream = await this.#streams.take(broker);
+    const streams = this.#isBulky(request.scope) ? this.#bulkStreams : this.#streams;
+    const stream = await streams.take(broker);
     const { channel } = stream;
     if (guard.signal.aborted) {
-      this.#streams.giveBack(broker, stream);
+      streams.giveBack(broker, stream);
       guard.check();
     }
     const resource = groupResource(request.scope, request.shard);
@@ -268,21 +332,23 @@ export class Polls {
     if (timeoutMs === undefined) guard.transfer = channel.carrier.router.progress;
     const generation = route.owner(shard)?.generation;
     const isCurrent = () => stream.link.open && route.owner(shard)?.generation === generation;
+    const renewals = { requestId, askedMs: sentAtMs, lapsesMs: -Infinity };
     const answer = await this.#watch.during({
       channel,
       waitedMs: sentAtMs + Number(message.wait_ms),
       isShort: mayExtend && !isExtended,
       isCurrent: isExtended ? isCurrent : undefined,
       overdue,
+      moving: (nowMs) => void this.#renew(broker, request, renewals, nowMs),
     }, exchange(channel, message, context, guard.signal));
     if (answer.type === "not_leader") {
-      this.#streams.giveBack(broker, stream);
+      streams.giveBack(broker, stream);
       return new Redirect(answer);
     }
     if (answer.type === "group_records" && answer.request_id === requestId) {
-      this.#streams.giveBack(broker, stream);
+      streams.giveBack(broker, stream);
       this.#fitToLink(request.scope, answer, channel);
-      return this.#answerOf(answer, sentAtMs);
+      return this.#answerOf(answer, sentAtMs, renewals);
     }
     const error = new ProtocolError({
       message: `a poll was answered with another ${answer.type}`,

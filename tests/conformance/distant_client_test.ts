@@ -1,6 +1,7 @@
 // What a client guarantees on long and slow links, in virtual time (spec/client.md §13.5, §15.1).
 
 import type { ConnectOptions, FelixClient, QueueHandle } from "@felix/client";
+import { bullmqBackend } from "@felix/client/bullmq";
 import { AuthError, OutcomeUnknownError } from "@felix/client/errors";
 import type { QueueLink } from "@felix/client/internal";
 import type { Connection, Transport } from "@felix/transport";
@@ -153,6 +154,100 @@ test("a worker's first poll is downloaded within its claim", async ({ near, far 
   });
   await poll(() => worker.stats().handled === 20n, { deadlineMs: 120_000, everyMs: 500 });
   assertLess(path.down!.carriedBytes, 2_000_000 * 4 / 3 + 50_000);
+});
+
+for (const workers of [1, 2]) {
+  test(`a job that outlasts its claim is downloaded once (${workers})`, async ({ near, far }) => {
+    const job = await near.queue("events").add("x".repeat(6_000_000));
+    const path = new Path(200, 2 * MEGABIT);
+    for (let count = 0; count < workers; count++) {
+      (await far(path)).queue("events").work(({ attempts }) => attempts);
+    }
+    assertEquals(await job.result({ timeoutMs: 40_000 }), 1);
+    assertLess(path.down!.carriedBytes, 8_100_000);
+  });
+}
+
+test("large jobs that wait behind each other are downloaded once", async ({ near, far }) => {
+  const path = new Path(200, MEGABIT);
+  const jobs = await near.queue("events").addMany(Array(3).fill({ data: "x".repeat(1_500_000) }));
+  const options = { concurrency: 4, visibilityMs: 8000 };
+  (await far(path)).queue("events").work(({ attempts }) => attempts, options);
+  for (const job of jobs) assertEquals(await job.result({ timeoutMs: 60_000 }), 1);
+  assertLess(path.down!.carriedBytes, 6_100_000);
+});
+
+test("`claim` keeps its job during the download", async ({ near, far }) => {
+  await near.queue("events").add("x".repeat(1_500_000));
+  const claiming = (await far(new Path(200, MEGABIT))).queue("events").claim({
+    visibilityMs: 5000,
+  });
+  await sleep(5000);
+  assertEquals(await near.queue("events").claim({ waitMs: 10_000 }), []);
+  assertEquals((await claiming).map(({ attempts }) => attempts), [1]);
+});
+
+test("a running job keeps its claim during another's download", async ({ near, far }) => {
+  const job = await near.queue("events").add("small");
+  (await far(new Path(200, MEGABIT))).queue("events").work(
+    ({ data, signal }) => sleep(data === "small" ? 20_000 : 0).then(() => signal.throwIfAborted()),
+    { concurrency: 2, visibilityMs: 6000 },
+  );
+  await sleep(3000);
+  await near.queue("events").add("x".repeat(1_500_000));
+  await job.result({ timeoutMs: 22_000 });
+});
+
+test("the BullMQ backend keeps its job during the download", async ({ near, far }) => {
+  type Call = "addJob" | "moveToActive" | "extendLock" | "close";
+  type Backend = Record<Call, (...args: unknown[]) => Promise<unknown>>;
+  const [queue, worker] = [near, await far(new Path(200, MEGABIT))]
+    .map((client) => bullmqBackend(client)<Backend>("events", {})) as [Backend, Backend];
+  const data = JSON.stringify("x".repeat(4_000_000));
+  const id = await queue.addJob({ name: "a", data, opts: {}, timestamp: Date.now() });
+  await Promise.all([worker.moveToActive("a"), sleep(40_000).then(() => queue.moveToActive("b"))]);
+  assertEquals(await worker.extendLock(id, "a", 1000), 1);
+  await Promise.all([queue.close(), worker.close()]);
+});
+
+test("a download that stops loses its claim in time", async ({ near, far, cut }) => {
+  await near.queue("events").add("x".repeat(3_000_000));
+  const client = await far(new Path(200, MEGABIT), { reconnect: { attempts: 1 } });
+  client.queue("events").claim({ visibilityMs: 5000 }).catch(() => {});
+  await sleep(12_000);
+  cut();
+  const jobs = await near.queue("events").claim({ waitMs: 5200 });
+  assertEquals(jobs.map(({ attempts }) => attempts), [1]);
+});
+
+for (const method of ["put", "putIf", "get", "entry"] as const) {
+  test(`a large ${method} delays no lock and no small request`, async ({ near, far }) => {
+    const value = new Uint8Array(4_000_000);
+    await near.cache("wide").put("large", value);
+    const cache = (await far(new Path(200, 2 * MEGABIT))).cache("wide");
+    await cache.withLock("lock", async ({ signal }) => {
+      const limit = { timeoutMs: 60_000 };
+      const transfer = method === "put"
+        ? cache.put("new", value, limit)
+        : method === "putIf"
+        ? cache.putIf("new", value, "absent", limit)
+        : cache[method]("large", limit);
+      await sleep(2000);
+      await within(cache.put("small", "a"), "the first small request", 1500);
+      await within(cache.get("small"), "a small request", 400);
+      await transfer;
+      signal.throwIfAborted();
+    }, { leaseMs: 3000 });
+  });
+}
+
+test("a load keeps its lock during large reads", async ({ near, far }) => {
+  await near.cache("wide").put("large", new Uint8Array(2_000_000));
+  const cache = (await far(new Path(200, 2 * MEGABIT))).cache("wide");
+  const read = () => cache.get("large", { timeoutMs: 60_000 });
+  const load = () => Promise.all([read(), sleep(1000).then(read)]).then(() => "a");
+  await cache.getOrSet("key", load, { lockMs: 6000 });
+  assertEquals((await near.cache("wide").entry("key"))?.text(), "a");
 });
 
 test("results that take long to download are sent once", async ({ near, far }) => {

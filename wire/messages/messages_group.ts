@@ -41,6 +41,8 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
   readonly free?: number;
   /** Lowers the broker's limit for the bytes of the response. One record may exceed it. */
   readonly max_bytes?: number;
+  /** With `worker`: claims nothing, but renews the claims of its poll with this `request_id`. */
+  readonly renews?: bigint;
   /** With `worker`: the group is a job queue, so the broker journals claims and job outcomes. */
   readonly queue?: boolean;
   /** With `worker`: deliveries in `rate_per_ms` to all such polls, unless the group has a rate. */
@@ -191,6 +193,8 @@ export interface GroupRecordsMessage extends WithRequestId {
   readonly visible_ms?: bigint;
   /** With `tell_jobs`: the group has limits or priorities, so workers should not prefetch. */
   readonly limited?: boolean;
+  /** For a poll with `renews`: how long the claims now last; absent if there were none. */
+  readonly renewed_ms?: bigint;
   /** If the poll set `worker`: the token to send when acking, nacking or extending these claims. */
   readonly token?: number;
   /** With `tell_jobs`: the `origin` of all the records, which then do not repeat it. */

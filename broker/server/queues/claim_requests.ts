@@ -46,6 +46,12 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     await groups.jobs.enable(request.group);
   }
   const group = groups.group(request.group);
+  if (id !== undefined && request.renews !== undefined) {
+    const forMs = group.visibilityFor(Number(request.visibility_ms));
+    const renewed = await group.renewPoll(id, request.renews, forMs) &&
+      { renewed_ms: BigInt(forMs) };
+    return { type: "group_records", records: [], request_id, ...renewed };
+  }
   const worker = id === undefined
     ? undefined
     : { id, token: group.nextToken(), free, isDurable, rate };
@@ -56,7 +62,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     maxBytes: request.max_bytes,
     waitMs: Number(request.wait_ms),
     visibilityMs: Number(request.visibility_ms),
-    holder: { connection, member },
+    holder: { connection, member, worker: id, poll: request_id },
     reclaim: request.reclaim,
     maxAttempts: request.max_attempts,
     worker,

@@ -368,6 +368,18 @@ export class Group {
   }
 
   /**
+   * Renews the unstarted claims of a poll whose response the worker is still downloading. Resolves
+   * to whether there were any.
+   * @throws {StorageError}
+   */
+  async renewPoll(worker: number, poll: bigint, forMs: number): Promise<boolean> {
+    const state = this.#current();
+    if (!state.tracker.renewPoll(worker, poll, forMs, this.#on.environment.nowMs())) return false;
+    await state.commit();
+    return true;
+  }
+
+  /**
    * Waits until the claim on `offset` is committed. Returns `null` if the claim is not journaled.
    * @throws {StorageError}
    */

@@ -747,6 +747,19 @@ export class GroupTracker {
     return true;
   }
 
+  /** See `Group.renewPoll`. */
+  renewPoll(worker: number, poll: bigint, forMs: number, nowMs: number): boolean {
+    let isRenewed = false;
+    for (const [offset, held] of this.#held) {
+      if (held.state !== "claimed" || held.phase === "started") continue;
+      const { holder, untilMs } = held;
+      if (holder?.worker !== worker || holder.poll !== poll || untilMs === Infinity) continue;
+      this.#renew(offset, "extend", held, Math.max(forMs, Math.ceil(untilMs - nowMs)), nowMs);
+      isRenewed = true;
+    }
+    return isRenewed;
+  }
+
   attemptsOf(offset: number): number {
     return this.#held.get(offset)?.attempts ?? this.#attempts.get(offset) ?? 0;
   }

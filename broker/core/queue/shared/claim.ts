@@ -6,6 +6,9 @@ export interface Holder {
   readonly connection: number;
   /** The name of the group member, which is stable across reconnects; `null` if it gave none. */
   readonly member: string | null;
+  /** The ids of the worker and of its poll, by which it names claims that it has yet to receive. */
+  readonly worker?: number | undefined;
+  readonly poll?: bigint;
 }
 
 /** One delivery of one record. */
