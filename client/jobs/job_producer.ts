@@ -219,6 +219,8 @@ export class JobProducer {
     try {
       const { jobs: receipts, log_id } = await this.#send(batch, flight.identity, turn);
       batch.items.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
+      // The request outlives a young garbage collection, which would then have to copy its jobs.
+      batch.items = [];
     } catch (error) {
       if (turn !== undefined) await turn;
       const calls = [...new Set(batch.items.map(({ call }) => call))];

@@ -127,12 +127,17 @@ export function blocksOf(
   let isTraceOnly = true;
   const sharedKey = storedKey(shared, operation);
   // All blocks share one buffer, because a buffer for each would cost more than encoding it.
-  const out = new ByteWriter(64 * records.length);
+  let out: ByteWriter | undefined;
   const blockOf = (own: RecordFields): Uint8Array => {
     const key = storedKey(own, operation) ?? sharedKey;
     const headers = [...common, ...headersOf(own.headers, operation)];
     if (key !== undefined || headers.length > 0) isTraceOnly = false;
     if (!headers.some(({ name }) => name === "traceparent")) headers.push(...traced);
+    // The first block fits without growing, since most calls have only one.
+    out ??= new ByteWriter(headers.reduce(
+      (bytes, { name, value }) => bytes + 6 + 3 * name.length + value.length,
+      64 * records.length,
+    ));
     const start = out.length;
     writeRecordBlock(out, key, headers);
     return out.buffer.subarray(start, out.length);

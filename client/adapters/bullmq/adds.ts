@@ -60,18 +60,14 @@ export function jobContent(
   const headers = {
     [format.HEADER]: JSON.stringify(header),
     [META_HEADER]: JSON.stringify({
-      ...nameProblem("", name) === null && { name },
+      name: nameProblem("", name) === null ? name : undefined,
       attempts: Math.min(Math.max(Math.ceil(Number(attempts)) || 1, 1), MAX_DELIVERIES),
     }),
   };
   const payload = toBytes(data, OPERATION);
   const block =
     blocksOf([{ payload, headers }], {}, link.core.settings.tracing, OPERATION)!.each[0];
-  const fields = {
-    ...options,
-    attempts: MAX_DELIVERIES,
-    ...native !== 0 && { priority: native },
-  };
+  const fields = { attempts: MAX_DELIVERIES, priority: native || undefined, ...options };
   return contentOf(payload, block, fields, link.jobs.newId, OPERATION);
 }
 
@@ -87,6 +83,7 @@ export class Adds {
   /** Resolves to the jobs' ids. `onAdded` hears of each, also if a later part of the call fails. */
   async add(jobs: readonly JobToAdd[], onAdded?: OnAdded): Promise<string[]> {
     jobs.forEach(check);
+    if (jobs.length === 1 && onAdded === undefined) return await this.#addPart(jobs);
     const ids: string[] = [];
     while (ids.length < jobs.length) {
       const rest = jobs.slice(ids.length);
