@@ -93,12 +93,13 @@ export async function pressButtons(app: Application, test: Deno.TestContext): Pr
     await ask(`PATCH ${delayed[1]}/delay`, { runAt: Date.now() + 500 });
     await shows({ completed: 5, delayed: 1 });
     await ask("PUT promote");
-    await shows({ completed: 6 });
+    // As on Redis, that includes the scheduler's next job.
+    await shows({ completed: 7 });
   });
 
   await test.step("cleaning each tab, and emptying the queue", async () => {
     await fill();
-    const left = { completed: 7, failed: 1, waiting: 1, delayed: 1 };
+    const left = { completed: 8, failed: 1, waiting: 1, delayed: 1 };
     for (const state of ["prioritized", "waiting-children"]) {
       assertEquals((await tab(state)).jobs, []);
     }
