@@ -11,7 +11,13 @@ import { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 import type { ShardKey } from "./format/shard_directory.ts";
 import { EncodeBuffer } from "./log/encode_buffer.ts";
 import { OpenSegments } from "./log/open_segments.ts";
-import { finishRemoval, finishRemovals, INCOMING, removeLog } from "./log/remove_log.ts";
+import {
+  finishRemoval,
+  finishRemovals,
+  INCOMING,
+  isBeingRemoved,
+  removeLog,
+} from "./log/remove_log.ts";
 import { partBytes } from "./log/retention.ts";
 import type { RetentionGuard, RetentionPolicy } from "./log/retention.ts";
 import { SegmentLog } from "./log/segment_log.ts";
@@ -265,12 +271,14 @@ export class LogStore {
     return this.#scrubber.step(this.logs, limits, nowMs);
   }
 
-  /** Directories of all logs below the root. */
-  *directories(): Generator<string> {
+  /** Directories of all logs below the root; `withRemains` adds those of unfinished removals. */
+  *directories(withRemains = false): Generator<string> {
     const { disk } = this.#environment;
     for (const root of KINDS.map((kind) => this.#rootOf(kind))) {
       for (const name of disk.list(root) ?? []) {
-        if (segmentIds(disk.list(`${root}/${name}`) ?? []).length > 0) yield `${root}/${name}`;
+        const path = `${root}/${name}`;
+        const isLog = segmentIds(disk.list(path) ?? []).length > 0;
+        if (isLog || withRemains && isBeingRemoved(disk, path)) yield path;
       }
     }
   }

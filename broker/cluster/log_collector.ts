@@ -101,7 +101,7 @@ export class LogCollector {
 
   async #scan(): Promise<void> {
     const { store, map, ask, log } = this.#options;
-    const unknown = new Set(store.directories());
+    const unknown = new Set(store.directories(true));
     const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
     /** Returns the stream's or cache's shards on disk, and marks their directories as known. */
     const claim = (resource: Resource): CatalogShard[] =>

@@ -47,7 +47,7 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
     await collector.collect(nowMs += 1e6);
     return [[...store.directories()].length, store.replicas.setAsideLogs];
   };
-  return { after, warned, log, store };
+  return { after, warned, log, store, disk };
 }
 
 Deno.test("collector: a moved log is deleted once the new leader reports its offsets", async () => {
@@ -87,4 +87,16 @@ Deno.test("collector: an unassigned log is removed only if its stream was delete
   const foreign = await broker([], deletion(KEY.incarnation + 1));
   await foreign.after(null);
   assertEquals([await foreign.after(null), foreign.warned], [[2, 0], ["unknown_logs"]]);
+});
+
+Deno.test("collector: a removal that failed after the last segment is finished", async () => {
+  const key = { tenant_id: "t1", namespace: "ns", stream: "orders" };
+  const feed = [{ seq: 0, key, deleted: { shards: 1, incarnation: KEY.incarnation } }];
+  const { after, store, disk } = await broker([], feed);
+  await after(null);
+  const directory = store.directoryOf("streams", KEY);
+  await disk.makeDirectory(directory);
+  for (const name of ["base.0", "removed"]) disk.open(`${directory}/${name}`, "create").close();
+  await after(null);
+  assertEquals(disk.list(directory), null);
 });

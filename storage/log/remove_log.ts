@@ -21,9 +21,14 @@ export async function removeLog(disk: Disk, directory: string): Promise<void> {
   await disk.syncDirectory(directory.slice(0, directory.lastIndexOf("/")));
 }
 
+/** Whether the removal of a log has begun, and not ended. */
+export function isBeingRemoved(disk: Disk, directory: string): boolean {
+  return disk.fileSize(`${directory}/${MARK}`) !== null;
+}
+
 /** Finishes the removal of a log, if a crash or an error interrupted one. */
 export async function finishRemoval(disk: Disk, directory: string): Promise<void> {
-  if (disk.fileSize(`${directory}/${MARK}`) !== null) await removeLog(disk, directory);
+  if (isBeingRemoved(disk, directory)) await removeLog(disk, directory);
 }
 
 /** Finishes the interrupted removals under each of `roots`. */
