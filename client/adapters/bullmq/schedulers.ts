@@ -198,7 +198,7 @@ function planOf(
     // A broker whose clock is behind must not tick for the job that is added at once.
     [startMs, offsetMs] = [firstMs + Number(startsNow), firstMs % everyMs];
   }
-  // On Redis each upsert counts anew, which a schedule does when its rule changes.
+  // On Redis each upsert resets the count, as a schedule does when its rule changes.
   if (limit) startMs = Math.max(startMs, nowMs);
   const count = limit && limit - (first.repeat?.count ?? 1) + Number(!startsNow);
   const rule = {

@@ -89,7 +89,7 @@ export class WaitingPolls {
     this.#armLapse();
   }
 
-  /** Makes every poll try again, and find out anew how long it is held back. */
+  /** Makes every poll try again, and recompute how long it is held back. */
   retry(): void {
     for (const wake of [...this.#wakes, ...this.#throttled]) wake(true);
   }
