@@ -52,6 +52,8 @@ export interface StreamRequest {
   message(requestId: bigint, named: boolean, brokerMs: number): Message;
   /** Whether the broker stores the request in one write, so that a full disk leaves no part. */
   isOneWrite?(): boolean;
+  /** Whether the request must not be repeated after an attempt that may have been applied. */
+  readonly isSentOnce?: boolean;
   /** Whether every error in doubt has the code `outcome_unknown`, instead of its cause's. */
   readonly wrapsCause?: true;
 }

@@ -278,6 +278,19 @@ test("records that arrive for an abandoned poll are released at once", async () 
   assertEquals(client.connections().every(({ state }) => state === "open"), true);
 });
 
+test("a release in doubt is not repeated, since it would undo the next delivery", async () => {
+  await using broker = await brokerWith([], {}, on("group_nack", (at) => at.connection.close()));
+  await using client = await connectTo(broker);
+  const abort = new AbortController();
+  const polled = client.group("orders", "g").poll({ waitMs: 20_000, signal: abort.signal });
+  await until(() => broker.of("group_poll").length === 1);
+  abort.abort();
+  await assertRejects(() => polled);
+  broker.memory.fill("orders", ["a"]);
+  await new Promise((resolve) => setTimeout(resolve, 60_000));
+  assertEquals(broker.of("group_nack").length, 1);
+});
+
 test("a poll survives a cut connection", async () => {
   await using broker = await brokerWith([]);
   await using client = await connectTo(broker);

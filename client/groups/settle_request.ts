@@ -101,6 +101,8 @@ export function releaseRequest(scope: GroupScope, delivery: Delivery): SettleReq
   const nack = nackRequest(scope, delivery, 0);
   return {
     ...nack,
+    // The next delivery gets the same number, so only a token keeps a repeat from undoing that too.
+    isSentOnce: delivery.token === undefined,
     message: (...given) => ({ ...nack.message(...given) as GroupNackMessage, unstarted: true }),
   };
 }

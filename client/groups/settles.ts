@@ -1,6 +1,6 @@
 // Settles claims and adds jobs, for all groups of one client. Requests for one shard are written
 // directly to one stream; only one that fails there takes the slower path to the shard's leader.
-// Every request is safe to send twice.
+// Every request is safe to send twice, unless it has `isSentOnce`.
 
 import { Call, type CallWork } from "../call/call.ts";
 import { checkTimeout } from "../call/call_guard.ts";
@@ -18,6 +18,7 @@ class SettleWork implements CallWork {
   constructor(readonly request: StreamRequest) {}
 
   get effect(): CallWork["effect"] {
+    if (this.request.isSentOnce) return "once";
     return this.request.answer === "deno.job_page" ? "read" : "repeatable";
   }
 
