@@ -238,6 +238,12 @@ class Pair {
     const jobs = this.world.group().refreshJobs();
     const expected = this.#model.states();
     assertEquals(expected.map((_, offset) => jobs.stateOf(offset)), expected);
+    for (const state of ["waiting", "active"] as const) {
+      const offsets = expected.flatMap((each, offset) => each === state ? [offset] : []);
+      assertEquals(jobs.counts()[state], offsets.length);
+      assertEquals([...jobs.candidates(state, Infinity, true)], offsets.toReversed());
+      assertEquals([...jobs.candidates(state, 0)], offsets);
+    }
   }
 
   async #work(maxRecords: number, free: number): Promise<void> {

@@ -184,7 +184,7 @@ export class ShardGroups {
 
   /** Number of the delayed jobs that a group sees: timers, and its jobs in a restart's delay. */
   delayedCount(name: string): number {
-    return this.jobs.ledger.timerCount + this.group(name).refreshJobs().restarting().length;
+    return this.jobs.ledger.timerCount + this.group(name).refreshJobs().restarting;
   }
 
   /** Returns the group with this name, loading or creating it. The name must pass `isGroupName`. */

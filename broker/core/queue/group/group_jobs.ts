@@ -1,7 +1,6 @@
 // A read-only view of a shard's records as the jobs of one group: their states, counts and outcomes
 // (spec/jobs.md §1). A job is reported as finished only once that is committed.
 
-import { SortedRows } from "../../sorted_rows.ts";
 import { EventKind, type JobEvent } from "../journal/history_format.ts";
 import { resultTtlMsOf } from "../journal/job_format.ts";
 import type { JobRecord } from "../journal/job_history.ts";
@@ -9,6 +8,7 @@ import type { GroupProgress } from "./group_progress.ts";
 import { isPrefetched, type OpenState, reportedStateOf, wasLost } from "./job_state.ts";
 import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
+import type { DueRow } from "../journal/restart_delays.ts";
 import type { LettersView } from "../journal/stored_letters.ts";
 import { PriorityIndex, type PriorityRange } from "./priority_index.ts";
 
@@ -95,10 +95,10 @@ export class GroupJobs {
   counts(): Record<Exclude<RecordState, "finished">, number> {
     const { active, timed: { delayed, parked } } = this.#progress.tracker;
     return {
-      waiting: Math.max(0, this.#unfinished().size - active - delayed.size - parked.size),
+      waiting: Math.max(0, this.#countUnfinished() - active - delayed.size - parked.size),
       active,
       retrying: delayed.size,
-      parked: parked.size - this.restarting().length,
+      parked: parked.size - this.restarting,
       dead: this.#letters.dead.byOffset.size,
     };
   }
@@ -128,21 +128,17 @@ export class GroupJobs {
     offset: number,
     isDescending: boolean,
     onlyRestarts: boolean,
-  ): IteratorObject<readonly [dueMs: number, offset: number]> {
+  ): IteratorObject<DueRow> {
+    if (onlyRestarts) return this.#restarts(dueMs, offset, isDescending);
     const { tracker, skewMs } = this.#progress;
-    if (!onlyRestarts) {
-      return tracker.timed.byDue.from(dueMs - skewMs, offset, isDescending)
-        .map(([untilMs, at]) => [untilMs + skewMs, at] as const);
-    }
-    const restarts = new SortedRows<readonly [number, number]>(2, 2);
-    for (const [at, untilMs] of this.restarting()) restarts.set([untilMs, at]);
-    return restarts.from(dueMs, offset, isDescending);
+    return tracker.timed.byDue.from(dueMs - skewMs, offset, isDescending)
+      .map(([untilMs, at]) => [untilMs + skewMs, at] as const);
   }
 
-  /** The jobs in the delay of a restart, with their due times. They are reported as `delayed`. */
-  restarting(): [offset: number, dueMs: number][] {
-    const delays = this.#on.journal.jobs.steps.delays.get(this.#progress.stepOwner);
-    return delays?.entries().filter(([at]) => this.#progress.isRestarting(at)).toArray() ?? [];
+  /** The number of jobs in the delay of a restart. They are reported as `delayed`. */
+  get restarting(): number {
+    const rows = this.#progress.restarts?.parkedIn(this.#progress.tracker);
+    return rows ? rows.size - rows.rankOf(this.#on.environment.wallMs(), Infinity) : 0;
   }
 
   /** Whether the job is unfinished and a cancel ends it. A claimed job requires `force`. */
@@ -162,13 +158,13 @@ export class GroupJobs {
   /** The first jobs below `before` that are `isDrainable`, ascending; `max` of each state. */
   drainable(before: number, withDelayed: boolean, max: number, spared: Spared = {}): number[] {
     const restarting = withDelayed
-      ? this.restarting().map(([at]) => at).filter((at) => at < before)
+      ? this.#restarts().map(([, at]) => at).filter((at) => at < before).take(max).toArray()
       : [];
     const states: OpenState[] = spared.retrying ? ["waiting"] : ["retrying", "waiting"];
     return states.flatMap((state) =>
       this.candidates(state, 0).filter((at) => this.isDrainable(at, false, spared)).take(max)
         .filter((at) => at < before).toArray()
-    ).concat(restarting.slice(0, max)).sort((one, other) => one - other);
+    ).concat(restarting).sort((one, other) => one - other);
   }
 
   /**
@@ -215,23 +211,40 @@ export class GroupJobs {
     const isInState = (offset: number): boolean =>
       this.stateOf(offset) === state && !this.#progress.isRestarting(offset);
     const { tracker } = this.#progress;
-    if (state === "waiting") {
-      return this.#unfinished(tracker.firstUnparked).members(from, isDescending).filter(isInState);
-    }
+    if (state === "waiting") return this.#untimed(from, isDescending).filter(isInState);
     const offsets = state === "dead"
       ? this.#letters.dead.byOffset.keys(from, isDescending)
       : state === "active"
-      ? this.#claimed().members(from, isDescending)
+      ? tracker.busy.members(from, isDescending)
       : tracker.timed[state === "retrying" ? "delayed" : "parked"].keys(from, isDescending);
     return offsets.filter((at) => this.#on.pages.has(at) && isInState(at));
   }
 
-  #claimed(): OffsetSet {
-    const runs: [number, number][] = [];
-    this.#progress.tracker.held.forEach((held, offset) => {
-      if (reportedStateOf(held) === "active") runs.push([offset, offset + 1]);
-    });
-    return OffsetSet.of(runs);
+  /** The members of `#unfinished` that do not wait for a time. */
+  *#untimed(from: number, isDescending: boolean): Generator<number> {
+    const { shard: { base, tail }, journal: { jobs: { moved } }, pages } = this.#on;
+    const internal = this.#internal();
+    for (let at = isDescending ? Math.min(from, tail - 1) : from;;) {
+      at = this.#progress.tracker.untimedFrom(at, isDescending);
+      if (at < 0 || at >= tail) return;
+      if (pages.has(at)) {
+        if (!internal.has(at)) yield at;
+        at += isDescending ? -1 : 1;
+      } else {
+        const [copied = isDescending ? -1 : base] = moved.keys(at, isDescending);
+        at = Math.min(copied, base);
+      }
+    }
+  }
+
+  *#restarts(dueMs = 0, offset = 0, isDescending = false): Generator<DueRow> {
+    const rows = this.#progress.restarts?.parkedIn(this.#progress.tracker);
+    const nowMs = this.#on.environment.wallMs();
+    const start: DueRow = dueMs > nowMs ? [dueMs, offset] : [nowMs, Infinity];
+    for (const row of rows?.from(...start, isDescending) ?? []) {
+      if (row[0] <= nowMs) return;
+      yield row;
+    }
   }
 
   get #letters(): LettersView {
@@ -246,7 +259,7 @@ export class GroupJobs {
 
   /** Returns the status of an unfinished or dead job, from memory; `null` for any other job. */
   #openStatusOf(offset: number): JobStatus | null {
-    const { journal, environment: { nowMs, wallMs } } = this.#on;
+    const { nowMs, wallMs } = this.#on.environment;
     const { tracker } = this.#progress;
     const [state, held] = [this.stateOf(offset), tracker.held.get(offset)];
     if (state === "finished") return null;
@@ -255,7 +268,7 @@ export class GroupJobs {
       return { state, attempts, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
     if (this.#progress.isRestarting(offset)) {
-      const dueMs = journal.jobs.steps.delays.get(this.#progress.stepOwner)!.get(offset)!;
+      const dueMs = this.#progress.restarts!.get(offset)!;
       return { state: "delayed", attempts: 0, dueMs };
     }
     // Suspending (parking) a job takes one off its attempt count, because the same attempt resumes
@@ -274,7 +287,7 @@ export class GroupJobs {
    * retention has removed are left out.
    */
   #unfinished(first = 0): OffsetSet {
-    const { shard: { base, tail }, journal, log: { generations, landmarks } } = this.#on;
+    const { shard: { base, tail }, journal } = this.#on;
     const { tracker } = this.#progress;
     const open = new OffsetSet();
     for (const [from, to] of tracker.unfinishedRuns(first, tail)) {
@@ -282,11 +295,25 @@ export class GroupJobs {
       for (const run of moved) open.add(...run);
       if (to > base) open.add(Math.max(from, base), to);
     }
-    // Leave out internal records, which mark the start of a generation or a trim of the log.
-    for (const at of [...generations.history.map(({ start }) => start), landmarks.trim?.offset]) {
-      if (at && !tracker.held.has(at)) open.delete(at);
-    }
+    for (const at of this.#internal()) open.delete(at);
     return open;
+  }
+
+  /** The size of `#unfinished`, which is built only if retention may have removed some jobs. */
+  #countUnfinished(): number {
+    const { shard: { base, tail }, journal } = this.#on;
+    const { tracker } = this.#progress;
+    const isWhole = tracker.committed >= base || journal.jobs.settings.get(this.#name)?.keep;
+    if (!isWhole || tracker.reachesBelow(base)) return this.#unfinished().size;
+    const isOpen = (at: number): boolean => at < tail && tracker.stateOf(at) !== "finished";
+    return tracker.countUnfinished(tail) - [...this.#internal()].filter(isOpen).length;
+  }
+
+  /** The unclaimed records that mark the start of a generation or a trim of the log. */
+  #internal(): Set<number> {
+    const { generations, landmarks } = this.#on.log;
+    const offsets = [...generations.history.map(({ start }) => start), landmarks.trim?.offset ?? 0];
+    return new Set(offsets.filter((at) => at > 0 && !this.#progress.tracker.held.has(at)));
   }
 
   /** Returns the offsets of finished jobs that may be in `state`. The caller must check each. */

@@ -17,6 +17,7 @@ import { pageOf } from "../journal/journal_format.ts";
 import type { Epochs, Letter, Position, Retry, RetryDetail } from "../journal/journal_format.ts";
 import type { StoredGroup } from "../journal/journal_state.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
+import type { RestartDelays } from "../journal/restart_delays.ts";
 import { UNDATED } from "../journal/stored_letters.ts";
 import { PROGRESS_SLOT, stepOwner } from "../journal/stored_steps.ts";
 import type { PriorityIndex } from "./priority_index.ts";
@@ -244,9 +245,13 @@ export class GroupProgress implements TrackerObserver {
     return isExempt ? Infinity : expiresMs;
   }
 
+  get restarts(): RestartDelays | undefined {
+    return this.#on.journal.jobs.steps.delays.get(this.stepOwner);
+  }
+
   /** How much is left of the delay of the job's restart; 0 if nothing is. */
   restartDelayMs(offset: number): number {
-    const untilMs = this.#on.journal.jobs.steps.delays.get(this.stepOwner)?.get(offset);
+    const untilMs = this.restarts?.get(offset);
     return untilMs === undefined ? 0 : Math.max(0, untilMs - this.#on.environment.wallMs());
   }
 
@@ -318,6 +323,7 @@ export class GroupProgress implements TrackerObserver {
   ): void {
     this.#noteDue(offset, event, before, after);
     this.byPriority?.changed(offset);
+    if (before?.state === "parked" || after.state === "parked") this.restarts?.changed(offset);
     switch (event) {
       // A poll journals its claims together (`storeClaims`), and wakes the next poll when it ends.
       case "deliver":
@@ -493,7 +499,9 @@ export class GroupProgress implements TrackerObserver {
   trimmed(base: number): void {
     const { tracker } = this;
     for (const offset of this.#retried.keys()) {
-      if (offset < base && tracker.stateOf(offset) === "finished") this.#finish(offset, false);
+      if (offset >= base || tracker.stateOf(offset) !== "finished") continue;
+      this.#finish(offset, false);
+      this.restarts?.changed(offset);
     }
     for (const offset of this.dueAgainMs.keys()) {
       if (offset < base && tracker.stateOf(offset) === "finished") this.dueAgainMs.delete(offset);

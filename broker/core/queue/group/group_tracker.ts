@@ -121,6 +121,8 @@ export class GroupTracker {
   #reserved = 0;
   /** The records in back-off and the parked jobs, which the in-flight limit does not count. */
   readonly timed: HeldIndex = new HeldIndex();
+  /** The records that are claimed or being dead-lettered. */
+  readonly busy: OffsetSet = new OffsetSet();
   #prefetched = 0;
   /** The unfinished offsets below the cursor, which an operator has redriven. */
   readonly #reopened = new OffsetSet();
@@ -213,9 +215,7 @@ export class GroupTracker {
   /** When the oldest current claim was made; `null`: there is none. */
   get oldestClaimMs(): number | null {
     let oldest: number | null = null;
-    for (const held of this.#held.values()) {
-      if (held.state === "claimed" && held.sinceMs < (oldest ?? Infinity)) oldest = held.sinceMs;
-    }
+    for (const [, { sinceMs }] of this.#claims()) oldest = Math.min(sinceMs, oldest ?? Infinity);
     return oldest;
   }
 
@@ -300,6 +300,23 @@ export class GroupTracker {
   /** The first unfinished offset at or after `from`, ignoring offsets below the cursor. */
   unfinishedFrom(from: number): number {
     return this.#finished.gapFrom(Math.max(from, this.committed));
+  }
+
+  /** The nearest offset from `from` on that is unfinished and does not wait for a time, or -1. */
+  untimedFrom(from: number, isDescending: boolean): number {
+    return this.timed.skip(from, isDescending, (offset) => {
+      const gap = this.#finished.nearestGap(offset, isDescending);
+      if (gap >= this.committed) return gap;
+      const [reopened] = this.#reopened.members(gap, isDescending);
+      return reopened ?? (isDescending ? -1 : this.committed);
+    });
+  }
+
+  /** The number of offsets in `unfinishedRuns(0, tail)`. */
+  countUnfinished(tail: number): number {
+    const beyond = this.#finished.runs(tail)
+      .reduce((sum, [from, to]) => sum + to - Math.max(from, tail), 0);
+    return this.#reopened.size + Math.max(0, tail - this.committed) - this.#finished.size + beyond;
   }
 
   /** The first offset from the cursor on whose job is neither finished nor suspended (parked). */
@@ -750,8 +767,8 @@ export class GroupTracker {
   /** See `Group.renewPoll`. */
   renewPoll(worker: number, poll: bigint, forMs: number, nowMs: number): boolean {
     let isRenewed = false;
-    for (const [offset, held] of this.#held) {
-      if (held.state !== "claimed" || held.phase === "started") continue;
+    for (const [offset, held] of this.#claims()) {
+      if (held.phase === "started") continue;
       const { holder, untilMs } = held;
       if (holder?.worker !== worker || holder.poll !== poll || untilMs === Infinity) continue;
       this.#renew(offset, "extend", held, Math.max(forMs, Math.ceil(untilMs - nowMs)), nowMs);
@@ -814,6 +831,7 @@ export class GroupTracker {
     invariant(
       reopened.length === this.#reopened.size && reopened.every((at) => this.#reopened.has(at)) &&
         this.#held.values().filter(isPrefetched).toArray().length === this.#prefetched &&
+        this.busy.size === counts.claimed + counts.buried &&
         this.timed.byDue.size === counts.delayed + counts.parked,
       "B17: the indexes match the records",
     );
@@ -859,6 +877,7 @@ export class GroupTracker {
     } else if (from === "finished" && next.state !== "finished") {
       if (offset < this.committed) this.#reopened.add(offset);
       else this.#finished.delete(offset);
+      this.timed.reopen(offset);
     }
 
     if (next.state === "ready" && next.resumes) this.#resumed.add(offset);
@@ -909,6 +928,7 @@ export class GroupTracker {
   #hold(offset: number, held: Held): void {
     const { size } = this.#held;
     invariant(this.#held.set(offset, held).size > size, "B14: a record is in one state");
+    if (isBusy(held)) this.busy.add(offset);
     if (isPrefetched(held)) this.#prefetched++;
     else if (held.state === "parked") this.timed.add(offset, held);
     else if (held.state === "lost") this.#lost.add(offset);
@@ -923,6 +943,7 @@ export class GroupTracker {
 
   #unhold(offset: number, held: Held): void {
     this.#held.delete(offset);
+    if (isBusy(held)) this.busy.delete(offset);
     if (isPrefetched(held)) this.#prefetched--;
     if (held.state === "claimed" && held.reservedFor !== null) this.#reserved--;
     else if (held.state === "delayed") {
@@ -971,8 +992,8 @@ export class GroupTracker {
     if (this.#reclaims.size > MAX_RECLAIMS) {
       this.#reclaims.delete(this.#reclaims.keys().next().value!);
     }
-    for (const held of this.#held.values()) {
-      if (held.state !== "claimed" || held.holder?.member !== member) continue;
+    for (const [, held] of this.#claims()) {
+      if (held.holder?.member !== member) continue;
       if (held.holder.connection >= connection) continue;
       if (held.reservedFor === null) this.#reserved++;
       held.reservedFor = connection;
@@ -981,12 +1002,21 @@ export class GroupTracker {
 
   #reservedFor(connection: number): number[] {
     if (this.#reserved === 0) return [];
-    const offsets: number[] = [];
-    for (const [offset, held] of this.#held) {
-      if (held.state === "claimed" && held.reservedFor === connection) offsets.push(offset);
-    }
-    return offsets.sort((one, other) => one - other);
+    const reserved = this.#claims().filter(([, held]) => held.reservedFor === connection);
+    return reserved.map(([offset]) => offset).toArray();
   }
+
+  /** The claims in offset order. None may begin or end during the iteration. */
+  *#claims(): Generator<[offset: number, claim: ClaimedJob]> {
+    for (const offset of this.busy.members(0)) {
+      const held = this.#held.get(offset)!;
+      if (held.state === "claimed") yield [offset, held];
+    }
+  }
+}
+
+function isBusy({ state }: Held): boolean {
+  return state === "claimed" || state === "buried";
 }
 
 function ready(attempts: number, resumes = false): TrackedJob {

@@ -69,10 +69,7 @@ export class JobClock {
 
   /** Recomputes when the next schedule is due. Call at startup and whenever a schedule changes. */
   reschedule(): void {
-    this.#nextTickMs = Infinity;
-    for (const { nextMs } of this.#on.journal.jobs.schedules.values()) {
-      this.#nextTickMs = Math.min(this.#nextTickMs, nextMs);
-    }
+    this.#nextTickMs = this.#on.journal.jobs.schedules.nextMs;
     this.wake();
   }
 
@@ -163,9 +160,8 @@ export class JobClock {
   async #fireSchedules(nowMs: number): Promise<void> {
     if (this.#nextTickMs > nowMs) return;
     const { schedules } = this.#on.journal.jobs;
-    const keys = [...schedules].filter(([, { nextMs }]) => nextMs <= nowMs)
-      .sort(([, one], [, other]) => one.nextMs - other.nextMs)
-      .slice(0, ROUND.schedules).map(([key]) => key);
+    const keys = schedules.page("soonest", ROUND.schedules)
+      .filter(([, { nextMs }]) => nextMs <= nowMs).map(([key]) => key);
     await this.#ledger.locks.run(keys, async () => {
       const ticks: StampedJob[] = [];
       const skipped: [string, Schedule][] = [];

@@ -292,23 +292,20 @@ export class JobQueries {
     { name, after = "", order, skip = 0, limit = Infinity }: ScheduleQuery,
   ): ListPage<readonly [name: string, Schedule]> & { readonly total: number } {
     const { schedules, schedules: { size: total } } = this.#on.journal.jobs;
-    const keys = limit === 0
-      ? []
-      : name === undefined
-      ? [...schedules.keys()]
-      : [PREFIX.schedule + name];
-    const afterKey = PREFIX.schedule + after;
-    const found = keys.filter((key) => key > afterKey && schedules.has(key)).sort()
-      .map((key) => [key.slice(PREFIX.schedule.length), schedules.get(key)!] as const);
-    if (order !== undefined) found.sort(([, one], [, other]) => one.nextMs - other.nextMs);
-    if (order === "latest") found.reverse();
-    const items: typeof found = [];
+    if (limit === 0) return { items: [], next: null, total };
+    if (name !== undefined) {
+      const named = name > after && skip === 0 && schedules.get(PREFIX.schedule + name);
+      return { items: named ? [[name, named]] : [], next: null, total };
+    }
+    const maxItems = Math.min(limit, PAGE.items);
+    const found = schedules.page(order ?? "name", maxItems + 1, skip, PREFIX.schedule + after);
+    const items: [string, Schedule][] = [];
     let bytes = 0;
-    for (const item of found.slice(skip)) {
-      const isFull = items.length === Math.min(limit, PAGE.items) || bytes >= PAGE.bytes;
+    for (const [key, schedule] of found) {
+      const isFull = items.length === maxItems || bytes >= PAGE.bytes;
       if (isFull) return { items, next: items.at(-1)![0], total };
-      items.push(item);
-      bytes += bodyBytes(item[1].body);
+      items.push([key.slice(PREFIX.schedule.length), schedule]);
+      bytes += bodyBytes(schedule.body);
     }
     return { items, next: null, total };
   }

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { GroupWorld } from "../testing/group_fixture.ts";
-import { add, addNumbered, job } from "../testing/job_fixture.ts";
+import { add, addNumbered, claim, job, listed } from "../testing/job_fixture.ts";
 
 Deno.test("timers and retrying jobs are listed together by due time, in any pages", async () => {
   const world = await GroupWorld.open();
@@ -49,4 +49,75 @@ Deno.test("a deep page of completed jobs is that part of the whole list", async 
       }
     }
   }
+});
+
+/** Restarts `count` jobs with delays, so that the last job is due first, after a second. */
+async function restarted(count: number): Promise<GroupWorld> {
+  const world = await GroupWorld.open();
+  await addNumbered(world, count);
+  const { token } = await claim(world, count);
+  await Promise.all(Array.from({ length: count }, (_, offset) => {
+    const restart = { data: Uint8Array.of(1), delayMs: 1000 * (count - offset), awaited: [] };
+    return world.groups.jobs.steps.restart(world.group(), { offset, attempts: 1, token }, restart);
+  }));
+  return world;
+}
+
+Deno.test("the list and the count of delayed restarts follow every change", async () => {
+  const world = await restarted(5);
+  const expect = async (offsets: number[]) => {
+    assertEquals(await listed(world, "delayed"), offsets);
+    assertEquals(await listed(world, "delayed", true), offsets.toReversed());
+    assertEquals(world.groups.delayedCount("workers"), offsets.length);
+    assertEquals(world.group().refreshJobs().counts().parked, 0);
+  };
+  await expect([4, 3, 2, 1, 0]);
+  await world.groups.actions.cancel(world.group(), 2, false);
+  await expect([4, 3, 1, 0]);
+  await world.groups.actions.promote(world.group(), 0);
+  await expect([4, 3, 1]);
+  await world.time.pass(1500);
+  await expect([3, 1]);
+  await world.restart();
+  await expect([3, 1]);
+});
+
+Deno.test("counts and pages examine no more jobs in a larger queue", async () => {
+  const examined = async (count: number) => {
+    const world = await restarted(count);
+    const group = world.group();
+    await addNumbered(world, count);
+    await claim(world, count);
+    // Finished and retrying jobs alternate, between the restarts and two active and waiting jobs.
+    await Promise.all(Array.from({ length: count }, (_, at) => {
+      const offset = count + at;
+      return at % 2 === 0 ? group.ack({ offset }) : group.nack({ offset }, 60_000);
+    }));
+    await addNumbered(world, 4);
+    await claim(world, 2);
+    const inspect = async () => {
+      const counts = { waiting: 2, active: 2, retrying: count / 2, parked: 0, dead: 0 };
+      assertEquals(group.refreshJobs().counts(), counts);
+      for (const state of ["waiting", "active", "delayed"] as const) {
+        for (const isDescending of [false, true]) {
+          const how = [isDescending, 0, { limit: 2 }] as const;
+          const page = await world.groups.queries.list(group, state, undefined, ...how);
+          assertEquals(page.items.length, 2);
+        }
+      }
+    };
+    await inspect();
+    let reads = 0;
+    const { tracker, tracker: { timed: { delayed } } } = group.forActions.progress();
+    for (const held of tracker.held.values()) {
+      const { state } = held;
+      Object.defineProperty(held, "state", { get: () => (reads++, state) });
+    }
+    const [has, runs] = [delayed.has.bind(delayed), tracker.unfinishedRuns.bind(tracker)];
+    delayed.has = (offset) => (reads++, has(offset));
+    tracker.unfinishedRuns = (...range) => (reads += runs(...range).length, runs(...range));
+    await inspect();
+    return reads;
+  };
+  assertEquals(await examined(200), await examined(20));
 });

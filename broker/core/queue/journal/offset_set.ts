@@ -10,6 +10,7 @@ export class OffsetSet {
   #bounds: number[] = [];
   /** Number of unused places at the front of `#bounds`; even, and less than half of all. */
   #unused = 0;
+  #size = 0;
 
   /** The set of the offsets that are in any of `runs`. */
   static of(runs: readonly (readonly [from: number, to: number])[]): OffsetSet {
@@ -24,9 +25,9 @@ export class OffsetSet {
     return this.#bounds.length === 0;
   }
 
-  /** The number of members. Takes time linear in the number of ranges. */
+  /** The number of members. */
   get size(): number {
-    return this.sizeBelow(Infinity);
+    return this.#size;
   }
 
   /** The lowest member. */
@@ -42,6 +43,13 @@ export class OffsetSet {
   gapFrom(from: number): number {
     const at = this.#boundsTo(from);
     return at % 2 === 1 ? this.#bounds[at]! : from;
+  }
+
+  /** Like `gapFrom`, in either direction. Downwards, the result may be -1. */
+  nearestGap(from: number, isDescending: boolean): number {
+    if (!isDescending) return this.gapFrom(from);
+    const at = this.#boundsTo(from);
+    return at % 2 === 1 ? this.#bounds[at - 1]! - 1 : from;
   }
 
   /** The exclusive end of the last range that ends at or before `offset`; 0 if there is none. */
@@ -109,6 +117,10 @@ export class OffsetSet {
   #assign(from: number, to: number, parity: 0 | 1): void {
     const first = this.#boundsTo(from - 1);
     const last = this.#boundsTo(to);
+    for (let at = first & ~1; at < last; at += 2) {
+      this.#size -= Math.min(this.#bounds[at + 1]!, to) - Math.max(this.#bounds[at]!, from);
+    }
+    if (parity === 0) this.#size += to - from;
     const needsFrom = first % 2 === parity;
     const needsTo = last % 2 === parity;
     if (needsFrom && needsTo) this.#bounds.splice(first, last - first, from, to);

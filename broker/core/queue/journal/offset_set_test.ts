@@ -24,6 +24,9 @@ Deno.test("an offset set behaves like a plain set under random operations", () =
         while (members.has(gap)) gap++;
         let end = at;
         while (end > 0 && (members.has(end) || !members.has(end - 1))) end--;
+        let below = at;
+        while (members.has(below)) below--;
+        assertEquals(set.nearestGap(at, true), below);
         assertEquals(set.has(at), members.has(at), `has ${at} of ${sorted}`);
         assertEquals(set.gapFrom(at), gap, `gap from ${at} of ${sorted}`);
         assertEquals(set.lastEnd(at), end, `last end before ${at} of ${sorted}`);

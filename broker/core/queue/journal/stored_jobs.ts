@@ -8,7 +8,8 @@ import type { StoredRate } from "./rate_window.ts";
 import { HistoryIndex } from "./history_index.ts";
 import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
-import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts";
+import type { Checkpoint, Entry, QueueSettings } from "./job_format.ts";
+import { StoredSchedules } from "./stored_schedules.ts";
 import { TimerQueue } from "./timer_queue.ts";
 import { CHILD_ID_PREFIX, StoredSteps } from "./stored_steps.ts";
 
@@ -44,7 +45,7 @@ export class StoredJobs {
    */
   readonly timers: TimerQueue = new TimerQueue();
   readonly entries = new Map<string, Entry>();
-  readonly schedules = new Map<string, Schedule>();
+  readonly schedules: StoredSchedules = new StoredSchedules();
 
   /**
    * The offset from which every finished job has had its outcome stored. If a finished job at

@@ -4,6 +4,7 @@
 
 import { PREFIX } from "./job_format.ts";
 import { SEPARATOR } from "./journal_format.ts";
+import { RestartDelays } from "./restart_delays.ts";
 import { type LeadingKind, leadingKindOf, replacementIn, restartIn } from "./step_entries.ts";
 
 /** The slot of a job's progress entry. */
@@ -47,7 +48,7 @@ export class StoredSteps {
   /** By journal key, the first entries that the broker has to interpret. */
   readonly leading: Map<string, LeadingKind> = new Map();
   /** The Unix time at which each restart with a delay is due, by group key prefix and offset. */
-  readonly delays: Map<string, Map<number, number>> = new Map();
+  readonly delays: Map<string, RestartDelays> = new Map();
   readonly #recent = new Map<string, readonly number[]>();
 
   /** The sizes of a job's progress entry and steps; `undefined` if it has neither. */
@@ -87,7 +88,7 @@ export class StoredSteps {
     const restart = restartIn(replacementIn(leading)?.[0] ?? leading);
     const delays = this.delays.get(owner);
     if (restart !== null && restart.untilMs > restart.atMs) {
-      this.delays.set(owner, (delays ?? new Map()).set(offset, restart.untilMs));
+      this.delays.set(owner, (delays ?? new RestartDelays()).set(offset, restart.untilMs));
     } else if (delays?.delete(offset) && delays.size === 0) this.delays.delete(owner);
   }
 
