@@ -1,6 +1,7 @@
 // A state directory holds keys and tokens, so git must not see it.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertGreater } from "@std/assert";
+import { Buffer } from "node:buffer";
 import { existsSync } from "node:fs";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { fsyncSettings } from "./child.ts";
@@ -30,4 +31,12 @@ Deno.test("only a state directory without data gets the shared fsync, and keeps 
     assertEquals(await settingsOf("new"), { FELIX_DURABLE_FSYNC_MODE: "shared" });
   }
   assertEquals(await settingsOf("new", { FELIX_DURABLE_FSYNC_MODE: "none" }), {});
+});
+
+Deno.test("the token of a state directory outlasts two months without a restart", async () => {
+  await using folder = await temporaryFolder();
+  const { tokenFile } = await prepareState(folder.path, null, true);
+  const [, claims] = (await Deno.readTextFile(tokenFile)).split(".");
+  const { exp } = JSON.parse(Buffer.from(claims!, "base64url").toString());
+  assertGreater(exp, Date.now() / 1000 + 62 * 86_400);
 });
