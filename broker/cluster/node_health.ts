@@ -19,6 +19,7 @@ export interface HealthSources {
   /** When the CA of the broker's peer certificate expires, in milliseconds since the Unix epoch. */
   readonly caEndMs?: () => number;
   readonly compactStreams?: () => readonly CompactStream[];
+  readonly jobMemory?: { readonly usedBytes: number; readonly budgetBytes: number } | undefined;
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
   readonly slowLinks?: () => readonly SlowLink[];
@@ -29,6 +30,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
   const [disk, endMs, caEndMs] = [sources.disk(), sources.certificateEndMs(), sources.caEndMs?.()];
   const compact_streams = sources.compactStreams?.() ?? [];
   const [slow_fsync_ms, slow_links] = [sources.slowDisk?.fsyncMs, sources.slowLinks?.() ?? []];
+  const { jobMemory: jobs } = sources;
   return {
     version: sources.version,
     clock: { wall_millis: wallMs, is_wrong: sources.clock.state === "wrong" },
@@ -43,6 +45,9 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     ...(Number.isFinite(endMs) ? { certificate_expires_at_millis: endMs } : {}),
     ...(Number.isFinite(caEndMs) ? { ca_expires_at_millis: caEndMs } : {}),
     ...(compact_streams.length > 0 ? { compact_streams } : {}),
+    ...(jobs && jobs.usedBytes > 0
+      ? { job_memory: { bytes: jobs.usedBytes, limit_bytes: jobs.budgetBytes } }
+      : {}),
     ...(slow_fsync_ms === undefined ? {} : { slow_fsync_ms }),
     ...(slow_links.length > 0 ? { slow_links } : {}),
   };

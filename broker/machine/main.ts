@@ -12,10 +12,10 @@ import { join, resolve } from "@std/path";
 import { DEFAULT_CONFIG_PATH } from "../config/load.ts";
 import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
 import type { Machine } from "./plan.ts";
-import { supervise } from "./supervisor.ts";
+import { printBrokerConfig, supervise } from "./supervisor.ts";
 import { checkCertificate, countWorkers, portsOfWorkers, surplusWorkers } from "./workers.ts";
 
-const USAGE = `usage: deno task server DIR [--data DIR] [--bind IP] [--workers N]
+const USAGE = `usage: deno task server DIR [--data DIR] [--bind IP] [--workers N] [--print-config]
 
 Runs the control-plane member and the brokers of one machine. DIR is a directory that
 \`felix cluster init\` or \`felix cluster add\` wrote, such as prod/node-1.
@@ -24,6 +24,8 @@ Runs the control-plane member and the brokers of one machine. DIR is a directory
   --bind IP    address to listen on, e.g. behind NAT; default the machine's host
   --workers N  broker processes, 1 to 16 or auto; default that of cluster.json, or 1.
                Each uses one core, and ports that are 10 above those of the previous one
+  --print-config
+               print the first broker's effective settings with their sources, and exit
 
 FELIX_* variables apply to all processes, except those for identity, addresses and TLS.
 `;
@@ -38,6 +40,7 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
     data: { type: "string" },
     bind: { type: "string" },
     workers: { type: "string" },
+    "print-config": { type: "boolean" },
   });
   // `deno task` runs in the project root and passes the caller's directory in INIT_CWD.
   const here = Deno.env.get("INIT_CWD") ?? ".";
@@ -54,7 +57,7 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
   }
   const address = await addressOf(ownHost(cluster));
   const { bind = address } = flags;
-  checkBind(bind, cluster.ports.api, "is this server running already?");
+  if (isIP(bind) === 0) throw new ConfigError("bad_argument", "--bind takes an IP address");
   const hasConfigFile = Boolean(Deno.env.get("FELIX_BROKER_CONFIG")) ||
     existsSync(DEFAULT_CONFIG_PATH);
   const { workers: written = 1 } = cluster.machines.find(({ id }) => id === cluster.id)!;
@@ -63,9 +66,7 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
   }));
   const places = { directory, dataDirectory, address, bind };
-  const machine = { cluster, ...places, workers, mayFound, hasConfigFile };
-  checkWorkers(machine);
-  return machine;
+  return { cluster, ...places, workers, mayFound, hasConfigFile };
 }
 
 function checkWorkers(machine: Machine): void {
@@ -87,7 +88,6 @@ async function addressOf(host: string): Promise<string> {
 }
 
 function checkBind(hostname: string, port: number, adviceIfTaken: string): void {
-  if (isIP(hostname) === 0) throw new ConfigError("bad_argument", "--bind takes an IP address");
   try {
     Deno.listen({ hostname, port }).close();
   } catch (cause) {
@@ -110,7 +110,11 @@ async function main(args: readonly string[]): Promise<number> {
   const print = (line: string) => err(`server: ${line}\n`);
   try {
     requireFileLocks();
-    return await supervise(await machineOf(args), Deno.env.toObject(), print);
+    const [machine, env] = [await machineOf(args), Deno.env.toObject()];
+    if (args.includes("--print-config")) return await printBrokerConfig(machine, env);
+    checkBind(machine.bind, machine.cluster.ports.api, "is this server running already?");
+    checkWorkers(machine);
+    return await supervise(machine, env, print);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     print(error.message);

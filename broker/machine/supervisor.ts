@@ -39,9 +39,7 @@ export async function supervise(
   const supervisor = new Supervisor(true);
   const { stopping } = supervisor;
   const spawn = (program: "broker" | "controlplane", variables: Record<string, string>) => {
-    const own = program === "controlplane" ? CONTROL_PLANE : ["--allow-sys=statfs"];
-    const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
-    const child = supervisor.start(["run", ...flags, ...programArguments(program)], variables);
+    const child = supervisor.start(commandOf(program), variables);
     print(`started the ${program}, pid ${child.process.pid}`);
     return child;
   };
@@ -111,6 +109,22 @@ export async function supervise(
   requests.close();
   print("stopped");
   return code;
+}
+
+/** Has the machine's first broker print its effective settings; resolves to its exit code. */
+export async function printBrokerConfig(
+  machine: Machine,
+  env: Readonly<Record<string, string>>,
+): Promise<number> {
+  const args = [...commandOf("broker"), "--print-config"];
+  const command = new Deno.Command(Deno.execPath(), { args, env: brokerVariables(machine, env) });
+  return (await command.spawn().status).code;
+}
+
+function commandOf(program: "broker" | "controlplane"): string[] {
+  const own = program === "controlplane" ? CONTROL_PLANE : ["--allow-sys=statfs"];
+  const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
+  return ["run", ...flags, ...programArguments(program)];
 }
 
 function endFounding({ directory }: Machine, print: (line: string) => void): void {

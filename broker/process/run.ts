@@ -269,6 +269,7 @@ async function stopped(
     certificateEndMs: () => certificates.firstToExpire?.endMs,
     caEndMs: () => certificates.caEndMs,
     compactStreams: () => compactStreams(catalog),
+    jobMemory: catalog.groups?.jobs,
   };
   cluster?.join(broker.port, machine, (error) => {
     log.error("the control plane rejected this broker", { error, code: "membership_refused" });

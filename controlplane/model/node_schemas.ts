@@ -56,6 +56,8 @@ const Machine = z.object({
   certificate_expires_at_millis: Millis.optional(),
   /** Expiry of the CA that issued the broker's peer certificate. */
   ca_expires_at_millis: Millis.optional(),
+  /** The memory that jobs use, and its budget. */
+  job_memory: z.object({ bytes: Bytes, limit_bytes: Bytes }).optional(),
   /** The mean duration of recent fsyncs; present only if they are slow. */
   slow_fsync_ms: z.number().min(0).optional(),
   /** The brokers that this broker reaches only with a long delay. */

@@ -111,6 +111,8 @@ Deno.test("disks, clocks, certificates and the CA are reported with their machin
   const cases: [NodeHealth, string | undefined][] = [
     [disk(100), undefined],
     [disk(99), "disk_mostly_used"],
+    [{ job_memory: { bytes: 69, limit_bytes: 100 } }, undefined],
+    [{ job_memory: { bytes: 71, limit_bytes: 100 } }, "job_memory_low"],
     [disk(39), "disk_filling"],
     [disk(19, true), "disk_full"],
     [{ clock: { offset_ms: 5000, is_wrong: false } }, undefined],

@@ -134,6 +134,7 @@ function* ofRunning(
   }
   if (health.disk !== undefined) yield* ofDisk(name, health.disk);
   yield* ofSlowness(name, health);
+  yield* ofMemory(name, health);
   const offsetMs = health.clock?.offset_ms ?? 0;
   if (health.clock?.is_wrong || Math.abs(offsetMs) > CLOCK_TOLERANCE_MS) {
     const amount = `${Math.round(Math.abs(offsetMs) / 1000)} s ${
@@ -179,6 +180,17 @@ function* ofSlowness(
     code: "link_slow",
     problem: `the link from ${name} to ${listed(peers)} is slow`,
     advice: "wait if a replica is catching up; otherwise check the network and load of both ends",
+  };
+}
+
+/** Only a notice, because the remedy may be a restart, which a warning would advise against. */
+function* ofMemory(name: string, { job_memory }: NodeHealth): Generator<Observation> {
+  if (job_memory === undefined || job_memory.bytes <= 0.7 * job_memory.limit_bytes) return;
+  const percent = Math.floor(100 * job_memory.bytes / job_memory.limit_bytes);
+  yield {
+    code: "job_memory_low",
+    problem: `the job memory of ${name} is ${percent} % used, so it may refuse new jobs`,
+    advice: "retry or discard dead jobs, or raise FELIX_JOB_MEMORY_BYTES",
   };
 }
 

@@ -24,6 +24,9 @@ Deno.test("a cluster set up as in docs/cluster.md loses no record if a machine d
   const mail = app.queue<number, number>("mail", { create: true });
   mail.work(({ data }) => data + 1);
   assertEquals(await (await mail.add(1)).result(), 2);
+  await poll(async () => (await machines.felix("node list --json")).includes("job_memory"), {
+    everyMs: 500,
+  });
   assertEquals(await app.counters("hits", { create: true }).add("home", 1), 1n);
 });
 
@@ -45,6 +48,7 @@ Deno.test("a one-machine cluster grows to three, keeps its data, bootstraps once
   const withoutData = "felix server machines/1/prod/node-1 --data empty";
   await assertRejects(() => shell.type(withoutData), Error, "the cluster has started before");
   await assertRejects(() => shell.type("felix server original"), Error, "running already");
+  assertMatch(await shell.type("felix server original --print-config"), /job_memory_bytes\W+\d+/i);
 
   await felix("credential create shop --allow stream.publish:orders");
   assertMatch(

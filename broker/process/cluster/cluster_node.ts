@@ -281,7 +281,7 @@ export class ClusterNode {
     port: number,
     machine: Pick<
       HealthSources,
-      "disk" | "syncs" | "certificateEndMs" | "caEndMs" | "compactStreams"
+      "disk" | "syncs" | "certificateEndMs" | "caEndMs" | "compactStreams" | "jobMemory"
     >,
     refused: (error: unknown) => void,
     kafkaPort: number | null = this.#settings.kafka.listen?.port ?? null,
