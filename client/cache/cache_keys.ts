@@ -1,4 +1,5 @@
-// One page of a cache's keys: the first keys of every shard, merged.
+// One page of a cache's keys: the first keys of every shard, merged. Keys are spread by hash, so
+// each shard is asked for little more than its share of the page.
 
 import { requireText } from "../internal/bytes.ts";
 import { checkNumber } from "../groups/worker/worker_options.ts";
@@ -39,7 +40,13 @@ export async function listKeys(
     ...options.after !== undefined && { after: requireText(options.after, "after", operation) },
     limit: checkNumber(options.limit, "limit", 1000, range, operation),
   };
-  const pages = await Promise.all(Array.from({ length: shardCount }, async (_, shard) => {
+  const { clock } = context.core;
+  const startedMs = clock.now();
+  return await mergePages(shardCount, wanted.limit, async (shard, limit, isRepeat) => {
+    const { timeoutMs } = options;
+    const call = isRepeat && timeoutMs !== undefined
+      ? { ...options, timeoutMs: Math.max(1, Math.ceil(startedMs + timeoutMs - clock.now())) }
+      : options;
     const { answer } = await askShard(context, route, shard, {
       operation,
       feature: "unsupported",
@@ -50,14 +57,40 @@ export async function listKeys(
         cache,
         ...fields,
         ...wanted,
+        limit,
       }),
-    }, options);
+    }, call);
     return answer;
-  }));
+  });
+}
+
+interface ShardPage {
+  readonly keys: readonly string[];
+  readonly more: boolean;
+}
+
+/** The first `limit` keys of all shards. `ask` is repeated for a shard with an unusual share. */
+export async function mergePages(
+  shardCount: number,
+  limit: number,
+  ask: (shard: number, limit: number, isRepeat: boolean) => Promise<ShardPage>,
+): Promise<KeyPage> {
+  const mean = limit / shardCount;
+  // Four standard deviations, and a margin for small means, make a repeat rare.
+  const share = Math.min(limit, Math.ceil(mean + 4 * Math.sqrt(mean)) + 4);
+  const shares = await Promise.all(
+    Array.from({ length: shardCount }, (_, shard) => ask(shard, share, false)),
+  );
+  const last = shares.flatMap(({ keys }) => keys).sort()[limit - 1];
+  const isShort = ({ keys, more }: ShardPage): boolean =>
+    more && keys.length === share && (last === undefined || keys.at(-1)! < last);
+  const pages = await Promise.all(
+    shares.map((page, shard) => isShort(page) ? ask(shard, limit, true) : page),
+  );
   // If a shard returned a partial page, cut the merged list at that shard's last key, because later
   // keys could be missing.
   const [end] = pages.flatMap(({ keys, more }) => more ? keys.slice(-1) : []).sort();
   const all = pages.flatMap(({ keys }) => keys).filter((key) => end === undefined || key <= end);
-  const keys = all.sort().slice(0, wanted.limit);
+  const keys = all.sort().slice(0, limit);
   return { keys, next: end !== undefined || keys.length < all.length ? keys.at(-1) : undefined };
 }
