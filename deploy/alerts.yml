@@ -233,15 +233,16 @@ groups:
           description: >-
             Check the broker's log, its disk and the shard's replicas.
       - alert: FelixMemoryLow
-        expr: felix_jobs_memory_bytes > 0.7 * felix_jobs_memory_limit_bytes or process_heap_bytes > 0.85 * process_heap_limit_bytes
+        expr: felix_jobs_memory_bytes > 0.7 * felix_jobs_memory_limit_bytes or felix_key_memory_bytes > 0.7 * felix_key_memory_limit_bytes or process_heap_bytes > 0.85 * process_heap_limit_bytes
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: >-
-            {{ $labels.instance }}: The job memory or the heap is nearly full, so new jobs may soon
-            be refused.
+            {{ $labels.instance }}: The job memory, the key memory or the heap is nearly full, so
+            new jobs or keys may soon be refused.
           description: >-
-            Retry or discard dead jobs, or give the broker more memory (docs/sizing.md#memory).
+            Retry or discard dead jobs, delete cache keys and counters, or give the broker more
+            memory (docs/sizing.md#memory).
       - alert: FelixClockWrong
         expr: felix_clock_offset_seconds != 0
         for: 1m

@@ -62,7 +62,9 @@ export type {
 export type { CacheCondition, WriteResult } from "./projections/cache/cache_writes.ts";
 export { CommitState } from "./projections/commit_state.ts";
 export type { StateValue } from "./projections/commit_state.ts";
-export { CounterLog, type CounterState } from "./projections/counter_log.ts";
+export { CounterLog } from "./projections/counter_log.ts";
+export type { CounterEnvironment, CounterState } from "./projections/counter_log.ts";
+export type { KeyMemory } from "./projections/key_memory.ts";
 export { localCommitter } from "./projections/ordered_writes.ts";
 export type { LogCommitter } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";

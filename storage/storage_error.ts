@@ -5,6 +5,7 @@
 export type StorageCode =
   | "io"
   | "full"
+  | "key_memory"
   | "busy"
   | "sync_failed"
   | "corruption"

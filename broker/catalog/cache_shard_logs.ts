@@ -131,17 +131,21 @@ export class CacheShardLogs implements CacheOnLogs {
     // Before closing the logs, wait until the writes that were already accepted have finished.
     if (isServed) await Promise.all([values, sums].map((log) => log?.projection.writes.settled()));
     await values?.close();
-    await opening?.catch(() => {});
+    const opened = await opening?.catch(() => {});
     await sums?.close();
+    // A request may have been opening the counter log when the shard ended.
+    if (opened instanceof CounterLog && opened === this.#sums) await this.#end();
   }
 
   #valuesOn(log: SegmentLog): CacheLog {
     if (this.#values?.projection.isOn(log) === true) return this.#values;
+    void this.#values?.close();
     return this.#values = CacheLog.follow(log, this.#options.logs);
   }
 
   #sumsOn(log: SegmentLog): CounterLog {
     if (this.#sums?.projection.isOn(log) === true) return this.#sums;
+    void this.#sums?.close();
     return this.#sums = CounterLog.follow(log, this.#options.logs);
   }
 

@@ -34,3 +34,25 @@ Deno.test("a cache is not served until a new generation's start record is applie
   // `leave` waits until the whole log has been applied, including the generation-start record.
   await shard.leave(false);
 });
+
+Deno.test("a shard returns its key memory when its logs are replaced or it is left", async () => {
+  const store = await simulatedStore();
+  const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
+  const keys = { budgetBytes: 1, usedBytes: 0 };
+  const pace = new Throttle(0, () => 0, () => Promise.resolve());
+  const logs = { values: new ValueMemory(0), keys, nowMs: () => 0, pace, onCompactionFailed() {} };
+  const shard = new CacheShardLogs({ store, logs, isReplicated: () => false }, key);
+  await shard.take();
+  await shard.served!.put("k", new Uint8Array(1), null, 0);
+  await (await shard.counters()).add("k", 1n);
+  const { usedBytes } = keys;
+  await store.closeLog("caches", key);
+  await shard.take();
+  assertEquals(keys.usedBytes, usedBytes);
+  await shard.leave(true);
+  assertEquals(keys.usedBytes, 0);
+
+  await shard.take();
+  await Promise.all([shard.counters(), shard.leave(true)]);
+  assertEquals(keys.usedBytes, 0);
+});

@@ -1,5 +1,7 @@
-// Default memory budgets. Together they take at most seven eighths of the heap limit, which in a
-// container is a little over half of its memory.
+// Default memory budgets. Jobs, caches and streams together take at most seven eighths of the heap
+// limit, which in a container is a little over half of its memory. Keys can be neither evicted nor
+// read from disk, so their budget is the most that fits: the heap for counters, and the container's
+// other half for cache keys, which are outside the heap.
 
 import { getHeapStatistics } from "node:v8";
 
@@ -10,6 +12,7 @@ const BUDGETS = {
   jobs: { share: 1 / 2, maxMib: 512 },
   caches: { share: 1 / 4, maxMib: 256 },
   streams: { share: 1 / 8, maxMib: 128 },
+  keys: { share: 1, maxMib: Infinity },
 };
 
 /** The size at which the runtime ends this process with "out of memory". */

@@ -8,7 +8,9 @@ Deno.test("the default budgets fit a small heap, and --print-config shows them",
     args: ["run", "-A", "--v8-flags=--max-old-space-size=256", main, "--print-config"],
     env: { FELIX_CONTROLPLANE_URL: "http://127.0.0.1:1" },
   }).output();
-  const budgets = [...new TextDecoder().decode(stdout).matchAll(/_memory_bytes\W+(\d+)/gi)];
+  const printed = new TextDecoder().decode(stdout);
+  assertEquals(Number(/key_memory_bytes\W+(\d+)/i.exec(printed)![1]) / 2 ** 20, 256);
+  const budgets = [...printed.matchAll(/(?<!key)_memory_bytes\W+(\d+)/gi)];
   assertEquals(budgets.length, 3);
   assertLess(budgets.reduce((sum, [, bytes]) => sum + Number(bytes), 0), 256 * 2 ** 20);
 });

@@ -40,7 +40,7 @@ export interface BrokerSettings
     Values<typeof PUBLISH_SETTINGS>,
     Values<typeof LIMIT_SETTINGS>,
     Values<typeof QUOTA_SETTINGS>,
-    Omit<Values<typeof DELIVERY_SETTINGS>, "streamMemoryBytes">,
+    Omit<Values<typeof DELIVERY_SETTINGS>, "streamMemoryBytes" | "keyMemoryBytes">,
     Values<typeof LIFECYCLE_SETTINGS> {
   /** Whether clients can connect over QUIC; absent: `on`. */
   readonly quicListener?: "auto" | "on" | "off";
@@ -50,6 +50,8 @@ export interface BrokerSettings
   readonly sharesFsync?: boolean;
   /** Memory for the recent records of all durable streams; absent: unlimited. */
   readonly streamMemoryBytes?: number;
+  /** Memory for the keys of durable caches and counters; absent: unlimited. */
+  readonly keyMemoryBytes?: number;
   readonly kafka: KafkaSettings;
   /** Connections to the other brokers. */
   readonly internal: InternalSettings;

@@ -219,4 +219,10 @@ export const DELIVERY_SETTINGS = {
         "the log.",
     },
   ),
+  keyMemoryBytes: setting("FELIX_KEY_MEMORY_BYTES", BYTES, "the heap limit", {
+    derive: () => defaultBudget("keys"),
+    key: "key_memory_bytes",
+    summary: "Memory for the keys of durable caches and counters, in each worker. Near it, the " +
+      "largest shards refuse new keys.",
+  }),
 };

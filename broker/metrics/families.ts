@@ -53,6 +53,8 @@ export interface ProcessReadings {
   readonly kafkaTopics?: (() => readonly Stream[]) | undefined;
   /** Memory use, evictions and expirations of all caches. */
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
+  /** The memory for the keys of durable caches and counters. */
+  readonly keys?: { readonly usedBytes: number; readonly budgetBytes: number };
 }
 
 export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings): Family[] {
@@ -329,14 +331,19 @@ function connectionFamilies({ connections, http, wire, auth }: BrokerMetrics): F
   ];
 }
 
-function cacheFamilies({ cache }: BrokerMetrics, { caches }: ProcessReadings): Family[] {
+function cacheFamilies({ cache }: BrokerMetrics, { caches, keys }: ProcessReadings): Family[] {
   const requests = "felix_cache_requests_total";
   const size = caches === undefined ? [] : [
     gauge("felix_cache_bytes", "Memory of all caches in bytes", () => caches.bytes),
     counter("felix_cache_evicted_total", "Entries evicted to free memory", () => caches.evicted),
     counter("felix_cache_expired_total", "Entries that expired", () => caches.expired),
   ];
+  const keyMemory = keys === undefined ? [] : [
+    gauge("felix_key_memory_bytes", "Memory of durable keys and counters", () => keys.usedBytes),
+    gauge("felix_key_memory_limit_bytes", "Budget of the key memory", () => keys.budgetBytes),
+  ];
   return [
+    ...keyMemory,
     samples(requests, "Cache requests; a failed one counts under its operation too", () => [
       { value: cache.puts, labels: { op: "put", result: "all" } },
       { value: cache.hits, labels: { op: "get", result: "hit" } },

@@ -6,7 +6,7 @@ import type { CertificateWatch, KeyPair, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import type { Listener, Transport } from "@felix/transport";
 import { StorageError, Throttle, ValueMemory } from "@felix/storage";
-import type { CacheEnvironment, LogStore } from "@felix/storage";
+import type { CacheEnvironment, KeyMemory, LogStore } from "@felix/storage";
 import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
@@ -43,6 +43,7 @@ export interface Parts {
   readonly store: LogStore | null;
   /** Shard ownership; `null` if this broker serves every shard. */
   readonly view: ClusterView | null;
+  readonly keys: KeyMemory;
   readonly metrics: BrokerMetrics;
   readonly log: Logger;
   readonly clock: BrokerClock;
@@ -58,6 +59,8 @@ export function makeParts(
 ): Parts {
   const metrics = createBrokerMetrics({ tenantMetricsMax: settings.tenantMetricsMax });
   const cacheMemoryBytes = Math.floor(settings.cacheMemoryBytes / settings.workers);
+  // Not divided among the workers: each has its own heap, and one may hold the only large shard.
+  const keys = { budgetBytes: settings.keyMemoryBytes ?? Infinity, usedBytes: 0 };
   const catalog = new ListedCatalog({
     store,
     ...(view === null ? {} : { serves: (shard) => view.serves(shard) }),
@@ -73,13 +76,13 @@ export function makeParts(
     },
     cacheMemoryBytes,
     jobMemoryBytes: Math.floor(settings.jobMemoryBytes / settings.workers),
-    cacheEnvironment: cacheEnvironment(settings, cacheMemoryBytes, log, clock),
+    cacheEnvironment: { ...cacheEnvironment(settings, cacheMemoryBytes, log, clock), keys },
     mayConvertJournals: () => view?.features?.has("group_journal") ?? true,
     mayRecordJobs: () =>
       ["deno_jobs", "deno_job_records"].every((name) => view?.features?.has(name) ?? true),
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log, clock),
   });
-  return { settings, catalog, store, view, metrics, log, clock };
+  return { settings, catalog, store, view, keys, metrics, log, clock };
 }
 
 function cacheEnvironment(
@@ -107,7 +110,7 @@ function cacheEnvironment(
 
 /** Builds the metrics page for `parts`. */
 export function metricsOf(
-  { catalog, store, metrics, settings: { kafka } }: Parts,
+  { catalog, store, keys, metrics, settings: { kafka } }: Parts,
   cluster: ClusterMetrics | null,
   certificates: CertificateWatch | null = null,
 ): MetricsPage {
@@ -118,6 +121,7 @@ export function metricsOf(
     memory: () => Deno.memoryUsage(),
     recentBytes: catalog.streams.memory.usedBytes,
     caches: catalog.caches.memory,
+    keys,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,
     groups: catalog.groups,
     compactStreams: () => compactStreams(catalog),

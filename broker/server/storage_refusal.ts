@@ -24,6 +24,11 @@ export function storageRefusal(
   if (code === "internal") {
     return { code, message: `${operation} not served: internal error` };
   }
+  if (code === "key_memory") {
+    const message = `${operation} not served: too many cache keys and counters; ` +
+      "delete some, or raise FELIX_KEY_MEMORY_BYTES";
+    return { code: "limit_exceeded", message, retry: "fatal", reason: code };
+  }
   if (code === "full") {
     const message = `${operation} not served: ${DISK_FULL_MESSAGE}`;
     return { code: "storage", message, retry: "retry", reason: "disk_full" };

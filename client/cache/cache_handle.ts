@@ -154,7 +154,10 @@ export interface CacheHandle {
    * @throws {UnsupportedError} the broker does not support retained watches
    */
   mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror>;
-  /** One sorted page of keys. Each page costs the brokers one pass over all keys of the cache. */
+  /**
+   * One sorted page of keys. The first page after ten minutes without a listing costs the brokers a
+   * few passes over the cache's keys. Later pages reuse that work.
+   */
   keys(options?: KeysOptions): Promise<KeyPage>;
   /** Fetches the shard count. */
   shards(options?: CallOptions): Promise<number>;

@@ -177,7 +177,8 @@ async function runLoader({ load }: LoadRequest, signal: AbortSignal): Promise<Ui
 /** Whether the broker cannot store a value for now, which is no reason to withhold it. */
 function isOutage(error: unknown): boolean {
   return error instanceof ConnectionError || error instanceof TimeoutError ||
-    error instanceof FelixError && (error.retryable || error.outcomeUnknown);
+    error instanceof FelixError &&
+      (error.retryable || error.outcomeUnknown || error.detail?.reason === "key_memory");
 }
 
 function unlessAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {

@@ -167,6 +167,11 @@ export class KeySnapshot {
     return decodeUtf8(this.#file.subarray(this.#keyEnd(row - 1), this.#keyEnd(row)))!;
   }
 
+  /** Bytes of the keys of the rows in [from, until). */
+  keyBytes(from: number, until: number): number {
+    return this.#keyEnd(until - 1) - this.#keyEnd(from - 1);
+  }
+
   offsetAt(row: number): number {
     return getU64Le(this.#view, HEADER_BYTES + ROW_BYTES * row);
   }

@@ -11,6 +11,7 @@ import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 import { ExpiryQueue } from "./cache/expiry_queue.ts";
 import type { Compactable, CompactionEnvironment } from "./compactor.ts";
+import { KeyAccount, type KeyMemory, keyMemoryFull } from "./key_memory.ts";
 import type { Write } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
 
@@ -20,6 +21,14 @@ const MIN_SUM = -(2n ** 63n);
 const MAX_SUM = 2n ** 63n - 1n;
 /** Number of counters whose full sum one compaction step rewrites. */
 const CHECKPOINTS_PER_STEP = 64;
+/** Heap bytes charged per counter beyond its record, which contains the key. */
+const COUNTER_OVERHEAD_BYTES = 200;
+
+/** The resources shared by a broker's counter logs. */
+export interface CounterEnvironment extends CompactionEnvironment {
+  /** The budget for keys; absent: unlimited. */
+  readonly keys?: KeyMemory | undefined;
+}
 
 /** A counter's sum and expiry. */
 export interface CounterState {
@@ -76,11 +85,13 @@ export class CounterLog implements Compactable {
   /** Each key's newest write that is in the log but not applied yet. */
   readonly #staged = new Map<string, CounterWrite>();
   readonly #expiry = new ExpiryQueue<Counter>((counter) => this.#isCurrent(counter));
+  readonly #account: KeyAccount;
   /** Keeps the sums in sync with the log. */
   readonly projection: Projection;
 
-  private constructor(log: SegmentLog, environment: CompactionEnvironment) {
+  private constructor(log: SegmentLog, environment: CounterEnvironment) {
     this.#log = log;
+    this.#account = new KeyAccount(environment.keys);
     this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
       replay: (record) => this.#read(record),
       clear: () => this.#clear(),
@@ -91,14 +102,19 @@ export class CounterLog implements Compactable {
    * Builds the sums of an open log, which must have no other writer. Throws `StorageError`
    * `corruption` for an invalid record.
    */
-  static async open(log: SegmentLog, environment: CompactionEnvironment): Promise<CounterLog> {
+  static async open(log: SegmentLog, environment: CounterEnvironment): Promise<CounterLog> {
     const counters = new CounterLog(log, environment);
-    await counters.projection.begin();
+    try {
+      await counters.projection.begin();
+    } catch (error) {
+      counters.#account.close();
+      throw error;
+    }
     return counters;
   }
 
   /** Creates a follower's counters. They serve no request until `projection.begin` is called. */
-  static follow(log: SegmentLog, environment: CompactionEnvironment): CounterLog {
+  static follow(log: SegmentLog, environment: CounterEnvironment): CounterLog {
     return new CounterLog(log, environment);
   }
 
@@ -142,7 +158,10 @@ export class CounterLog implements Compactable {
     const wantedMs = ttlMs === null
       ? 0
       : Math.min(Math.max(1, Math.ceil(nowMs + ttlMs)), Number.MAX_SAFE_INTEGER);
+    let isRefused = false;
     const { after } = await this.#write(key, (stored) => {
+      isRefused = stored === null && this.#account.isFull;
+      if (isRefused) return null;
       const current = live(stored, nowMs);
       const sum = (current?.sum ?? 0n) + delta;
       if (sum < MIN_SUM || sum > MAX_SUM) return null;
@@ -151,6 +170,7 @@ export class CounterLog implements Compactable {
       if (!continues) return restated(key, state);
       return { record: { op: "delta", key, amount: delta }, state };
     });
+    if (isRefused) throw keyMemoryFull(this.#log.label);
     return after;
   }
 
@@ -179,18 +199,19 @@ export class CounterLog implements Compactable {
 
   /** Stops compaction. The caller closes the log. */
   close(): Promise<void> {
+    this.#account.close();
     return this.projection.compactor.stop();
   }
 
   /** Appends a checkpoint for each sum that needs records below `cut`. For compaction. */
   async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
-    const below = [...this.#counters].filter(([, { since }]) => since < cut);
+    const below = [...this.#counters.values()].filter(({ since }) => since < cut);
     for (let at = 0; at < below.length; at += CHECKPOINTS_PER_STEP) {
       const step = below.slice(at, at + CHECKPOINTS_PER_STEP);
       await Promise.all(
-        step.map(([key]) => this.#write(key, (state) => state && restated(key, state))),
+        step.map(({ key }) => this.#write(key, (state) => state && restated(key, state))),
       );
-      await spend(step.reduce((bytes, [, counter]) => bytes + counter.bytes, 0));
+      await spend(step.reduce((bytes, counter) => bytes + counter.bytes, 0));
     }
   }
 
@@ -227,6 +248,7 @@ export class CounterLog implements Compactable {
 
   #clear(): void {
     this.#counters.clear();
+    this.#account.set(0);
     this.projection.compactor.logBytes = 0;
     this.projection.compactor.liveBytes = 0;
   }
@@ -252,11 +274,14 @@ export class CounterLog implements Compactable {
       return;
     }
     compactor.liveBytes -= known?.bytes ?? 0;
-    if (op === "delete") return void this.#counters.delete(key);
-    const counter = new Counter(key, amount, expiresAtMs, offset, bytes);
-    this.#counters.set(key, counter);
-    compactor.liveBytes += bytes;
-    if (expiresAtMs !== 0) this.#expiry.add(counter);
+    if (op === "delete") this.#counters.delete(key);
+    else {
+      const counter = new Counter(key, amount, expiresAtMs, offset, bytes);
+      this.#counters.set(key, counter);
+      compactor.liveBytes += bytes;
+      if (expiresAtMs !== 0) this.#expiry.add(counter);
+    }
+    this.#account.set(COUNTER_OVERHEAD_BYTES * this.size + compactor.liveBytes);
   };
 }
 

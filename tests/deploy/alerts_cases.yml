@@ -209,6 +209,20 @@ tests:
       - eval_time: 12m
         alertname: FelixMemoryLow
         exp_alerts: []
+  - name: the key memory of one broker is nearly full
+    interval: 1m
+    input_series:
+      - series: felix_key_memory_bytes{instance="a"}
+        values: 80x10 10x3
+      - series: felix_key_memory_limit_bytes{instance="a"}
+        values: 100x14
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FelixMemoryLow
+        exp_alerts: [{ exp_labels: { severity: warning, instance: a } }]
+      - eval_time: 12m
+        alertname: FelixMemoryLow
+        exp_alerts: []
   - name: a compact stream exceeds 1 GiB over two brokers
     interval: 1m
     input_series:

@@ -6,7 +6,10 @@ import { HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
 import type { CacheCondition, KeyRange } from "@felix/storage";
 import { CacheLimitError, invariant } from "../core_error.ts";
 
-/** Bytes charged per entry beyond its key and value: its row, hash slots and unused capacity. */
+/**
+ * Bytes charged per entry beyond its key and value: its row, hash slots, place in the order of a
+ * listing, and unused capacity.
+ */
 export const ENTRY_OVERHEAD_BYTES = 160;
 
 /** An entry's numeric table columns. `EXPIRY` is Unix time in milliseconds; 0 means never. */
@@ -78,6 +81,11 @@ export class CacheStore {
     }
   }
 
+  /** The live keys in `range`, ascending. Do not change the store while iterating. */
+  sortedKeys(range: Omit<KeyRange, "before">, wallMs: number): Iterable<string> {
+    return this.#table.sortedKeys(range, wallMs, (row) => !this.#isExpired(row, wallMs));
+  }
+
   /** Bytes charged to the memory budget for this shard's entries. */
   get bytes(): number {
     return this.#bytes;
@@ -132,6 +140,7 @@ export class CacheStore {
 
   /** Checks the next `maxEntries` entries; returns how many expired ones it removed. */
   sweep(wallMs: number, maxEntries: number): number {
+    this.#table.sweepOrder(wallMs);
     let removed = 0;
     for (let looked = 0; looked < maxEntries && this.#expiring > 0; looked++) {
       if (this.#sweepRow >= this.#table.size) {

@@ -155,3 +155,18 @@ Deno.test("caches: a new leader first fetches both value and counter logs [FE10]
   assertEquals(await (await shardOf(b).counters()).getInOrder("visits"), 5n);
   await brokers.close();
 });
+
+Deno.test("caches: a follower is charged for every key until its replica is removed", async () => {
+  const { brokers, a, b, c } = await three();
+  Object.assign(b.keys, { budgetBytes: 1 });
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
+  await leads(a);
+  for (const letter of "wxyz") await shardOf(a).served!.put(letter.repeat(4e4), bytes(""), null, 0);
+  await poll(() => Math.min(b.keys.usedBytes, c.keys.usedBytes) > 12e4, { what: "the keys" });
+  await brokers.assignLeaders({ generation: 2, replicas: ["b"] });
+  await poll(() => c.keys.usedBytes === 0, { what: "the removed replica's memory" });
+  brokers.caches = [];
+  await brokers.assignLeaders({ generation: 2, replicas: ["b"] });
+  assertEquals([a.keys.usedBytes, b.keys.usedBytes], [0, 0]);
+  await brokers.close();
+});

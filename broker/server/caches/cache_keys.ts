@@ -1,9 +1,8 @@
-// One sorted page of the keys of a cache's shard. The index is unordered, so a page costs one pass
-// over the shard's keys, and no state between pages.
+// One sorted page of the keys of a cache's shard. The cursor is a key, so any leader can continue a
+// listing.
 
-import type { KeyRange } from "@felix/storage";
 import type { CacheKeysMessage } from "@felix/wire";
-import { ReplicatedCache, Smallest } from "../../core/mod.ts";
+import { ReplicatedCache } from "../../core/mod.ts";
 import { notServed } from "../redirect.ts";
 import { notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
@@ -25,20 +24,17 @@ export async function listKeys(request: CacheKeysMessage, { context, client }: C
   if (served === null || cache.elsewhere.has(shard)) return notServed(context, named);
 
   const limit = Math.min(request.limit || MAX_KEYS, MAX_KEYS);
-  const first = new Smallest<string>(limit + 1, (one, other) => one < other ? -1 : 1);
-  const nowMs = context.wallMs();
   const isReplicated = served instanceof ReplicatedCache;
-  const range: KeyRange = { prefix, after, before: undefined };
-  for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries(range)) {
-    if (expiresAtMs === 0 || expiresAtMs > nowMs) first.offer(key);
-    range.before = first.bound;
-  }
-  const found = first.sorted();
-  let count = 0;
-  for (let units = 0; count < Math.min(found.length, limit) && units < MAX_UNITS;) {
-    units += found[count++]!.length;
+  const index = isReplicated ? served.log : served;
+  const keys: string[] = [];
+  let units = 0;
+  let more = false;
+  for (const key of index.sortedKeys({ prefix, after }, context.wallMs())) {
+    more = keys.length === limit || units >= MAX_UNITS;
+    if (more) break;
+    keys.push(key);
+    units += key.length;
   }
   if (isReplicated && !served.quorum.tryConfirm?.()) await served.quorum.confirm();
-  const keys = found.slice(0, count);
-  return { type: "deno.cache_key_page", request_id, keys, more: count < found.length };
+  return { type: "deno.cache_key_page", request_id, keys, more };
 }

@@ -19,6 +19,8 @@ const BLOCK_ROWS = 64;
  * this many more rows along, so that the snapshot is eventually freed.
  */
 const DRAIN_ROWS = 4;
+/** Bytes charged per key beyond its text: its row, hash slots and place in a `KeyOrder`. */
+const KEY_OVERHEAD_BYTES = 80;
 
 /** A cache's index, from key to entry; it can load its entries lazily from an index snapshot. */
 export class CacheEntries {
@@ -32,6 +34,7 @@ export class CacheEntries {
   #snapshot: KeySnapshot | null = null;
   #isUsed = new Uint8Array(0);
   #unused = 0;
+  #unusedKeyBytes = 0;
   /** All snapshot rows below this one have been loaded into the table. */
   #firstUnused = 0;
   /** No row that remains in the snapshot expires before this time. */
@@ -48,11 +51,17 @@ export class CacheEntries {
     return this.#table.size + this.#unused;
   }
 
+  /** The estimated memory of the keys, once all are in the table and have been listed. */
+  get memoryBytes(): number {
+    return KEY_OVERHEAD_BYTES * this.size + this.#table.keyBytes + this.#unusedKeyBytes;
+  }
+
   /** Removes all entries, then starts from `snapshot` if one is given. */
   reset(snapshot: KeySnapshot | null = null): void {
     this.#table.clear();
     this.#blockExpiriesMs.length = 0;
     this.#unused = snapshot?.rows ?? 0;
+    this.#unusedKeyBytes = snapshot?.keyBytes(0, snapshot.rows) ?? 0;
     this.#snapshot = this.#unused === 0 ? null : snapshot;
     this.#isUsed = new Uint8Array(this.#unused);
     this.#firstUnused = this.#nextExpiryMs = 0;
@@ -114,6 +123,19 @@ export class CacheEntries {
     for (let row = 0; row < table.size; row++) {
       if (table.isIn(row, range)) yield entryAt(table, row);
     }
+  }
+
+  /** The keys in `range` that are live at `nowMs`; see `KeyTable.sortedKeys`. */
+  sortedKeys(range: Omit<KeyRange, "before">, nowMs: number): Iterable<string> {
+    this.loadRows(Infinity);
+    return this.#table.sortedKeys(range, nowMs, (row) => {
+      const expiresAtMs = Math.abs(this.#table.get(row, EXPIRY));
+      return expiresAtMs === 0 || expiresAtMs > nowMs;
+    });
+  }
+
+  sweepOrder(nowMs: number): void {
+    this.#table.sweepOrder(nowMs);
   }
 
   /** Whether any entry's record lies below `offset`. */
@@ -226,6 +248,7 @@ export class CacheEntries {
       bytes: snapshot.bytesAt(stored),
     });
     this.#isUsed[stored] = 1;
+    this.#unusedKeyBytes -= snapshot.keyBytes(stored, stored + 1);
     if (--this.#unused === 0) this.#snapshot = null;
     return row;
   }

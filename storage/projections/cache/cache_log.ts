@@ -20,6 +20,7 @@ import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogCommitter } from "../ordered_writes.ts";
 import type { KeyRange } from "./key_bytes.ts";
+import { KeyAccount, type KeyMemory } from "../key_memory.ts";
 import { OpenMisses } from "./open_misses.ts";
 import { PackedEntries } from "./packed_entries.ts";
 import { Projection } from "../projection.ts";
@@ -37,6 +38,8 @@ const RUN_BYTES = 1024 * 1024;
 export interface CacheEnvironment extends CompactionEnvironment {
   /** Holds the values used most recently. */
   readonly values: ValueMemory;
+  /** The budget for keys; absent: unlimited. A `packed` log is not charged to it. */
+  readonly keys?: KeyMemory | undefined;
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
   /** While this is false, compaction keeps the entries that seem to have expired. */
@@ -78,6 +81,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Keeps the index in sync with the log. */
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
+  readonly #account: KeyAccount;
   #observer: Replayed | null = null;
   readonly #misses = new OpenMisses();
   readonly #reads = new Set<Promise<unknown>>();
@@ -89,6 +93,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#environment = environment;
     this.#table = environment.packed ? null : new CacheEntries(environment.values);
     this.#entries = this.#table ?? new PackedEntries();
+    this.#account = new KeyAccount(environment.keys);
     this.#expiry = new ExpiryQueue<CacheEntry>((entry) => this.isCurrent(entry));
     this.#watchers = new CacheWatchers(this);
     this.snapshots = replayed === undefined && this.#table !== null
@@ -112,7 +117,12 @@ export class CacheLog implements CacheIndex, Compactable {
     committer?: LogCommitter,
   ): Promise<CacheLog> {
     const cache = new CacheLog(log, environment, replayed);
-    await cache.projection.begin(committer);
+    try {
+      await cache.projection.begin(committer);
+    } catch (error) {
+      cache.#account.close();
+      throw error;
+    }
     return cache;
   }
 
@@ -124,6 +134,11 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Number of keys, including expired ones that are not removed yet. */
   get size(): number {
     return this.#entries.size;
+  }
+
+  /** Whether a put of a key that has no entry fails with `StorageError` `key_memory`. */
+  get refusesNewKeys(): boolean {
+    return this.#account.isFull;
   }
 
   /** The log's name in errors. */
@@ -188,6 +203,15 @@ export class CacheLog implements CacheIndex, Compactable {
    */
   entries(range?: KeyRange): IterableIterator<CacheEntry> {
     return this.#entries.all(range);
+  }
+
+  /**
+   * The keys in `range` that are live at `nowMs`, ascending. Iterate without awaiting.
+   * @throws {StorageError} `invalid_config` if the log uses the compact index (`packed`)
+   */
+  sortedKeys(range: Omit<KeyRange, "before">, nowMs: number): Iterable<string> {
+    if (this.#table !== null) return this.#table.sortedKeys(range, nowMs);
+    throw new StorageError("invalid_config", `${this.label}: a packed index has no key order`);
   }
 
   /** An entry's value, returned synchronously if it is in memory. Must not be modified. */
@@ -303,6 +327,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Writes deletes for up to `max` expired entries and returns how many. */
   sweep(nowMs: number, max: number): number {
+    this.#table?.sweepOrder(nowMs);
     for (const entry of this.#table?.findExpired(nowMs, max) ?? []) this.#expiry.add(entry);
     let found = 0;
     for (; found < max; found++) {
@@ -358,6 +383,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Ends watches and stops compaction. The caller closes the log. */
   async close(): Promise<void> {
     this.#watchers.close();
+    this.#account.close();
     await this.projection.compactor.stop();
     this.#table?.dropValues();
   }
@@ -436,8 +462,13 @@ export class CacheLog implements CacheIndex, Compactable {
     });
   }
 
+  #charge(): void {
+    if (this.#table !== null) this.#account.set(this.#table.memoryBytes);
+  }
+
   #clear(): void {
     this.#entries.reset();
+    this.#charge();
     this.projection.compactor.logBytes = 0;
     this.projection.compactor.liveBytes = 0;
   }
@@ -445,6 +476,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async #restore(until: number): Promise<number | null> {
     const snapshot = await this.snapshots?.restore(until);
     if (!snapshot) return null;
+    this.#charge();
     this.projection.compactor.logBytes = snapshot.logBytes;
     this.projection.compactor.liveBytes = snapshot.liveBytes;
     return snapshot.range.next;
@@ -471,11 +503,13 @@ export class CacheLog implements CacheIndex, Compactable {
 
   #index(entry: CacheEntry): void {
     this.projection.compactor.liveBytes += entry.bytes - this.#entries.set(entry);
+    this.#charge();
     if (this.#table === null && entry.expiresAtMs !== 0) this.#expiry.add(entry);
   }
 
   #forget(key: string): void {
     this.projection.compactor.liveBytes -= this.#entries.take(key)?.bytes ?? 0;
+    this.#charge();
   }
 
   async #readRuns(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {

@@ -6,6 +6,7 @@ import { type Allocate, encodeCacheRecord } from "../../format/cache_record.ts";
 import type { StorageError } from "../../storage_error.ts";
 import { CacheEntry } from "./cache_entry.ts";
 import type { CacheChange } from "./cache_watchers.ts";
+import { keyMemoryFull } from "../key_memory.ts";
 import type { Write } from "../ordered_writes.ts";
 
 /** The condition of a write: the key has no live value, or has this version. */
@@ -56,6 +57,8 @@ export interface CacheIndex {
   /** For each key, the newest write that is in the log but not yet applied to the index. */
   readonly staged: Map<string, CacheWrite>;
   readonly allocate?: Allocate | undefined;
+  readonly label: string;
+  readonly refusesNewKeys: boolean;
   entryOf(key: string): CacheEntry | undefined;
   isCurrent(entry: CacheEntry): boolean;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
@@ -114,6 +117,10 @@ export class CacheWrite implements Write {
         const { condition } = request;
         const wanted = condition === "absent" ? null : condition?.version;
         if (condition !== null && version !== wanted) return this.#leave(version);
+        if (this.#index.refusesNewKeys && !this.#holdsAnything()) {
+          this.#failed(keyMemoryFull(this.#index.label));
+          return null;
+        }
         break;
       }
       case "delete": {

@@ -197,3 +197,15 @@ Deno.test("S18: no cache index snapshot is saved once a write has an unknown out
   await shard.fill(KEYS);
   assertEquals(await shard.restart(), 0);
 });
+
+Deno.test("keys from an index snapshot are charged to the key memory, and listed", async () => {
+  await using shard = await Shard.open();
+  await shard.fill(["dd", "cc", "bb", "aa"]);
+  await shard.cache.close();
+  const keys = { budgetBytes: 1, usedBytes: 0 };
+  const cache = shard.cache = await CacheLog.open(shard.log, { ...shard.environment, keys });
+  assertEquals([cache.snapshots!.restoredKeys, keys.usedBytes], [4, 4 * 82]);
+  await cache.delete("bb", 0);
+  await cache.put("cc", VALUE, 5, 0);
+  assertEquals([[...cache.sortedKeys({ prefix: "" }, 5)], keys.usedBytes], [["aa", "dd"], 3 * 82]);
+});

@@ -63,7 +63,7 @@ export function isKeyIn(bytes: Uint8Array, start: number, end: number, range: Ke
 }
 
 /** Compares the encoded key with `other` in JavaScript string order. */
-function compareKey(bytes: Uint8Array, start: number, end: number, other: string): number {
+export function compareKey(bytes: Uint8Array, start: number, end: number, other: string): number {
   let index = 0;
   for (let at = start; at < end; at++) {
     if (index === other.length) return 1;

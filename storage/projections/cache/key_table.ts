@@ -5,6 +5,7 @@
 import { StorageError } from "../../storage_error.ts";
 import { type Evict, type HeldValues, NO_HANDLE } from "./held_values.ts";
 import {
+  compareKey,
   isKeyIn,
   keyHash,
   type KeyRange,
@@ -13,6 +14,7 @@ import {
   readKey,
   writeKey,
 } from "./key_bytes.ts";
+import { KeyOrder } from "./key_order.ts";
 
 /** Positions of the four 32-bit words that start each row; one double per column follows them. */
 const [HASH, KEY_START, KEY_END, HANDLE] = [0, 1, 2, 3];
@@ -22,6 +24,10 @@ const MIN_KEY_BYTES = 128;
 const MAX_KEY_BYTES = 2 ** 32 - 1;
 /** Factor by which the buffers grow; small, because unused capacity costs memory per key. */
 const GROWTH = 1.25;
+/** The order of the keys is freed when no listing has used it for this long. */
+const ORDER_IDLE_MS = 600_000;
+/** An order that removals have left larger than this is freed. A new one takes half as much. */
+const ORDER_LIMIT = { baseBytes: 1024, rowBytes: 24, keyShare: 1 / 4 } as const;
 
 /** A point-in-time view of the keys and column values of a `KeyTable`. */
 export type KeyRows = Pick<KeyTable, "size" | "keyAt" | "get">;
@@ -45,6 +51,9 @@ export class KeyTable {
   #lastKey: string | null = null;
   #lastHash = 0;
   #lastRow = -1;
+  /** `null` unless the keys were listed recently. */
+  #order: KeyOrder | null = null;
+  #listedMs = 0;
 
   /** `evict` is called to free a row's value: it must `drop` the value or `remove` the row. */
   constructor(columns: number, values: HeldValues, evict: Evict) {
@@ -53,6 +62,11 @@ export class KeyTable {
     this.#columns = FIRST_COLUMN + columns;
     this.#doubles = new Float64Array(MIN_ROWS * this.#columns);
     this.#words = new Uint32Array(this.#doubles.buffer);
+  }
+
+  /** Bytes of the keys themselves. */
+  get keyBytes(): number {
+    return this.#keyBytes;
   }
 
   /** The row of a key; -1 if it has none. */
@@ -93,6 +107,7 @@ export class KeyTable {
     this.#words[at + KEY_END] = this.#keysEnd = writeKey(this.#keys, start, key);
     this.#keyBytes += this.#keysEnd - start;
     this.#slots[this.#slotWith(this.#lastHash, 0)] = ++this.size;
+    this.#order?.add(row);
     return this.#lastRow = row;
   }
 
@@ -105,6 +120,7 @@ export class KeyTable {
     this.#keyBytes -= words[at + KEY_END]! - words[at + KEY_START]!;
     this.#vacate(this.#slotWith(words[at + HASH]!, row + 1));
     const last = --this.size;
+    this.#order?.remove(row, last);
     const lastAt = this.#wordsAt(last);
     for (let word = 0; word < 2 * this.#columns; word++) {
       words[at + word] = words[lastAt + word]!;
@@ -119,7 +135,7 @@ export class KeyTable {
     this.dropAll();
     this.#words.fill(0);
     this.size = this.#keyBytes = 0;
-    this.#lastKey = null;
+    this.#lastKey = this.#order = null;
     this.#shrink();
   }
 
@@ -133,6 +149,36 @@ export class KeyTable {
     const words = this.#words;
     const at = this.#wordsAt(row);
     return isKeyIn(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, range);
+  }
+
+  /** Whether the key of a row sorts before `key`. */
+  isBefore(row: number, key: string): boolean {
+    const words = this.#words;
+    const at = this.#wordsAt(row);
+    return compareKey(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, key) < 0;
+  }
+
+  /**
+   * The keys of the wanted rows in a range, ascending. The first listing takes a few passes over
+   * the rows, and later ones reuse its work. Do not write or list again while iterating.
+   */
+  sortedKeys(
+    { prefix, after }: Omit<KeyRange, "before">,
+    nowMs: number,
+    isWanted: (row: number) => boolean,
+  ): Iterable<string> {
+    this.#listedMs = nowMs;
+    this.sweepOrder(nowMs);
+    return (this.#order ??= new KeyOrder(this)).keys(prefix, after, isWanted);
+  }
+
+  /** Frees what `sortedKeys` keeps, if it is idle, outdated or too large for the remaining keys. */
+  sweepOrder(nowMs: number): void {
+    if (this.#order === null) return;
+    const { baseBytes, rowBytes, keyShare } = ORDER_LIMIT;
+    const maxBytes = baseBytes + rowBytes * this.size + keyShare * this.#keyBytes;
+    const isIdle = Math.abs(nowMs - this.#listedMs) >= ORDER_IDLE_MS;
+    if (isIdle || this.#order.isOutdated || this.#order.bytes > maxBytes) this.#order = null;
   }
 
   get(row: number, column: number): number {

@@ -46,6 +46,7 @@ export interface Broker {
   readonly replicas: Replication["driver"];
   readonly readings: Replication["readings"];
   readonly disk: SimulatedDisk;
+  readonly keys: { readonly usedBytes: number };
 }
 
 /** Brokers that receive metadata only when the test sends it. */
@@ -65,7 +66,7 @@ export class Brokers {
     const store = await LogStore.open({ disk, root: "/data", nowMicros, owner: null });
     const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, `disk of ${node}`);
     const isReplicated = (shard: CatalogShard) => map.replicas?.has(shard) === true;
-    const { catalog } = makeParts(settings, store, map, silentLog, isReplicated);
+    const { catalog, keys } = makeParts(settings, store, map, silentLog, isReplicated);
     const { driver: replicas, readings } = startReplication({
       settings,
       storage: { store, storeId: `disk of ${node}`, retention: {} },
@@ -84,7 +85,7 @@ export class Brokers {
       onChange: () => {},
     });
     map.replicas = replicas;
-    const broker = { store, map, catalog, replicas, readings, disk };
+    const broker = { store, map, catalog, replicas, readings, disk, keys };
     this.#all.set(node, broker);
     return broker;
   }

@@ -1,0 +1,53 @@
+// The memory budget for the keys of durable caches and counters (spec/storage.md §13.5). Every key
+// in an index is charged, also above the budget. Only a leader's write of a new key is refused.
+
+import { StorageError } from "../storage_error.ts";
+
+/** How much of the memory that the other logs leave one log may take. */
+const SHARE = 0.9;
+/** What a log may take even if the others leave nothing, so that small caches keep working. */
+const RESERVE = { share: 1 / 4096, minBytes: 64 * 1024 } as const;
+
+/** The memory for keys that all cache and counter logs of a broker share. */
+export interface KeyMemory {
+  /** The limit, near which the largest logs refuse new keys with `StorageError` `key_memory`. */
+  readonly budgetBytes: number;
+  /** Bytes charged by the open logs. */
+  usedBytes: number;
+}
+
+/** One log's part of the key memory. */
+export class KeyAccount {
+  #memory: KeyMemory | undefined;
+  #bytes = 0;
+
+  /** Without `memory`, nothing is charged or refused. */
+  constructor(memory: KeyMemory | undefined) {
+    this.#memory = memory;
+  }
+
+  /** Whether the log must refuse new keys. */
+  get isFull(): boolean {
+    if (this.#memory === undefined) return false;
+    const { budgetBytes, usedBytes } = this.#memory;
+    return this.#bytes >= SHARE * (budgetBytes - usedBytes + this.#bytes) &&
+      this.#bytes >= Math.max(RESERVE.minBytes, RESERVE.share * budgetBytes);
+  }
+
+  /** Replaces the log's charge. */
+  set(bytes: number): void {
+    if (this.#memory !== undefined) this.#memory.usedBytes += bytes - this.#bytes;
+    this.#bytes = bytes;
+  }
+
+  /** Returns the log's memory to the budget. A replay that is still in flight charges nothing. */
+  close(): void {
+    this.set(0);
+    this.#memory = undefined;
+  }
+}
+
+/** The error for a new key that the log named `label` refuses. */
+export function keyMemoryFull(label: string): StorageError {
+  return new StorageError("key_memory", `${label}: the memory for keys is full`);
+}
