@@ -1,8 +1,8 @@
 // Default memory budgets. Jobs, caches and streams together take at most seven eighths of the heap
-// limit, which in a container is a little over half of its memory. Keys can be neither evicted nor
-// read from disk, so their budget is the most that fits: the heap for counters, and the container's
-// other half for cache keys, which are outside the heap.
+// limit, which in a container is a little over half of its memory.
 
+import { totalmem } from "node:os";
+import process from "node:process";
 import { getHeapStatistics } from "node:v8";
 
 const MIB = 1024 * 1024;
@@ -12,7 +12,6 @@ const BUDGETS = {
   jobs: { share: 1 / 2, maxMib: 512 },
   caches: { share: 1 / 4, maxMib: 256 },
   streams: { share: 1 / 8, maxMib: 128 },
-  keys: { share: 1, maxMib: Infinity },
 };
 
 /** The size at which the runtime ends this process with "out of memory". */
@@ -25,4 +24,16 @@ export function heapLimitBytes(): number {
 export function defaultBudget(name: keyof typeof BUDGETS): number {
   const { share, maxMib } = BUDGETS[name];
   return MIB * Math.min(maxMib, Math.ceil(share * heapLimitBytes() / MIB));
+}
+
+/** The memory of the machine or container; `Infinity` without the permission to measure it. */
+export function machineMemoryBytes(): number {
+  const { state } = Deno.permissions.querySync({ name: "sys", kind: "systemMemoryInfo" });
+  if (state !== "granted") return Infinity;
+  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+}
+
+/** Cache keys lie outside the heap and cannot be evicted, so they may take as much as fits. */
+export function defaultKeyBudget(): number {
+  return Math.min(MIB * Math.floor(0.75 * machineMemoryBytes() / MIB), Number.MAX_SAFE_INTEGER);
 }

@@ -1,6 +1,6 @@
 // The default budgets of a real process follow its heap limit.
 
-import { assertEquals, assertLess } from "@std/assert";
+import { assertEquals, assertGreater, assertLess } from "@std/assert";
 
 Deno.test("the default budgets fit a small heap, and --print-config shows them", async () => {
   const main = import.meta.resolve("../main.ts");
@@ -9,7 +9,8 @@ Deno.test("the default budgets fit a small heap, and --print-config shows them",
     env: { FELIX_CONTROLPLANE_URL: "http://127.0.0.1:1" },
   }).output();
   const printed = new TextDecoder().decode(stdout);
-  assertEquals(Number(/key_memory_bytes\W+(\d+)/i.exec(printed)![1]) / 2 ** 20, 256);
+  // A small heap does not limit cache keys, which are outside it.
+  assertGreater(Number(/key_memory_bytes\W+(\d+)/i.exec(printed)![1]) / 2 ** 20, 256);
   const budgets = [...printed.matchAll(/(?<!key)_memory_bytes\W+(\d+)/gi)];
   assertEquals(budgets.length, 3);
   assertLess(budgets.reduce((sum, [, bytes]) => sum + Number(bytes), 0), 256 * 2 ** 20);

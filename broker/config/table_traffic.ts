@@ -13,7 +13,7 @@ import {
   MILLISECONDS_OR_ZERO,
   setting,
 } from "@felix/service";
-import { defaultBudget } from "./heap_share.ts";
+import { defaultBudget, defaultKeyBudget } from "./heap_share.ts";
 
 /** The publish path (spec/operations.md §3.3). */
 export const PUBLISH_SETTINGS = {
@@ -219,8 +219,8 @@ export const DELIVERY_SETTINGS = {
         "the log.",
     },
   ),
-  keyMemoryBytes: setting("FELIX_KEY_MEMORY_BYTES", BYTES, "the heap limit", {
-    derive: () => defaultBudget("keys"),
+  keyMemoryBytes: setting("FELIX_KEY_MEMORY_BYTES", BYTES, "3/4 of the machine's memory", {
+    derive: defaultKeyBudget,
     key: "key_memory_bytes",
     summary: "Memory for the keys of durable caches and counters, in each worker. Near it, the " +
       "largest shards refuse new keys.",

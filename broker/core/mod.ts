@@ -74,7 +74,6 @@ export { checkpointIn, firstJobIn, floorIn } from "./queue/jobs/retention_floor.
 export { GroupCensus } from "./quotas/group_census.ts";
 export { RateTable } from "./quotas/rate_table.ts";
 export { Tally } from "./quotas/tally.ts";
-export { Smallest } from "./smallest.ts";
 export { DISK_FULL_MESSAGE } from "./publish/publish_outcomes.ts";
 export { Ring } from "./ring.ts";
 export { asCommitter, asJournalLeader, asLedCache } from "./earlier_forms.ts";

@@ -86,7 +86,7 @@ export function brokerArguments(
     `--allow-read=${read.map(grantable).join(",")}`,
     `--allow-write=${write.map(grantable).join(",")}`,
     `--allow-env=FELIX_*,RUST_LOG,${LIBRARY_VARIABLES.join(",")}`,
-    "--allow-sys=statfs",
+    "--allow-sys=statfs,systemMemoryInfo",
     ...more,
     ...programArguments("broker"),
   ];

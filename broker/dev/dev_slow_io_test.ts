@@ -70,7 +70,7 @@ Deno.test("the broker may access only its state directory and FELIX_* variables"
     `--allow-read=${state.directory},/usr/local/felix`,
     `--allow-write=${state.directory}`,
     "--allow-env=FELIX_*,RUST_LOG,LOG_STREAM,LOG_TOKENS",
-    "--allow-sys=statfs",
+    "--allow-sys=statfs,systemMemoryInfo",
   ]);
   assertEquals(plan.env["FELIX_QUIC_ALPN_BIND"], "127.0.0.1:0");
   const streams = Array.from({ length: 10_000 }, (_, at) => `stream-${at}`);

@@ -6,9 +6,8 @@ import { requireFileLocks } from "@felix/service/internal";
 import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { totalmem } from "node:os";
-import process from "node:process";
 import { join, resolve } from "@std/path";
+import { machineMemoryBytes } from "../config/heap_share.ts";
 import { DEFAULT_CONFIG_PATH } from "../config/load.ts";
 import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
 import type { Machine } from "./plan.ts";
@@ -63,7 +62,7 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
   const { workers: written = 1 } = cluster.machines.find(({ id }) => id === cluster.id)!;
   const workers = countWorkers(flags.workers ?? written, () => ({
     cores: navigator.hardwareConcurrency,
-    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    memoryBytes: machineMemoryBytes(),
   }));
   const places = { directory, dataDirectory, address, bind };
   return { cluster, ...places, workers, mayFound, hasConfigFile };

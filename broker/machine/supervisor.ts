@@ -122,7 +122,7 @@ export async function printBrokerConfig(
 }
 
 function commandOf(program: "broker" | "controlplane"): string[] {
-  const own = program === "controlplane" ? CONTROL_PLANE : ["--allow-sys=statfs"];
+  const own = program === "controlplane" ? CONTROL_PLANE : ["--allow-sys=statfs,systemMemoryInfo"];
   const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
   return ["run", ...flags, ...programArguments(program)];
 }

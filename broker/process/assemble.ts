@@ -11,6 +11,7 @@ import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
+import { heapLimitBytes } from "../config/heap_share.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { createBrokerMetrics } from "../metrics/counters.ts";
@@ -59,8 +60,9 @@ export function makeParts(
 ): Parts {
   const metrics = createBrokerMetrics({ tenantMetricsMax: settings.tenantMetricsMax });
   const cacheMemoryBytes = Math.floor(settings.cacheMemoryBytes / settings.workers);
-  // Not divided among the workers: each has its own heap, and one may hold the only large shard.
-  const keys = { budgetBytes: settings.keyMemoryBytes ?? Infinity, usedBytes: 0 };
+  const heap = { budgetBytes: heapLimitBytes(), usedBytes: 0 };
+  // Not divided among the workers, since one may hold the only large shard.
+  const keys = { budgetBytes: settings.keyMemoryBytes ?? Infinity, usedBytes: 0, heap };
   const catalog = new ListedCatalog({
     store,
     ...(view === null ? {} : { serves: (shard) => view.serves(shard) }),

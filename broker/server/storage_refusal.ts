@@ -6,6 +6,9 @@ import { CommitUnknownError, DISK_FULL_MESSAGE, GroupRefused, NotReadyError } fr
 import type { BrokerContext } from "./context.ts";
 import type { Refusal } from "./refusal.ts";
 
+export const KEY_MEMORY_MESSAGE = "too many cache keys and counters; delete some, or raise " +
+  "FELIX_KEY_MEMORY_BYTES (counters must also fit in the heap)";
+
 /** Logs why `operation` failed, and returns the refusal for the client. */
 export function storageRefusal(
   context: BrokerContext,
@@ -25,8 +28,7 @@ export function storageRefusal(
     return { code, message: `${operation} not served: internal error` };
   }
   if (code === "key_memory") {
-    const message = `${operation} not served: too many cache keys and counters; ` +
-      "delete some, or raise FELIX_KEY_MEMORY_BYTES";
+    const message = `${operation} not served: ${KEY_MEMORY_MESSAGE}`;
     return { code: "limit_exceeded", message, retry: "fatal", reason: code };
   }
   if (code === "full") {

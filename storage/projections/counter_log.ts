@@ -91,7 +91,7 @@ export class CounterLog implements Compactable {
 
   private constructor(log: SegmentLog, environment: CounterEnvironment) {
     this.#log = log;
-    this.#account = new KeyAccount(environment.keys);
+    this.#account = new KeyAccount(environment.keys, true);
     this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
       replay: (record) => this.#read(record),
       clear: () => this.#clear(),

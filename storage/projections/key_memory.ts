@@ -14,21 +14,26 @@ export interface KeyMemory {
   readonly budgetBytes: number;
   /** Bytes charged by the open logs. */
   usedBytes: number;
+  /** A further budget, for the keys that are in the heap. */
+  readonly heap?: KeyMemory;
 }
 
 /** One log's part of the key memory. */
 export class KeyAccount {
   #memory: KeyMemory | undefined;
+  readonly #heap: KeyAccount | null;
   #bytes = 0;
 
   /** Without `memory`, nothing is charged or refused. */
-  constructor(memory: KeyMemory | undefined) {
+  constructor(memory: KeyMemory | undefined, isInHeap = false) {
     this.#memory = memory;
+    this.#heap = isInHeap ? new KeyAccount(memory?.heap) : null;
   }
 
   /** Whether the log must refuse new keys. */
   get isFull(): boolean {
     if (this.#memory === undefined) return false;
+    if (this.#heap?.isFull) return true;
     const { budgetBytes, usedBytes } = this.#memory;
     return this.#bytes >= SHARE * (budgetBytes - usedBytes + this.#bytes) &&
       this.#bytes >= Math.max(RESERVE.minBytes, RESERVE.share * budgetBytes);
@@ -38,11 +43,13 @@ export class KeyAccount {
   set(bytes: number): void {
     if (this.#memory !== undefined) this.#memory.usedBytes += bytes - this.#bytes;
     this.#bytes = bytes;
+    this.#heap?.set(bytes);
   }
 
   /** Returns the log's memory to the budget. A replay that is still in flight charges nothing. */
   close(): void {
     this.set(0);
+    this.#heap?.close();
     this.#memory = undefined;
   }
 }

@@ -7,6 +7,7 @@ import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "
 import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
 import { overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
+import { KEY_MEMORY_MESSAGE } from "../storage_refusal.ts";
 
 /** The most attempts for one request, counting retries to the same broker. */
 export const MAX_ATTEMPTS = 3;
@@ -74,7 +75,11 @@ function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
       return { kind: "refuse", outcome: "refused", refusal };
     }
     case "malformed": {
-      const refusal: Refusal = { code: codeIn(message, MISTAKES) ?? "invalid_request", message };
+      const refusal: Refusal = {
+        code: codeIn(message, MISTAKES) ?? "invalid_request",
+        message,
+        ...message.endsWith(KEY_MEMORY_MESSAGE) && { reason: "key_memory" },
+      };
       return { kind: "refuse", outcome: "refused", refusal };
     }
     case "storage_failed": {

@@ -161,6 +161,9 @@ async function serveCache(
       return refused("storage_failed", `${error.code}: ${error.message}`);
     }
     const refusal = storageRefusal(context, `cache ${request.operation}`, error);
+    if (refusal.code === "limit_exceeded") {
+      return refused("malformed", `${refusal.code}: ${refusal.message}`);
+    }
     const isUnsure = !isRead && retryOf(refusal) === "outcome_unknown";
     return refused(isUnsure ? "storage_failed" : "unavailable", refusal.message);
   }

@@ -4,7 +4,6 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Lanes } from "../group/priority_lanes.ts";
 import { RateWindow } from "../journal/rate_window.ts";
-import { Smallest } from "../../smallest.ts";
 import { FieldWriter } from "../journal/fields.ts";
 import { decodeTimer, encodeTimer, NEVER_MS } from "../journal/job_format.ts";
 import {
@@ -54,19 +53,15 @@ Deno.test("a delayed job round-trips through its journal encoding", () => {
   }));
 });
 
-Deno.test("the timer heap pops in due order, and Smallest finds the lowest items", () => {
+Deno.test("the timer heap pops in due order", () => {
   fc.assert(fc.property(fc.array(fc.nat(20), { size: "medium" }), fc.nat(5), (times, pruned) => {
     const timers = times.map((dueMs, version) => ({ dueMs, version, hash: -version }));
-    const [heap, smallest] = [new TimerQueue(), new Smallest(3, compareTimers)];
-    for (const timer of timers) {
-      heap.push(timer);
-      smallest.offer(timer);
-    }
+    const heap = new TimerQueue();
+    for (const timer of timers) heap.push(timer);
     heap.prune(({ version }) => version % 5 !== pruned);
     const popped = Array.from({ length: heap.size }, () => heap.pop());
     timers.sort(compareTimers);
     assertEquals(popped, timers.filter(({ version }) => version % 5 !== pruned));
-    assertEquals(smallest.sorted(), timers.slice(0, 3));
   }));
 });
 

@@ -1,0 +1,35 @@
+// A full key memory in a cluster (spec/storage.md §13.5).
+
+import { FelixError } from "@felix/client/errors";
+import { assertEquals, assertRejects } from "@std/assert";
+import type { Scenarios } from "../scenario.ts";
+import { create, nextLeader } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const keyOf = (at: number): string => `${at}`.padStart(10_000, "0");
+
+export const SCENARIOS: Scenarios = {
+  "a full key memory refuses a forwarded write, and a failover keeps every key": {
+    settings: { brokers: { FELIX_KEY_MEMORY_BYTES: "100000" } },
+    async run(cluster) {
+      const [leader, { address }] = await create(cluster, "cache", "full");
+      await using forwarded = await cluster.connect({
+        addresses: address,
+        mapAddress: () => address,
+      });
+      const stored: string[] = [];
+      const error = await assertRejects(async () => {
+        for (let at = 0; at < 20; stored.push(keyOf(at++))) {
+          await forwarded.cache("full").put(keyOf(at), "v");
+        }
+      }, FelixError);
+      assertEquals([error.brokerCode, error.detail?.reason], ["limit_exceeded", "key_memory"]);
+      leader.kill();
+      await nextLeader(cluster, "full", leader);
+      await using client = await cluster.connect();
+      assertEquals((await client.cache("full").keys()).keys, stored);
+    },
+  },
+};
+
+Deno.test("the key memory holds in a cluster", asSteps(import.meta.url, SCENARIOS));
