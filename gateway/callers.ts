@@ -29,6 +29,8 @@ const MAX_CONNECTING = 256;
 const MAX_STREAMS = 1024;
 const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 20_000;
+/** Less than a client's default, because this broker holds a copy of these bytes for each user. */
+const PUBLISH_INFLIGHT_BYTES = 4 * 1024 * 1024;
 /** How long the gateway retries a broker request before it fails; long enough for a failover. */
 const RETRY_MS = 5000;
 
@@ -174,6 +176,7 @@ export class Callers {
       transport: clusterTransport(this.#options, this.#sharing, address),
       pools: { topology: "shared", shared: { maxConnections: 1 } },
       maxFrameBytes: MAX_FRAME_BYTES,
+      limits: { publishInflightBytes: PUBLISH_INFLIGHT_BYTES },
       publish: { ackOnCommit: true },
       times: true,
       tracing: false,

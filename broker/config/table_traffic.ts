@@ -91,8 +91,8 @@ export const PUBLISH_SETTINGS = {
           ),
         ),
       summary: "Receive window of one transport stream. Over TCP and WebSocket it starts with " +
-        "at most an eighth of the connection's window, and grows to at most five eighths; quiche " +
-        "uses it as given; the native QUIC engine ignores it.",
+        "at most an eighth of the connection's window, and grows to at most seven eighths; " +
+        "quiche uses it as given; the native QUIC engine ignores it.",
     },
   ),
 };

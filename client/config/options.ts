@@ -50,7 +50,7 @@ export interface PoolOptions {
 export interface FlowLimits {
   /** Maximum unacknowledged publishes per stream if the broker sets no window; default 64. */
   readonly publishQueueDepth?: number;
-  /** Bytes of publish frames in flight; default 4 MiB. */
+  /** Bytes of publish frames in flight; default 16 MiB, and 4 MiB in a browser. */
   readonly publishInflightBytes?: number;
   /** Maximum cache requests in flight; further requests wait. Default 1024. */
   readonly cacheInflight?: number;

@@ -183,7 +183,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     publishInflightBytes: count(
       limits.publishInflightBytes,
       "limits.publishInflightBytes",
-      4 * 1024 * 1024,
+      (IS_BROWSER ? 4 : 16) * 1024 * 1024,
     ),
     cacheInflight: count(limits.cacheInflight, "limits.cacheInflight", 1024),
     eventRouterMaxPending: count(

@@ -135,6 +135,12 @@ export class Broker {
     return Promise.resolve(standIn);
   }
 
+  /** Starts to dial the first event connection of a distant broker, ahead of its use. */
+  expectEvents(): void {
+    const pool = this.pool("event");
+    if (this.roundTripMs > 0 && !pool.anyOpen) pool.acquire().catch(() => undefined);
+  }
+
   /** The connection for `purpose`, or any other if a connection quota is reached. */
   async sideLink(purpose: SideLink): Promise<Link> {
     try {

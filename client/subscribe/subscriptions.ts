@@ -89,11 +89,12 @@ export class Subscriptions {
 
   /** A stream's shards; only shard 0 if the broker does not report the count. */
   async #allShards(route: Route, guard: CallGuard): Promise<number[]> {
-    const { core, brokers } = this.#context;
+    const { core, brokers, routes } = this.#context;
     const { namespace, name, resource } = route;
     const call = { operation: "subscribe", resource, guard };
     const shardCount = await withRetries(core, call, async () => {
-      await brokers.reach();
+      const entry = await brokers.reach();
+      (routes.ownerOf(route, 0) ?? entry).expectEvents();
       if (!this.#queries.canAsk("streamShards")) return 1;
       const known = await this.#queries.streamRouting(namespace, name, "subscribe");
       route.mapping = known.mapping;

@@ -4,6 +4,7 @@
 
 import { connect, type FelixClient, type QueueHandle } from "@felix/client";
 import { assertEquals, assertLessOrEqual } from "@std/assert";
+import { AdminClient } from "@felix/client/admin";
 import { bullmqBackend } from "@felix/client/bullmq";
 import { connectTo } from "../support/dev_client.ts";
 import { Path } from "../support/memory_broker.ts";
@@ -113,6 +114,10 @@ async function bullmq({ client }: Handles): Promise<Run> {
 
 const ROWS: Readonly<Record<string, Row>> = {
   "client.queues": [1, 1, ({ client }) => client.queues()],
+  "client.kafkaGroups": [1, 1, ({ client }) => client.kafkaGroups()],
+  "inspect.broker": [1, 1, ({ client }) => client.inspect.broker()],
+  "inspect.shard": [1, 1, ({ client }) => client.inspect.shard("stream", "log", 0)],
+  "inspect.subscriptions": [1, 1, ({ client }) => client.inspect.subscriptions()],
   "stream.publish": [1, 1, ({ stream }) => stream.publish("a")],
   "stream.publishBatch": [1, 1, ({ stream }) => stream.publishBatch(["a", "b"])],
   "stream.publishMany": [2, 1, ({ stream }) => stream.publishMany([{ key: "k", payload: "a" }])],
@@ -131,7 +136,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   "stream.ackDurability": [1, 1, ({ stream }) => stream.ackDurability()],
   "stream.routing": [1, 1, ({ stream }) => stream.routing()],
   "stream.groups": [2, 2, ({ stream }) => stream.groups()],
-  "stream.subscribe": [4, 2, ({ stream }) => stream.subscribe()],
+  "stream.subscribe": [3, 2, ({ stream }) => stream.subscribe()],
   "stream.subscribeSharded": [4, 2, ({ stream }) => stream.subscribeSharded()],
   "stream.producer": [2, 2, ({ stream }) => stream.producer()],
   "producer.publish": [
@@ -243,12 +248,14 @@ testInMemory("round trips of each operation, cold and warm", async () => {
   const catalog = { tenants: [{ id: "t1", namespaces }] };
   await using broker = await DevBroker.start({ durable: true, catalog });
   const transport = broker.transportOver(new Path(ROUND_TRIP_MS));
+  const operator = await broker.mintToken(["node.view:cluster:*"]);
   const measured = await Promise.all(
     Object.entries(ROWS).map(async ([name, [, , run]], at) => {
       const namespace = `n${at}`;
       await using nearClient = await connectTo(broker, { namespace });
       await nearClient.stream("log").publishBatch(["a", "b", "c", "d"]);
-      const connecting = connectTo(broker, { namespace, transport });
+      const token = name.startsWith("inspect.") ? operator : broker.token;
+      const connecting = connectTo(broker, { namespace, transport, token });
       assertEquals(await count(() => connecting), 2, "connect");
       await using farClient = await connecting;
       const [far, near, counts] = [handlesOf(farClient), handlesOf(nearClient), [] as number[]];
@@ -297,4 +304,105 @@ testInMemory("a credential's token is fetched during the dial", async () => {
   const connectAndAdd = async () =>
     stack.use(await connect({ credentials, transport })).queue("events", { create: true }).add(1);
   assertEquals(await count(connectAndAdd), 6);
+});
+
+const SHARD = { name: "a", shard: 0 };
+const POLICY = { subject: "role:a", object: "tenant:t1", action: "tenant.manage" };
+const GROUPING = { user: "a", role: "role:a" };
+const BRIDGE = { source: "a", destination: "b" };
+
+/** The arguments of the admin calls that need something other than a name. */
+const ADMIN_ARGUMENTS: Readonly<Record<string, unknown[]>> = {
+  "tenants.create": [{ tenant: "a" }],
+  "namespaces.create": [{ namespace: "a" }],
+  "streams.create": [{ name: "a" }],
+  "streams.ensure": [{ name: "a" }],
+  "streams.update": ["a", {}],
+  "caches.create": [{ name: "a" }],
+  "caches.ensure": [{ name: "a" }],
+  "caches.update": ["a", {}],
+  "shards.watch": [0n],
+  "shards.move": [SHARD, "a"],
+  "shards.cancelMove": [SHARD],
+  "shards.abandon": [SHARD],
+  "shards.keep": [SHARD, "a"],
+  "rbac.policies": [],
+  "rbac.groupings": [],
+  "rbac.addPolicy": [POLICY],
+  "rbac.removePolicy": [POLICY],
+  "rbac.addGrouping": [GROUPING],
+  "rbac.removeGrouping": [GROUPING],
+  "credentials.create": [{ name: "a", permissions: [] }],
+  "bridges.add": [BRIDGE],
+  "bridges.remove": [BRIDGE],
+};
+
+/** These take one round trip. A change takes two, because it first looks for a ready member. */
+const ADMIN_READS = [
+  ...["get", "list", "health", "consensus", "findings", "group", "snapshot", "watch", "plan"],
+  ...["moves", "replication", "isPaused", "policies", "groupings", "jwks"],
+];
+
+/**
+ * A control plane whose one response has the members that any call reads. A request takes one round
+ * trip; a new HTTPS connection, which the runtime manages, would add two.
+ */
+async function controlPlane(): Promise<Response> {
+  await sleep(ROUND_TRIP_MS);
+  const lists = { items: [{ seq: 0 }], keys: [], supported: [], enabled: [], skipped: [] };
+  return Response.json({ ...lists, current: "a", verifying: [], next_seq: 1, felix_token: "a" });
+}
+
+/** The methods of an admin client, by name. A listing is read up to its first item. */
+function adminMethods(): Map<string, (...parameters: unknown[]) => Promise<unknown>> {
+  const options = { url: "http://plane.invalid", token: "a", tenant: "t1", fetch: controlPlane };
+  const admin = new AdminClient(options);
+  const methods = new Map();
+  const add = (prefix: string, owner: object, name: string) =>
+    methods.set(prefix + name, (...parameters: unknown[]) => {
+      const result = Reflect.get(owner, name).apply(owner, parameters);
+      return result[Symbol.asyncIterator]?.().next() ?? result;
+    });
+  for (const name of Object.getOwnPropertyNames(AdminClient.prototype)) {
+    if (name !== "constructor") add("", admin, name);
+  }
+  for (const [topic, owner] of Object.entries(admin)) {
+    for (const name of Object.keys(owner)) add(`${topic}.`, owner, name);
+  }
+  return methods;
+}
+
+testInMemory("round trips of each admin call, cold and warm", async () => {
+  for (const name of new Set([...adminMethods().keys(), ...Object.keys(ADMIN_ARGUMENTS)])) {
+    const expected = ADMIN_READS.includes(name.split(".").at(-1)!) ? 1 : 2;
+    const run = adminMethods().get(name)!.bind(null, ...ADMIN_ARGUMENTS[name] ?? ["a"]);
+    assertEquals([name, await count(run), await count(run)], [name, expected, expected]);
+  }
+});
+
+testInMemory("round trips of createToken, cold and warm", async () => {
+  await using broker = await DevBroker.start();
+  await using stack = new AsyncDisposableStack();
+  stack.adopt(fetch, (real) => void (globalThis.fetch = real));
+  globalThis.fetch = () =>
+    sleep(ROUND_TRIP_MS).then(() => Response.json({ felix_token: broker.token }));
+  const places = { controlPlanes: ["http://plane.invalid"], brokers: [broker.broker] };
+  const credentials = { name: "a", tenant: broker.tenant, secret: "b", ...places };
+  const transport = broker.transportOver(new Path(ROUND_TRIP_MS));
+  const client = stack.use(await connect({ credentials, transport }));
+  const run = () => client.createToken({ subject: "a", allow: [] });
+  // The first call also fetches the client's own token for the control plane.
+  assertEquals([await count(run), await count(run)], [2, 1]);
+});
+
+testInMemory("a client has up to 16 MiB of publishes in flight", async () => {
+  await using broker = await DevBroker.start();
+  const transport = broker.transportOver(new Path(ROUND_TRIP_MS));
+  await using client = await connectTo(broker, { transport });
+  const payload = new Uint8Array(1_000_000);
+  const publishes = Array.from({ length: 20 }, () => client.stream("events").publish(payload));
+  await sleep(ROUND_TRIP_MS / 2);
+  const { inflightBytes } = client.metrics().publish;
+  await Promise.all(publishes);
+  assertEquals(Math.floor(inflightBytes / payload.length), 16);
 });

@@ -20,7 +20,7 @@ const MAX_WINDOW_BYTES = 2 ** 40;
 /** A stream starts with at most this share of the connection's window (T11). */
 const MAX_STREAM_SHARE = 1 / 8;
 /** The windows of all streams together grow by at most this share, and this many bytes (T14). */
-const MAX_GROWTH_SHARE = 1 / 2;
+const MAX_GROWTH_SHARE = 3 / 4;
 const MAX_GROWTH_BYTES = 256 * 1024 * 1024;
 const MAX_REASON_BYTES = 1024;
 /** Minimum ping interval, however short an idle timeout the peer announces. */

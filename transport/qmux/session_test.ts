@@ -250,7 +250,7 @@ function saturated(options: CommonOptions) {
 
 Deno.test("qmux: a window grows only while its reader keeps up (T14)", async () => {
   const { flood } = saturated({ streamWindowBytes: 1000, maxStreamWindowBytes: 32_000 });
-  assertEquals((await flood(4)).flights, [1000, 4000, 16_000, 32_000, 32_000]);
+  assertEquals((await flood(4)).flights, [1000, 32_000, 32_000, 32_000, 32_000]);
   assertEquals((await flood(3, 500)).flights, [1000, 500, 500, 500]);
   assertEquals((await saturated({ streamWindowBytes: 1000 }).flood(2)).flights, [1000, 1000, 1000]);
 });
@@ -259,13 +259,24 @@ Deno.test("qmux: windows grow within the connection's, and leave some of it (T14
   const options = { connectionWindowBytes: 16_000, maxStreamWindowBytes: 16_000 };
   const { flood, roundTrip, client } = saturated(options);
   const first = await flood(3);
-  assertEquals(first.flights, [2000, 8000, 10_000, 10_000]);
+  assertEquals(first.flights, [2000, 14_000, 14_000, 14_000]);
   assertEquals((await flood(2)).flights, [2000, 2000, 2000]);
   first.far.cancel();
   await roundTrip();
-  assertEquals((await flood(2)).flights, [2000, 8000, 10_000]);
+  assertEquals((await flood(2)).flights, [2000, 12_000, 14_000]);
   for (let count = 0; count < 20; count++) {
     void (await client.open("unidirectional")).write(new Uint8Array(16_000));
   }
-  assertEquals(2000 + 10_000 + await roundTrip() + await roundTrip(), 16_000, "unread bytes");
+  assertEquals(2000 + 14_000 + await roundTrip() + await roundTrip(), 16_000, "unread bytes");
+});
+
+Deno.test("qmux: the first streams that grow leave growth for later ones (T14)", async () => {
+  const { flood } = saturated({
+    connectionWindowBytes: 256_000,
+    streamWindowBytes: 2000,
+    maxStreamWindowBytes: 64_000,
+  });
+  const windows = [];
+  while (windows.length < 6) windows.push((await flood(1)).flights[1]);
+  assertEquals(windows, [50_000, 38_000, 29_000, 22_250, 17_187, 16_000]);
 });

@@ -39,8 +39,11 @@ interface PendingWrite {
 }
 
 const FIN = new Uint8Array(0);
-/** Factor by which a receive window grows in one round trip. */
-const GROWTH = 4;
+/**
+ * In one round trip a receive window grows by this factor or, if that is more, by this share of the
+ * growth that its connection has left. The first streams thus leave some for later ones.
+ */
+const GROWTH = { factor: 8, share: 1 / 4 };
 
 /** A stream of any kind; a one-way stream starts with one half ended. */
 export class QmuxStream implements ByteStream {
@@ -290,8 +293,9 @@ export class QmuxStream implements ByteStream {
     if (this.#unread.length > 0) return;
     this.#wasPeerBlocked = false;
     const [credit, owner] = [this.#credit, this.#owner];
-    const wantedBytes = Math.min(GROWTH * credit.window, owner.maxWindowBytes);
-    const bytes = Math.min(wantedBytes - credit.window, owner.growthBytes);
+    const shareBytes = Math.floor(GROWTH.share * owner.growthBytes);
+    const stepBytes = Math.max((GROWTH.factor - 1) * credit.window, shareBytes);
+    const bytes = Math.min(stepBytes, owner.maxWindowBytes - credit.window, owner.growthBytes);
     if (bytes <= 0) return;
     owner.growthBytes -= bytes;
     this.grownBytes += bytes;
