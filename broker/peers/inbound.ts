@@ -10,8 +10,9 @@ import type { Leadership, LogAnswer, LogRequest } from "../replication/mod.ts";
 import { answerMessage, readRequest } from "./replication_messages.ts";
 import { isForward } from "./forward_handler.ts";
 import type { AnswerForward, ForwardMessage } from "./forward_handler.ts";
+import { type ForwardNotes, NOTE_MS } from "./forward_notes.ts";
 import { FrameStream } from "./frame_stream.ts";
-import { CAPABILITIES, PROGRESS_NOTE } from "./link.ts";
+import { CAPABILITIES, PROGRESS_NOTE, REQUEST_NOTE } from "./link.ts";
 import type { Peer } from "./peer.ts";
 import { correlationOf, decodeFrame, isKnownKind, Kind } from "./protocol/mod.ts";
 import { ProtocolError, refusalOf } from "./protocol/mod.ts";
@@ -51,15 +52,13 @@ export interface InboundSetup extends PeerSetup {
   readonly peerOf: (node: string) => Peer;
   readonly answer: AnswerReplica;
   readonly answerForward: AnswerForward;
+  readonly forwardNotes: ForwardNotes;
 }
 
 /** Maximum frame body before authentication. */
 const UNPROVEN_BYTES = 1024;
 /** Bytes of in-progress requests on one stream at which reading pauses. */
 const MAX_WORK_BYTES = 64 * 1024 * 1024;
-
-/** Minimum interval between progress notes, and the time that a frame takes before the first. */
-const NOTE_MS = 250;
 
 /** A connection that another broker opened. */
 export class Inbound {
@@ -231,7 +230,7 @@ export class Inbound {
   }
 
   #serve(node: string, stream: FrameStream, raw: RawFrame, frame: PeerFrame, work: Work): void {
-    const { counters, peerOf, answer, answerForward } = this.#setup;
+    const { counters, peerOf, answer, answerForward, forwardNotes } = this.#setup;
     const { correlation, message } = frame;
     peerOf(node).heard();
     switch (message.kind) {
@@ -277,7 +276,11 @@ export class Inbound {
     work.bytes += bytes;
     try {
       if (request === null) {
-        return void answerForward(message as ForwardMessage, frame.incarnation).then(reply, fail);
+        const forward = message as ForwardMessage;
+        const answered = answerForward(forward, frame.incarnation);
+        const note = () => stream.send(REQUEST_NOTE + correlation, { kind: Kind.pong });
+        if (correlation < REQUEST_NOTE) forwardNotes.during(forward, answered, note);
+        return void answered.then(reply, fail);
       }
       const { ref: { generation }, shard, log, request: asked } = request;
       const done = (answer: LogAnswer): void => reply(answerMessage(request, answer));

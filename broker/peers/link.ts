@@ -4,7 +4,6 @@
 import type { Connection } from "@felix/transport";
 import type { PeerFailure } from "./counters.ts";
 import { dial } from "./dial.ts";
-import { isForward } from "./forward_handler.ts";
 import { FrameStream } from "./frame_stream.ts";
 import { CONTROL, laneOf } from "./lanes.ts";
 import { decodeFrame, Kind, ProtocolError, READ_LEASE, readableBy } from "./protocol/mod.ts";
@@ -28,13 +27,13 @@ const SWEEP_MS = 100;
 
 /** The correlation id of a progress note, which no request has (spec/replication.md §4.3). */
 export const PROGRESS_NOTE = 0;
+/** A note about one request has that request's correlation id plus this. */
+export const REQUEST_NOTE: number = 2 ** 52;
 
 interface Waiter {
   untilMs: number;
   /** The timeout, which restarts with progress. */
   readonly silenceMs: number;
-  /** Whether responses to earlier requests count as progress, besides the parts of large frames. */
-  readonly isQueued: boolean;
   /** The window's `sentBytes` that a response shows to have arrived. */
   readonly sentBytes: number;
   readonly done: OnOutcome;
@@ -149,8 +148,6 @@ export class Link {
     this.#waiting.set(correlation, {
       untilMs: this.usedMs + timeoutMs,
       silenceMs: timeoutMs,
-      // A forward waits for its own quorum, about which other responses say nothing.
-      isQueued: !isForward(message),
       sentBytes: bytes > 0 ? window.sentBytes : 0,
       done,
     });
@@ -279,6 +276,7 @@ export class Link {
           const { correlation, message } = decodeFrame(frame);
           const waiter = this.#waiting.get(correlation);
           if (correlation === PROGRESS_NOTE) this.movedMs = this.#setup.nowMs();
+          if (correlation > REQUEST_NOTE) this.#restartTimeout(correlation - REQUEST_NOTE);
           if (waiter === undefined) continue;
           this.#waiting.delete(correlation);
           this.#firstAnswered = Math.min(this.#firstAnswered, correlation);
@@ -293,6 +291,11 @@ export class Link {
     }
   }
 
+  #restartTimeout(correlation: number): void {
+    const waiter = this.#waiting.get(correlation);
+    if (waiter !== undefined) waiter.untilMs = this.#setup.nowMs() + waiter.silenceMs;
+  }
+
   #sweepLater(): void {
     if (this.#cancelSweep !== null || this.#waiting.size === 0) return;
     const sentBefore = this.window.sentBytes;
@@ -301,9 +304,7 @@ export class Link {
       const now = this.#setup.nowMs();
       for (const [correlation, waiter] of this.#waiting) {
         // A request may be queued behind earlier ones, so their responses are its progress too.
-        const progressMs = waiter.isQueued && correlation > this.#firstAnswered
-          ? now
-          : this.movedMs;
+        const progressMs = correlation > this.#firstAnswered ? now : this.movedMs;
         waiter.untilMs = Math.max(waiter.untilMs, progressMs + waiter.silenceMs);
         if (waiter.untilMs > now) continue;
         this.#waiting.delete(correlation);

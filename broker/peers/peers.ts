@@ -4,10 +4,11 @@
 import type { Connection, IncomingConnection, Listener, ListenOptions } from "@felix/transport";
 import { TransportError } from "@felix/transport";
 import type { ShardKey } from "@felix/storage";
-import type { Leadership, LogAnswer, LogRequest } from "../replication/mod.ts";
+import type { Leadership, LogAnswer, LogRequest, ReplicatedShard } from "../replication/mod.ts";
 import { readAnswer, requestMessage } from "./replication_messages.ts";
 import { PeerCounters } from "./counters.ts";
 import type { AnswerForward, ForwardMessage } from "./forward_handler.ts";
+import { ForwardNotes } from "./forward_notes.ts";
 import { Inbound } from "./inbound.ts";
 import type { AnswerReplica, InboundSetup } from "./inbound.ts";
 import type { PeerOutcome } from "./link.ts";
@@ -63,6 +64,7 @@ export class Peers {
       counters: this.counters,
       clientCertificate: () => this.#certificate,
       tickets: new Tickets(),
+      forwardNotes: new ForwardNotes(),
       peerOf: (node) => this.#peerOf(node),
     };
   }
@@ -137,6 +139,11 @@ export class Peers {
       return "shed";
     }
     return await peer.ask(message, incarnation, timeoutMs);
+  }
+
+  /** Tells the brokers whose forwards wait for a shard that its replication is making progress. */
+  noteProgress(shard: ReplicatedShard): void {
+    this.#setup.forwardNotes.progressed(shard, this.#setup.nowMs());
   }
 
   /** The size of a batch of records that suits the link to `node`. */

@@ -12,6 +12,7 @@ import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
 import type { BrokerOptions, TestBroker } from "./testing/peers_fixture.ts";
+import { forwardError } from "./forward_handler.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 import { RawStream } from "./testing/raw_broker_fixture.ts";
@@ -276,3 +277,42 @@ clusterTest("tcp: a forward outlasts its timeout while its bytes are arriving", 
   await a.peers.close();
   assertEquals(typeof outcome === "string" ? outcome : outcome.kind, Kind.forwardPublishError);
 });
+
+clusterTest(
+  "tcp: a forward waits while its shard or earlier ones progress",
+  async (cluster) => {
+    const answers: (() => void)[] = [];
+    const a = await cluster.start("a", overTcp());
+    const b = await cluster.start("b", {
+      ...overTcp(),
+      answerForward: (message) =>
+        new Promise((resolve) =>
+          answers.push(() => resolve(forwardError(message, "overload", "")))
+        ),
+    });
+    const forward = async (name: string) => {
+      const message = {
+        kind: Kind.authorizedForwardPublish,
+        shard: { ...SHARD, name, generation: 1 },
+        ack: "on_commit",
+        payloads: { count: 1, parts: [new Uint8Array(4)] },
+        credential: "token",
+      } as const;
+      const outcome = await a.peers.forward("b", message, null, 2000);
+      return typeof outcome === "string" ? outcome : "answered";
+    };
+    using stack = new DisposableStack();
+    stack.adopt(
+      setInterval(() => b.peers.noteProgress({ ...SHARD, kind: "stream" }), 100),
+      clearInterval,
+    );
+    const moving = forward(SHARD.name);
+    assertEquals(await forward("stuck"), "timed_out");
+    for (const answer of answers.splice(0)) answer();
+    assertEquals(await moving, "answered");
+
+    stack.adopt(setInterval(() => answers.shift()?.(), 100), clearInterval);
+    const queued = await Promise.all(Array.from({ length: 30 }, () => forward("queued")));
+    assertEquals(new Set(queued), new Set(["answered"]));
+  },
+);

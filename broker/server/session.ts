@@ -36,7 +36,7 @@ import { Requests } from "./requests.ts";
 import { sessionHandlerOf } from "./session_requests.ts";
 import type { PublishMessages, SessionControl } from "./session_requests.ts";
 import type { Serve } from "./streams/subscribe.ts";
-import { within } from "./within.ts";
+import { unlessSilent } from "./within.ts";
 
 /** Minimum interval between reports of an upload's progress. */
 const REPORT_UPLOAD_MS = 100;
@@ -47,7 +47,7 @@ const REPORT_UPLOAD_MS = 100;
 const FIRST_TURN = 16;
 /** Answers queued on one stream beyond which its requests are left unread. */
 const MAX_ANSWER_BYTES = 1024 * 1024;
-/** How long a client may leave its answers unread before the stream ends. */
+/** How long a client may read nothing of its answers before the stream ends. */
 const SLOW_READER_MS = 30_000;
 
 export class Session implements SessionControl {
@@ -65,13 +65,17 @@ export class Session implements SessionControl {
   #ended = false;
   /** When an incomplete frame was first seen or last reported; `null` if there is none. */
   #uploadMs: number | null = null;
+  /** When bytes of a response last left, or a part of a request arrived. */
+  #movedMs = -Infinity;
   #finishing: Promise<void> | null = null;
 
   constructor(context: BrokerContext, connection: ClientConnection, stream: ByteStream) {
     this.context = context;
     this.#connection = connection;
     this.#stream = stream;
-    this.#outbox = new Outbox(stream, context.writers, connection.answers);
+    this.#outbox = new Outbox(stream, context.writers, connection.answers, () => {
+      this.#movedMs = connection.answers.movedMs = context.nowMs();
+    });
     this.#requests = new Requests(context, connection, this.#outbox);
     this.#reader = new FrameReader({ maxPayloadBytes: context.settings.preauthMaxFrameBytes });
     this.#openedWhileDraining = context.draining();
@@ -131,9 +135,9 @@ export class Session implements SessionControl {
 
   /** Reports that a frame is still arriving, which the client's own buffers hide from it. */
   #reportUpload(): void {
+    const nowMs = this.#movedMs = this.context.nowMs();
     const isWanted = (this.#client?.privateFeatures ?? 0) & DENO_FEATURE_UPLOAD_PROGRESS;
     if (!isWanted || this.#ended) return;
-    const nowMs = this.context.nowMs();
     if (nowMs - (this.#uploadMs ??= nowMs) < REPORT_UPLOAD_MS) return;
     this.#uploadMs = nowMs;
     // A client that does not read must not make reports pile up.
@@ -154,7 +158,7 @@ export class Session implements SessionControl {
         break;
       }
       if (answers.full && this.#reader.pendingBytes > 0) {
-        pause = this.#unlessSlow(answers.room());
+        pause = this.#unlessSlow(answers.room(), () => answers.movedMs);
         break;
       }
       const frame = this.#reader.next();
@@ -177,12 +181,13 @@ export class Session implements SessionControl {
     const ready = this.#requests.capacity();
     if (ready !== null) return ready;
     const tooMuch = this.#outbox.queuedBytes > MAX_ANSWER_BYTES;
-    return tooMuch ? this.#unlessSlow(this.#outbox.drained()) : null;
+    return tooMuch ? this.#unlessSlow(this.#outbox.drained(), () => this.#movedMs) : null;
   }
 
   /** Waits for `ready`; ends the stream if the client leaves responses unread for too long. */
-  async #unlessSlow(ready: Promise<void>): Promise<void> {
-    if (!await within(ready, SLOW_READER_MS)) this.#ended = true;
+  async #unlessSlow(ready: Promise<void>, movedMs: () => number): Promise<void> {
+    const silentMs = () => this.context.nowMs() - movedMs();
+    if (!await unlessSilent(ready, SLOW_READER_MS, silentMs)) this.#ended = true;
   }
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
@@ -241,7 +246,7 @@ export class Session implements SessionControl {
   startTransfer(client: ClientInfo, payload: Uint8Array): Promise<void> | null {
     if (this.#owes) return this.refuseAndEnd(REFUSAL.unexpectedType);
     const onIdle = (refusal: Refusal) => this.endWith(refusal);
-    this.#transfer = new Transfer(this.context, client, this.#outbox, onIdle);
+    this.#transfer = new Transfer(this.context, client, this.#outbox, () => this.#movedMs, onIdle);
     return this.#transferFrame(this.#transfer, { flags: 0, payload });
   }
 

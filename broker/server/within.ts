@@ -12,3 +12,18 @@ export async function within(work: Promise<unknown>, ms: number): Promise<boolea
     clearTimeout(timer);
   }
 }
+
+/**
+ * Whether `work` completes before `ms` have passed without progress. `silentMs` returns the time
+ * since the latest progress.
+ */
+export async function unlessSilent(
+  work: Promise<unknown>,
+  ms: number,
+  silentMs: () => number,
+): Promise<boolean> {
+  for (let leftMs = ms; leftMs > 0; leftMs = ms - silentMs()) {
+    if (await within(work, Math.ceil(leftMs))) return true;
+  }
+  return false;
+}

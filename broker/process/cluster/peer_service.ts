@@ -198,6 +198,7 @@ export class PeerService {
       log,
       batchBytes: (node) => this.#peers?.batchBytes(node) ?? Infinity,
       sinceMovedMs: (node) => performance.now() - (this.#peers?.movedMs(node) ?? -Infinity),
+      onWaitExtended: (shard) => this.#peers?.noteProgress(shard),
       askAbout: (shard, leader, log) =>
         askingWith((node, request, done) => {
           if (this.#peers === null) done(null);

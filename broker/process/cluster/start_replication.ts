@@ -14,7 +14,12 @@ import {
   ReplicationDriver,
   ReplicationThrottle,
 } from "../../replication/mod.ts";
-import type { DriverSetup, OwnLogName, ShardServer } from "../../replication/mod.ts";
+import type {
+  DriverSetup,
+  OwnLogName,
+  ReplicatedShard,
+  ShardServer,
+} from "../../replication/mod.ts";
 import { sharedTimers } from "../../replication/leading/shared_timers.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 
@@ -37,6 +42,8 @@ export interface ReplicationOptions
   readonly batchBytes?: (node: string) => number;
   /** The time since a part of a large frame last crossed the link to a broker. */
   readonly sinceMovedMs?: (node: string) => number;
+  /** Called when a request waits beyond the quorum timeout, because its shard makes progress. */
+  readonly onWaitExtended?: (shard: ReplicatedShard) => void;
 }
 
 export interface Replication {
@@ -70,6 +77,7 @@ export function startReplication(options: ReplicationOptions): Replication {
           failed,
           reads,
           isReceiving,
+          () => options.onWaitExtended?.(shard),
         );
       if (shard.kind === "stream") {
         return shards.lead(

@@ -87,13 +87,15 @@ export class CommitTracker implements QuorumCommitter {
   readonly #failed: CommitFailures;
   readonly #reads: ConfirmedReads;
   readonly #isReceiving: (node: string) => boolean;
+  readonly #onExtended: () => void;
   #isStalled = false;
   /** The latest confirmation that requests share: by its round, or by its work and witness. */
   #last: { key: unknown; witness: unknown; done: Promise<void> } | null = null;
 
   /**
    * A write that no majority holds after `timeoutMs` is answered with an unknown outcome, unless
-   * replication is making progress. `isReceiving` says whether bytes are reaching a follower.
+   * replication is making progress. `isReceiving` says whether bytes are reaching a follower, and
+   * `onExtended` is called whenever progress puts a timeout off.
    */
   constructor(
     leader: Committing,
@@ -103,6 +105,7 @@ export class CommitTracker implements QuorumCommitter {
     failed: CommitFailures,
     reads: ConfirmedReads = { lease: 0, round: 0 },
     isReceiving: (node: string) => boolean = () => false,
+    onExtended: () => void = () => {},
   ) {
     this.#leader = leader;
     this.#name = name;
@@ -111,6 +114,7 @@ export class CommitTracker implements QuorumCommitter {
     this.#failed = failed;
     this.#reads = reads;
     this.#isReceiving = isReceiving;
+    this.#onExtended = onExtended;
   }
 
   get durable(): number {
@@ -193,7 +197,8 @@ export class CommitTracker implements QuorumCommitter {
         cancel = this.#later(delayMs, check);
       } else if (this.#leader.isInTransit?.(this.#name, this.#isReceiving)) {
         cancel = this.#later(STALL_MS, check);
-      } else run();
+      } else return run();
+      this.#onExtended();
     };
     let cancel = this.#later(delayMs, check);
     return () => cancel();

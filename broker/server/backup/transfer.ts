@@ -37,22 +37,28 @@ export class Transfer {
   readonly #context: BrokerContext;
   readonly #client: ClientInfo;
   readonly #outbox: Outbox;
+  readonly #movedMs: () => number;
   readonly #onIdle: (refusal: Refusal) => void;
   #shard: Download | Upload | null = null;
   #idleTimer: ReturnType<typeof setTimeout> | undefined;
   #working: Promise<boolean> = Promise.resolve(true);
   #isClosed = false;
 
-  /** `onIdle` is called on the idle timeout and must end the stream. */
+  /**
+   * `movedMs` returns when bytes last crossed the stream. `onIdle` is called on the idle timeout
+   * and must end the stream.
+   */
   constructor(
     context: BrokerContext,
     client: ClientInfo,
     outbox: Outbox,
+    movedMs: () => number,
     onIdle: (refusal: Refusal) => void,
   ) {
     this.#context = context;
     this.#client = client;
     this.#outbox = outbox;
+    this.#movedMs = movedMs;
     this.#onIdle = onIdle;
   }
 
@@ -71,7 +77,7 @@ export class Transfer {
           : repeatableRefusal(this.#context, "the transfer", error)
       ).then((refusal) => {
         if (refusal !== null) encodeRedirect(refusal, this.#client, this.#outbox.writer);
-        else if (!this.#isClosed) this.#idleTimer = setTimeout(this.#onIdle, IDLE_MS, IDLE);
+        else if (!this.#isClosed) this.#idleTimer = setTimeout(this.#endIfIdle, IDLE_MS);
         return refusal === null;
       });
   }
@@ -87,6 +93,12 @@ export class Transfer {
       this.#context.onStorageFailure("an unfinished restore could not be removed", error);
     }
   }
+
+  readonly #endIfIdle = (): void => {
+    const leftMs = this.#movedMs() + IDLE_MS - this.#context.nowMs();
+    if (leftMs > 0) this.#idleTimer = setTimeout(this.#endIfIdle, Math.ceil(leftMs));
+    else this.#onIdle(IDLE);
+  };
 
   async #serve({ flags, payload }: Frame): Promise<Refusal | null> {
     const [context, shard] = [this.#context, this.#shard];

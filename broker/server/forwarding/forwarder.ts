@@ -1,5 +1,6 @@
 // Forwards requests to the leaders of their shards, with retries (spec/replication.md §11.2).
-// `forward_rules.ts` decides each next step; all attempts share one deadline.
+// `forward_rules.ts` decides each next step; attempts begin within one budget, and each ends only
+// after the rest of that budget has passed without progress.
 
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { ClusterView, NamedShard } from "../cluster_view.ts";

@@ -6,6 +6,8 @@
 export const MAX_OWED_BYTES: number = 32 * 1024 * 1024;
 
 export class AnswerBudget {
+  /** When the transport last took bytes of a response, on the monotonic clock. */
+  movedMs = -Infinity;
   #owed = 0;
   #waiters: (() => void)[] = [];
 

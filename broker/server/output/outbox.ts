@@ -8,6 +8,8 @@ import type { AnswerBudget } from "./answer_budget.ts";
 /** A buffer that grew past this is not kept for reuse. */
 const KEEP_BYTES = 256 * 1024;
 const KEEP_WRITERS = 64;
+/** A larger buffer is written in parts, which show that a slow reader is making progress. */
+const PART_BYTES = 256 * 1024;
 
 /** Write buffers that are not in use. */
 export class WriterPool {
@@ -31,18 +33,25 @@ export class Outbox {
   readonly #stream: SendStream;
   readonly #pool: WriterPool;
   readonly #budget: AnswerBudget;
+  readonly #onProgress: (() => void) | undefined;
   /** Bytes currently charged to the budget. */
   #counted = 0;
   #next: ByteWriter | null = null;
   #writing: ByteWriter | null = null;
+  /** Bytes of `#writing` that have been passed to the transport. */
+  #sentBytes = 0;
   #waiters: (() => void)[] | null = null;
   #broken = false;
 
-  /** `budget` is shared by the streams of the connection. */
-  constructor(stream: SendStream, pool: WriterPool, budget: AnswerBudget) {
+  /**
+   * `budget` is shared by the streams of the connection. `onProgress` is called whenever the
+   * transport has taken bytes.
+   */
+  constructor(stream: SendStream, pool: WriterPool, budget: AnswerBudget, onProgress?: () => void) {
     this.#stream = stream;
     this.#pool = pool;
     this.#budget = budget;
+    this.#onProgress = onProgress;
   }
 
   /** The buffer to append the next frame to. Call `flush` after the last frame of a batch. */
@@ -66,8 +75,9 @@ export class Outbox {
       return this.#account();
     }
     this.#writing = out;
+    this.#sentBytes = 0;
     this.#account();
-    this.#stream.write(out.written()).then(this.#onWritten, this.#onBroken);
+    this.#writePart(out);
   }
 
   /** Resolves once all queued bytes have been written, or dropped because the stream broke. */
@@ -86,8 +96,18 @@ export class Outbox {
     });
   }
 
+  #writePart(out: ByteWriter): void {
+    const start = this.#sentBytes;
+    this.#sentBytes = Math.min(out.length, start + PART_BYTES);
+    const part = out.buffer.subarray(start, this.#sentBytes);
+    this.#stream.write(part).then(this.#onWritten, this.#onBroken);
+  }
+
   readonly #onWritten = (): void => {
-    this.#pool.give(this.#writing!);
+    const out = this.#writing!;
+    this.#onProgress?.();
+    if (this.#sentBytes < out.length) return this.#writePart(out);
+    this.#pool.give(out);
     this.#writing = null;
     if (this.#next !== null && this.#next.length > 0) this.flush();
     else this.#settled();

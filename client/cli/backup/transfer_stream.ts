@@ -8,6 +8,7 @@ import { ConnectionError, ProtocolError, UnsupportedError } from "../../errors/c
 import type { Broker } from "../../connection/broker.ts";
 import type { Channel } from "../../connection/channel.ts";
 import { refusalOf } from "../../connection/refusal.ts";
+import { monotonicMs } from "../../runtime/runtime.ts";
 
 const SILENCE_MS = 60_000;
 
@@ -119,10 +120,13 @@ export class TransferStream implements Disposable {
   }
 
   async #unlessSilent(waiting: Promise<void>): Promise<void> {
-    const timer = setTimeout(() => {
+    const check = (): void => {
+      const leftMs = this.#channel.progressMs + SILENCE_MS - monotonicMs();
+      if (leftMs > 0) return void (timer = setTimeout(check, Math.ceil(leftMs)));
       this.#channel.distrust();
       this.#channel.abandon(new Error("it did not respond"));
-    }, SILENCE_MS);
+    };
+    let timer = setTimeout(check, SILENCE_MS);
     await waiting.finally(() => clearTimeout(timer));
   }
 

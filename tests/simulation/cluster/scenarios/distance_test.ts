@@ -96,6 +96,18 @@ const WORK: Readonly<Record<string, Work>> = {
     );
   },
 
+  async "a forwarded write waits for a majority that is still receiving it"(cluster, path) {
+    const [leader, entry, far] = await create(cluster, "stream", "bulk");
+    const mapAddress = () => entry.address;
+    await using client = await cluster.connect({ addresses: entry.address, mapAddress });
+    entry.volume.isHung = true;
+    await separate(far.process, [leader.process], path)(
+      2_000_000,
+      () => client.stream("bulk").publish(new Uint8Array(2_000_000), { timeoutMs: 120_000 }),
+    );
+    entry.volume.isHung = false;
+  },
+
   async "a broker that has restarted authenticates and completes a majority"(cluster, path) {
     const [, far, third] = await create(cluster, "stream", "live");
     await using client = await cluster.connect();
