@@ -293,7 +293,9 @@ export class Link {
 
   #restartTimeout(correlation: number): void {
     const waiter = this.#waiting.get(correlation);
-    if (waiter !== undefined) waiter.untilMs = this.#setup.nowMs() + waiter.silenceMs;
+    if (waiter === undefined) return;
+    waiter.untilMs = this.#setup.nowMs() + waiter.silenceMs;
+    this.#setup.onForwardProgress?.();
   }
 
   #sweepLater(): void {

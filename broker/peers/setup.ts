@@ -77,6 +77,8 @@ export interface PeerSetup {
   readonly localHostname?: string;
   /** Whether a test has simulated a network partition between this broker and `node`. */
   readonly isCutOff: (node: string) => boolean;
+  /** Called when a leader reports that a forwarded request is making progress. */
+  readonly onForwardProgress?: () => void;
   /** The QUIC engine. */
   readonly transport: Transport;
   /** The options for TCP connections; absent if this broker uses QUIC only. */

@@ -48,6 +48,8 @@ export interface ClusterView {
   readonly isStale?: boolean | undefined;
   /** The cluster's id; unknown before registration. Only `felix cluster recover` changes it. */
   readonly clusterId?: string | undefined;
+  /** How often a write has outlasted its timeout because its replication was making progress. */
+  readonly extendedWaits?: number;
   /** This broker's node id. */
   readonly nodeId?: string;
   /** A shard's assignment and replicas, for operators; absent without replication. */

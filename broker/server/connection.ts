@@ -82,6 +82,8 @@ export interface StreamSession {
   run(): Promise<void>;
   /** The client that opened the stream; `null` before authentication. */
   readonly client: ClientInfo | null;
+  /** See `ClientConnection.reportReplication`. */
+  reportReplication?(): void;
   /** Aborts the session because the client has disconnected. */
   abandon(): void;
   /** Stops reading requests; pending responses are still sent. */
@@ -358,6 +360,11 @@ export class ClientConnection {
     if (!revocation || ends.includes(null)) return;
     const close = () => this.close(CLOSE_UNAUTHENTICATED, revocation.message);
     this.#authTimer = setTimeout(close, REVOKED_MS);
+  }
+
+  /** Tells the streams that await responses that slow writes are still on their way to replicas. */
+  reportReplication(): void {
+    for (const session of this.#sessions) session.reportReplication?.();
   }
 
   /** Logs the subscribers that dropped events since the last call, rate-limited per subscriber. */

@@ -169,6 +169,7 @@ class BrokerServer implements RunningBroker {
     };
     metrics.publish.queueDepth = (): number => this.#pipeline.queuedJobs;
     let sweeps = 0;
+    let reportedWaits = 0;
     this.#sweep = setInterval(() => {
       if (++sweeps % TIDY_SWEEPS === 0) {
         catalog.streams.memory.dropIdle();
@@ -181,12 +182,15 @@ class BrokerServer implements RunningBroker {
         catalog.caches.sweepLogs(this.#context.wallMs(), SWEEP_ENTRIES);
       }
       this.#context.quotas?.sweep();
+      const extendedWaits = this.#context.cluster?.extendedWaits ?? 0;
       for (const client of this.#connections) {
+        if (extendedWaits > reportedWaits) client.reportReplication();
         client.reportDrops();
         client.endExpired();
         client.releaseUsers();
         client.probeIdleReaders();
       }
+      reportedWaits = extendedWaits;
     }, SWEEP_MS);
     for (const listener of listeners) {
       const distance = listener.port - this.port;

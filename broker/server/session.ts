@@ -133,13 +133,21 @@ export class Session implements SessionControl {
     await this.#finish();
   }
 
+  reportReplication(): void {
+    if (this.#owes) this.#sendProgress();
+  }
+
   /** Reports that a frame is still arriving, which the client's own buffers hide from it. */
   #reportUpload(): void {
     const nowMs = this.#movedMs = this.context.nowMs();
-    const isWanted = (this.#client?.privateFeatures ?? 0) & DENO_FEATURE_UPLOAD_PROGRESS;
-    if (!isWanted || this.#ended) return;
     if (nowMs - (this.#uploadMs ??= nowMs) < REPORT_UPLOAD_MS) return;
     this.#uploadMs = nowMs;
+    this.#sendProgress();
+  }
+
+  #sendProgress(): void {
+    const isWanted = (this.#client?.privateFeatures ?? 0) & DENO_FEATURE_UPLOAD_PROGRESS;
+    if (!isWanted || this.#ended) return;
     // A client that does not read must not make reports pile up.
     if (this.#outbox.queuedBytes > 0) return;
     encodeUploadProgress(this.#outbox.writer);

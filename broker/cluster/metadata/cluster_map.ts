@@ -117,6 +117,7 @@ export class ClusterMap implements ClusterView {
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   #rotations: ReadonlyMap<string, Rotation> = new Map();
   readonly assignments = new AssignmentTable();
+  extendedWaits = 0;
   /** The local replicas; `null` if this broker does not replicate. */
   replicas: LocalReplicas | null = null;
   features: ReadonlySet<string> = new Set();

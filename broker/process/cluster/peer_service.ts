@@ -198,7 +198,10 @@ export class PeerService {
       log,
       batchBytes: (node) => this.#peers?.batchBytes(node) ?? Infinity,
       sinceMovedMs: (node) => performance.now() - (this.#peers?.movedMs(node) ?? -Infinity),
-      onWaitExtended: (shard) => this.#peers?.noteProgress(shard),
+      onWaitExtended: (shard) => {
+        map.extendedWaits++;
+        this.#peers?.noteProgress(shard);
+      },
       askAbout: (shard, leader, log) =>
         askingWith((node, request, done) => {
           if (this.#peers === null) done(null);
@@ -229,6 +232,7 @@ export class PeerService {
         hostname: bind.hostname,
         port,
         addressOf: (node) => map.peerAddressOf(node),
+        onForwardProgress: () => map.extendedWaits++,
         isCutOff: partitionFile(cutOff),
         ...(dialBind === null ? {} : { localHostname: dialBind }),
         transport: this.#options.transport ?? nativeTransport,

@@ -2,6 +2,7 @@
 // properties hold: work ends within a small multiple of the time that its bytes need, and a link
 // without faults carries nothing twice.
 
+import type { CallOptions, FelixClient } from "@felix/client";
 import { MemoryLink } from "@felix/transport/memory";
 import { shardForKey } from "@felix/wire";
 import { assertEquals, assertLess } from "@std/assert";
@@ -15,6 +16,7 @@ import { create, underLoad } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const BASE64 = 4 / 3;
+const WORST: Path = { bytesPerSecond: 125_000, roundTripMs: 300 };
 
 /** Puts `far` behind one link to all `others`; returns a check of the two properties. */
 function separate(far: SimulatedProcess, others: readonly SimulatedProcess[], path: Path) {
@@ -102,8 +104,8 @@ const WORK: Readonly<Record<string, Work>> = {
     await using client = await cluster.connect({ addresses: entry.address, mapAddress });
     entry.volume.isHung = true;
     await separate(far.process, [leader.process], path)(
-      2_000_000,
-      () => client.stream("bulk").publish(new Uint8Array(2_000_000), { timeoutMs: 120_000 }),
+      5_000_000,
+      () => client.stream("bulk").publish(new Uint8Array(5_000_000), { timeoutMs: 120_000 }),
     );
     entry.volume.isHung = false;
   },
@@ -158,8 +160,39 @@ function over(link: string, pathOf: (cluster: SimulatedCluster) => Path): Scenar
   );
 }
 
+/** The client hears nothing while its write is replicated, for longer than any stall takes. */
+function behindSlowMajority(
+  kind: "stream" | "cache",
+  write: (client: FelixClient, value: Uint8Array, call: CallOptions) => Promise<unknown>,
+): Scenario {
+  return {
+    async run(cluster) {
+      const [leader, hung, far] = await create(cluster, kind, "bulk");
+      await using client = await cluster.connect();
+      hung.volume.isHung = true;
+      await separate(far.process, [leader.process], WORST)(
+        5_000_000,
+        () => write(client, new Uint8Array(5_000_000), { timeoutMs: 120_000 }),
+      );
+      hung.volume.isHung = false;
+    },
+  };
+}
+
 export const SCENARIOS: Scenarios = {
-  ...over("worst link", () => ({ bytesPerSecond: 125_000, roundTripMs: 300 })),
+  "a long timeout holds for a publish": behindSlowMajority(
+    "stream",
+    (client, value, call) => client.stream("bulk").publish(value, call),
+  ),
+  "a long timeout holds for a put": behindSlowMajority(
+    "cache",
+    (client, value, call) => client.cache("bulk").put("key", value, call),
+  ),
+  "a long timeout holds for an add": behindSlowMajority(
+    "stream",
+    (client, { length }, call) => client.queue("bulk").add("x".repeat(length), call),
+  ),
+  ...over("worst link", () => WORST),
   ...over("drawn link", ({ scheduler }) => drawPath(scheduler.random)),
 
   ...underLoad({
