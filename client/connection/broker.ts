@@ -17,9 +17,10 @@ export type Workload = Exclude<ConnectionRole, "shared">;
 
 /**
  * A connection that keeps large and small frames apart: `lease` keeps locks and claims alive,
- * `detour` carries small cache requests, and `bulk` the polls for large jobs.
+ * `detour` carries small cache requests, `bulk` the polls for large jobs, and `request` the group
+ * and shard requests to a distant broker.
  */
-export type SideLink = "lease" | "detour" | "bulk";
+export type SideLink = "lease" | "detour" | "bulk" | "request";
 
 /** Number of subscriptions on an event connection at which the pool opens another connection. */
 const EVENT_BUSY = 64;
@@ -67,6 +68,7 @@ export class Broker {
     onClosed: (link, info) => this.#onClosed(link, info),
     onDistrusted: () => this.#lost(),
   };
+  #requestPool: LinkPool | null = null;
   #nextPort = 0;
   #dialFailedMs = -Infinity;
   /** When the current series of failed dials began; `null` if the last dial succeeded. */
@@ -89,6 +91,7 @@ export class Broker {
         ["cache", pool("cache", pools.cacheConnections, pools.cacheStreams)],
         ["publish", pool("publish", pools.publishConnections, Infinity)],
         ["detour", pool("cache", 1, Infinity)],
+        ["request", pool("event", pools.eventConnections, EVENT_BUSY)],
         ["bulk", pool("event", 1, Infinity)],
         ["lease", pool("cache", 1, Infinity)],
       ]);
@@ -123,13 +126,40 @@ export class Broker {
   }
 
   /**
+   * The connections for polls and for group and shard requests. Only those to a broker that is
+   * known to be near also carry subscriptions: on a slow link, a replay would delay every response.
+   */
+  get requestPool(): LinkPool {
+    const isNear = this.negotiated !== null && this.roundTripMs === 0;
+    return this.#requestPool ??= this.pool(isNear ? "event" : "request");
+  }
+
+  /** A connection of `requestPool`. At a connection quota, that becomes the subscriptions' pool. */
+  pollLink(): Promise<Link> {
+    const [own, events] = [this.requestPool, this.pool("event")];
+    return own === events ? own.acquire() : own.acquire().catch((error) => {
+      if (!(error instanceof OverloadedError && events.anyOpen)) throw error;
+      return (this.#requestPool = events).acquire();
+    });
+  }
+
+  /** A connection for a subscription. At a connection quota, it shares one with the requests. */
+  eventLink(): Promise<Link> {
+    return this.pool("event").acquire().catch((error) => {
+      const shared = this.pool("request").anyOpen;
+      if (error instanceof OverloadedError && shared !== undefined) return shared;
+      throw error;
+    });
+  }
+
+  /**
    * A connection for group and shard requests. While the first one to a distant broker is dialled,
    * an open publish connection stands in for it.
    */
   requestLink(): Promise<Link> {
-    const pool = this.pool("event");
+    const pool = this.requestPool;
     const standIn = pool.anyOpen || this.suspect ? undefined : this.pool("publish").anyOpen;
-    const own = pool.acquire();
+    const own = this.pollLink();
     if (!standIn?.isDistant) return own;
     own.catch(() => undefined);
     return Promise.resolve(standIn);

@@ -78,7 +78,7 @@ export class GroupStreams {
 
   #laneOf(broker: Broker, { scope: { route }, shard, answer }: Target): number {
     const isDelayed = answer === "group_extended" &&
-      broker.pool("event").links.some(({ router }) => router.progress.isDownloading(monotonicMs()));
+      broker.requestPool.links.some(({ router }) => router.progress.isDownloading(monotonicMs()));
     if (isDelayed) return LEASE_LANE;
     let lanes = this.#lanes.get(route);
     if (lanes === undefined) this.#lanes.set(route, lanes = []);
@@ -88,7 +88,7 @@ export class GroupStreams {
   /** Ends stalled and idle streams, and those that no longer need a publish connection. */
   sweep(nowMs: number): void {
     for (const [stream, broker] of [...this.#unended]) {
-      if (stream.isOnStandIn && broker.pool("event").anyOpen) stream.channel.isSuperseded = true;
+      if (stream.isOnStandIn && broker.requestPool.anyOpen) stream.channel.isSuperseded = true;
       const repeat = async (asked: StreamRequest) => (await this.take(broker, asked)).ask(asked);
       stream.sweep(nowMs, stream.isTrusted ? STALL_MS.trusted : STALL_MS.suspect, repeat);
     }

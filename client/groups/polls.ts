@@ -113,7 +113,7 @@ export class Polls {
   readonly #measured = new WeakSet<GroupScope>();
   readonly #context: LeaderContext;
   readonly #settles: Settles;
-  readonly #streams = new PollStreams((broker) => broker.pool("event").acquire());
+  readonly #streams = new PollStreams((broker) => broker.pollLink());
   readonly #bulkStreams = new PollStreams((broker) => broker.sideLink("bulk"));
   /** Until when a group's polls use `#bulkStreams`, so that its acks do not wait behind them. */
   readonly #bulkUntilMs = new WeakMap<GroupScope, number>();

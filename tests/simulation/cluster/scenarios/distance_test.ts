@@ -180,6 +180,39 @@ function behindSlowMajority(
 }
 
 export const SCENARIOS: Scenarios = {
+  "a replay delays no job of the same client": {
+    async run(cluster) {
+      await create(cluster, "stream", "bulk");
+      await using near = await cluster.connect();
+      for (let at = 0; at < 300; at++) await near.stream("bulk").publish(new Uint8Array(10_000));
+      await near.group("bulk", "workers").seek("latest");
+      separateClients(cluster, WORST);
+      await using client = await cluster.connect();
+      const queue = client.queue("bulk");
+      queue.work(() => {});
+      await (await queue.add(1)).result();
+      await using _replay = await client.stream("bulk").subscribe({ start: 0n });
+      const startedMs = performance.now();
+      await (await queue.add(2)).result();
+      assertLess(performance.now() - startedMs, 3000);
+    },
+  },
+  "a replay and the jobs of a distant client share a connection at a quota": {
+    profile: { brokers: 1, replicas: 1 },
+    settings: { brokers: { FELIX_TENANT_MAX_CONNECTIONS: "2" } },
+    async run(cluster) {
+      await create(cluster, "stream", "bulk");
+      separateClients(cluster, WORST);
+      for (const isReplayFirst of [false, true]) {
+        await sleep(10_000);
+        await using client = await cluster.connect();
+        if (isReplayFirst) await client.stream("bulk").subscribe();
+        client.queue("bulk").work(() => {});
+        await (await client.queue("bulk").add(1)).result({ timeoutMs: 20_000 });
+        await client.stream("bulk").subscribe();
+      }
+    },
+  },
   "a long timeout holds for a publish": behindSlowMajority(
     "stream",
     (client, value, call) => client.stream("bulk").publish(value, call),
