@@ -20,7 +20,7 @@ export interface KeysOptions extends CallOptions {
 
 /** Keys without their values. */
 export interface KeyPage {
-  /** The keys in ascending order. */
+  /** The keys in ascending order, as JavaScript's `sort()` gives it. */
   readonly keys: string[];
   /** Pass this as `after` to get the next page; `undefined` on the last page. */
   readonly next: string | undefined;

@@ -88,7 +88,7 @@ export async function* listJobs<Data, Result>(
   }
 
   const lists = shards.map(jobsOf);
-  for (const list of isMerged ? [mergeNewestFirst(lists)] : lists) {
+  for (const list of isMerged ? [mergeNewestFirst(lists, state === "delayed")] : lists) {
     for await (const job of list) {
       if (toSkip === 0) yield { job, cursor };
       else if (!start.stop?.aborted) toSkip--;
@@ -98,15 +98,19 @@ export async function* listJobs<Data, Result>(
 }
 
 /**
- * Merges lists that are each sorted newest first. A job whose record was removed has no `addedAt`.
+ * Merges lists that are each sorted newest first, or latest due first. A job whose record was
+ * removed has no `addedAt`.
  */
 async function* mergeNewestFirst<Job extends JobInfo>(
   lists: readonly AsyncGenerator<Job>[],
+  isByDue: boolean,
 ): AsyncGenerator<Job> {
   const nextOf = async (list: AsyncGenerator<Job>): Promise<Job | undefined> =>
     (await list.next()).value;
   const timeOf = (job: Job | undefined): number =>
-    job === undefined ? -1 : Number(job.addedAt ?? job.dueAt ?? job.finishedAt ?? 0);
+    job === undefined
+      ? -1
+      : Number((isByDue ? null : job.addedAt) ?? job.dueAt ?? job.finishedAt ?? 0);
   const heads: (Job | undefined)[] = await Promise.all(lists.map(nextOf));
   for (;;) {
     const at = heads.reduce((best, job, at) => timeOf(job) > timeOf(heads[best]) ? at : best, 0);

@@ -216,7 +216,10 @@ export interface QueueEvents extends AsyncIterable<QueueEvent>, Disposable {
 
 /** Options of `queue.jobs`. */
 export interface JobListOptions extends CallOptions {
-  /** Lists the newest jobs first, across all shards instead of shard by shard. */
+  /**
+   * Lists the newest jobs first, across all shards instead of shard by shard. A list of delayed
+   * jobs then begins with the one that is due last.
+   */
   readonly newestFirst?: boolean;
   /** Fetches at most this many bytes of each job's data and result; see `JobInfo.preview`. */
   readonly previewBytes?: number;

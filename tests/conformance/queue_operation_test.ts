@@ -98,6 +98,10 @@ Deno.test("newestFirst lists the jobs of all shards in one order", async () => {
   }
   const listed = await Array.fromAsync(queue.jobs("waiting", { newestFirst: true }));
   assertEquals(listed.map(({ data }) => data), Array.from({ length: 20 }, (_, at) => 19 - at));
+  const hours = [5, 1, 8, 3, 7, 2, 4, 9, 6];
+  for (const data of hours) await queue.add(data, { delayMs: data * HOUR_MS, key: `${data}` });
+  const delayed = await Array.fromAsync(queue.jobs("delayed", { newestFirst: true }));
+  assertEquals(delayed.map(({ data }) => data), hours.toSorted().reverse());
 });
 
 Deno.test("the gauges of a queue sum over its shards", async () => {
