@@ -9,6 +9,11 @@ import type { SlowDisk, SlowLink, Syncs } from "./slowness.ts";
 /** Interval between checks of the clock and the disk. */
 export const WATCH_MS = 500;
 
+interface Budget {
+  readonly usedBytes: number;
+  readonly budgetBytes: number;
+}
+
 export interface HealthSources {
   readonly version: string;
   readonly clock: ClusterClock;
@@ -19,7 +24,8 @@ export interface HealthSources {
   /** When the CA of the broker's peer certificate expires, in milliseconds since the Unix epoch. */
   readonly caEndMs?: () => number;
   readonly compactStreams?: () => readonly CompactStream[];
-  readonly jobMemory?: { readonly usedBytes: number; readonly budgetBytes: number } | undefined;
+  readonly jobMemory?: Budget | undefined;
+  readonly keyMemory?: Budget;
   readonly syncs?: Syncs | undefined;
   readonly slowDisk?: SlowDisk;
   readonly slowLinks?: () => readonly SlowLink[];
@@ -30,7 +36,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
   const [disk, endMs, caEndMs] = [sources.disk(), sources.certificateEndMs(), sources.caEndMs?.()];
   const compact_streams = sources.compactStreams?.() ?? [];
   const [slow_fsync_ms, slow_links] = [sources.slowDisk?.fsyncMs, sources.slowLinks?.() ?? []];
-  const { jobMemory: jobs } = sources;
+  const [job_memory, key_memory] = [sources.jobMemory, sources.keyMemory].map(useOf);
   return {
     version: sources.version,
     clock: { wall_millis: wallMs, is_wrong: sources.clock.state === "wrong" },
@@ -45,12 +51,16 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
     ...(Number.isFinite(endMs) ? { certificate_expires_at_millis: endMs } : {}),
     ...(Number.isFinite(caEndMs) ? { ca_expires_at_millis: caEndMs } : {}),
     ...(compact_streams.length > 0 ? { compact_streams } : {}),
-    ...(jobs && jobs.usedBytes > 0
-      ? { job_memory: { bytes: jobs.usedBytes, limit_bytes: jobs.budgetBytes } }
-      : {}),
+    ...job_memory && { job_memory },
+    ...key_memory && { key_memory },
     ...(slow_fsync_ms === undefined ? {} : { slow_fsync_ms }),
     ...(slow_links.length > 0 ? { slow_links } : {}),
   };
+}
+
+function useOf(budget: Budget | undefined): object | undefined {
+  if (budget === undefined || budget.usedBytes <= 0 || budget.budgetBytes === Infinity) return;
+  return { bytes: budget.usedBytes, limit_bytes: budget.budgetBytes };
 }
 
 /**

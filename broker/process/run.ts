@@ -214,7 +214,7 @@ async function bindProbes(
 /** Resolves with the exit code once shutdown was requested and the broker has drained. */
 async function stopped(
   { broker, kafkaPort }: Serving,
-  { settings, catalog, store, metrics, log }: Parts,
+  { settings, catalog, keys, store, metrics, log }: Parts,
   { cluster, workers, certificates }: Links,
   state: ProbeState,
   requests: StopRequests,
@@ -270,6 +270,7 @@ async function stopped(
     caEndMs: () => certificates.caEndMs,
     compactStreams: () => compactStreams(catalog),
     jobMemory: catalog.groups?.jobs,
+    keyMemory: keys,
   };
   cluster?.join(broker.port, machine, (error) => {
     log.error("the control plane rejected this broker", { error, code: "membership_refused" });

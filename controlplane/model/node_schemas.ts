@@ -46,6 +46,7 @@ export const NodeBody = z.object({
 }).openapi("Node");
 
 const Bytes = z.number().min(0);
+const Budget = z.object({ bytes: Bytes, limit_bytes: Bytes });
 
 const Machine = z.object({
   version: z.string().max(64).optional(),
@@ -57,7 +58,9 @@ const Machine = z.object({
   /** Expiry of the CA that issued the broker's peer certificate. */
   ca_expires_at_millis: Millis.optional(),
   /** The memory that jobs use, and its budget. */
-  job_memory: z.object({ bytes: Bytes, limit_bytes: Bytes }).optional(),
+  job_memory: Budget.optional(),
+  /** The same for the keys of durable caches and counters. */
+  key_memory: Budget.optional(),
   /** The mean duration of recent fsyncs; present only if they are slow. */
   slow_fsync_ms: z.number().min(0).optional(),
   /** The brokers that this broker reaches only with a long delay. */

@@ -35,6 +35,7 @@ export const SEVERITIES = {
   few_replicas: "notice",
   disk_mostly_used: "notice",
   job_memory_low: "notice",
+  key_memory_low: "notice",
   compact_stream_large: "notice",
   versions_differ: "notice",
   feature_not_finalized: "notice",

@@ -183,15 +183,24 @@ function* ofSlowness(
   };
 }
 
-/** Only a notice, because the remedy may be a restart, which a warning would advise against. */
-function* ofMemory(name: string, { job_memory }: NodeHealth): Generator<Observation> {
-  if (job_memory === undefined || job_memory.bytes <= 0.7 * job_memory.limit_bytes) return;
-  const percent = Math.floor(100 * job_memory.bytes / job_memory.limit_bytes);
-  yield {
-    code: "job_memory_low",
-    problem: `the job memory of ${name} is ${percent} % used, so it may refuse new jobs`,
-    advice: "retry or discard dead jobs, or raise FELIX_JOB_MEMORY_BYTES",
-  };
+const MEMORY_ADVICE = {
+  job: "find the queues with many dead jobs and retry or discard those, or raise " +
+    "FELIX_JOB_MEMORY_BYTES",
+  key: "delete cache keys and counters, or raise FELIX_KEY_MEMORY_BYTES",
+};
+
+/** Only notices, because the remedy may be a restart, which a warning would advise against. */
+function* ofMemory(name: string, health: NodeHealth): Generator<Observation> {
+  for (const what of ["job", "key"] as const) {
+    const budget = health[`${what}_memory`];
+    if (budget === undefined || budget.bytes <= 0.7 * budget.limit_bytes) continue;
+    const percent = Math.floor(100 * budget.bytes / budget.limit_bytes);
+    yield {
+      code: `${what}_memory_low`,
+      problem: `the ${what} memory of ${name} is ${percent} % used, so it may refuse new ${what}s`,
+      advice: MEMORY_ADVICE[what],
+    };
+  }
 }
 
 function ofDisk(name: string, disk: NonNullable<NodeHealth["disk"]>): Observation[] {

@@ -281,7 +281,13 @@ export class ClusterNode {
     port: number,
     machine: Pick<
       HealthSources,
-      "disk" | "syncs" | "certificateEndMs" | "caEndMs" | "compactStreams" | "jobMemory"
+      | "disk"
+      | "syncs"
+      | "certificateEndMs"
+      | "caEndMs"
+      | "compactStreams"
+      | "jobMemory"
+      | "keyMemory"
     >,
     refused: (error: unknown) => void,
     kafkaPort: number | null = this.#settings.kafka.listen?.port ?? null,

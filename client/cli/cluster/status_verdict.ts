@@ -63,8 +63,9 @@ export function verdictOf(state: ClusterState, felix: string): Verdict {
   const problems = all.filter(({ severity }) => severity !== "notice");
   const notices = all.filter(({ severity }) => severity === "notice");
   const canStopMachine = problems.length === 0 && !all.some(({ code }) => LIMITS.includes(code));
+  const lacksMemory = notices.some(({ code }) => code.endsWith("_memory_low"));
   const summary = canStopMachine
-    ? "All is well. Any one machine may be stopped."
+    ? `${lacksMemory ? "Memory is running out" : "All is well"}. Any one machine may be stopped.`
     : problems.length === 0
     ? "No faults found, but stopping a machine may interrupt service."
     : "Fix these problems before you stop a machine.";

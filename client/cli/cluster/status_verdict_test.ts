@@ -52,3 +52,8 @@ Deno.test("status names the recovery, and afterwards says to keep removed machin
   const after = verdictOf({ machines: left, shards: [], findings: [], removed: ["g"] }, "felix");
   assertEquals([after.problems, after.notices.map(({ code }) => code)], [[], ["machine_removed"]]);
 });
+
+Deno.test("low memory is not called well, but allows a restart", () => {
+  const { summary, canStopMachine } = judged([{ code: "key_memory_low", severity: "notice" }]);
+  assertEquals([summary.split(".")[0], canStopMachine], ["Memory is running out", true]);
+});

@@ -2,6 +2,7 @@
 
 import { FelixError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
+import { poll } from "../../../support/poll.ts";
 import type { Scenarios } from "../scenario.ts";
 import { create, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
@@ -24,6 +25,8 @@ export const SCENARIOS: Scenarios = {
         }
       }, FelixError);
       assertEquals([error.brokerCode, error.detail?.reason], ["limit_exceeded", "key_memory"]);
+      const findings = () => cluster.plane.ask("GET", "/v1/fleet/findings").then(JSON.stringify);
+      await poll(async () => (await findings()).includes("key_memory_low"));
       leader.kill();
       await nextLeader(cluster, "full", leader);
       await using client = await cluster.connect();
