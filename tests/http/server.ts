@@ -4,7 +4,7 @@ import { Machines } from "../support/clusters/machines.ts";
 import { callerOf } from "./api.ts";
 
 const EVERYTHING = "--allow 'stream.manage,stream.publish,stream.subscribe:*' " +
-  "--allow 'cache.read,cache.write:*'";
+  "--allow 'cache.manage,cache.read,cache.write:*'";
 
 /** Starts the server. `api` calls it with the credential `app`, which is `basic` in base64. */
 export async function startServer() {
