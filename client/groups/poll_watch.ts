@@ -20,9 +20,9 @@ export interface WatchedPoll {
   readonly isShort: boolean;
   /** Only of an extended poll: whether a new poll would still go the same way. */
   isCurrent?: (() => boolean) | undefined;
-  readonly overdue: (() => void) | undefined;
+  overdue: (() => void) | undefined;
   /** Called periodically while a large frame arrives, which may be or delay the poll's response. */
-  readonly moving?: (nowMs: number) => void;
+  moving?: ((nowMs: number) => void) | undefined;
 }
 
 interface ConnectionPolls {
@@ -66,6 +66,8 @@ export class PollWatch {
     } finally {
       remove(own, poll);
       if (this.#overdue.size > 0) this.#overdue.delete(poll);
+      // In V8, a busy map retains deleted keys until a full GC. These would retain the records.
+      poll.moving = poll.isCurrent = poll.overdue = undefined;
     }
   }
 

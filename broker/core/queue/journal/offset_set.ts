@@ -124,6 +124,7 @@ export class OffsetSet {
     const needsFrom = first % 2 === parity;
     const needsTo = last % 2 === parity;
     if (needsFrom && needsTo) this.#bounds.splice(first, last - first, from, to);
+    else if (last - first === 1) this.#bounds[first] = needsFrom ? from : to;
     else if (needsFrom || needsTo) this.#bounds.splice(first, last - first, needsFrom ? from : to);
     else if (first < last) this.#removeBounds(first, last);
     if (this.#unused === 0 || 2 * this.#unused < this.#bounds.length) return;
