@@ -4,10 +4,7 @@
 import { StorageError } from "@felix/storage";
 import { CommitUnknownError, DISK_FULL_MESSAGE, GroupRefused, NotReadyError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
-import type { Refusal } from "./refusal.ts";
-
-export const KEY_MEMORY_MESSAGE = "too many cache keys and counters; delete some, or raise " +
-  "FELIX_KEY_MEMORY_BYTES (counters must also fit in the heap)";
+import { KEY_MEMORY_MESSAGE, type Refusal } from "./refusal.ts";
 
 /** Logs why `operation` failed, and returns the refusal for the client. */
 export function storageRefusal(

@@ -5,9 +5,8 @@
 import { backoffMs } from "../../replication/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./types.ts";
 import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
-import { overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
+import { KEY_MEMORY_MESSAGE, overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
-import { KEY_MEMORY_MESSAGE } from "../storage_refusal.ts";
 
 /** The most attempts for one request, counting retries to the same broker. */
 export const MAX_ATTEMPTS = 3;
