@@ -171,8 +171,9 @@ class BrokerServer implements RunningBroker {
     let sweeps = 0;
     let reportedWaits = 0;
     this.#sweep = setInterval(() => {
+      // Drop these soon: after a burst has ended, no garbage collection may come to free them.
+      catalog.streams.memory.dropIdle();
       if (++sweeps % TIDY_SWEEPS === 0) {
-        catalog.streams.memory.dropIdle();
         for (const [, groups] of catalog.groups?.open() ?? []) groups.tidy();
       }
       const isClockTrusted = options.clock?.isTrusted() ?? true;
