@@ -199,8 +199,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a group forgets the jobs that were moved into the journal",
     file: "core/queue/group/group.ts",
-    from: "this.policy.settings.keep ? moved :",
-    to: "false ? moved :",
+    from: "this.policy.settings.keep ? journal.jobs.moved",
+    to: "false ? journal.jobs.moved",
     profile: "outlive retention",
   },
 ];
