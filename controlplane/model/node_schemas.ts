@@ -59,7 +59,7 @@ const Machine = z.object({
   ca_expires_at_millis: Millis.optional(),
   /** The memory that jobs use, and its budget. */
   job_memory: Budget.optional(),
-  /** The same for the keys of durable caches and counters. */
+  /** The memory that the keys of durable caches and counters use, and its budget. */
   key_memory: Budget.optional(),
   /** The mean duration of recent fsyncs; present only if they are slow. */
   slow_fsync_ms: z.number().min(0).optional(),
