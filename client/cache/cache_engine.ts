@@ -172,8 +172,9 @@ export class CacheEngine implements CacheStreamHost {
     const { isVersioned, isLarge, key } = call.work;
     if (isLarge && broker.roundTripMs > 0) lanes.blocker = call;
     const isBlocked = !isLarge && lanes.blocker?.isDone === false && lanes.blocker !== call;
-    // Most loads are short, so their locks are worth a dial only during a slow transfer.
-    const isLease = isVersioned && (key.endsWith(MUTEX_SUFFIX) ||
+    // The key of a lock's line extends that of the lock. Most loads are short, so their locks are
+    // worth a dial only during a slow transfer.
+    const isLease = isVersioned && (key.includes(MUTEX_SUFFIX) ||
       key.endsWith(LOCK_SUFFIX) && (isBlocked || lanes.lease.open.length > 0));
     if (isLease) return lanes.lease;
     return (isBlocked ? lanes.detour : lanes.usual)[isVersioned ? 1 : 0];

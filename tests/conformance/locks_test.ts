@@ -301,6 +301,8 @@ Deno.test("conditional requests share one stream, and pass the other requests", 
   await using client = await connectTo(broker, { limits: { cacheInflight: 1 } });
   const cache = client.cache("wide");
   await Promise.all(Array.from({ length: 20 }, (_, at) => cache.withLock(`${at}`, () => {})));
+  // After a hold of more than a turn, the release always reads the line of waiters.
+  await cache.withLock("long", () => sleep(100));
   assertEquals(client.connections().reduce((sum, each) => sum + each.streams, 0), 1);
   let puts = 0;
   const burst = Array.from({ length: 200 }, () => cache.put("k", "v").then(() => puts++));
