@@ -53,6 +53,11 @@ type Body<T extends Type> = Omit<
   keyof ShardFields | "type" | "group"
 >;
 
+interface AskOptions<T extends Type> extends CallOptions {
+  /** See `ShardRequest`. */
+  readonly ifInDoubt?: Partial<Body<T>>;
+}
+
 /** State shared by a queue handle and its job handles. */
 export class QueueLink implements WaitLink {
   readonly group: FelixGroup;
@@ -89,7 +94,7 @@ export class QueueLink implements WaitLink {
     shard: number,
     type: T,
     body: Body<T>,
-    options: CallOptions,
+    options: AskOptions<T>,
     stopWaiting?: AbortSignal,
   ): Promise<ShardAnswer<typeof ANSWERS[T][0]>> {
     const { jobs: { groups }, scope: { route, group } } = this;
@@ -101,6 +106,7 @@ export class QueueLink implements WaitLink {
       answers: [ANSWERS[type][0] as typeof ANSWERS[T][0]],
       effect: ANSWERS[type][1],
       stopWaiting,
+      ifInDoubt: options.ifInDoubt,
       waitMs: (body as { wait_ms?: number }).wait_ms,
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
@@ -143,7 +149,7 @@ export class QueueLink implements WaitLink {
   askFirst<T extends Type>(
     type: T,
     body: Body<T>,
-    options: CallOptions = {},
+    options: AskOptions<T> = {},
   ): Promise<ShardAnswer<typeof ANSWERS[T][0]>> {
     return this.ask(0, type, body, options);
   }

@@ -31,6 +31,9 @@ export interface JobToAdd {
 
 export type OnAdded = (index: number, id: string) => void;
 
+/** Prepares the id of a removed job for a new job. */
+export type FreeId = (queue: SharedQueue, removed: JobEntry) => Promise<void>;
+
 /** How one job is added. */
 interface Plan {
   readonly job: NewJob;
@@ -73,11 +76,12 @@ export function jobContent(
 
 export class Adds {
   readonly #queue: SharedQueue;
+  readonly #freeId: FreeId;
   /** Resolves when the last call that waits for lookups has sent its jobs. */
   #turn: Promise<unknown> | null = null;
 
-  constructor(queue: SharedQueue) {
-    this.#queue = queue;
+  constructor(queue: SharedQueue, freeId: FreeId) {
+    [this.#queue, this.#freeId] = [queue, freeId];
   }
 
   /** Resolves to the jobs' ids. `onAdded` hears of each, also if a later part of the call fails. */
@@ -118,8 +122,7 @@ export class Adds {
     if (!jobId) return plan;
     const [id, last] = await Promise.all([format.felixId(jobId), this.#queue.find(jobId)]);
     if (format.stateOf(last) !== "unknown") return jobId;
-    // The broker may still hold the id for a job that a rule has removed.
-    if (last?.offset !== undefined) await discard(this.#queue, last);
+    if (last?.offset !== undefined) await this.#freeId(this.#queue, last);
     const header = id === jobId ? plan.header : { ...plan.header, id: jobId };
     return { job, header, options: { ...plan.options, id, dedupeMs: TAKEN_MS } };
   }

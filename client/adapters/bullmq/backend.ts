@@ -74,10 +74,10 @@ export class Backend {
     }
     [this.#queue, this.#opts, this.#open, this.#unused] = [queue, opts, open, unused];
     this.qualifiedName = `${queue.prefix}:${queue.name}`;
-    this.#adds = new Adds(queue);
     this.#changes = new JobChanges(queue, this.#outlast);
     this.#claims = new Claims(queue, opts, this.#changes);
     this.#flows = new Flows(queue, (name, prefix) => this.forQueue(name, prefix).#queue);
+    this.#adds = new Adds(queue, this.#flows.freeId);
     this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#flows, this.#failed);
     this.#lists = new Lists(queue);
     this.#schedulers = new Schedulers(queue);

@@ -4,7 +4,7 @@
 import type { JobContent, JobEntry } from "@felix/wire";
 import { toBytes } from "../../internal/bytes.ts";
 import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
-import { check, discard, jobContent, plainPlan, TAKEN_MS } from "./adds.ts";
+import { check, type FreeId, jobContent, plainPlan, TAKEN_MS } from "./adds.ts";
 import { type NewJob, noLateChildren, unsupported } from "./bullmq_types.ts";
 import { keyOf, lookUp, markOf, NEVER_MS, payloadOf } from "./flow_format.ts";
 import type { FlowJob, Member, QueueOf } from "./flow_format.ts";
@@ -45,6 +45,7 @@ interface Node {
 export async function addFlows(
   queueOf: QueueOf,
   entries: readonly FlowEntry[],
+  freeId: FreeId,
 ): Promise<FlowJob | undefined> {
   checkEntries(entries);
   for (const queue of new Set(entries.map((each) => queueIn(queueOf, memberIn(each))))) {
@@ -58,10 +59,9 @@ export async function addFlows(
   if (first && toBytes(first.payload, OPERATION).length > MAX_BYTES) {
     unsupported("flows of more than 7 MB in one call", "store the data elsewhere");
   }
-  // The broker may still hold an id for a job that a rule has removed.
   await mapBounded(
     nodes.filter(({ last }) => last?.offset !== undefined),
-    ({ member, last }) => discard(queueIn(queueOf, member), last!),
+    ({ member, last }) => freeId(queueIn(queueOf, member), last!),
   );
   if (first && !await send(queueOf, [first])) {
     // Another call has just added this parent. Its jobs are these only if all ids were given.

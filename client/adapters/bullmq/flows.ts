@@ -4,7 +4,7 @@
 
 import type { JobEntry } from "@felix/wire";
 import { toBytes } from "../../internal/bytes.ts";
-import { discard, jobContent, TAKEN_MS, untilFired } from "./adds.ts";
+import { discard, type FreeId, jobContent, TAKEN_MS, untilFired } from "./adds.ts";
 import { ErrorCode, unsupported } from "./bullmq_types.ts";
 import { addFlows, addMissing, type FlowEntry } from "./flow_adds.ts";
 import { keyOf, lookUp, memberOf, outcomeOf } from "./flow_format.ts";
@@ -36,12 +36,25 @@ export class Flows {
   }
 
   async add(entries: readonly FlowEntry[]): Promise<void> {
-    const first = await addFlows(this.#queueOf, entries);
+    const first = await addFlows(this.#queueOf, entries, this.freeId);
     if (first === undefined) return;
     // All jobs are stored, and a worker's check makes up for this write.
     await this.#change(keyOf(first), first.header.flow, (family) => delete family.unadded)
       .catch(() => {});
   }
+
+  readonly freeId: FreeId = async (queue, removed) => {
+    // A check looks a child up by its id, so this is the last chance to report for a dead worker.
+    const header = { ...headerOf(removed.block), isOneOfMany: false };
+    await this.#changeChild(header, (child) => {
+      const end = outcomeOf(child, removed, header.flow);
+      if (end.outcome === "completed" || end.outcome === "failed") Object.assign(child, end);
+    }, queue).catch((error) => {
+      if (error.code !== "not_found" && error.code !== "forbidden") throw error;
+    });
+    // The broker may still hold the id for a job that a rule has removed.
+    await discard(queue, removed);
+  };
 
   /** Reports a job that has finished or was removed to its parent. `value` is its result. */
   async report(

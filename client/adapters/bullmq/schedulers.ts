@@ -81,12 +81,14 @@ export class Schedulers {
     const body = { name: schedule, job, cancel_waiting: before !== undefined && !isKept };
     // Of several processes that create one scheduler at a time, only the first runs its job.
     const run = isSame ? !isKept && "cancelled" : startsNow && (before ? "always" : "new");
+    // A broker may have crashed before the run, but after the write that its condition looks at.
+    const ifInDoubt = run && startsNow ? { run: "always", cancel_waiting: true } as const : {};
     const stored = hasOptions
       ? queue.ask("deno.schedule_upsert", {
         ...body,
         rule: { ...rule, skip_waiting: true },
         ...run && { run, producer: crypto.randomUUID() },
-      })
+      }, { ...queue.call, ifInDoubt })
       : queue.ask("deno.schedule_set", { ...body, rule: { ...older, skip_overlap: true } });
     const { found, run: added } = await stored.catch((error) => {
       if (error.code !== "invalid_request") throw error;

@@ -11,7 +11,7 @@ import { DevBroker } from "../../support/servers.ts";
 import type { Untyped } from "./library.ts";
 import { Stage } from "./scenes.ts";
 
-const QUEUES = ["refused", "producer", "worker", "many", "reused", "promoted", "restart"];
+const QUEUES = ["refused", "producer", "worker", "many", "reused", "promoted", "restart", "id"];
 const CHECKS = { stalledInterval: 200 };
 
 // BullMQ leaves short timers running.
@@ -111,6 +111,26 @@ Deno.test("BullMQ's flows on Felix", async (test) => {
     await Promise.all([ran(1), poll(() => job.isFailed())]);
     const reason = `child bull:${two.name}:${children[0].job.id} failed`;
     assertEquals([runs, (await one.queue.getJob(job.id)).failedReason], [["good(7)"], reason]);
+  });
+
+  await step("those outcomes survive the reuse of the children's ids", "id", async (one, two) => {
+    const opts = { removeOnComplete: true, removeOnFail: true, failParentOnFailure: true };
+    const [, , { job }] = await one.producer().addBulk(
+      ["a", "b", "c"].map((jobId) => node(one, jobId, [node(two, jobId, [], { ...opts, jobId })])),
+    );
+    await dying(two.name, 0, async (stage) => {
+      const worker = stage.worker(null);
+      for (const value of [1, 2]) {
+        await (await worker.getNextJob("token")).moveToCompleted(value, "token", false);
+      }
+      await (await worker.getNextJob("token")).moveToFailed(new Error("503"), "token", false);
+    });
+    await two.queue.addBulk(["a", "c"].map((jobId) => ({ name: "new", opts: { jobId } })));
+    await one.producer().add(node(one, "new", [node(two, "new", [], { jobId: "b" })]));
+    one.worker(run, CHECKS);
+    await ran(2);
+    assertEquals(runs.toSorted(), ["a(1)", "b(2)"]);
+    await poll(() => job.isFailed());
   });
 
   await step("simultaneous outcomes are all stored, large ones too", "many", async (one, two) => {
