@@ -1,5 +1,5 @@
 // The tests of a release that fail on today's code. Rule: a test belongs here only if it expects a
-// wrong result, or an internal detail on which no program relies.
+// wrong result, the refusal of what now works, or an internal detail on which no program relies.
 
 /** A test of a release that today's code is right to fail. */
 export interface Difference {
@@ -36,12 +36,17 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "clients of any worker learn why another shard count is not served",
     why: "A higher shard count was refused for a stream without keys, although it hides nothing.",
   },
-  ...["f3f60c3", "9c3673e"].map((release) => ({
-    release,
-    test: "a permanent refusal, unknown_producer, stops the producer",
-    isInClient: true as const,
-    why: "A producer stopped permanently after a quiet period, although nothing was in doubt.",
-  })),
+  ...["f3f60c3", "9c3673e"].flatMap((release) =>
+    [
+      "bad input is refused with a typed error and writes nothing",
+      "an invalid or aborted request adds nothing",
+    ].map((test) => ({
+      release,
+      test,
+      isInClient: true as const,
+      why: "Its example of bad input is the priority 8, which is now valid.",
+    }))
+  ),
   ...[
     "a worker reports the steps that a completed job has left unfinished",
     "`run` reports unfinished calls, except those seen to lose a race",
