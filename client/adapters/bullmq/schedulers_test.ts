@@ -32,7 +32,8 @@ for (const [name, schedules, runs] of CASES) {
       } else stream.send({ type: "deno.job_changed", request_id, found: true });
     }));
     await using client = await connectTo(broker, { reconnect: {} });
-    const queue = new SharedQueue(null!, "bull", "orders", { timeoutMs: 30_000 });
+    const options = { timeoutMs: 30_000, create: false, priorities: undefined };
+    const queue = new SharedQueue(null!, "bull", "orders", options);
     queue.link = () => (client.queue("orders") as FelixQueue<unknown, unknown>).link();
     queue.hasOptions = () => Promise.resolve(true);
     await new Schedulers(queue).put("s", { name: "s", every: EVERY }, "2", {}, {});
