@@ -94,11 +94,14 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     text: "Some requests that Kafka refuses are accepted: a batch with a base offset, a null " +
-      "setting, InitProducerId with an id but no epoch.",
+      "setting, appending nothing to `cleanup.policy`, InitProducerId with an id but no epoch, " +
+      "and OffsetDelete during the rebalance after a topic's last subscriber has left.",
     lines: [
       /\(base offset.*Felix 0, Kafka 87$/,
       /null setting.*Felix 0, Kafka 40$/,
+      /append cleanup.policy=\) altered.errorCode: Felix 0, Kafka 40$/,
       /producer without an epoch.*Felix 0, Kafka 42$/,
+      /\(PreparingRebalance; subscriber left\) (\S+: Felix 0, Kafka 86$|left\.(offset|metadata):)/,
     ],
   },
   {

@@ -17,6 +17,9 @@ const JOIN: Join = {
   protocols: [{ name: "range", metadata: SUBSCRIPTION }],
 };
 
+/** The member that subscribed to a session's topic in its last rebalance. */
+const subscribers = new WeakMap<Session, Member | undefined>();
+
 /** Sends JoinGroup, and again if the server hands out a member id. */
 async function join(s: Session, member: Member, version: number, more: Join = {}) {
   const { client, memberId, groupInstanceId } = member;
@@ -75,6 +78,7 @@ export const GROUP_STEPS: Readonly<Record<string, Step>> = {
     const metadata = Uint8Array.of(0, 0, 0, 0, 0, ...topics, 0, 0, 0, 1, members[0]!.generationId);
     const changed = { protocols: [{ name: "range", metadata }] };
     const starter = members.at(-1)!.memberId === "" ? members.length - 1 : 0;
+    subscribers.set(s, topics.length > 1 ? members[starter] : undefined);
     const started = join(s, members[starter]!, versions[starter]!, changed);
     started.catch(() => {});
     if (members.length > 1) {
@@ -185,6 +189,8 @@ export const GROUP_STEPS: Readonly<Record<string, Step>> = {
       "unknown partition": { partitionIndex: PARTITIONS },
     });
     s.choices.push((await described(s))[0]);
+    const subscriber = subscribers.get(s);
+    if (subscriber && !s.members.includes(subscriber)) s.choices.push("subscriber left");
     await s.ask("OffsetDelete", { groupId, topics: [{ name, partitions: [{ partitionIndex }] }] });
     s.see("left", await (await s.client()).committed(s.name, s.name, usual.partitionIndex));
   },
