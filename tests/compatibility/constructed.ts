@@ -11,6 +11,7 @@ import type * as v5 from "./released/9c3673e/client.ts";
 import type * as v0 from "./released/a769997/client.ts";
 import type * as v2 from "./released/baf0b31/client.ts";
 import type * as v4 from "./released/f3f60c3/client.ts";
+import type * as v6 from "./released/ff2336a/client.ts";
 
 export type OfFirstRelease = [
   Kept<v0.HandlerContext, now.HandlerContext>,
@@ -64,4 +65,11 @@ export type Of050 = [
   Kept<v5.JobHandle, now.JobHandle>,
   Kept<v5.AddedJob, now.AddedJob>,
   Kept<v5.ScheduleInfo, now.ScheduleInfo>,
+];
+
+export type Of060 = [
+  Kept<v6.Job, now.Job>,
+  Kept<v6.HandlerJob, now.HandlerJob>,
+  Kept<v6.WorkflowJob, now.WorkflowJob>,
+  Kept<v6.ScheduleInfo, now.ScheduleInfo>,
 ];

@@ -10,6 +10,7 @@ import * as v5 from "./recipes/9c3673e.ts";
 import * as v0 from "./recipes/a769997.ts";
 import * as v2 from "./recipes/baf0b31.ts";
 import * as v4 from "./recipes/f3f60c3.ts";
+import * as v6 from "./recipes/ff2336a.ts";
 import type { Given } from "./recipes/given.ts";
 
 const TOUR = ["hello", "job: hello", "online"];
@@ -42,6 +43,9 @@ const RECIPES: Record<string, [(given: Given) => Promise<void>, string[]]> = {
   "a cache with shards in 0.5.0": [v5.shardedCache, ["active"]],
   "a handler's test in 0.5.0": [v5.handlerTest, ["ch_1"]],
   "Lambda in 0.5.0": [v5.lambda, ["request-7"]],
+  "a debounce in 0.6.0": [v6.debounce, ["sent to ada and bob"]],
+  "a step's error in 0.6.0": [v6.declined, ["declined: no funds"]],
+  "a rerun in 0.6.0": [v6.rerun, ["job_dead", "shipped to Oslo"]],
 };
 
 function textOf(value: unknown): string {

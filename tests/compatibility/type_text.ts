@@ -230,8 +230,11 @@ class TypeText {
   #generic(parameters: readonly ts.Type[]): string {
     const texts = parameters.map((each) => {
       const [bound, given] = [each.getConstraint(), each.getDefault()];
-      return each.symbol.name + (bound ? ` extends ${this.#type(bound)}` : "") +
-        (given ? ` = ${this.#type(given)}` : "");
+      const head = each.symbol.name + (bound ? ` extends ${this.#type(bound)}` : "");
+      if (given === undefined) return head;
+      // Methods are recorded as properties, which are stricter, so a default may miss its bound.
+      const isObject = bound !== undefined && (bound.flags & given.flags & TypeFlags.Object) !== 0;
+      return `${head} = ${this.#type(given)}${isObject ? ` & ${this.#type(bound)}` : ""}`;
     });
     return texts.length === 0 ? "" : `<${texts.join(", ")}>`;
   }

@@ -13,40 +13,19 @@ export interface Difference {
 
 export const DIFFERENCES: readonly Difference[] = [
   {
-    release: "f3f60c3",
-    test: "an abort fires the running handler's signal",
-    isInClient: true,
-    why: "An aborted request rejected with the signal's reason, which means that nothing was " +
-      "sent, although its handler had run. Programs of 0.5.0 rely on `OutcomeUnknownError`.",
-  },
-  {
-    release: "f3f60c3",
-    test: "conditional requests in quick succession share a stream, which then ends",
-    isInClient: true,
-    why: "It counts the client's idle streams. These requests now use the cache's lasting streams.",
-  },
-  {
-    release: "f3f60c3",
-    test: "a damaged backup fails verification and is not restored",
-    why: "It waits until the broker's `restoring` directory is empty. With the shared fsync, " +
-      "which a new data directory now uses, that directory keeps one entry.",
-  },
-  {
     release: "9c3673e",
     test: "clients of any worker learn why another shard count is not served",
     why: "A higher shard count was refused for a stream without keys, although it hides nothing.",
   },
-  ...["f3f60c3", "9c3673e"].flatMap((release) =>
-    [
-      "bad input is refused with a typed error and writes nothing",
-      "an invalid or aborted request adds nothing",
-    ].map((test) => ({
-      release,
-      test,
-      isInClient: true as const,
-      why: "Its example of bad input is the priority 8, which is now valid.",
-    }))
-  ),
+  ...[
+    "bad input is refused with a typed error and writes nothing",
+    "an invalid or aborted request adds nothing",
+  ].map((test) => ({
+    release: "9c3673e",
+    test,
+    isInClient: true as const,
+    why: "Its example of bad input is the priority 8, which is now valid.",
+  })),
   ...[
     "a worker reports the steps that a completed job has left unfinished",
     "`run` reports unfinished calls, except those seen to lose a race",
