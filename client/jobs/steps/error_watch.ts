@@ -1,20 +1,27 @@
-// Notices when a handler looks at something that the copy of a step's error lacks (spec/jobs.md
-// §8). Rule: watching changes no answer, and the copy stays a native error.
+// Notices when a handler asks for something that the copy of a step's error lacks (spec/jobs.md
+// §8). Rule: only a read by name is noticed. What the copy lacks is not enumerable, so code that
+// logs, clones or serializes the copy never meets it.
+
+import { isPlain } from "../../internal/realm.ts";
 
 /** What one copy lacks. */
 export interface Gaps {
-  /** Whether a member that reads as `value` may have been something else in the original. */
-  lacks(name: string, value: unknown): boolean;
+  /** The names of members, at any depth, that the original may have had. */
+  readonly omits: readonly string[];
+  /** Whether a member that is stored as `value` may have been longer in the original. */
+  isShortened(name: string, value: unknown): boolean;
   /** Set if the class is uncertain: whether `instanceof` is still right for `prototype`. */
   readonly isRightFor?: ((prototype: object) => boolean) | undefined;
 }
 
-const INSPECT = Symbol.for("nodejs.util.inspect.custom");
-/** Members that the runtime reads of any value that it awaits or serializes. */
-const PROBED = ["then", "toJSON"];
+/** Methods that describe an error for a log. */
+const DESCRIBERS = ["toJSON", "toString", Symbol.for("nodejs.util.inspect.custom")];
+/** Members that the runtime and loggers read by name, of any error. */
+const PROBED = ["name", "message", "stack", "cause", "errors", "constructor", "then", "toJSON"];
+const ORDINARY = { writable: true, enumerable: true, configurable: true };
 
 /** The watched copies whose class is uncertain. */
-const uncertain = new Map<unknown, (prototype: object) => boolean>();
+const uncertain = new Map<unknown, (testedPrototype: object) => void>();
 const inserted = new WeakSet<object>();
 let isQuiet = false;
 
@@ -39,13 +46,8 @@ export function isInserted(prototype: object): boolean {
  * class. The copy cannot see which class it is tested for, and `instanceof Error` must not count.
  */
 function hasInstance(this: { readonly prototype: object }, value: unknown): boolean {
-  const test = () => Function.prototype[Symbol.hasInstance].call(this, value);
-  return uncertain.get(value)?.(this.prototype) ? unwatched(test) : test();
-}
-
-/** What `toJSON` returns for a copy. That is for a log, so it does not count as a look. */
-function serialized(copy: object, { toJSON }: { toJSON?: () => unknown }): unknown {
-  return unwatched(() => JSON.parse(JSON.stringify(toJSON?.call(copy) ?? { ...copy })));
+  uncertain.get(value)?.(this.prototype);
+  return Function.prototype[Symbol.hasInstance].call(this, value);
 }
 
 /** Watches the copy of one error, with its causes, until `end`. */
@@ -54,24 +56,24 @@ export class ErrorWatch {
   lookedAt: string | undefined;
   readonly #errors: Error[] = [];
 
-  /** Watches the members and the class of `error`. `plain` builds a copy for `console.log`. */
-  error(error: Error, gaps: Gaps, plain: () => unknown): void {
-    for (const [name, member] of Object.entries(Object.getOwnPropertyDescriptors(error))) {
-      if (name === "stack") continue;
-      const value = name === "cause" ? member.value : this.#data(member.value, gaps);
-      const set = (value: unknown) => Object.defineProperty(error, name, { ...member, value });
-      if (!gaps.lacks(name, value)) set(value);
-      else {Object.defineProperty(error, name, {
-          get: () => (this.#look(`its member "${name}"`), value),
-          set,
-        });}
+  /** Watches the members and the class of `error`. */
+  error(error: Error, gaps: Gaps): void {
+    // On a prototype, the gaps also escape a logger that lists the error's own hidden members.
+    const real = Object.getPrototypeOf(error);
+    const prototype = Object.create(real);
+    this.#members(error, prototype, gaps);
+    if (gaps.omits.includes("toJSON")) quieten(prototype, "toJSON", ownMembers);
+    if (Object.getOwnPropertyNames(prototype).length > 0) {
+      for (const name of DESCRIBERS) quieten(prototype, name, real[name]);
+      inserted.add(prototype);
+      Object.setPrototypeOf(error, prototype);
     }
-    const prototype = this.#prototype(Object.getPrototypeOf(error), gaps, plain);
-    inserted.add(prototype);
-    Object.setPrototypeOf(error, prototype);
-    if (gaps.isRightFor === undefined) return;
+    const { isRightFor } = gaps;
+    if (isRightFor === undefined) return;
     this.#errors.push(error);
-    uncertain.set(error, gaps.isRightFor);
+    uncertain.set(error, (tested) => {
+      if (!isRightFor(tested)) this.#look("its class");
+    });
     if (Object.hasOwn(Error, Symbol.hasInstance)) return;
     Reflect.defineProperty(Error, Symbol.hasInstance, { value: hasInstance, configurable: true });
   }
@@ -80,9 +82,9 @@ export class ErrorWatch {
   thrown(value: unknown, gaps: Gaps): unknown {
     // Text cannot be watched.
     if (typeof value === "string") this.#look("its whole text");
-    if (value !== undefined) return this.#data(value, gaps);
-    const nothing = { lacks: () => true, isRightFor: () => false };
-    return Object.create(this.#prototype(Object.prototype, nothing, () => ({})));
+    const copy = value === undefined ? {} : value;
+    this.#data(copy, gaps);
+    return copy;
   }
 
   end(): void {
@@ -95,44 +97,54 @@ export class ErrorWatch {
     if (!isQuiet) this.lookedAt ??= what;
   }
 
-  /** A prototype in front of `real` that sees tests of the class, and reads of absent members. */
-  #prototype(real: object, gaps: Gaps, plain: () => unknown): object {
-    const [traps, isUncertain] = [this.#traps(gaps), gaps.isRightFor !== undefined];
-    return new Proxy(Object.create(real), {
-      ...traps,
-      getPrototypeOf: () => (isUncertain && this.#look("its class"), real),
-      get: (target, name, receiver) => {
-        if (name === "constructor" && isUncertain) this.#look("its class");
-        if (name === "toJSON" && (name in real || gaps.lacks(name, undefined))) {
-          return () => serialized(receiver, real);
-        }
-        if (name !== INSPECT) return traps.get(target, name, receiver);
-        // The runtime reads `constructor` between getting this function and calling it.
-        const { lookedAt } = this;
-        return () => (this.lookedAt = lookedAt, plain());
-      },
-    });
-  }
-
-  #data(value: unknown, gaps: Gaps): unknown {
-    if (typeof value !== "object" || value === null) return value;
-    if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return value;
-    for (const [name, each] of Object.entries(value)) {
-      Object.defineProperty(value, name, { value: this.#data(each, gaps) });
+  #data(value: unknown, gaps: Gaps): void {
+    if (Array.isArray(value)) {
+      for (const each of value) this.#data(each, gaps);
+    } else if (typeof value === "object" && value !== null && isPlain(value)) {
+      this.#members(value, value, gaps);
+      // Given a list of names, `JSON.stringify` would read those in every nested object.
+      if (!("toJSON" in value)) quieten(value, "toJSON", ownMembers);
     }
-    return new Proxy(value, this.#traps(gaps));
   }
 
-  #traps(gaps: Gaps): Required<Pick<ProxyHandler<object>, "get" | "has">> {
-    const seen = (name: string | symbol, value: unknown): unknown => {
-      if (typeof name === "string" && !PROBED.includes(name) && gaps.lacks(name, value)) {
-        this.#look(`its member "${name}"`);
-      }
-      return value;
-    };
-    return {
-      get: (target, name, receiver) => seen(name, Reflect.get(target, name, receiver)),
-      has: (target, name) => name in target || (seen(name, undefined), false),
-    };
+  /** Gives `holder` a watched member for each that `copy` lacks, or has only a part of. */
+  #members(copy: object, holder: object, gaps: Gaps): void {
+    const lacking = new Map<string, unknown>();
+    for (const name of gaps.omits) if (!(name in copy)) lacking.set(name, undefined);
+    for (const [name, value] of Object.entries(copy)) {
+      this.#data(value, gaps);
+      if (isPartOf(name, value, gaps)) lacking.set(name, value);
+    }
+    for (const [name, value] of lacking) {
+      if (PROBED.includes(name) && (copy !== holder || value === undefined)) continue;
+      Reflect.deleteProperty(copy, name);
+      Object.defineProperty(holder, name, {
+        configurable: true,
+        get: () => {
+          this.#look(`its member "${name}"`);
+          return value;
+        },
+        set: (value) => Object.defineProperty(copy, name, { value, ...ORDINARY }),
+      });
+    }
   }
+}
+
+/** Whether a member is shortened, or is an array with such an element. */
+function isPartOf(name: string, value: unknown, gaps: Gaps): boolean {
+  if (!Array.isArray(value)) return gaps.isShortened(name, value);
+  return value.some((each, at) => isPartOf(`${at}`, each, gaps));
+}
+
+function ownMembers(this: object): object {
+  return { ...this };
+}
+
+/** Gives `holder` a `method`, if there is one, whose reads are not the handler's. */
+function quieten(holder: object, name: string | symbol, method: unknown): void {
+  if (typeof method !== "function") return;
+  const value = function (this: unknown, ...args: unknown[]): unknown {
+    return unwatched(() => method.apply(this, args));
+  };
+  Object.defineProperty(holder, name, { value, ...ORDINARY, enumerable: false });
 }

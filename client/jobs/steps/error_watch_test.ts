@@ -55,17 +55,16 @@ Deno.test("what a copy has can be used freely, and reads as in the original", ()
   assert(!Object.hasOwn(Error, Symbol.hasInstance));
 });
 
-Deno.test("a look at what a copy lacks is noticed, also in a cause", () => {
-  const uses: Use[] = [
-    (error) => error.body,
-    (error) => error.response.data,
-    (error) => "request" in error,
-    (error) => error.isRetryable,
-    (error) => error instanceof HttpError,
-    (error) => error.constructor,
+Deno.test("a read of what a copy lacks is noticed, also in a cause", () => {
+  const uses: [Use, isNoticedInOld: boolean][] = [
+    [(error) => error.body, true],
+    [(error) => error instanceof HttpError, true],
+    [(error) => error.response.data, false],
+    [(error) => error.request, false],
+    [(error) => error.isRetryable, false],
   ];
-  for (const use of uses) {
-    for (const isOld of [false, true]) {
+  for (const [use, isNoticedInOld] of uses) {
+    for (const isOld of isNoticedInOld ? [false, true] : [false]) {
       assert(onCopy(new HttpError(), use, [], isOld).hasLooked, `${use}`);
       const outer = new Error("", { cause: new HttpError() });
       assert(onCopy(outer, (error) => use(error.cause), [], isOld).hasLooked, `${use}`);
@@ -74,18 +73,51 @@ Deno.test("a look at what a copy lacks is noticed, also in a cause", () => {
   assert(onCopy(new Map(), (error) => error.size).hasLooked);
 });
 
+/** Reads all that `for in` reaches, and each prototype's constructor, as loggers do. */
+function walk(value: any): void {
+  if (typeof value !== "object" || value === null) return;
+  assert(!types.isProxy(value) && !types.isProxy(Object.getPrototypeOf(value)));
+  void [value.constructor.name, value.toJSON, value.cause, value.errors, value.message];
+  for (const name in value) walk(value[name]);
+}
+
+Deno.test("logging, cloning or posting a copy is never noticed", () => {
+  const uses: Use[] = [
+    walk,
+    (error) => structuredClone(error),
+    (error) => structuredClone({ ...error }),
+    (error) => JSON.stringify(error),
+    (error) => JSON.stringify(error, Object.getOwnPropertyNames(error)),
+    (error) => [inspect(error, { depth: null }), Deno.inspect(error), `${error}`],
+  ];
+  const errors = [
+    new HttpError(".".repeat(5000)),
+    new AggregateError(Array.from({ length: 40 }, () => new HttpError())),
+    Object.assign(new Declined(), { list: [() => {}, { socket: new Map() }] }),
+  ];
+  for (const use of uses) {
+    for (const error of errors) {
+      for (const listed of [[], [HttpError, Declined]]) {
+        for (const isOld of [false, true]) {
+          assert(!onCopy(error, use, listed, isOld).hasLooked, `${use}`);
+        }
+      }
+    }
+  }
+});
+
 Deno.test("a read differs from the original only if it is noticed", () => {
   const key = fc.constantFrom("a", "b", "0");
   const values = [fc.constantFrom(1, null, "x", "x".repeat(150), "x".repeat(1500), () => {})];
   const data = fc.anything({ key, values, maxDepth: 4, maxKeys: 3 });
   fc.assert(
-    fc.property(data, fc.array(key, { maxLength: 4 }), fc.boolean(), (a, path, isOld) => {
+    fc.property(data, fc.array(key, { maxLength: 4 }), (a, path) => {
       const read: Use = (error) => {
         const value = path.reduce((value, name) => value?.[name], error.a);
         return typeof value === "object" && value !== null ? "an object" : value;
       };
       const original = Object.assign(new Error(), { a });
-      const { seen, hasLooked } = onCopy(original, read, [], isOld);
+      const { seen, hasLooked } = onCopy(original, read, []);
       assert(hasLooked || seen === read(original));
     }),
     { numRuns: 1000 },

@@ -176,7 +176,7 @@ export class StoredErrors {
         });
       }
       if (isCertain && !isPartial) return error;
-      watch?.error(error, this.#gapsOf(stored, isCertain), () => rebuild(stored));
+      watch?.error(error, this.#gapsOf(stored, isCertain));
       return error;
     };
     return { error: rebuild(decodeValue(bytes) as StoredError, watch), isExact };
@@ -187,9 +187,7 @@ export class StoredErrors {
       typeof value === "string"
         ? value.length === ERROR.length || value.length === ERROR.messageLength
         // JSON has `null` for what was cut from an array.
-        : value === null
-        ? /^\d+$/.test(name)
-        : name === "errors" && classes.includes("AggregateError");
+        : value === null && /^\d+$/.test(name);
     // A listed class is found again, unless a minifier or a rename has changed its name.
     const findsListed = classes.length > 0 &&
       classes.every((name, at) =>
@@ -197,9 +195,9 @@ export class StoredErrors {
         !MINIFIED.test(name) && marks?.[at]?.place === undefined
       );
     return {
-      lacks: (name, value) =>
-        (value === undefined || isPartial === true && mayBeCut(name, value)) &&
-        (omits?.includes(name) ?? true),
+      omits: omits ?? [],
+      isShortened: (name, value) =>
+        isPartial === true && mayBeCut(name, value) && (omits?.includes(name) ?? true),
       isRightFor: isCertain ? undefined : (prototype) => {
         const place = this.#known.get(prototype)?.place;
         return place === BUILT_IN || place !== undefined && findsListed;
@@ -231,7 +229,10 @@ export class StoredErrors {
       const fits = JSON.stringify(omits).length <= ERROR.length;
       return { ...copier.isPartial && { isPartial: true }, ...fits && { omits } };
     };
-    if (!isError(thrown)) return { members: { value: member("", thrown) }, ...gaps([]) };
+    if (!isError(thrown)) {
+      const value = member("", thrown);
+      return { members: { value }, ...gaps(value === undefined ? memberNamesOf(thrown) : []) };
+    }
     const { name, message, stack, cause, ...rest } = thrown;
     const all = Object.entries({ name, ...gettersOf(thrown), ...rest });
     const members = Object.fromEntries([
@@ -308,6 +309,13 @@ export class StoredErrors {
       guesses.findLast((each) => each.name === name) ?? sure[0];
     return found && { prototype: found.prototype, isCertain: sure.length === 1 };
   }
+}
+
+/** The names of the members of a thrown instance of a class, such as a `Response`. */
+function memberNamesOf(thrown: unknown): string[] {
+  if (typeof thrown !== "object" || thrown === null) return [];
+  const prototype = Object.getPrototypeOf(thrown) ?? {};
+  return [...Object.keys(thrown), ...Object.getOwnPropertyNames(prototype)];
 }
 
 /** The values of the getters of an error's classes, which may read private fields. */
