@@ -330,6 +330,7 @@ export class FelixGroup implements GroupHandle {
         isDistant: (shard) => this.#groups.polls.isDistant(this.#scope, shard),
         overQuota: ({ message }) =>
           this.#groups.context.core.hooks.warn(`the worker of ${this.name} waits: ${message}`),
+        abandonedPolls: () => this.#groups.polls.abandoned(id!),
         ended: (worker) => this.#groups.remove(worker),
       },
       gate === undefined ? handler : (claim, job) => gate.admit(job, () => handler(claim, job)),

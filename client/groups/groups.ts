@@ -1,6 +1,7 @@
 // State shared by all consumer groups of one client, and its shutdown order: stop the workers, wait
 // for their acks and nacks, then reject new requests.
 
+import { guarded } from "../call/call_guard.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -8,7 +9,7 @@ import { backgroundTimeout } from "../runtime/runtime.ts";
 import { GroupStreams } from "./group_streams.ts";
 import { Polls } from "./polls.ts";
 import { Settles } from "./settles.ts";
-import type { ClaimWorker } from "./worker/worker.ts";
+import { type ClaimWorker, POLLS_END_MS } from "./worker/worker.ts";
 import type { GroupWorker } from "./worker/worker_types.ts";
 
 /** Fraction of a closing client's drain time for which running handlers may continue. */
@@ -63,11 +64,19 @@ export class Groups {
   async drained(drainMs: number): Promise<void> {
     const stop = backgroundTimeout(() => this.#cancelWaits(), drainMs * TIMEOUT_SHARE);
     try {
-      await Promise.all([...this.#workers].map((worker) => worker.stop()));
+      const stopped = [...this.#workers].map((worker) => worker.stop());
+      await Promise.all([...stopped, this.#pollsEnded()]);
       await this.settles.drained();
     } finally {
       stop();
     }
+  }
+
+  /** Resolves once the broker has ended the abandoned polls, or after a short wait in an outage. */
+  async #pollsEnded(): Promise<void> {
+    const ended = this.polls.abandoned();
+    if (ended === null) return;
+    await guarded("close", {}, POLLS_END_MS, (guard) => guard.wait(ended)).catch(() => {});
   }
 
   /** Rejects further acks and nacks, and stops waiting for handlers. */

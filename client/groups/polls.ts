@@ -123,6 +123,8 @@ export class Polls {
   /** The groups whose broker reports when claims expire, which a long wait would obscure. */
   readonly #reportsLapse = new WeakSet<GroupScope>();
   readonly #watch = new PollWatch();
+  /** The polls that the broker may still answer with records, by the worker that made them. */
+  readonly #abandoned = new Map<Promise<void>, number | undefined>();
 
   /** `settles` is used to release the records that arrive for an abandoned poll. */
   constructor(context: LeaderContext, settles: Settles, shared: GroupStreams) {
@@ -135,6 +137,15 @@ export class Polls {
   isDistant(scope: GroupScope, shard: number): boolean {
     const isDistant = this.#shared.current({ scope, shard })?.progress.isDistant ?? false;
     return isDistant && !this.#maxRecords.has(scope) && !this.#isBulky(scope);
+  }
+
+  /**
+   * Resolves once the broker has ended the abandoned polls of a worker, or else of the whole client,
+   * and their records are released; `null` if there are none. Never rejects.
+   */
+  abandoned(workerId?: number): Promise<unknown> | null {
+    const own = [...this.#abandoned].filter(([, id]) => workerId === undefined || id === workerId);
+    return own.length === 0 ? null : Promise.all(own.map(([ended]) => ended));
   }
 
   /** Detects overdue polls, and ends unusable streams. */
@@ -166,6 +177,12 @@ export class Polls {
     const waitMs = this.#isIdle(request) ? EXTENDED_WAIT_MS : request.waitMs;
     const guard = new CallGuard(OPERATION, options, waitMs + ANSWER_MS);
     let asked = null as Promise<PollAnswer> | null;
+    const abandon = (): void => {
+      if (asked !== null) this.#abandon(request, asked);
+      asked = null;
+    };
+    // A `close` in the turn of the abort must find the poll.
+    guard.signal.addEventListener("abort", abandon, { once: true });
     core.counters.groups.polls++;
     try {
       const call = { operation: OPERATION, resource, guard, policy };
@@ -179,7 +196,7 @@ export class Polls {
       this.#note(request, answer);
       return answer;
     } catch (error) {
-      asked?.then((late) => this.#giveBack(request, late), () => undefined);
+      abandon();
       throw error;
     } finally {
       guard.dispose();
@@ -359,13 +376,25 @@ export class Polls {
     throw error;
   }
 
-  #giveBack({ scope, shard }: PollRequest, { records, logId, token }: PollAnswer): void {
-    for (const { offset, attempts } of records) {
-      const delivery = { shard, offset, attempts, logId, token };
-      const back = this.#settles.settle(releaseRequest(scope, delivery));
-      // If the release fails, the claim expires on its own.
-      back.catch(() => undefined);
-    }
+  #abandon(request: PollRequest, asked: Promise<PollAnswer>): void {
+    const ended: Promise<void> = asked.then(
+      (late) => this.#giveBack(request, late),
+      () => undefined,
+    )
+      .then(() => void this.#abandoned.delete(ended));
+    this.#abandoned.set(ended, request.worker?.id);
+  }
+
+  /** Releases records. If that fails, their claims expire on their own. */
+  async #giveBack(
+    { scope, shard }: PollRequest,
+    { records, logId, token }: PollAnswer,
+  ): Promise<void> {
+    await Promise.allSettled(
+      records.map(({ offset, attempts }) =>
+        this.#settles.settle(releaseRequest(scope, { shard, offset, attempts, logId, token }))
+      ),
+    );
   }
 }
 

@@ -20,6 +20,8 @@ import { isVerdict, RunOutcome, settlementOf, verdictOfFailure } from "./worker_
 const TICK_MS = 100;
 /** How long a stopping worker waits for the broker to confirm the release of its records. */
 const SETTLE_MS = 2000;
+/** How long a stopping worker or a closing client waits for the broker to end its polls. */
+export const POLLS_END_MS = 1000;
 /** If a poll returns at least this many records, the next poll is sent before they are handled. */
 const MANY_RECORDS = 128;
 
@@ -48,6 +50,8 @@ export interface WorkerSource {
   isDistant?(shard: number): boolean;
   /** Called, at most once, when the worker receives no records because of the tenant's quota. */
   overQuota?(error: OverloadedError): void;
+  /** Resolves once the broker has ended the polls that were aborted; `null` if there are none. */
+  abandonedPolls?(): Promise<unknown> | null;
   ended(worker: GroupWorker): void;
 }
 
@@ -74,6 +78,10 @@ export class ClaimWorker implements GroupWorker {
   #plan: WorkerPlan | null = null;
   /** Number of unsettled records. */
   #open = 0;
+  /** Number of polls that have neither returned nor failed. */
+  #polls = 0;
+  /** Whether a stopping worker still waits for the broker to end its polls. */
+  #isEndingPolls = false;
   #waitsCancelled = false;
   #hasEnded = false;
   #hasReportedQuota = false;
@@ -162,7 +170,7 @@ export class ClaimWorker implements GroupWorker {
 
   /** Starts handlers for waiting records and sends polls, as far as the worker has capacity. */
   #pump(nowMs = monotonicMs()): void {
-    if (this.#open === 0) this.#quiet?.();
+    if (this.#isQuiet) this.#quiet?.();
     if (this.#stopping !== null) return;
     const plan = this.#plan;
     if (plan === null) {
@@ -206,6 +214,7 @@ export class ClaimWorker implements GroupWorker {
       plan.overdue(shard, maxRecords);
       this.#pump();
     };
+    this.#polls++;
     try {
       const claims = await this.#source.poll(order, this.#settings, signal, overdue);
       plan.isLimited = claims[0]?.isLimited ?? plan.isLimited;
@@ -220,7 +229,20 @@ export class ClaimWorker implements GroupWorker {
       // Ignore the failure of an overdue poll: another poll has already replaced it.
       if (!late) this.#failed(plan, shard, error, maxRecords);
     }
+    this.#polls--;
+    if (this.#polls === 0 && this.#isEndingPolls) void this.#endPolls();
     this.#pump();
+  }
+
+  async #endPolls(): Promise<void> {
+    await this.#source.abandonedPolls?.();
+    this.#isEndingPolls = false;
+    this.#pump();
+  }
+
+  /** Whether a stopping worker has nothing left to wait for. */
+  get #isQuiet(): boolean {
+    return this.#open === 0 && !this.#isEndingPolls;
   }
 
   /**
@@ -381,6 +403,13 @@ export class ClaimWorker implements GroupWorker {
     this.#polling.abort(reason);
     const plan = this.#plan;
     if (plan !== null) {
+      // A process that exits while the broker holds its poll would be given the next record.
+      this.#isEndingPolls = true;
+      if (this.#polls === 0) void this.#endPolls();
+      const stopTimer = startTimeout(() => {
+        this.#isEndingPolls = false;
+        this.#pump();
+      }, POLLS_END_MS);
       this.#returnWaiting(plan);
       // A worker that waits without a limit lets its handlers run all their steps.
       const { drainMs } = this.#settings;
@@ -392,6 +421,7 @@ export class ClaimWorker implements GroupWorker {
         void this.#settle(plan, job, RELEASED);
       }
       await this.#settledWithin(SETTLE_MS);
+      stopTimer();
     }
     this.#hasEnded = true;
     clearInterval(this.#tick);
@@ -400,7 +430,7 @@ export class ClaimWorker implements GroupWorker {
   }
 
   async #settledWithin(limitMs: number): Promise<void> {
-    if (this.#open === 0 || this.#waitsCancelled) return;
+    if (this.#isQuiet || this.#waitsCancelled) return;
     let stopTimer: (() => void) | undefined;
     await new Promise<void>((resolve) => {
       this.#quiet = resolve;

@@ -220,11 +220,44 @@ test("a handler that does not end is abandoned after drainMs", async () => {
   const worker = client.group("orders", "g").consume((_claim, { signal }) => {
     signal.addEventListener("abort", () => stopped = signal.reason);
     return new Promise<void>(() => undefined);
-  }, { drainMs: 20 });
+  }, { drainMs: 20, concurrency: 1 });
   await until(() => worker.stats().running === 1);
   await worker.stop();
   assertInstanceOf(stopped, ClosedError);
   assertEquals(broker.of("group_nack").length, 1);
+});
+
+for (const ending of ["stop", "close"]) {
+  test(`${ending} waits for an abandoned poll, and releases its records`, async () => {
+    const slow = on("group_poll", async (stream, { request_id }) => {
+      await sleep(300);
+      const records = [{ offset: 0n, payload: new Uint8Array(1), attempts: 1, skipped_before: 0n }];
+      stream.send({ type: "group_records", records, request_id });
+    });
+    await using broker = await ScriptedBroker.start(slow);
+    await using client = await connectTo(broker);
+    const group = client.group("orders", "g");
+    const abort = new AbortController();
+    const worker = ending === "stop" ? group.consume(() => {}) : undefined;
+    if (!worker) group.poll({ signal: abort.signal, waitMs: 5000 }).catch(() => {});
+    await until(() => slow.seen === 1);
+    abort.abort();
+    await (worker?.stop() ?? client.close());
+    assertEquals(broker.of("group_nack").length, 1);
+  });
+}
+
+test("stop waits only briefly for a broker that does not end its poll", async () => {
+  const answer = Promise.withResolvers<void>();
+  const silent = on("group_poll", () => answer.promise);
+  await using broker = await ScriptedBroker.start(silent);
+  await using client = await connectTo(broker);
+  const worker = client.group("orders", "g").consume(() => {});
+  await until(() => silent.seen === 1);
+  const startedMs = performance.now();
+  await worker.stop();
+  assert(performance.now() - startedMs < 1100);
+  answer.resolve();
 });
 
 test("closing the client stops its workers and settles their work", async () => {
