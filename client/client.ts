@@ -9,7 +9,7 @@ import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
 import type { Call } from "./call/call.ts";
-import { CallGuard, guarded } from "./call/call_guard.ts";
+import { CallGuard, guardedRequest } from "./call/call_guard.ts";
 import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
 import { checkShards, Creator } from "./create/creation.ts";
@@ -341,7 +341,7 @@ export class Client implements CreatingClient {
       { ...scope, creation },
       options,
     );
-    return creatingHandle(queue, creation);
+    return creatingHandle(queue, creation, this.#core.hooks);
   }
 
   ensureResource(
@@ -392,7 +392,7 @@ export class Client implements CreatingClient {
     }
     const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
     const { rest } = this.#controlPlane ??= controlPlaneLink(core, this.#access, pause);
-    return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
+    return await guardedRequest(core, operation, options, async (guard) => {
       const asked = { ...options, signal: guard.signal };
       const scope = { tenant: this.tenant, namespace: this.#namespace(options) };
       const warn = (message: string) => core.hooks.optionNames.warnOnce(message);
@@ -442,7 +442,7 @@ export class Client implements CreatingClient {
 
   async flush(options: CallOptions = {}): Promise<void> {
     this.#core.hooks.optionNames.check("flush", options, known.CALL);
-    return await guarded("flush", options, this.#core.settings.requestTimeoutMs, async (guard) => {
+    return await guardedRequest(this.#core, "flush", options, async (guard) => {
       const creating = this.#creator.settled();
       if (creating !== null) await guard.wait(creating);
       await guard.wait(this.#publisher.flush());
@@ -506,7 +506,7 @@ export class Client implements CreatingClient {
     const shards = create === true ? undefined : create.shards;
     checkShards(shards, route.kind);
     this.#creator.enable(route, shards);
-    return creatingHandle(handle, route);
+    return creatingHandle(handle, route, this.#core.hooks);
   }
 
   #namespace(options: { readonly namespace?: string }): string {

@@ -8,9 +8,9 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
 /**
  * Connects to Felix. Resolves once one broker was reached and accepted the token.
  *
- * Without options, it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
+ * Without `addresses` or `credentials`, it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
  * other variables of `configFromEnv`), and falls back to `.felix/dev.json`, which `felix dev`
- * writes, in the working directory or the nearest folder above it.
+ * writes, in the working directory or the nearest folder above it. Options override what it finds.
  *
  * @example
  * ```ts
@@ -31,7 +31,9 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
  * @throws {TimeoutError} no broker could be reached within `timeoutMs`
  */
 export async function connect(
-  options?: ConnectOptions | CredentialConnectOptions,
+  options: Partial<ConnectOptions> | CredentialConnectOptions = {},
 ): Promise<FelixClient> {
-  return await connectWith(options === undefined ? ambientOptions() : options);
+  const isAmbient = typeof options === "object" && options !== null && !Array.isArray(options) &&
+    options.addresses === undefined && !("credentials" in options);
+  return await connectWith(isAmbient ? ambientOptions(options) : options as ConnectOptions);
 }

@@ -261,10 +261,10 @@ export function configFromEnv(
   return under(given, developmentOptions(development));
 }
 
-function under(
-  given: Partial<Omit<ConnectOptions, "transport">>,
+function under<Given extends Partial<ConnectOptions>>(
+  given: Given,
   { transport: _, ...defaults }: Partial<ConnectOptions>,
-): Partial<Omit<ConnectOptions, "transport">> {
+): Given {
   return { ...defaults, ...given, tls: { ...defaults.tls, ...given.tls } };
 }
 
@@ -284,13 +284,14 @@ export function developmentOptions(
   };
 }
 
-/** The options of `connect()` without arguments. @throws {InvalidArgumentError} */
-export function ambientOptions(): ConnectOptions {
+/** The options of a `connect` that names no broker. @throws {InvalidArgumentError} */
+export function ambientOptions(overrides: Partial<ConnectOptions> = {}): ConnectOptions {
   const mayRead = mayReadEnvironment();
-  const given = mayRead ? configFromEnv() : {};
+  const given: Partial<ConnectOptions> = mayRead ? configFromEnv() : {};
   const isGiven = given.addresses !== undefined || given.controlPlane !== undefined;
   const development = isGiven ? null : readDevelopment();
-  const options = development === null ? given : under(given, developmentOptions(development));
+  const found = development === null ? given : under(given, developmentOptions(development));
+  const options = under(present(overrides), found);
   const variables = ` or FELIX_CREDENTIALS_FILE${mayRead ? "" : " and pass --allow-env"}`;
   return complete(options, `${variables}, or run \`felix dev\` in this directory or one above it`);
 }
@@ -307,7 +308,7 @@ function mayReadEnvironment(): boolean {
 
 function complete(options: Partial<ConnectOptions>, advice = ""): ConnectOptions {
   const { addresses, tenant, token } = options;
-  if (addresses === undefined) refuse(`no addresses: set FELIX_BROKERS${advice}`);
+  if (addresses === undefined) refuse(`no addresses: pass them, or set FELIX_BROKERS${advice}`);
   if (tenant === undefined) refuse("no tenant: set FELIX_AUTH_TENANT");
   if (token === undefined) refuse("no token: set FELIX_AUTH_TOKEN or FELIX_AUTH_TOKEN_FILE");
   return { ...options, addresses, tenant, token };

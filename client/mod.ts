@@ -118,6 +118,7 @@ export type {
   AckDurability,
   AckMode,
   BrokerInfo,
+  Bytes,
   BytesLike,
   CallOptions,
   ConnectionInfo,
@@ -127,7 +128,8 @@ export type {
   StartPosition,
   StreamRouting,
 } from "./types.ts";
-export type { FelixError } from "./errors/felix_error.ts";
+export { FelixError } from "./errors/felix_error.ts";
+export * from "./errors/classes.ts";
 export type {
   ByteStream,
   CloseInfo,

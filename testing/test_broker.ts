@@ -4,7 +4,7 @@
 import { configFromEnv, connect } from "@felix/client";
 import type { ConnectOptions, FelixClient } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -36,7 +36,7 @@ export interface TestBroker extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-/** The broker did not start; the message has its log. */
+/** The broker did not start; the message says why, and has its log. */
 export class TestBrokerError extends Error {
   /** Name of the class. */
   override readonly name = "TestBrokerError";
@@ -56,6 +56,11 @@ function devArguments(): string[] {
     return [...deno, `--config=${here("deno.json")}`, here("broker/dev/dev.ts")];
   }
   return [..."Deno" in globalThis ? [...deno, "--no-config"] : [], here("launcher.js"), "dev"];
+}
+
+function endOf({ exitCode, signalCode, pid }: ChildProcess): string {
+  if (pid === undefined) return `${process.execPath} could not be run`;
+  return signalCode === null ? `it exited with code ${exitCode}` : `it was ended by ${signalCode}`;
 }
 
 /**
@@ -88,7 +93,9 @@ export async function startFelix(
     const env = { FELIX_DEV_FILE: join(state, "dev.json") };
     for (const deadline = Date.now() + START_MS; !existsSync(env.FELIX_DEV_FILE);) {
       if (hasEnded || Date.now() > deadline) {
-        throw new TestBrokerError(`the test broker did not start: ${log.trim()}`);
+        const why = hasEnded ? endOf(child) : `it was not ready after ${START_MS / 1000} s`;
+        const output = log.trim() === "" ? "It has logged nothing." : `Its log:\n${log.trim()}`;
+        throw new TestBrokerError(`the test broker did not start: ${why}. ${output}`);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }

@@ -105,7 +105,14 @@ export class CacheEngine implements CacheStreamHost {
     if (options.signal?.aborted) return Promise.reject(options.signal.reason);
     const { settings, counters, clock } = this.#core;
     const timeoutMs = settings.requestTimeoutMs;
-    const call = new Call(request, options, timeoutMs, clock.now(), this.#settled);
+    const call = new Call(
+      request,
+      options,
+      timeoutMs,
+      clock.now(),
+      this.#settled,
+      this.#core.hooks,
+    );
     counters.cache.requests++;
     if (!isVersioned && this.#inflight >= settings.cacheInflight) this.#waiting.push(call);
     else this.#admit(call);

@@ -11,7 +11,7 @@ import { withRetries } from "../connection/retrier.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Routes } from "../routing/routes.ts";
-import type { BytesLike, CallOptions } from "../types.ts";
+import type { Bytes, BytesLike, CallOptions } from "../types.ts";
 import { CacheRequest } from "./cache_call.ts";
 import type { CacheScope } from "./cache_call.ts";
 import type { CacheEngine } from "./cache_engine.ts";
@@ -78,11 +78,11 @@ export interface CacheHandle {
    */
   put(key: string, value: BytesLike, options?: CachePutOptions): Promise<void>;
   /** Gets a key's value; `null` if it is absent or expired. */
-  get(key: string, options?: CallOptions): Promise<Uint8Array | null>;
+  get(key: string, options?: CallOptions): Promise<Bytes | null>;
   /** The value of a key as UTF-8 text. */
   getText(key: string, options?: CallOptions): Promise<string | null>;
   /** Removes a key and returns its previous value. */
-  delete(key: string, options?: CacheWriteOptions): Promise<Uint8Array | null>;
+  delete(key: string, options?: CacheWriteOptions): Promise<Bytes | null>;
   /**
    * Gets a key's value and version. @throws {UnsupportedError} the broker does not support entry
    * versions
@@ -125,9 +125,9 @@ export interface CacheHandle {
     key: string,
     load: (signal: AbortSignal) => BytesLike | Promise<BytesLike>,
     options?: CacheLoadOptions,
-  ): Promise<Uint8Array>;
+  ): Promise<Bytes>;
   /** Gets several keys concurrently; missing keys are omitted. */
-  getMany(keys: readonly string[], options?: CallOptions): Promise<Map<string, Uint8Array>>;
+  getMany(keys: readonly string[], options?: CallOptions): Promise<Map<string, Bytes>>;
   /**
    * Watches a key or a prefix.
    *

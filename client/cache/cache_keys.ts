@@ -1,6 +1,7 @@
 // One page of a cache's keys: the first keys of every shard, merged. Keys are spread by hash, so
 // each shard is asked for little more than its share of the page.
 
+import { inParts } from "../call/timed_out.ts";
 import { requireText } from "../internal/bytes.ts";
 import { checkNumber } from "../groups/worker/worker_options.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
@@ -42,26 +43,28 @@ export async function listKeys(
   };
   const { clock } = context.core;
   const startedMs = clock.now();
-  return await mergePages(shardCount, wanted.limit, async (shard, limit, isRepeat) => {
-    const { timeoutMs } = options;
-    const call = isRepeat && timeoutMs !== undefined
-      ? { ...options, timeoutMs: Math.max(1, Math.ceil(startedMs + timeoutMs - clock.now())) }
-      : options;
-    const { answer } = await askShard(context, route, shard, {
-      operation,
-      feature: "unsupported",
-      answers: ["deno.cache_key_page"],
-      effect: "read",
-      message: ({ stream: cache, ...fields }) => ({
-        type: "deno.cache_keys",
-        cache,
-        ...fields,
-        ...wanted,
-        limit,
-      }),
-    }, call);
-    return answer;
-  });
+  return await inParts(() =>
+    mergePages(shardCount, wanted.limit, async (shard, limit, isRepeat) => {
+      const { timeoutMs } = options;
+      const call = isRepeat && timeoutMs !== undefined
+        ? { ...options, timeoutMs: Math.max(1, Math.ceil(startedMs + timeoutMs - clock.now())) }
+        : options;
+      const { answer } = await askShard(context, route, shard, {
+        operation,
+        feature: "unsupported",
+        answers: ["deno.cache_key_page"],
+        effect: "read",
+        message: ({ stream: cache, ...fields }) => ({
+          type: "deno.cache_keys",
+          cache,
+          ...fields,
+          ...wanted,
+          limit,
+        }),
+      }, call);
+      return answer;
+    })
+  );
 }
 
 interface ShardPage {

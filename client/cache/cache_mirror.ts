@@ -8,6 +8,7 @@ import { ChangeReader } from "./change_reader.ts";
 import { MirrorState } from "./mirror_state.ts";
 import type { CacheChange } from "./mirror_state.ts";
 import type { CacheChangeItem, FeedItem } from "./watch_types.ts";
+import type { Bytes } from "../types.ts";
 
 /** A copy of the keys under a prefix. */
 export interface CacheMirror extends AsyncDisposable {
@@ -18,11 +19,11 @@ export interface CacheMirror extends AsyncDisposable {
   /** The error that stopped the mirror; `null` while it runs and after `close`. */
   readonly failure: FelixError | null;
   /** The value of a key. */
-  get(key: string): Uint8Array | undefined;
+  get(key: string): Bytes | undefined;
   /** Whether a key has a value. */
   has(key: string): boolean;
   /** All entries; the mirror may change meanwhile. */
-  entries(): IterableIterator<[string, Uint8Array]>;
+  entries(): IterableIterator<[string, Bytes]>;
   /**
    * Changes from now on, for one reader. A slow reader receives only the latest value of each key.
    * Rejects if the mirror fails.

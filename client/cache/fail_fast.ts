@@ -5,6 +5,7 @@
 import type { BrokerSet } from "../connection/broker_set.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { ConnectionError } from "../errors/classes.ts";
+import type { ClientStatus } from "../hooks.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 
@@ -29,6 +30,10 @@ export class FailFast {
     this.#brokers = brokers;
   }
 
+  get status(): ClientStatus {
+    return this.#core.hooks.status;
+  }
+
   /** Runs `call` unless the client is disconnected. @throws {ConnectionError} */
   run<Result>(operation: string, call: () => Promise<Result>): Promise<Result> {
     if (this.#outage === null) return call();
@@ -41,7 +46,7 @@ export class FailFast {
   }
 
   get #outage(): ConnectionError | null {
-    const { state, error } = this.#core.hooks.status;
+    const { state, error } = this.status;
     return state === "disconnected" && error instanceof ConnectionError ? error : null;
   }
 

@@ -226,7 +226,7 @@ export class Locks {
 
   #begin({ operation }: LockRequest, options: CallOptions, defaultMs: number): CallGuard {
     if (this.#core.closed) throw clientClosed(operation);
-    const guard = new CallGuard(operation, options, defaultMs);
+    const guard = new CallGuard(operation, options, defaultMs, this.#core.hooks);
     this.#waiting.add(guard);
     return guard;
   }

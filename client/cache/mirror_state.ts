@@ -3,15 +3,16 @@
 
 import { ExpiryQueue } from "./expiry_queue.ts";
 import type { CacheChangeItem } from "./watch_types.ts";
+import type { Bytes } from "../types.ts";
 
 /** A key of a mirror changed. */
 export interface CacheChange {
   /** The key. */
   readonly key: string;
   /** The new value; `null` if the key was removed. */
-  readonly value: Uint8Array | null;
+  readonly value: Bytes | null;
   /** The previous value; `undefined` if the key had none. */
-  readonly previous: Uint8Array | undefined;
+  readonly previous: Bytes | undefined;
 }
 
 interface Entry {

@@ -3,6 +3,7 @@
 // is stored only while the lock is held, and only if its key was not written or deleted meanwhile.
 
 import { CallGuard, watchCall } from "../call/call_guard.ts";
+import { lastFailure } from "../call/timed_out.ts";
 import { ConnectionError, InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { toBytes } from "../internal/bytes.ts";
@@ -53,8 +54,11 @@ export class SharedLoads {
     let reject!: (reason: unknown) => void;
     const ended = new Promise<never>((_, fail) => reject = fail);
     const { timeoutMs = 0 } = options;
-    const message = `the value was not loaded within ${timeoutMs} ms`;
-    const expire = () => reject(new TimeoutError(timeoutMs, { message, operation: OPERATION }));
+    const expire = (): void => {
+      const cause = request.failFast.status.error ?? undefined;
+      const message = `the value was not loaded within ${timeoutMs} ms${lastFailure(cause)}`;
+      reject(new TimeoutError(timeoutMs, { message, operation: OPERATION, cause }));
+    };
     const unwatch = watchCall(options, reject, expire);
     for (;;) {
       const running = this.#loads.get(id);
@@ -122,7 +126,7 @@ async function getOrLoad(
   let round: CallGuard | undefined;
   const nextRound = (): CallOptions => {
     round?.dispose();
-    round = new CallGuard(OPERATION, {}, STORE_TIMEOUT_MS);
+    round = new CallGuard(OPERATION, {}, STORE_TIMEOUT_MS, request.failFast);
     round.isRead = true;
     return { signal: round.signal };
   };

@@ -2,14 +2,14 @@
 
 import type { CacheCondition, Message } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
-import type { CallOptions } from "../types.ts";
+import type { Bytes, CallOptions } from "../types.ts";
 import { CacheRequest, type CacheScope, type VersionedKind } from "./cache_call.ts";
 import type { CacheAnswer } from "./cache_call.ts";
 
 /** A value and its version. */
 export interface CacheEntry {
   /** The value's bytes. */
-  readonly value: Uint8Array;
+  readonly value: Bytes;
   /** Changes on every write of the key. */
   readonly version: bigint;
   /**

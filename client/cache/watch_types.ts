@@ -2,7 +2,7 @@
 // not a jump, indicates missed changes.
 
 import type { FelixError } from "../errors/felix_error.ts";
-import type { CallOptions, Offset } from "../types.ts";
+import type { Bytes, CallOptions, Offset } from "../types.ts";
 
 /** Settings of `CacheHandle.watch`: `key` or `prefix`, not both. */
 export interface WatchOptions extends CallOptions {
@@ -34,7 +34,7 @@ export interface CacheChangeItem {
   /**
    * The new value; `null` if the key was removed. The buffer is not reused, so it can be stored.
    */
-  readonly value: Uint8Array | null;
+  readonly value: Bytes | null;
   /** Position in the shard's log. */
   readonly offset: Offset;
   /** Shard that the key is in. */

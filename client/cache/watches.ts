@@ -1,7 +1,7 @@
 // Opens a client's watches and closes them with the client. An ended watch is removed from the set,
 // so it does not leak.
 
-import { type CallGuard, guarded } from "../call/call_guard.ts";
+import { type CallGuard, guardedRequest } from "../call/call_guard.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import { withRetries } from "../connection/retrier.ts";
@@ -46,7 +46,7 @@ export class Watches {
   ): Promise<MergedWatch<I>> {
     const { core } = this.#context;
     if (core.closed) throw clientClosed(WATCH_OPERATION);
-    return await guarded(WATCH_OPERATION, call, core.settings.requestTimeoutMs, async (guard) => {
+    return await guardedRequest(core, WATCH_OPERATION, call, async (guard) => {
       const numbers = await this.#shards(route, options, guard);
       const shards = this.#prepared(route, options, purpose, numbers);
       await openAll(shards, guard);

@@ -2,7 +2,7 @@
 // failed. Only this file turns them into an unknown outcome (spec/client.md §4.1). The invariants
 // C1 to C3 are in client/README.md.
 
-import { OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
+import { OutcomeUnknownError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { microtask } from "../internal/microtask.ts";
 import { isError } from "../internal/realm.ts";
@@ -10,6 +10,7 @@ import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
 import { watchCall } from "./call_guard.ts";
 import { type Effect, isRefusal, type RetryState } from "./retry_policy.ts";
+import { type StatusSource, timedOut, withMessage } from "./timed_out.ts";
 
 /** What a call asks of a broker. */
 export interface CallWork {
@@ -39,6 +40,7 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   /** Attempts that a broker may have applied: sent, and not refused. */
   inDoubt = 0;
   notFoundSinceMs = 0;
+  lastError: FelixError | null = null;
   state: "waiting" | "sent" | "backoff" | "done" = "waiting";
   /** Whether the sender keeps sending the request after the call has failed. */
   isRetained = false;
@@ -49,6 +51,7 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   /** While an attempt is in flight, the deadline is no earlier than the time that this returns. */
   inFlightUntilMs: (() => number) | null = null;
   readonly #deadlineMs: number;
+  readonly #client: StatusSource | undefined;
   readonly #settled: (call: never, answer: never) => void;
   readonly #stopWatching: (() => void) | null;
   #resolve!: (answer: never) => void;
@@ -62,8 +65,10 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
     defaultTimeoutMs: number,
     nowMs: number,
     settled: (call: Call<Work, Answer>, answer: Answer | undefined) => void,
+    client?: StatusSource,
   ) {
     this.work = work;
+    this.#client = client;
     this.startedMs = nowMs;
     this.#deadlineMs = nowMs + (options.timeoutMs ?? defaultTimeoutMs);
     this.#settled = settled;
@@ -156,10 +161,9 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
   expire(nowMs: number): void {
     if (this.state === "done" || nowMs < this.deadlineMs) return;
     const { operation, resource, attempts } = this;
-    const limitMs = Math.round(this.#deadlineMs - this.startedMs);
-    const message = `${operation} took longer than ${limitMs} ms`;
-    const retryable = this.effect === "read";
-    this.cancel(new TimeoutError(limitMs, { message, operation, resource, attempts, retryable }));
+    const about = { operation, resource, attempts, retryable: this.effect === "read" };
+    const cause = this.lastError ?? this.#client?.status.error;
+    this.cancel(timedOut(about, this.deadlineMs - this.startedMs, cause));
   }
 
   /** Calls `run` after `delayMs`, or in a microtask for `null`, unless the call settles first. */
@@ -203,9 +207,7 @@ export function unknownOutcome(cause: unknown, about: About, keepsClass: boolean
     return new OutcomeUnknownError({ message, operation, resource, broker, attempts, cause });
   }
   // Copy it, because all calls that waited for one connection share its error.
-  const copy = new Error(message, "cause" in known ? { cause: known.cause } : {});
-  Object.setPrototypeOf(copy, Object.getPrototypeOf(known));
-  return Object.assign(copy, known, { outcomeUnknown: true });
+  return Object.assign(withMessage(known, message), { outcomeUnknown: true });
 }
 
 /** Awaits the rest of an operation that has already written, so that no failure is a refusal. */

@@ -2,10 +2,12 @@
 // timeout and the signal apply to every step, and no timer or listener outlives the call
 // (spec/client.md §15).
 
-import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
+import { type StatusSource, timedOut } from "./timed_out.ts";
 
 /** Checks `timeoutMs`. @throws {InvalidArgumentError} */
 export function checkTimeout(timeoutMs: number | undefined, operation: string): void {
@@ -44,6 +46,10 @@ export class CallGuard {
   isRead = false;
   /** If set, the timeout counts from when this transfer last received a part of a frame. */
   transfer: { readonly partMs: number } | null = null;
+  /** The failure of the call's latest attempt, which a timeout names. */
+  lastError: FelixError | null = null;
+  /** Supplies the failure for a timeout if no attempt has failed yet. */
+  client: StatusSource | undefined;
   readonly #operation: string;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal | undefined;
@@ -53,9 +59,15 @@ export class CallGuard {
   #reject!: (reason: unknown) => void;
 
   /** Starts the timeout. @throws the signal's reason if it is already aborted */
-  constructor(operation: string, options: CallOptions, defaultTimeoutMs: number) {
+  constructor(
+    operation: string,
+    options: CallOptions,
+    defaultTimeoutMs: number,
+    client?: StatusSource,
+  ) {
     checkTimeout(options.timeoutMs, operation);
     options.signal?.throwIfAborted();
+    this.client = client;
     this.#operation = operation;
     this.#timeoutMs = options.timeoutMs ?? defaultTimeoutMs;
     this.#signal = options.signal;
@@ -123,17 +135,15 @@ export class CallGuard {
   readonly #onAbort = (): void => this.cancel(this.#signal?.reason);
 
   #onTimeout(): void {
-    const leftMs = (this.transfer?.partMs ?? -Infinity) + this.#timeoutMs - monotonicMs();
-    if (leftMs > 0) this.#stopTimer = startTimeout(() => this.#onTimeout(), leftMs);
-    else this.cancel(this.#expired());
-  }
-
-  #expired(): TimeoutError {
-    return new TimeoutError(this.#timeoutMs, {
-      message: `${this.#operation} took longer than ${this.#timeoutMs} ms`,
-      operation: this.#operation,
-      retryable: this.isRead,
-    });
+    const lastPartMs = this.transfer?.partMs ?? -Infinity;
+    const leftMs = lastPartMs + this.#timeoutMs - monotonicMs();
+    if (leftMs > 0) {
+      this.#stopTimer = startTimeout(() => this.#onTimeout(), leftMs);
+      return;
+    }
+    const waitedMs = Math.max(0, lastPartMs - this.startedMs) + this.#timeoutMs;
+    const about = { operation: this.#operation, retryable: this.isRead };
+    this.cancel(timedOut(about, waitedMs, this.lastError ?? this.client?.status.error));
   }
 }
 
@@ -146,6 +156,19 @@ export async function guarded<Result>(
 ): Promise<Result> {
   const guard = new CallGuard(operation, options, defaultTimeoutMs);
   return await call(guard).finally(() => guard.dispose());
+}
+
+/** Runs a call of the client under a new guard; its default timeout is that of a request. */
+export function guardedRequest<Result>(
+  core: { readonly settings: { readonly requestTimeoutMs: number }; readonly hooks: StatusSource },
+  operation: string,
+  options: CallOptions,
+  call: (guard: CallGuard) => Promise<Result>,
+): Promise<Result> {
+  return guarded(operation, options, core.settings.requestTimeoutMs, (guard) => {
+    guard.client = core.hooks;
+    return call(guard);
+  });
 }
 
 /**

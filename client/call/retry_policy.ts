@@ -37,6 +37,8 @@ export interface RetryState {
   readonly inDoubt: number;
   /** When the call first failed with `not_found`; 0 = not yet. */
   notFoundSinceMs: number;
+  /** The failure of the latest attempt, which a timeout names. */
+  lastError?: FelixError | null;
 }
 
 /** A policy with its defaults filled in. */

@@ -1,7 +1,7 @@
 // Retries a request that changes nothing and is one step of a guarded wait, such as a lookup, a
 // poll or the opening of an event stream.
 
-import { type CallGuard, guarded } from "../call/call_guard.ts";
+import { type CallGuard, guardedRequest } from "../call/call_guard.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { ConnectionError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
@@ -42,20 +42,24 @@ export async function withRetries<T>(
   const { operation, resource } = call;
   if (!("guard" in call)) {
     const again = (guard: CallGuard) => withRetries(core, { ...call, guard }, run);
-    return await guarded(operation, call.options, core.settings.requestTimeoutMs, again);
+    return await guardedRequest(core, operation, call.options, again);
   }
   const { guard, guard: { startedMs, deadlineMs } } = call;
   guard.isRead = true;
+  guard.client = core.hooks;
   const state = { operation, resource, startedMs, deadlineMs, attempts: 0, ...FIRST_READ };
   for (;;) {
     guard.check();
     core.clock.noticeStall();
     const attempt: Attempt = { attempts: ++state.attempts, target: null };
     try {
-      return await guard.wait(run(attempt));
+      const result = await guard.wait(run(attempt));
+      guard.lastError = null;
+      return result;
     } catch (thrown) {
       guard.check();
       const error = asFelixError(thrown, operation);
+      guard.lastError = error;
       const next = nextAttempt(core, state, attempt.target, error, call.policy);
       if ("reject" in next) throw next.reject;
       if (next.afterMs !== null) await guard.delay(next.afterMs);

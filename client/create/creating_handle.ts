@@ -2,6 +2,7 @@
 // without `{ create: true }` are not wrapped, so their calls have no overhead.
 
 import { CallGuard } from "../call/call_guard.ts";
+import { inParts, type StatusSource } from "../call/timed_out.ts";
 import type { Creation } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
 
@@ -18,13 +19,17 @@ const GENERATORS = new Set(["jobs", "follow", "readDeadLetters"]);
  * Wraps `handle` so that its calls wait until its stream or cache exists. Every method that is not
  * in `HANDLES`, `IMMEDIATE` or `GENERATORS` must return a promise.
  */
-export function creatingHandle<Handle extends object>(handle: Handle, route: Creation): Handle {
+export function creatingHandle<Handle extends object>(
+  handle: Handle,
+  route: Creation,
+  client: StatusSource,
+): Handle {
   if (route.isEnsured) return handle;
   let waiting = 0;
-  const later = async (name: string, method: Method, args: unknown[]): Promise<unknown> => {
+  const afterCreation = async (name: string, method: Method, args: unknown[]): Promise<unknown> => {
     // Find the call's options: they are the method's first parameter with a default value, so their
     // index is `method.length`.
-    const guard = new CallGuard(name, (args[method.length] ?? {}) as CallOptions, Infinity);
+    const guard = new CallGuard(name, (args[method.length] ?? {}) as CallOptions, Infinity, client);
     waiting++;
     try {
       await guard.wait(route.ensure!());
@@ -34,6 +39,7 @@ export function creatingHandle<Handle extends object>(handle: Handle, route: Cre
     }
     return method.apply(handle, args);
   };
+  const later: typeof afterCreation = (...call) => inParts(() => afterCreation(...call));
   return new Proxy(handle, {
     get(_, name) {
       const member = Reflect.get(handle, name);
@@ -45,7 +51,9 @@ export function creatingHandle<Handle extends object>(handle: Handle, route: Cre
         if ((route.isEnsured && waiting === 0) || IMMEDIATE.has(name)) {
           return method.apply(handle, args);
         }
-        if (HANDLES.has(name)) return creatingHandle(method.apply(handle, args) as object, route);
+        if (HANDLES.has(name)) {
+          return creatingHandle(method.apply(handle, args) as object, route, client);
+        }
         if (!GENERATORS.has(name)) return later(name, method, args);
         return (async function* () {
           yield* await later(name, method, args) as AsyncIterable<unknown>;

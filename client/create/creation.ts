@@ -6,8 +6,9 @@ import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
 import { streamsOver } from "../admin/streams.ts";
 import { namespacesOver } from "../admin/tenants.ts";
-import { CallGuard, guarded } from "../call/call_guard.ts";
-import { InvalidArgumentError, NotFoundError, TimeoutError } from "../errors/classes.ts";
+import { CallGuard, guardedRequest } from "../call/call_guard.ts";
+import { timedOut } from "../call/timed_out.ts";
+import { InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { controlPlaneLink } from "../connection/control_plane_link.ts";
@@ -148,8 +149,13 @@ export class Creator {
     step: (guard: CallGuard) => Promise<Result>,
   ): Promise<Result> {
     call.check();
-    const [{ signal }, timeoutMs] = [call, this.#core.settings.requestTimeoutMs];
-    return await guarded(operation, { signal }, timeoutMs, (guard) => guard.wait(step(guard)));
+    const { signal } = call;
+    return await guardedRequest(
+      this.#core,
+      operation,
+      { signal },
+      (guard) => guard.wait(step(guard)),
+    );
   }
 
   async #ensureInTurn(route: Route, shards: number | undefined, call: CallGuard): Promise<number> {
@@ -161,8 +167,8 @@ export class Creator {
       const { requestTimeoutMs } = this.#core.settings;
       const stuckMs = Math.min(call.elapsedMs, call.startedMs + call.elapsedMs - this.#progressMs);
       if (stuckMs >= requestTimeoutMs) {
-        const message = `${operation} took longer than ${requestTimeoutMs} ms`;
-        throw new TimeoutError(requestTimeoutMs, { message, operation, resource: route.resource });
+        const cause = this.#core.hooks.status.error;
+        throw timedOut({ operation, resource: route.resource }, call.elapsedMs, cause);
       }
       const found = await this.#timed(call, (guard) => this.#ensure(route, shards, guard));
       this.#progressMs = call.startedMs + call.elapsedMs;

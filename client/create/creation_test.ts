@@ -9,7 +9,8 @@ import { Creator } from "./creation.ts";
 
 /** Ensures `count` streams; returns the distinct outcomes. */
 async function ensure(count: number, requestTimeoutMs: number, streamRouting: () => Promise<void>) {
-  const core = { settings: { requestTimeoutMs }, clock: { noticeStall() {} } } as ClientCore;
+  const hooks = { status: { error: null } };
+  const core = { settings: { requestTimeoutMs }, clock: { noticeStall() {} }, hooks } as ClientCore;
   const queries = { streamRouting: () => streamRouting().then(() => ({ shards: 1 })) };
   const creator = new Creator(core, queries as unknown as Queries, undefined);
   const routes = Array.from({ length: count }, () => new Route("stream", "default", "a"));

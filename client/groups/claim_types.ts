@@ -1,6 +1,6 @@
 // A claimed record as the application sees it (spec/client.md §11).
 
-import type { BytesLike, CallOptions, Offset } from "../types.ts";
+import type { Bytes, BytesLike, CallOptions, Offset } from "../types.ts";
 import type { ErrorText } from "./worker/describe_error.ts";
 
 /** The result sent with a job's ack. */
@@ -21,7 +21,7 @@ export interface RecordReference {
 /** A dead-lettered record; pass it to `redrive` or `discard`. */
 export interface DeadLetter extends RecordReference {
   /** The record's payload. */
-  readonly payload: Uint8Array;
+  readonly payload: Bytes;
   /** Deliveries before it was dead-lettered; 0 if unknown. */
   readonly attempts: number;
   /** The reason given by the consumer or the broker; `null` if none was stored. */
@@ -100,15 +100,15 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   /** Deliveries so far, this one included; 0 if the broker did not report it. */
   readonly attempts: number;
   /** The record's payload. */
-  readonly payload: Uint8Array;
+  readonly payload: Bytes;
   /** The timestamp that a Kafka producer set on the record. */
   readonly producerTime?: Date | undefined;
   /** Whether a Kafka producer sent a null value, in which case `payload` is empty. */
   readonly isNull?: boolean | undefined;
   /** The key stored with the record. */
-  readonly recordKey: Uint8Array | undefined;
+  readonly recordKey: Bytes | undefined;
   /** The record's headers, in order. */
-  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+  readonly headers: readonly (readonly [name: string, value: Bytes])[];
   /** The last header of this name, as text. */
   header(name: string): string | undefined;
   /** Runs `run` in the trace context of the publisher. */

@@ -3,7 +3,7 @@
 // exists.
 
 import type { GroupListEntry } from "@felix/wire";
-import { guarded } from "../call/call_guard.ts";
+import { guardedRequest } from "../call/call_guard.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -31,7 +31,7 @@ export async function listGroups(
   const { core, queries, routes } = parts;
   const { namespace, name, resource } = route;
   const operation = "groups";
-  return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
+  return await guardedRequest(core, operation, options, async (guard) => {
     const ask = <T>(run: () => Promise<T>): Promise<T> =>
       withRetries(core, { operation, resource, guard }, run);
     // Keyed by group and shard, because a broker with two addresses is queried twice.

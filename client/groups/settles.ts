@@ -70,10 +70,10 @@ export class Settles {
   /** Creates a request's call, which the caller must `send`. @throws {ClosedError} */
   begin(request: StreamRequest, options: CallOptions, maxMs = Infinity): SettleCall {
     if (this.#closed) throw clientClosed(request.operation);
-    const { settings, clock } = this.#context.core;
+    const { settings, clock, hooks } = this.#context.core;
     const timeoutMs = Math.min(settings.requestTimeoutMs, maxMs);
     this.#unanswered++;
-    return new Call(new SettleWork(request), options, timeoutMs, clock.now(), this.#settled);
+    return new Call(new SettleWork(request), options, timeoutMs, clock.now(), this.#settled, hooks);
   }
 
   /** The stream that `send` would write a shard's request to at once, if any. */

@@ -4,6 +4,7 @@
 
 import { decodeRecordBlock, JOB_STAMP_HEADER } from "@felix/wire";
 import type { RecordBlock } from "@felix/wire";
+import { fromJson, fromUtf8 } from "./bytes.ts";
 
 /** The headers that a broker may put after a job's stamp, in their order. */
 const JOB_HEADERS = ["felix.deno.terms", "felix.deno.values"];
@@ -37,4 +38,30 @@ export function storedBlock(bytes: Uint8Array | undefined): StoredBlock {
   // Omit the time if it is -1 (Kafka's "no timestamp") or beyond the range of a `Date`.
   const time = timeMs === -1 || Number.isNaN(producerTime.getTime()) ? {} : { producerTime };
   return { ...visible, ...time, isNull: (value[0]! & NULL_VALUE) !== 0 };
+}
+
+/** What a record's methods read. */
+interface RecordContent {
+  readonly payload: Uint8Array;
+  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+}
+
+/** The methods that read a record's content as text. */
+interface RecordReaders {
+  header(name: string): string | undefined;
+  text(): string;
+  json<T = unknown>(): T;
+}
+
+/** Gives `record` its methods, and returns it. */
+export function withReaders<Fields extends RecordContent>(record: Fields): Fields & RecordReaders {
+  const { payload, headers } = record;
+  const readable = record as Fields & RecordReaders;
+  readable.header = (wanted) => {
+    const found = headers.findLast(([name]) => name === wanted);
+    return found && fromUtf8(found[1]);
+  };
+  readable.text = () => fromUtf8(payload);
+  readable.json = <T>() => fromJson(payload) as T;
+  return readable;
 }

@@ -294,7 +294,10 @@ export class Orphans {
 }
 
 /** A link to the queue of a job's children or parent. */
-export function linkTo(jobs: Jobs, place: ChildSet | ParentPlace): QueueLink {
+export function linkTo(
+  jobs: Jobs,
+  place: Pick<ChildSet, "namespace" | "queue" | "group">,
+): QueueLink {
   const { namespace, queue, group } = place;
   const { core, routes } = jobs.groups.context;
   const route = routes.route("stream", namespace, queue);

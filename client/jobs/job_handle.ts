@@ -120,6 +120,16 @@ function summaryOf(text: string): string {
   return text.split(/\n(?:\s+at |Caused by: )/, 1)[0]!;
 }
 
+/** What a handle knows of its job, as plain data. */
+export interface JobPlace {
+  readonly id: string;
+  readonly duplicate: boolean;
+  readonly shard: number | undefined;
+  readonly reference: JobReference;
+  readonly followsId: boolean;
+  readonly mayBeReplaced: boolean;
+}
+
 export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob {
   readonly id: string;
   readonly duplicate: boolean;
@@ -155,6 +165,29 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const { receipt, receipt: { offset }, logId: log_id } = placed;
     if (offset !== undefined && log_id !== undefined) this.#reference = { offset, log_id };
     else this.#pin(receipt, !followsId);
+  }
+
+  /** The queue and the place of `value`, if that is a job's handle. */
+  static placeOf(value: object): { link: QueueLink; place: JobPlace } | undefined {
+    if (!(#link in value)) return undefined;
+    const place = {
+      id: value.id,
+      duplicate: value.duplicate,
+      shard: value.#shard,
+      reference: value.#reference,
+      followsId: value.#followsId,
+      mayBeReplaced: value.#mayBeReplaced,
+    };
+    return { link: value.#link, place };
+  }
+
+  /** The inverse of `placeOf`. */
+  static at(link: QueueLink, place: JobPlace): FelixJob<unknown, unknown> {
+    const job = new FelixJob(link, place.id, undefined, place.followsId);
+    job.#shard = place.shard;
+    job.#reference = place.reference;
+    job.#mayBeReplaced = place.mayBeReplaced;
+    return Object.assign(job, { id: place.id, duplicate: place.duplicate });
   }
 
   async info(
@@ -207,6 +240,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     const { jobs, codec, scope: { route: { resource } } } = this.#link;
     jobs.groups.context.core.hooks.optionNames.check(operation, options, known.CALL);
     return await guarded(operation, options, Infinity, async (guard) => {
+      guard.client = this.#link.core.hooks;
       for (;;) {
         const { state = "unknown", result, result_error, reason, removed } =
           await this.#wait(guard) ?? {};

@@ -148,6 +148,13 @@ export class JobProducer {
     );
   }
 
+  /** The latest failure of the oldest request, if `add` is in that or waits for it. */
+  lastErrorOf(add: AddCall): FelixError | null | undefined {
+    const items = [...this.#flights.flatMap(({ items }) => items), ...this.#queue];
+    if (!items.some(({ call }) => call === add)) return undefined;
+    return this.#flights[0]?.batch?.request?.lastError;
+  }
+
   /** Starts the next flight if it is due. */
   readonly #pump = (): void => {
     this.#isScheduled = false;

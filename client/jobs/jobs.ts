@@ -4,6 +4,7 @@
 import { type JobContent, type JobReceipt, shardForKey } from "@felix/wire";
 import { unknownOutcome } from "../call/call.ts";
 import { checkTimeout, watchCall } from "../call/call_guard.ts";
+import { type StatusSource, timedOut, withWait } from "../call/timed_out.ts";
 import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
@@ -42,6 +43,7 @@ class PendingAdd implements AddCall {
   isOver = false;
   readonly #about: { readonly operation: string; readonly resource: string };
   readonly #timeoutMs: number;
+  readonly #client: StatusSource;
   readonly #placed: PlacedJob[];
   #unplaced: number;
   readonly #producers: ReadonlySet<JobProducer>;
@@ -55,7 +57,9 @@ class PendingAdd implements AddCall {
     count: number,
     timeoutMs: number,
     producers: ReadonlySet<JobProducer>,
+    client: StatusSource,
   ) {
+    this.#client = client;
     this.#producers = producers;
     this.operation = about.operation;
     this.deadlineMs = monotonicMs() + timeoutMs;
@@ -85,12 +89,14 @@ class PendingAdd implements AddCall {
     if (!isUnknown && !this.#hasAdded && this.#isInFlight) return void (this.#failure = cause);
     const isPassing = cause instanceof TimeoutError ||
       cause instanceof FelixError && (cause.retryable || cause.code === "limit_exceeded");
-    this.cancel(isUnknown ? error : cause, !isPassing);
+    const waitedMs = monotonicMs() - (this.deadlineMs - this.#timeoutMs);
+    this.cancel(withWait(isUnknown ? error : cause, waitedMs), !isPassing);
   }
 
   expire(): void {
-    const message = `${this.operation} took longer than ${this.#timeoutMs} ms`;
-    this.cancel(new TimeoutError(this.#timeoutMs, { message, ...this.#about }));
+    const failures = [...this.#producers].map((producer) => producer.lastErrorOf(this));
+    const cause = failures.find(Boolean) ?? this.#client.status.error;
+    this.cancel(timedOut(this.#about, this.#timeoutMs, cause));
   }
 
   /** Rejects with `cause`, or as outcome unknown if any job may have been added. */
@@ -174,12 +180,13 @@ export class Jobs {
         ...about,
       });
     }
-    const { requestTimeoutMs } = this.groups.context.core.settings;
+    const { settings, hooks } = this.groups.context.core;
     const call = new PendingAdd(
       about,
       jobs.length,
-      options.timeoutMs ?? requestTimeoutMs,
+      options.timeoutMs ?? settings.requestTimeoutMs,
       this.#running,
+      hooks,
     );
     const stopWatching = watchCall(options, (cause) => call.cancel(cause), () => call.expire());
     const bytes = jobs.reduce((sum, { job }) => sum + sizeOf(job), 0);

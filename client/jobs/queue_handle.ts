@@ -24,6 +24,7 @@ import {
   validateStored,
   whole,
 } from "./job_content.ts";
+import { inParts } from "../call/timed_out.ts";
 import { claimJobs, FelixJobClaim } from "./job_claims.ts";
 import { FelixJob } from "./job_handle.ts";
 import { listJobs } from "./job_list.ts";
@@ -33,8 +34,8 @@ import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
 import {
   configure,
+  ensureRetention,
   JOB_OPTIONS,
-  limitsOf,
   requireOptions,
   settingsOf,
   tooOld,
@@ -125,7 +126,7 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async claim(options: types.ClaimOptions = {}): Promise<types.ClaimedJob<Data, Result>[]> {
     this.#core.hooks.optionNames.check("queue.claim", options, known.CLAIM);
-    return await claimJobs(this.#link, this.#schema, options);
+    return await inParts(() => claimJobs(this.#link, this.#schema, options));
   }
 
   claimed(receipt: string): types.JobClaim<Result> {
@@ -363,13 +364,9 @@ export class FelixQueue<Data, Result, Input = Data>
     return await this.#link.recreating(() => configure(this.#link, change, false, options));
   }
 
-  /** Sets the queue's retention, unless it is already set. */
-  async ensureRetention(retention: types.QueueRetention): Promise<void> {
-    const current = await this.#link.askAll("deno.queue_describe", {}, {});
-    const wanted = Object.entries(limitsOf(retention, 0, 1)).filter(([, value]) => value);
-    // Skip the write if retention is already set, so that no manage permission is needed.
-    const isSet = current.every(({ settings }) => wanted.every(([name]) => name in settings));
-    if (!isSet) await configure(this.#link, retention, true, {});
+  /** Sets the queue's retention where none is set, and warns of what it cannot apply. */
+  ensureRetention(retention: types.QueueRetention): Promise<void> {
+    return ensureRetention(this.#link, retention);
   }
 
   async settings(options: CallOptions = {}): Promise<types.QueueSettings> {

@@ -2,7 +2,7 @@
 
 import type { Message, ScheduleEntry } from "@felix/wire";
 import { allWrites } from "../call/call.ts";
-import { guarded, outlast } from "../call/call_guard.ts";
+import { guardedRequest, outlast } from "../call/call_guard.ts";
 import { NotFoundError, TimeoutError } from "../errors/classes.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
@@ -79,8 +79,7 @@ export class QueueLink implements WaitLink {
 
   async shards(options: CallOptions): Promise<number[]> {
     this.jobs.groups.checkOpen("routing");
-    const { requestTimeoutMs } = this.core.settings;
-    return await guarded("routing", options, requestTimeoutMs, async (guard) => {
+    return await guardedRequest(this.core, "routing", options, async (guard) => {
       guard.isRead = true;
       const ask = () => this.jobs.currentShardCount(this.scope.route);
       // Calls share a lookup, which may have begun long before this one.

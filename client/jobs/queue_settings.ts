@@ -2,7 +2,8 @@
 // add up to the limit, so it is never exceeded, but may not be reached when the load is uneven.
 
 import { type GroupLimits, JOB_LIMITS } from "@felix/wire";
-import { UnsupportedError } from "../errors/classes.ts";
+import { OutcomeUnknownError, UnsupportedError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { didYouMean } from "../internal/nearest.ts";
 import type { CallOptions } from "../types.ts";
 import { refuse, whole } from "./job_content.ts";
@@ -12,6 +13,8 @@ import { checkBackoff } from "./job_meta.ts";
 import { allWrites } from "../call/call.ts";
 
 const OPERATION = "queue.configure";
+/** The refusals of a queue's settings that leave its other calls possible. */
+const UNAPPLIED: readonly string[] = ["forbidden", "unsupported"];
 
 /** What restarts, reruns and values for delayed jobs need. */
 export const JOB_TERMS =
@@ -51,6 +54,37 @@ export function retentionOf(create: QueueRetention, operation: string): QueueRet
   const retention = { retentionMs, deadRetentionMs };
   limitsOf(retention, 0, 1);
   return retention;
+}
+
+/**
+ * Applies the retention of a `create` option where none is set. What it cannot apply causes one
+ * warning, and a missing permission fails no call.
+ */
+export async function ensureRetention(link: QueueLink, retention: QueueRetention): Promise<void> {
+  const warn = (problem: string): void =>
+    link.core.hooks.optionNames.warnOnce(`queue ${link.scope.route.resource} ${problem}`);
+  const wanted = Object.entries(retention).filter(([, value]) => value !== null);
+  const names = (entries: typeof wanted) => entries.map((entry) => entry.join(": ")).join(", ");
+  if (wanted.length === 0) return;
+  let current: QueueSettings;
+  try {
+    const shards = await link.askAll("deno.queue_describe", {}, {});
+    const limits = Object.entries(limitsOf(retention, 0, 1)).filter(([, value]) => value);
+    // Skip the write if retention is already set, so that no manage permission is needed.
+    const isSet = shards.every(({ settings }) => limits.every(([name]) => name in settings));
+    current = isSet
+      ? settingsOf(shards.map(({ settings }) => settings))
+      : await configure(link, retention, true, {});
+  } catch (error) {
+    const cause = error instanceof OutcomeUnknownError ? error.cause ?? error : error;
+    if (!(cause instanceof FelixError) || !UNAPPLIED.includes(cause.code)) throw error;
+    return warn(`may lack ${names(wanted)}, which create cannot apply: ${cause.message}`);
+  }
+  const stored = (name: string) => current[name as keyof QueueRetention];
+  const ignored = wanted.filter(([name, value]) => stored(name) !== value);
+  if (ignored.length === 0) return;
+  const actual = names(ignored.map(([name]) => [name, stored(name)]));
+  warn(`exists with ${actual}, so create ignores ${names(ignored)}. To change it, call configure`);
 }
 
 /** Changes settings on every shard; with `ifUnset`, only those that are not set. */

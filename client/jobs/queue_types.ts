@@ -73,8 +73,8 @@ export interface QueueOptions<Data = unknown> {
   /**
    * Creates the durable stream at the first call if it is missing; needs the permission
    * `stream.manage`. An object also sets the queue's retention, unless that is already set,
-   * and the `shards` of a new stream, 1 to 1024; one that exists with another count is used as it
-   * is, with a warning.
+   * and the `shards` of a new stream, 1 to 1024. A value that differs from the stored one, or that
+   * the token may not set, causes a warning and fails no call.
    */
   readonly create?: boolean | (QueueRetention & { readonly shards?: number });
   /** The consumer group; default `workers`. */
@@ -509,7 +509,10 @@ export interface StepOptions {
   readonly retryIf?: (error: unknown) => boolean;
 }
 
-/** The argument of the function of a step with options. */
+/**
+ * The argument of a step's function. If neither the step nor its worker has options, only a
+ * function that destructures it gets it, since another parameter may be the function's own.
+ */
 export interface StepContext {
   /** The number of the step's own attempt, from 1. */
   readonly attempt: number;
@@ -524,7 +527,13 @@ export interface HandlerJob<Data = unknown> extends Job<Data> {
   /**
    * Runs `run` and stores its result; when the handler runs again, returns the stored result
    * instead. The result passes through the queue's codec. `name` must be unique within the job.
+   * The worker's `steps` supply the attempts, the back-off and the timeout.
    */
+  step<Value>(
+    name: string,
+    run: (...context: StepContext[]) => Value | Promise<Value>,
+  ): Promise<Value>;
+  /** Runs a step whose function has no parameter, or only optional ones of its own. */
   step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
   /** Runs a step with attempts, a back-off or a timeout of its own. */
   step<Value>(
@@ -582,7 +591,24 @@ export interface WorkflowJob<Data = unknown> extends HandlerJob<Data> {
   ): Promise<never>;
 }
 
-/** A handler as a fake or a wrapper of `work` sees it: it also takes a plain `HandlerJob`. */
+/**
+ * The types of a handler of `work`, by who calls it. An index of `any`, which is the default of
+ * both type parameters that select from these tables, selects the entry for all other names.
+ */
+export type JobHandlers<Data, Result> = {
+  /** As a fake or a wrapper of `work` sees it: it gets a `WorkflowJob`, but takes any job. */
+  // deno-lint-ignore no-explicit-any -- the only default that may be outside of its bound
+  fake: <Side extends "inside" = any>(
+    job: { inside: WorkflowJob<Data>; [outside: string]: HandlerJob<Data> }[Side],
+  ) => Result | Promise<Result>;
+  /** As a program writes it. */
+  [program: string]: (job: WorkflowJob<Data>) => Result | Promise<Result>;
+};
+
+/**
+ * A handler that also takes a plain `HandlerJob`.
+ * @deprecated `work` no longer needs a type argument for that.
+ */
 export interface HandlerOfAnyJob<Data, Result> {
   /** The handler. Its job has the calls of a `WorkflowJob`, typed so that none is required. */
   handler(
@@ -645,7 +671,10 @@ export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "o
    * Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. Without
    * it, the worker logs the jobs that die.
    */
-  readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
+  readonly onError?: (
+    error: unknown,
+    job: Job<Data | undefined>,
+  ) => Verdict | void | Promise<Verdict | void>;
 }
 
 /** Options of `queue.claim`. */
@@ -837,7 +866,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   request(data: Input, options?: RequestOptions): Promise<Result>;
   /**
    * Runs `handler` for each job, at least once. The handler returns the result, or throws to retry.
-   * Leave out the type argument; it lets a fake queue call a handler with any `HandlerJob`.
+   * Leave out the type arguments; they let a fake queue call a handler with any `HandlerJob`.
    *
    * A worker polls only while a handler is free, unless its handlers were measured as fast. In that
    * case, and if the queue has no limits or priorities, it holds about 50 ms of work in reserve,
@@ -852,12 +881,9 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
    * await worker.stop(); // at shutdown
    * ```
    */
-  work<
-    Given extends HandlerOfAnyJob<Data, Result> = {
-      handler: (job: WorkflowJob<Data>) => Result | Promise<Result>;
-    },
-  >(
-    handler: Given["handler"],
+  // deno-lint-ignore no-explicit-any -- see `JobHandlers`
+  work<_Ignored = unknown, Caller extends "fake" = any>(
+    handler: JobHandlers<Data, Result>[Caller],
     options?: WorkOptions<Data>,
   ): GroupWorker;
   /**

@@ -20,7 +20,7 @@ export async function request<Result>(
   options: RequestOptions,
 ): Promise<Result> {
   const operation = "queue.request";
-  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
+  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs, core.hooks);
   const { key, priority, headers, name } = options;
   const fields = {
     key,

@@ -29,6 +29,9 @@ export interface QueueName {
   readonly name: string;
 }
 
+/** The type that a value in a step's result had, and the names that lead to the value. */
+export type ResultMark = readonly [type: string, ...path: string[]];
+
 /** One stored event in the history of the call `name`; spec/jobs.md §8 describes each kind. */
 export interface StepEntry {
   readonly kind:
@@ -69,6 +72,8 @@ export interface StepEntry {
   readonly reason?: string;
   /** Whether a wait has `received` its timeout rather than a value. */
   readonly timedOut?: boolean;
+  /** Where a step's result has plain data in place of another value. */
+  readonly marks?: readonly ResultMark[];
   readonly children?: ChildSet;
   readonly failure?: ChildFailure;
   readonly data?: Uint8Array;

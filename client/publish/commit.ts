@@ -11,7 +11,7 @@ import type { Route } from "../routing/route.ts";
 import { namedShard, requireOffset } from "../routing/shard_choice.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
 import { shardOfKey } from "../routing/stream_routing.ts";
-import type { BytesLike, CallOptions, Offset } from "../types.ts";
+import type { Bytes, BytesLike, CallOptions, Offset } from "../types.ts";
 import { conditionError } from "./publish_if.ts";
 
 /** Settings of `StreamHandle.state`; `key` is the routing key that the commit was written with. */
@@ -42,7 +42,7 @@ export interface CommitResult {
 /** A state value written by a commit. */
 export interface StateValue {
   /** The value's bytes; `null` if there is no value. */
-  readonly value: Uint8Array | null;
+  readonly value: Bytes | null;
   /** Offset of the commit that wrote the value. */
   readonly version: Offset | null;
   /** Offset of the last commit that the response reflects; `null` if the shard has no commits. */

@@ -2,7 +2,7 @@
 // (spec/client.md §6).
 
 import type { ByteBudget } from "../internal/byte_budget.ts";
-import { checkTimeout, guarded } from "../call/call_guard.ts";
+import { checkTimeout, guardedRequest } from "../call/call_guard.ts";
 import {
   ClosedError,
   InvalidArgumentError,
@@ -65,7 +65,7 @@ export class Producers {
       throw new InvalidArgumentError({ message, operation });
     }
     if (core.closed) throw clientClosed(operation);
-    return await guarded(operation, options, core.settings.requestTimeoutMs, async (guard) => {
+    return await guardedRequest(core, operation, options, async (guard) => {
       const { resource } = scope;
       const call = { operation, resource, guard };
       const ask = () => queries.streamRouting(scope.namespace, scope.stream);
@@ -189,7 +189,7 @@ class Producer implements IdempotentProducer, ShardHost {
   async resolve(options: CallOptions = {}): Promise<void> {
     this.core.hooks.optionNames.check("producer.resolve", options, known.CALL);
     this.#check("resolve");
-    return await guarded("resolve", options, this.core.settings.requestTimeoutMs, async (guard) => {
+    return await guardedRequest(this.core, "resolve", options, async (guard) => {
       const shards = [...this.#shards.values()];
       await guard.wait(Promise.all(shards.map((shard) => shard.whenIdle())).then(() => {}));
     });

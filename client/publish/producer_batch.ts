@@ -27,14 +27,14 @@ export class ProducerBatch implements BudgetWaiter {
   constructor(
     readonly content: BatchContent,
     options: CallOptions,
-    { settings, clock, calls }: ClientCore,
+    { settings, clock, calls, hooks }: ClientCore,
     readonly admitted: () => void,
     unsent: () => void,
   ) {
     this.call = new Call(content, options, settings.requestTimeoutMs, clock.now(), () => {
       calls.delete(this.call);
       if (this.sequence === null) unsent();
-    });
+    }, hooks);
     calls.add(this.call);
   }
 

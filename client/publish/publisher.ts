@@ -100,7 +100,7 @@ export class Publisher implements LaneHost, WriterHost {
       return Promise.reject(this.#tooLarge(work));
     }
     const timeoutMs = settings.requestTimeoutMs;
-    const call = new Call(work, options, timeoutMs, clock.now(), this.#settled);
+    const call = new Call(work, options, timeoutMs, clock.now(), this.#settled, this.#core.hooks);
     counters.publish.requests++;
     counters.publish.records += payloads.length;
     counters.publish.bytes += work.budgetBytes;

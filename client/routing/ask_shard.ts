@@ -84,6 +84,7 @@ export async function askShard<T extends Message["type"]>(
     request.waitMs ? request.waitMs + ANSWER_MS : core.settings.requestTimeoutMs,
     core.clock.now(),
     (call) => core.calls.delete(call),
+    core.hooks,
   );
   const ask = (broker: Broker) => askBroker(broker, message, request, call);
   sendToLeader(context, call, { operation, resource, route, shard, ask });

@@ -43,6 +43,7 @@ export function nextAttempt(
   const { operation, resource, attempts } = call;
   const nowMs = monotonicMs();
   const elapsedMs = nowMs - call.startedMs;
+  call.lastError = error;
   if (error.code === "not_found") call.notFoundSinceMs ||= nowMs;
   const idempotent = call.effect !== "once";
   const decision = core.closed || !idempotent && call.inDoubt > 0 ? null : decideRetry(

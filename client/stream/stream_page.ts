@@ -2,9 +2,10 @@
 // subscription to follow new records.
 
 import type { StreamRecord as WireRecord, StreamRecordsMessage } from "@felix/wire";
+import { inParts } from "../call/timed_out.ts";
 import { subjectProblem } from "@felix/wire/internal";
-import { fromJson, fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
-import { storedBlock } from "../internal/stored_block.ts";
+import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
+import { storedBlock, withReaders } from "../internal/stored_block.ts";
 import { CursorError, InvalidArgumentError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
@@ -16,7 +17,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { HistoryStart } from "../subscribe/history_order.ts";
 import type { StreamCheckpoint } from "../subscribe/sharded_types.ts";
 import { checkedFilters } from "../subscribe/subjects.ts";
-import type { CallOptions, Offset } from "../types.ts";
+import type { Bytes, CallOptions, Offset } from "../types.ts";
 
 type ReadContext = LeaderContext & { readonly queries: Queries };
 
@@ -61,7 +62,7 @@ export interface StoredRecord {
   /** Only with `last`: the record's shard. */
   readonly shard?: number;
   /** The record's payload. */
-  readonly payload: Uint8Array;
+  readonly payload: Bytes;
   /** When the record was appended, if the broker knows. */
   readonly time?: Date | undefined;
   /** The timestamp that a Kafka producer set on the record. */
@@ -75,9 +76,9 @@ export interface StoredRecord {
   /**
    * The key stored with the record. Brokers before 0.3.0 return neither keys nor headers in pages.
    */
-  readonly recordKey: Uint8Array | undefined;
+  readonly recordKey: Bytes | undefined;
   /** The record's headers in order, in a form that `publish` accepts; a name may repeat. */
-  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+  readonly headers: readonly (readonly [name: string, value: Bytes])[];
   /** The last header of that name as UTF-8 text. */
   header(name: string): string | undefined;
   /** The payload as UTF-8 text. */
@@ -116,12 +117,19 @@ export async function readPage(
 ): Promise<StreamPage> {
   const subjects = checkedFilters(options.subjects, "read");
   const leftMs = timeLeft(context, options);
-  if (options.last !== undefined) return await readNewest(context, route, options, leftMs);
+  if (options.last !== undefined) {
+    return await inParts(() => readNewest(context, route, options, leftMs));
+  }
   if (subjects === undefined) return await readFirst(context, route, options);
   const spareMs = leftMs() / 2;
-  const shard = options.shard ??
-    await shardOfFilters(context, route, subjects, callOf(options), leftMs);
-  return { ...await scan(context, route, { ...options, subjects, shard }, leftMs, spareMs), shard };
+  return await inParts(async () => {
+    const shard = options.shard ??
+      await shardOfFilters(context, route, subjects, callOf(options), leftMs);
+    return {
+      ...await scan(context, route, { ...options, subjects, shard }, leftMs, spareMs),
+      shard,
+    };
+  });
 }
 
 /** Returns a function that tells how much of the call's timeout is left. */
@@ -297,7 +305,7 @@ export async function startOfNewest(
     payload,
   });
   const leftMs = timeLeft(context, options);
-  const newest = await chooseNewest(context, route, options, shards, leftMs, place);
+  const newest = await inParts(() => chooseNewest(context, route, options, shards, leftMs, place));
   const merged = newest.parts.length > 1 ? newest.chosen : [];
   const order = merged.map(([{ offset }, shard]) => [shard, offset] as const).reverse();
   return { checkpoint: newest.checkpointAt("start"), order };
@@ -371,22 +379,16 @@ function recordOf(
   { offset, payload, publisher, timestamp_micros, block }: WireRecord,
 ): StoredRecord {
   const { key, headers, ...kafka } = storedBlock(block);
-  return {
+  return withReaders({
     offset,
     payload,
     ...key && { subject: fromUtf8(key) },
     recordKey: key,
-    headers: headers.map(({ name, value }) => [name, value]),
-    header(wanted) {
-      const found = headers.findLast(({ name }) => name === wanted);
-      return found && fromUtf8(found.value);
-    },
+    headers: headers.map(({ name, value }) => [name, value] as const),
     time: timeOf(timestamp_micros),
     ...kafka,
     ...(publisher === undefined ? {} : { publisher }),
-    text: () => fromUtf8(payload),
-    json: <T>() => fromJson(payload) as T,
-  };
+  });
 }
 
 /** The first record that was appended at `time` or later; `null`: there is none yet. */

@@ -3,7 +3,7 @@
 import { fromJson, fromUtf8, timeOf } from "../internal/bytes.ts";
 import { type StoredBlock, storedBlock } from "../internal/stored_block.ts";
 import { withTrace } from "../runtime/tracing.ts";
-import type { Offset } from "../types.ts";
+import type { Bytes, Offset } from "../types.ts";
 
 /** A record of a stream. */
 export interface FelixEvent {
@@ -16,7 +16,7 @@ export interface FelixEvent {
   /** Shard that the record is in. */
   readonly shard: number;
   /** The payload bytes. The application may retain this view; the client never overwrites it. */
-  readonly payload: Uint8Array;
+  readonly payload: Bytes;
   /** Position in the shard; `null` on a stream without a log. */
   readonly offset: Offset | null;
   /** Number of offsets just before this one that carry no event, or none that matches. */
@@ -34,9 +34,9 @@ export interface FelixEvent {
   /** The record key as text, which filters match. */
   readonly subject?: string | undefined;
   /** The record key; routing keys are not stored. */
-  readonly recordKey: Uint8Array | undefined;
+  readonly recordKey: Bytes | undefined;
   /** The record's headers in order, in a form that `publish` accepts; a name may repeat. */
-  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+  readonly headers: readonly (readonly [name: string, value: Bytes])[];
   /** The last header of that name as UTF-8 text. */
   header(name: string): string | undefined;
   /** Calls `run` with the publisher's span as the active span, if OpenTelemetry is registered. */

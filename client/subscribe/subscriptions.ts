@@ -1,7 +1,7 @@
 // Opens a client's subscriptions and closes them with the client. An ended one is removed from the
 // set, so it does not leak.
 
-import { type CallGuard, guarded } from "../call/call_guard.ts";
+import { type CallGuard, guardedRequest } from "../call/call_guard.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import { withRetries } from "../connection/retrier.ts";
 import { ValueSlab } from "../internal/value_slab.ts";
@@ -49,7 +49,7 @@ export class Subscriptions {
     const { core } = this.#context;
     if (core.closed) throw clientClosed("subscribe");
     const resolved = resolveSubscribe(options, core.settings.subscribe);
-    return await guarded("subscribe", options, core.settings.requestTimeoutMs, async (guard) => {
+    return await guardedRequest(core, "subscribe", options, async (guard) => {
       const { shard, subjects } = resolved;
       if (subjects && shard !== null && options.shard === undefined) {
         checkOneShard(subjects, (await this.#allShards(route, guard)).length, "subscribe");

@@ -1,7 +1,13 @@
 // Programs that call a handler themselves, as fakes and wrappers of a queue do. They depend on what
 // a callback is given, which the records in `released/` compare only from the caller's side.
 
-import type { GroupWorker, HandlerJob, QueueHandle, WorkflowJob } from "@felix/client";
+import type {
+  GroupWorker,
+  HandlerJob,
+  HandlerOfAnyJob,
+  QueueHandle,
+  WorkflowJob,
+} from "@felix/client";
 import type { TestJob } from "../../testing.ts";
 
 type Work = Pick<QueueHandle<number>, "work">;
@@ -21,4 +27,20 @@ export function of050(queue: Work, job: WorkflowJob<number>): Work {
   // @ts-expect-error -- `work` itself still checks the data of a restart
   queue.work((job) => job.restart("text"));
   return { work: (handler, options) => queue.work(handler, options) };
+}
+
+export function severalQueuesOf050(
+  mail: QueueHandle<{ to: string }, void>,
+  sms: QueueHandle<{ phone: string }, void>,
+  run: (job: WorkflowJob<number>) => Promise<string>,
+): Parameters<QueueHandle<number, string>["work"]>[0] {
+  for (const queue of [mail, sms]) {
+    queue.work(async () => {});
+    queue.work((job) => job.log("to" in job.data ? job.data.to : job.data.phone));
+  }
+  return (job) => run(job);
+}
+
+export function of060(queue: Work): void {
+  queue.work<HandlerOfAnyJob<number, unknown>>((job) => job.data);
 }

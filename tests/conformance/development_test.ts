@@ -133,6 +133,8 @@ testWithPermissions(
     await felix.stop();
     await assertRejects(() => Deno.stat(`${felix.env.FELIX_DEV_FILE}/..`), Deno.errors.NotFound);
     await assertRejects(() => startFelix({ catalog: "none.yml" }), TestBrokerError, "none.yml");
+    const settings = { FELIX_MAX_FRAME_BYTES: "many" };
+    await assertRejects(() => startFelix({ settings }), TestBrokerError, "it exited with code");
   },
 );
 
@@ -141,6 +143,8 @@ import { connect } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 await using client = await connect();
 console.log((await client.stream("orders").read()).records[0].text());
+await using quiet = await connect({ tracing: false, tls: { offerAlpn: false }, namespace: "shop" });
+if (quiet.stream("orders").namespace !== "shop") throw new Error("an option was ignored");
 if (Deno.args.length === 0) console.log((await new AdminClient().caches.get("users")).shards);
 `;
 

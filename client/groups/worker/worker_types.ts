@@ -57,7 +57,7 @@ export interface GroupWorkerOptions {
   /** Backoff and attempt limit for failed records. */
   readonly retry?: WorkerRetry;
   /** Called when a handler throws; may return a verdict for the record. */
-  readonly onError?: (error: unknown, claim: Claim) => Verdict | void;
+  readonly onError?: (error: unknown, claim: Claim) => Verdict | void | Promise<Verdict | void>;
   /** Stops the worker. */
   readonly signal?: AbortSignal;
   /**
@@ -96,7 +96,10 @@ export interface GroupWorker extends AsyncDisposable {
    * the program, so a worker never stops unnoticed.
    */
   readonly done: Promise<void>;
-  /** Stops polling, waits for running handlers and releases unfinished records. Never rejects. */
+  /**
+   * Stops polling, waits for running handlers and releases unfinished records. The process may then
+   * exit: the broker has ended the worker's polls, unless it was silent for a second. Never rejects.
+   */
   stop(): Promise<void>;
   /** Counters so far. */
   stats(): WorkerStats;

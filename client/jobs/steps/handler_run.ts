@@ -245,10 +245,15 @@ export class HandlerRun {
     return never();
   }
 
+  /** Logs a warning about this job, which does not fail it. */
+  warn(message: string): void {
+    this.worker.warn?.(this.#id, message);
+  }
+
   /** Logs the error of a call whose caller has returned, and so cannot receive it. */
   warnOfFailure({ name }: Call, error: unknown): void {
     const { reason } = describeError(error);
-    this.worker.warn?.(this.#id, `"${name}" failed after its caller had returned: ${reason}`);
+    this.warn(`"${name}" failed after its caller had returned: ${reason}`);
   }
 
   /** Leaves a step to another worker, which gets the job once the running steps have ended. */
@@ -454,7 +459,7 @@ export class HandlerRun {
     this.#isConcluded = true;
     const { store, worker: { link } } = this;
     this.order.stop();
-    for (const warning of this.failures.endWatches()) this.worker.warn?.(this.#id, warning);
+    for (const warning of this.failures.endWatches()) this.warn(warning);
     for (const span of this.#spans) span.end({ "felix.step.outcome": "unfinished" });
     await this.reports.stored;
     let unneeded: ReturnType<typeof openChildren> = [];

@@ -3,23 +3,28 @@
 // allow its result and all that led to it is stored.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { InvalidArgumentError, TimeoutError } from "../../errors/classes.ts";
+import { TimeoutError } from "../../errors/classes.ts";
 import { describeError } from "../../groups/worker/describe_error.ts";
 import * as known from "../../internal/known_options.ts";
+import { isError } from "../../internal/realm.ts";
 import { backgroundTimeout } from "../../runtime/runtime.ts";
-import { encode, JSON_CODEC, refuse, whole } from "../job_content.ts";
+import { refuse, whole } from "../job_content.ts";
 import { checkBackoff } from "../job_meta.ts";
 import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
 import { isTraced, startStepSpan } from "../job_spans.ts";
-import type { JobCodec, StepContext, StepOptions } from "../queue_types.ts";
+import type { StepContext, StepOptions } from "../queue_types.ts";
 import type { Call } from "./call_order.ts";
 import type { Caller, HandlerRun } from "./handler_run.ts";
+import { formsOf } from "./job_form.ts";
+import { decodeResult, encodeResult } from "./step_result.ts";
 import type { Entry } from "./step_store.ts";
 
 const OPERATION = "job.step";
 const MAX_ATTEMPTS = 100;
 const MAX_REASON_LENGTH = 256;
 const NO_OPTIONS: StepOptions = {};
+/** Matches the source of a function whose first parameter is an object pattern. */
+const DESTRUCTURES = /^[^(=]*\(\s*\{/;
 
 /** A step's arguments, and how to get its job's signal. */
 export interface Step {
@@ -55,8 +60,7 @@ export async function runStep<Value>(run: HandlerRun, step: Step): Promise<Value
         if (stored === undefined) run.reports.endReplay();
         // Return the decoded result even if the step has just run, so that every run of the handler
         // sees the same value.
-        const { data } = entry;
-        return { value: (data!.length === 0 ? undefined : link.codec.decode(data!)) as Value };
+        return { value: decodeResult(link.codec, formsOf(link), entry) as Value };
       }
       failuresMet.set(name, met + 1);
       // Store the failure of a step with its own attempts at once, so that it is counted.
@@ -118,8 +122,14 @@ async function attempt(
   const since = store.nowMs;
   const outcome = await runFunction(run, call, step, number, timeoutMs);
   if ("value" in outcome) {
-    const data = encodeResult(link.codec, name, outcome.value);
-    return { entry: store.note({ kind: "step", name, since, data }) };
+    const { value } = outcome;
+    const result = encodeResult(
+      link.codec,
+      formsOf(link),
+      { name, value },
+      (text) => run.warn(text),
+    );
+    return { entry: store.note({ kind: "step", name, since, ...result }) };
   }
   if (caller() === "returned") run.warnOfFailure(call, outcome.error);
   // The function that made the call has ended and will not see the error, so the step runs again.
@@ -155,8 +165,15 @@ async function runFunction(
   const { name, options = run.worker.steps, job } = step;
   const span = isTraced(run.worker.link) ? startStepSpan(name, attempt) : undefined;
   // Pass no argument without options: the function may have an optional parameter of its own.
-  const start = options === undefined ? step.run as () => unknown : () => step.run(context);
-  if (options === undefined) return await run.runFunction(call, start, span);
+  if (options === undefined && !needsContext(step.run)) {
+    const outcome = await run.runFunction(call, step.run as () => unknown, span);
+    if ("error" in outcome && step.run.length > 0 && isReadOfUndefined(outcome.error)) {
+      run.warn(
+        `the function of "${name}" got no context: destructure it, or pass options, even {}`,
+      );
+    }
+    return outcome;
+  }
   const timeout = new AbortController();
   let signal: AbortSignal | undefined;
   const context = {
@@ -174,21 +191,16 @@ async function runFunction(
         reject(error);
         timeout.abort(error);
       }, timeoutMs);
-      Promise.resolve(start()).then(resolve, reject);
+      Promise.resolve(step.run(context)).then(resolve, reject);
     }).finally(() => stopTimer?.());
   return await run.runFunction(call, limited, span);
 }
 
-/** Encodes a step's result. @throws {InvalidArgumentError} with the reason `step_result` */
-function encodeResult(codec: JobCodec, name: string, value: unknown): Uint8Array {
-  try {
-    const data = encode(codec, value, OPERATION);
-    // A result that cannot be decoded would fail every later run.
-    if (codec !== JSON_CODEC && data.length > 0) codec.decode(data);
-    return data;
-  } catch (cause) {
-    const message = `the result of the step "${name}" ${(cause as Error).message}`;
-    const detail = { reason: "step_result" };
-    throw new InvalidArgumentError({ message, operation: OPERATION, detail, cause });
-  }
+/** Whether a step's function would throw if it got no argument. */
+function needsContext(run: Step["run"]): boolean {
+  return run.length > 0 && DESTRUCTURES.test(Function.prototype.toString.call(run));
+}
+
+function isReadOfUndefined(error: unknown): boolean {
+  return isError(error) && error.name === "TypeError" && error.message.includes("undefined");
 }

@@ -1,0 +1,187 @@
+// The client's parts fit each other: a step stores what any call returns (spec/jobs.md §8), and
+// `create` fails no call that the token allows (spec/client.md §19).
+
+import type { FelixClient, JobCodec, QueueHandle, WorkOptions } from "@felix/client";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { DevBroker } from "../support/servers.ts";
+
+const DAY = 86_400_000;
+const SOON = { timeoutMs: 60_000 };
+const streams = ["events", "flows", "mail"].map((name) => ({ name, shards: 1, durable: true }));
+const caches = [{ name: "sessions", shards: 1 }];
+const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams, caches }] }] };
+
+async function watched(broker: DevBroker, options = {}) {
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
+  return { client: await connectTo(broker, { logger, ...options }), warnings };
+}
+
+/** What a step's function returned, and what the step returned in the first run and in a replay. */
+async function replayed<Value>(queue: QueueHandle, run: () => Value | Promise<Value>) {
+  const returned: Value[] = [];
+  const seen: Value[] = [];
+  await using _ = queue.work(async (job) => {
+    seen.push(await job.step("call", async () => returned[returned.length] = await run()));
+    if (seen.length === 1) await job.retryAfter(0);
+  });
+  await (await queue.add(null)).result(SOON);
+  assertEquals([returned.length, seen.length], [1, 2]);
+  return { original: returned[0]!, seen };
+}
+
+/** `value` with the results of its reading methods in place of its functions. */
+function readable(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(readable);
+  if (typeof value !== "object" || value === null || !("text" in value || "records" in value)) {
+    return value;
+  }
+  const { text, header, json: _, ...members } = value as Record<string, unknown>;
+  const texts = [text, header].map((method) => (method as (name: string) => string)?.("kind"));
+  return [texts, Object.fromEntries(Object.entries(members).map(([n, v]) => [n, readable(v)]))];
+}
+
+Deno.test("a step returns what a call of the client has returned, also in a replay", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const { client, warnings } = await watched(broker);
+  await using _ = client;
+  const events = client.stream("events");
+  const cache = client.cache("sessions");
+  await cache.put("page", Uint8Array.of(0, 255, 10));
+  await cache.put("empty", "");
+  const calls: Record<string, () => unknown> = {
+    publish: () => events.publish("paid", { subject: "orders.7", headers: { kind: "order" } }),
+    publishMany: () => events.publishMany([{ payload: "a", key: "k" }]),
+    commit: () => events.commit("paid", { changes: { status: "paid" } }),
+    state: () => events.state("status"),
+    "no state": () => events.state("none"),
+    read: () => events.read(),
+    "the last records": () => events.read({ last: 2 }),
+    describe: () => events.group("views").describe(),
+    counter: () => client.counters("sessions").add("orders", 2n ** 60n),
+    putIf: () => cache.putIf("first", "ada", "absent"),
+    get: () => cache.get("page"),
+    "get of an empty value": () => cache.get("empty"),
+    entry: () => cache.entry("page"),
+    getMany: () => cache.getMany(["page", "empty", "none"]),
+    "getMany without a hit": () => cache.getMany(["none"]),
+    "data that looks like a mark": () => ({ "felix:type": "bigint", marks: [1n, "1", [2n]] }),
+    "a member named __proto__": () => Object.fromEntries([["__proto__", { offset: 1n }]]),
+  };
+  for (const [name, call] of Object.entries(calls)) {
+    const { original, seen } = await replayed(client.queue("flows"), call);
+    assertEquals(seen.map(readable), [original, original].map(readable), name);
+  }
+
+  await using subscription = await events.subscribe({ start: 0n });
+  const event = await replayed(client.queue("flows"), () => subscription.next());
+  const read = event.seen.map((each) => [each?.offset, each?.subject, each?.text()]);
+  assertEquals(read, Array(2).fill([0n, "orders.7", "paid"]));
+
+  const mail = client.queue("mail");
+  await using _worker = mail.work((job) => `sent to ${job.data}`);
+  for (const options of [{}, { id: "later", delayMs: 200 }]) {
+    const { original, seen } = await replayed(
+      client.queue("flows"),
+      () => mail.add("ada", options),
+    );
+    assertEquals([seen[1]!.id, await seen[1]!.result(SOON)], [original.id, "sent to ada"]);
+  }
+  assertEquals(warnings, []);
+});
+
+Deno.test("a step's date becomes text, and a value that becomes `{}` causes a warning", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const { client, warnings } = await watched(broker);
+  await using _ = client;
+  const flows = client.queue("flows");
+  const dated = await replayed<unknown>(flows, () => ({ at: new Date(0), offset: 1n }));
+  assertEquals(dated.seen[1], { at: "1970-01-01T00:00:00.000Z", offset: 1n });
+  assertEquals(warnings, []);
+  for (const value of [new Response(), new Map([["a", 1]]), new Set([1])]) {
+    assertEquals((await replayed<unknown>(flows, () => [value])).seen, [[{}], [{}]]);
+    assertMatch(warnings.pop()!, new RegExp(`"call" has a ${value.constructor.name}, .* as {}`));
+  }
+  const circle: unknown[] = [];
+  circle.push(circle);
+  await using _worker = flows.work((job) => job.step("call", () => circle), { onError() {} });
+  await assertRejects(async () => (await flows.add(null)).result(SOON), Error, "cannot be encoded");
+});
+
+Deno.test("a queue's own codec gets a step's result as it is, unless it refuses it", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  await using client = await connectTo(broker);
+  const codec: JobCodec = {
+    encode: (value) => value instanceof Uint8Array ? "bytes" : JSON.stringify(value) ?? "",
+    decode: (bytes) => bytes.length === 5 ? "bytes" : JSON.parse(new TextDecoder().decode(bytes)),
+  };
+  const flows = client.queue("flows", { codec });
+  assertEquals((await replayed<unknown>(flows, () => Uint8Array.of(1))).seen[1], "bytes");
+  assertEquals((await replayed(flows, () => ({ offset: 1n }))).seen[1], { offset: 1n });
+});
+
+Deno.test("a step's function gets its context if it destructures it, or has options", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const { client, warnings } = await watched(broker);
+  await using _ = client;
+  const flows = client.queue("flows");
+  const run = async (options: WorkOptions) => {
+    await using _ = flows.work(async (job) => [
+      await job.step("pattern", ({ attempt }) => attempt),
+      await job.step("name", (context) => context.attempt).catch(() => "no context"),
+    ], options);
+    return await (await flows.add(null)).result(SOON);
+  };
+  assertEquals([await run({ steps: { attempts: 2 } }), warnings], [[1, 1], []]);
+  assertEquals(await run({}), [1, "no context"]);
+  assertMatch(warnings.join(), /"name" got no context: destructure it, or pass options/);
+});
+
+Deno.test("`create` warns once of a retention that it does not apply", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const { client, warnings } = await watched(broker);
+  await using _ = client;
+  await client.queue("mail", { create: { retentionMs: DAY } }).add("ada");
+  assertEquals(warnings, []);
+  const create = { retentionMs: 30 * DAY, deadRetentionMs: DAY };
+  await client.queue("mail", { create }).add("bob");
+  const settings = await client.queue("mail", { create }).settings();
+  assertEquals([settings.retentionMs, settings.deadRetentionMs], [DAY, DAY]);
+  assertEquals(warnings, [
+    "queue default/mail exists with retentionMs: 86400000, so create ignores " +
+    "retentionMs: 2592000000. To change it, call configure",
+  ]);
+});
+
+Deno.test("`create` fails no call that the token allows", async () => {
+  await using broker = await DevBroker.start({ durable: true, catalog });
+  const create = { retentionMs: DAY };
+  const work = (client: FelixClient) =>
+    new Promise((resolve, reject) =>
+      client.queue("mail", { create }).work(resolve).done.catch(reject)
+    );
+  const add = (client: FelixClient) => client.queue("mail", { create }).add("ada");
+  const cache = (client: FelixClient) => client.cache("sessions", { create: true });
+  const roles: [permission: string, (client: FelixClient) => Promise<unknown>, warns: boolean][] = [
+    ["stream.publish:stream:t1/default/mail", add, true],
+    ["stream.subscribe:stream:t1/default/mail", work, true],
+    ["stream.publish:stream:t1/default/mail", add, true],
+    ["group.consume:group:t1/default/mail/workers", work, true],
+    ["cache.write:cache:t1/default/sessions", (client) => cache(client).put("a", "1"), false],
+    ["cache.read:cache:t1/default/sessions/a*", (client) => cache(client).get("a"), false],
+    [
+      "stream.append:stream:t1/default/events",
+      (client) => client.stream("events", { create: true }).publish("a"),
+      false,
+    ],
+  ];
+  for (const [permission, call, warns] of roles) {
+    const token = await broker.mintToken([permission]);
+    const { client, warnings } = await watched(broker, { token });
+    await using _ = client;
+    await call(client);
+    assertEquals(warnings.length, warns ? 1 : 0, permission);
+    if (warns) assertMatch(warnings[0]!, /retentionMs: 86400000, which create cannot apply.*lacks/);
+  }
+});
