@@ -1,0 +1,43 @@
+// The workflow of one order: charge it, wait for an approval if it is large, and ship it.
+
+import type { HandlerJob, PublishResult } from "@felix/client";
+import { findProduct, type Order, type Outcome } from "./shop.ts";
+
+const APPROVAL_ABOVE_CENTS = 100_000;
+const APPROVAL_MS = 3 * 86_400_000;
+
+/** The payment provider. Calls with the same `key` charge only once. */
+export type Charge = (cents: number, call: { key: string; signal: AbortSignal }) => Promise<string>;
+
+/** What the workflow needs of the event stream, so that a test can stand in for it. */
+interface Events {
+  publish(stage: string, options: { subject: string }): Promise<Pick<PublishResult, "offset">>;
+}
+
+/** Returns the handler of the queue `checkout`. */
+export function checkoutWith(events: Events, charge: Charge) {
+  return async (job: HandlerJob<Order>): Promise<Outcome> => {
+    const { id, sku, quantity } = job.data;
+    const announce = (stage: string) =>
+      job.step(`announce ${stage}`, () => events.publish(stage, { subject: `orders.${id}` }));
+
+    const product = await job.step("look up", () => findProduct(sku));
+    const cents = (product?.priceCents ?? 0) * quantity;
+    let isAccepted = product !== undefined;
+    if (cents > APPROVAL_ABOVE_CENTS) {
+      await announce("held");
+      isAccepted = await job.waitFor<boolean>("approval", { timeoutMs: APPROVAL_MS }) ?? false;
+    }
+    if (!isAccepted) {
+      await announce("refused");
+      return "refused";
+    }
+
+    const key = await job.idempotencyKey("charge");
+    await job.step("charge", ({ signal }) => charge(cents, { key, signal }));
+    await announce("charged");
+    const { offset } = await announce("shipped");
+    await job.log(`the shipment is event ${offset}`);
+    return "shipped";
+  };
+}
