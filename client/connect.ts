@@ -8,9 +8,10 @@ import type { ConnectOptions, CredentialConnectOptions } from "./config/options.
 /**
  * Connects to Felix. Resolves once one broker was reached and accepted the token.
  *
- * Without `addresses` or `credentials`, it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
- * other variables of `configFromEnv`), and falls back to `.felix/dev.json`, which `felix dev`
- * writes, in the working directory or the nearest folder above it. Options override what it finds.
+ * Without `addresses` or `credentials`, it reads the environment (`FELIX_CREDENTIALS_FILE`, or
+ * `FELIX_BROKERS` and the other variables of `configFromEnv`), and falls back to `.felix/dev.json`,
+ * which `felix dev` writes, in the working directory or the nearest folder above it. Options
+ * override what it finds.
  *
  * @example
  * ```ts

@@ -129,6 +129,12 @@ export type {
   StreamRouting,
 } from "./types.ts";
 export { FelixError } from "./errors/felix_error.ts";
+export type {
+  ErrorDetail,
+  FelixErrorCode,
+  FelixErrorInit,
+  RetryClass,
+} from "./errors/felix_error.ts";
 export * from "./errors/classes.ts";
 export type {
   ByteStream,

@@ -1,7 +1,6 @@
 // What a strict TypeScript service writes with the client must compile without a cast.
 
 import { assert, assertEquals } from "@std/assert";
-import { Hono } from "@hono/hono";
 import * as errors from "./errors/classes.ts";
 import * as felix from "./mod.ts";
 import type { FelixClient, FelixEvent, HandlerJob } from "./mod.ts";
@@ -10,8 +9,9 @@ export async function bytesAreBodies(client: FelixClient, event: FelixEvent) {
   const pages = client.cache("pages");
   const { records } = await client.stream("events").read();
   const claims = await client.group("events", "views").poll();
-  new Hono().get("/", async (c) => c.body(await pages.getOrSet("home", () => "page")));
+  const page: Uint8Array<ArrayBuffer> = await pages.getOrSet("home", () => "page");
   return [
+    page,
     new Response(await pages.get("home")),
     new Response(await pages.delete("home")),
     new Response((await pages.entry("home"))?.value),

@@ -7,8 +7,10 @@ export type BytesLike = Uint8Array | ArrayBuffer | string;
  * Bytes that the client returns. They are accepted wherever an `ArrayBuffer` must back them, such
  * as in a `Response`, and a fake may supply any `Uint8Array` in their place.
  */
-// deno-lint-ignore no-explicit-any -- no other argument is assignable in both directions
-export type Bytes = Uint8Array<any>;
+export type Bytes = Uint8Array<
+  // deno-lint-ignore no-explicit-any -- no other argument is assignable in both directions
+  any
+>;
 
 /** Position in a shard's log. */
 export type Offset = bigint;

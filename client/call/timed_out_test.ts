@@ -1,3 +1,5 @@
+// The time and the cause that a timeout reports.
+
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
 import { unknownOutcome } from "./call.ts";

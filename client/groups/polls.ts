@@ -140,7 +140,7 @@ export class Polls {
   }
 
   /**
-   * Resolves once the broker has ended the abandoned polls of a worker, or else of the whole client,
+   * Resolves once the broker has ended the abandoned polls of a worker, or else of the client,
    * and their records are released; `null` if there are none. Never rejects.
    */
   abandoned(workerId?: number): Promise<unknown> | null {

@@ -9,6 +9,8 @@ import { z } from "zod";
 import { findProduct, Id, Order, type Shop } from "./shop.ts";
 
 const PRODUCT_TTL_MS = 60_000;
+/** How long after an order has finished a repeated request is still recognized. */
+const REPEAT_MS = 86_400_000;
 /** A web request waits for Felix long enough for a failover. */
 const LIMIT = { timeoutMs: 5000 };
 const Approval = z.object({ approved: z.boolean() });
@@ -30,7 +32,11 @@ export function apiOf({ products, events, checkout }: Shop): Hono {
   // The customer chooses the id, so a repeated request places no second order.
   app.post("/orders", async (c) => {
     const order = Order.parse(await c.req.json());
-    const { duplicate } = await checkout.add(order, { ...LIMIT, id: order.id });
+    const { duplicate } = await checkout.add(order, {
+      ...LIMIT,
+      id: order.id,
+      dedupeMs: REPEAT_MS,
+    });
     return c.json({ id: order.id, duplicate }, 202);
   });
 

@@ -1,3 +1,5 @@
+// Tests the workflow alone with `testJob`, and the whole shop against a broker from `startFelix`.
+
 import { startFelix, testJob } from "@felix/client/testing";
 import { assertEquals } from "@std/assert";
 import { apiOf } from "./api.ts";

@@ -91,7 +91,7 @@ Deno.test("a step returns what a call of the client has returned, also in a repl
   assertEquals(warnings, []);
 });
 
-Deno.test("a step's date becomes text, and a value that becomes `{}` causes a warning", async () => {
+Deno.test("a step's date becomes text, and a value that becomes `{}` warns", async () => {
   await using broker = await DevBroker.start({ durable: true, catalog });
   const { client, warnings } = await watched(broker);
   await using _ = client;

@@ -56,7 +56,7 @@ async function problemsOf(name: string, call: () => Promise<unknown>): Promise<s
 }
 
 for (const isWarm of [false, true]) {
-  Deno.test(`in an outage, ${isWarm ? "a repeated" : "a first"} call says what failed`, async () => {
+  Deno.test(`in an outage, ${isWarm ? "a repeated" : "a first"} call says why`, async () => {
     await using broker = await DevBroker.start({ durable: true });
     await using client = await connectTo(broker, { requestTimeoutMs: REQUEST_MS });
     if (isWarm) {

@@ -137,8 +137,10 @@ function checkEntryPoint(
   entries: ReadonlySet<string>,
 ): string | null {
   const name = specifier.slice("@felix/".length).split("/")[0]!;
-  if (!entries.has(specifier)) return `${specifier} is not an entry point of ${name}`;
   const pkg = packageOf(from);
+  // It starts a broker, so the root's import map provides it, for programs only.
+  if (specifier === "@felix/client/testing" && pkg === null) return null;
+  if (!entries.has(specifier)) return `${specifier} is not an entry point of ${name}`;
   if (pkg === null || pkg === name) return null;
   if (PACKAGE_RULES[pkg]!.workspace.includes(name)) return null;
   return `${pkg} must not depend on ${name}`;

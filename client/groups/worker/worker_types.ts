@@ -98,7 +98,8 @@ export interface GroupWorker extends AsyncDisposable {
   readonly done: Promise<void>;
   /**
    * Stops polling, waits for running handlers and releases unfinished records. The process may then
-   * exit: the broker has ended the worker's polls, unless it was silent for a second. Never rejects.
+   * exit: the broker has ended the worker's polls, unless it was silent for a second. It never
+   * rejects.
    */
   stop(): Promise<void>;
   /** Counters so far. */
