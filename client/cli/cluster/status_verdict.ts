@@ -4,6 +4,7 @@
 
 import type { Finding } from "../../admin/findings.ts";
 import type { ShardCopies } from "../../admin/placement.ts";
+import { machineOf } from "./directories.ts";
 
 export interface MachineState {
   readonly host: string;
@@ -73,18 +74,32 @@ export function verdictOf(state: ClusterState, felix: string): Verdict {
 }
 
 /**
- * Counts shards by health. Missing replicas count only if the cluster has enough machines to hold
+ * The machines that should run a broker, but have none. Only `felix server`, whose brokers are
+ * named `node-ID`, runs one beside every member; other control planes may have their own machines.
+ */
+function withoutBroker(machines: readonly MachineState[]): MachineState[] {
+  const isServer = ({ member, broker }: MachineState): boolean =>
+    member !== null && broker !== null && /^node-\d+$/.test(machineOf(broker.id));
+  if (!machines.some(isServer)) return [];
+  const hosts = new Set(machines.filter(({ broker }) => broker !== null).map(({ host }) => host));
+  return machines.filter(({ host }) => !hosts.has(host));
+}
+
+/**
+ * Counts shards by health. Missing replicas count only if the cluster has enough brokers to hold
  * them.
  */
 export function countsOf(
   { machines, shards }: ClusterState,
 ): { total: number; unavailable: number; lacking: number } {
   const count = (test: (shard: ShardCopies) => boolean) => shards?.filter(test).length ?? 0;
+  const registered = machines.filter(({ broker }) => broker !== null);
+  const brokerCount = registered.length + withoutBroker(machines).length;
   return {
     total: shards?.length ?? 0,
     unavailable: count(({ leader, unavailable }) => leader === null || unavailable === true),
     lacking: count(({ currentReplicas, desiredReplicas, halted = [], restoring, outOfSync }) =>
-      currentReplicas < Math.min(desiredReplicas, machines.length) || halted.length > 0 ||
+      currentReplicas < Math.min(desiredReplicas, brokerCount) || halted.length > 0 ||
       restoring !== undefined || outOfSync !== undefined
     ),
   };
@@ -122,7 +137,13 @@ function* ownFindings(state: ClusterState): Generator<Finding> {
       command: `felix credential rotate ${name} --grace-seconds 3600`,
     };
   }
-  for (const { host, member, reason, broker } of machines) {
+  if (shards !== null && machines.every(({ broker }) => broker === null)) {
+    const advice = "start a broker; if one is running, wait a moment, then read its log";
+    yield warning("broker_down", "no broker has registered", advice);
+  }
+  const lackingBroker = withoutBroker(machines);
+  for (const machine of machines) {
+    const { host, member, reason } = machine;
     const wait = `wait a moment, then read the log on ${host}`;
     if (member === "unreachable") {
       const advice = /expired/i.test(`${reason}`)
@@ -135,7 +156,7 @@ function* ownFindings(state: ClusterState): Generator<Finding> {
     } else if (member === "not ready" || member === "joining") {
       const code = member === "joining" ? "member_joining" : "member_not_ready";
       yield { ...warning(code, `${host} is ${member}: ${reason}`, wait), host };
-    } else if (shards !== null && broker === null) {
+    } else if (shards !== null && lackingBroker.includes(machine)) {
       yield { ...warning("broker_down", `the broker on ${host} is not serving`, wait), host };
     }
   }

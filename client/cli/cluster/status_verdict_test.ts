@@ -2,7 +2,8 @@
 
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../admin/findings.ts";
-import { type MachineState, type Verdict, verdictOf } from "./status_verdict.ts";
+import type { ShardCopies } from "../../admin/placement.ts";
+import { countsOf, type MachineState, type Verdict, verdictOf } from "./status_verdict.ts";
 
 function judged(findings: readonly Partial<Finding>[] | null, third = "follower"): Verdict {
   const machines = ["leader", "follower", third].map((member, at): MachineState => (
@@ -56,4 +57,35 @@ Deno.test("status names the recovery, and afterwards says to keep removed machin
 Deno.test("low memory is not called well, but allows a restart", () => {
   const { summary, canStopMachine } = judged([{ code: "key_memory_low", severity: "notice" }]);
   assertEquals([summary.split(".")[0], canStopMachine], ["Memory is running out", true]);
+});
+
+/** A row of the status: a host, the state of its member, and the id of its broker. */
+function row(host: string, member: string | null, id?: string): MachineState {
+  return { host, member, broker: id === undefined ? null : { id, state: "live" } };
+}
+
+const ONE_HOST = [row("a", "leader", "broker-1"), row("a", "follower"), row("a", "follower")];
+const SERVERS = [row("a", "leader", "node-1"), row("b", "follower"), row("c", "follower")];
+
+Deno.test("a member without a broker is a fault only in a cluster of `felix server`", () => {
+  const problemsOf = (...machines: MachineState[]) =>
+    verdictOf({ machines, shards: [], findings: [] }, "felix").problems
+      .map(({ code, problem }) => `${code}: ${problem}`);
+  assertEquals(problemsOf(...ONE_HOST), []);
+  assertEquals(problemsOf(row("a", "leader", "node-1"), row("a", "follower")), []);
+  assertEquals(problemsOf(row("a", "leader"), row("b", "follower"), row("c", null, "node-1")), []);
+  assertEquals(problemsOf(row("a", "leader", "broker-1"), row("b", "follower")), []);
+  assertEquals(problemsOf(...SERVERS), [
+    "broker_down: the broker on b is not serving",
+    "broker_down: the broker on c is not serving",
+  ]);
+  assertEquals(problemsOf(row("a", "leader"), row("b", "follower")), [
+    "broker_down: no broker has registered",
+  ]);
+});
+
+Deno.test("a shard lacks no replica for a machine that runs only a control plane", () => {
+  const shards = [{ leader: "broker-1", currentReplicas: 1, desiredReplicas: 3 } as ShardCopies];
+  assertEquals(countsOf({ machines: ONE_HOST, shards, findings: [] }).lacking, 0);
+  assertEquals(countsOf({ machines: SERVERS, shards, findings: [] }).lacking, 1);
 });
