@@ -20,7 +20,7 @@ export interface BadRange {
   readonly failures: number;
 }
 
-/** A file's contents. The arrays are replaced, never mutated, so disks may share them. */
+/** A file's contents. What an array shows never changes, so disks may share the arrays. */
 export interface Content {
   bytes: Uint8Array;
   /** The fsynced bytes. */
@@ -86,10 +86,38 @@ function apply(bytes: Uint8Array, change: PendingChange): Uint8Array {
     return apply(bytes, { kind: "write", position: change.length, bytes: new Uint8Array(0) });
   }
   const end = change.position + change.bytes.length;
-  const changed = new Uint8Array(Math.max(bytes.length, end));
-  changed.set(bytes);
+  const changed = change.position >= bytes.length
+    ? extended(bytes, end)
+    : copied(bytes, Math.max(bytes.length, end));
   changed.set(change.bytes, change.position);
   return changed;
+}
+
+/** Buffers with spare capacity, and how much of each is visible through some file's contents. */
+const usedBytes = new WeakMap<ArrayBufferLike, number>();
+/** A shorter file is copied, which costs less than tracking its buffer. */
+const MIN_SPARE_BYTES = 4096;
+
+/** A copy of `bytes`, followed by zeroes up to `length`. */
+function copied(bytes: Uint8Array, length: number): Uint8Array {
+  if (length < MIN_SPARE_BYTES) {
+    const copy = new Uint8Array(length);
+    copy.set(bytes);
+    return copy;
+  }
+  const copy = new Uint8Array(new ArrayBuffer(length + (length >> 2)), 0, length);
+  copy.set(bytes);
+  usedBytes.set(copy.buffer, length);
+  return copy;
+}
+
+/** `bytes`, followed by zeroes that no other array sees, so that appends take linear time. */
+function extended(bytes: Uint8Array, length: number): Uint8Array {
+  const { buffer } = bytes;
+  const isLongest = usedBytes.get(buffer) === bytes.length;
+  if (!isLongest || length > buffer.byteLength) return copied(bytes, length);
+  usedBytes.set(buffer, length);
+  return new Uint8Array(buffer, 0, length);
 }
 
 /** The part of the simulated disk that its files use. */
