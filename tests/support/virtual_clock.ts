@@ -13,6 +13,8 @@ const CRYPTO_CALLS = ["digest", "exportKey", "generateKey", "importKey", "sign",
 
 class Timer {
   dueMs = 0;
+  /** Orders timers that are due at the same time. */
+  sequence = 0;
   hasRef = true;
 
   constructor(readonly task: () => void, readonly delayMs: number, readonly repeats: boolean) {}
@@ -20,6 +22,57 @@ class Timer {
   unref(): this {
     this.hasRef = false;
     return this;
+  }
+}
+
+function isBefore(a: Timer, b: Timer): boolean {
+  return a.dueMs === b.dueMs ? a.sequence < b.sequence : a.dueMs < b.dueMs;
+}
+
+/** The pending timers in a binary heap, because a test under load has tens of thousands. */
+class TimerQueue {
+  readonly pending = new Set<Timer>();
+  /** Also holds cancelled timers, until they reach the top. */
+  readonly #heap: Timer[] = [];
+  #sequence = 0;
+
+  add(timer: Timer): void {
+    timer.sequence = this.#sequence++;
+    this.pending.add(timer);
+    let at = this.#heap.length;
+    for (;;) {
+      const parentAt = (at - 1) >> 1;
+      const parent = at === 0 ? undefined : this.#heap[parentAt];
+      if (parent === undefined || isBefore(parent, timer)) break;
+      this.#heap[at] = parent;
+      at = parentAt;
+    }
+    this.#heap[at] = timer;
+  }
+
+  /** The timer that is due first. */
+  first(): Timer | undefined {
+    while (this.#heap[0] !== undefined && !this.pending.has(this.#heap[0])) this.removeFirst();
+    return this.#heap[0];
+  }
+
+  removeFirst(): void {
+    const first = this.#heap[0];
+    const last = this.#heap.pop();
+    if (first === undefined || last === undefined) return;
+    this.pending.delete(first);
+    if (first === last) return;
+    let at = 0;
+    for (;;) {
+      const left = this.#heap[2 * at + 1];
+      if (left === undefined) break;
+      const right = this.#heap[2 * at + 2];
+      const child = right !== undefined && isBefore(right, left) ? right : left;
+      if (isBefore(last, child)) break;
+      this.#heap[at] = child;
+      at = 2 * at + (child === left ? 1 : 2);
+    }
+    this.#heap[at] = last;
   }
 }
 
@@ -36,8 +89,7 @@ export function stall(durationMs: number): void {
 export class VirtualClock implements Disposable {
   /** Undoes the replacements of globals. */
   readonly #restore = new DisposableStack();
-  /** The pending timers, latest first. */
-  readonly #timers: Timer[] = [];
+  readonly #timers = new TimerQueue();
   readonly #crypto = new Set<Promise<unknown>>();
   #nowMs = Math.ceil(performance.now());
   readonly #endMs = this.#nowMs + LIMIT_MS;
@@ -49,8 +101,7 @@ export class VirtualClock implements Disposable {
       (repeats: boolean) => (task: (...args: unknown[]) => void, ms = 0, ...args: unknown[]) =>
         this.#start(new Timer(() => task(...args), ms >= 1 && ms < 2 ** 31 ? ms : 1, repeats));
     const cancel = (timer: Timer): void => {
-      const at = this.#timers.indexOf(timer);
-      if (at >= 0) this.#timers.splice(at, 1);
+      this.#timers.pending.delete(timer);
     };
     const epochMs = Date.now() - this.#nowMs;
     this.#replace(Date, { now: () => Math.floor(epochMs + this.#nowMs) });
@@ -102,13 +153,13 @@ export class VirtualClock implements Disposable {
 
   /** Fails if a timer is pending, as Deno's sanitizer does for real timers. */
   assertNoTimers(): void {
-    const leaked = this.#timers.filter(({ hasRef }) => hasRef);
+    const leaked = [...this.#timers.pending].filter(({ hasRef }) => hasRef);
     assertEquals(leaked.map(({ delayMs }) => `${delayMs} ms`), [], "leaked timers");
   }
 
   [Symbol.dispose](): void {
     installed = null;
-    this.#timers.length = 0;
+    this.#timers.pending.clear();
     this.#restore.dispose();
   }
 
@@ -120,8 +171,7 @@ export class VirtualClock implements Disposable {
 
   #start(timer: Timer): Timer {
     timer.dueMs = this.#nowMs + timer.delayMs;
-    const at = this.#timers.findLastIndex(({ dueMs }) => dueMs > timer.dueMs);
-    this.#timers.splice(at + 1, 0, timer);
+    this.#timers.add(timer);
     if (!this.#isRunning) void this.#run();
     return timer;
   }
@@ -130,9 +180,9 @@ export class VirtualClock implements Disposable {
     this.#isRunning = true;
     for (;;) {
       await this.#quiet();
-      const timer = this.#timers.at(-1);
+      const timer = this.#timers.first();
       if (timer === undefined || timer.dueMs > this.#endMs) break;
-      this.#timers.pop();
+      this.#timers.removeFirst();
       this.#nowMs = Math.max(this.#nowMs, timer.dueMs);
       if (timer.repeats) this.#start(timer);
       timer.task();
@@ -144,7 +194,7 @@ export class VirtualClock implements Disposable {
   async #quiet(): Promise<void> {
     for (let turn = 0; turn < QUIET_TURNS; turn++) {
       await setImmediate();
-      if ((this.#timers.at(-1)?.dueMs ?? Infinity) <= this.#nowMs) return;
+      if ((this.#timers.first()?.dueMs ?? Infinity) <= this.#nowMs) return;
       if (this.#crypto.size === 0) continue;
       await Promise.all(this.#crypto);
       turn = -1;
