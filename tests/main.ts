@@ -5,7 +5,6 @@
 
 import { dirname, join } from "@std/path";
 import process from "node:process";
-import config from "../deno.json" with { type: "json" };
 import { print } from "./support/print.ts";
 import { REPOSITORY_ROOT, repositoryFiles } from "./support/repository.ts";
 import { select } from "./support/selection.ts";
@@ -40,9 +39,7 @@ function joinByFolder(files: readonly string[], folder: string): string[] {
 async function runTier(tier: TestRun["tier"]): Promise<string[]> {
   const having = (permissions: TestRun["permissions"]) =>
     files.filter((file) =>
-      runsOf(file, config.test.include).some((run) =>
-        run.tier === tier && run.permissions === permissions
-      )
+      runsOf(file).some((run) => run.tier === tier && run.permissions === permissions)
     );
   // If TEST_TRANSPORT is set, skip the in-memory conformance run, whose brokers use no real
   // transport.
@@ -50,7 +47,13 @@ async function runTier(tier: TestRun["tier"]): Promise<string[]> {
     !file.startsWith(CONFORMANCE) || !Deno.env.has("TEST_TRANSPORT");
   await using folder = await temporaryFolder();
   const pure = having("none").filter(isMeant);
-  const joined = tier === "quick" && !hasPaths ? joinByFolder(pure, folder.path) : pure;
+  // Each conformance file would load the whole broker, so those share an isolate in every run.
+  const isJoined = (file: string) =>
+    (tier === "quick" && !hasPaths) || file.startsWith(CONFORMANCE);
+  const joined = [
+    ...joinByFolder(pure.filter(isJoined), folder.path),
+    ...pure.filter((file) => !isJoined(file)),
+  ];
   const parts = [
     { name: "without permissions", options: ["--parallel"], files: joined },
     {

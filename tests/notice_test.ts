@@ -5,6 +5,6 @@ import { print } from "./support/print.ts";
 
 if (IN_MEMORY) {
   Deno.test("notice: without Deno permissions, only in-process, in-memory tests run", () => {
-    print("Left out: tests that need sockets, files or processes. See `deno task test --all`.");
+    print("Plain `deno test` runs the conformance suite. For every test: deno task test --all");
   });
 }

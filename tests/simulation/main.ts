@@ -47,8 +47,8 @@ if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
 }
 if (values.crashes) {
   const here = (path: string) => `${import.meta.dirname}/${path}`;
-  // Skip these files: FELIX_EVERY_CRASH does not affect them, and plain `deno test` already runs
-  // them.
+  // Skip these files: FELIX_EVERY_CRASH does not affect them, and `deno task test --all` already
+  // runs them.
   const unaffected = ["storage/damage_test.ts", "storage/failing_disk_test.ts"].map(here);
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: ["test", "--parallel", "--no-check", "--allow-read", "--allow-env", "--allow-sys"]

@@ -28,7 +28,7 @@ function entriesOf({ task, args }: Step, files: readonly RepositoryFile[]): read
   if (task === "test") {
     const selection = select(args, files);
     return selection.files.filter((path) =>
-      runsOf(path, config.test.include).some(({ tier }) => selection.tiers.includes(tier))
+      runsOf(path).some(({ tier }) => selection.tiers.includes(tier))
     );
   }
   const definition = TASKS[task];

@@ -1,5 +1,5 @@
-// Whether this run has permissions. Plain `deno test` has none: it runs the files that `deno.json`
-// lists under `test.include`, and their brokers are in memory.
+// Whether this run has permissions. Plain `deno test` has none, so the brokers of the conformance
+// suite are in memory.
 
 /** True under plain `deno test`: no sockets, files or processes. */
 export const IN_MEMORY: boolean = (["net", "run"] as const)

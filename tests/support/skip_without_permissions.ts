@@ -1,8 +1,7 @@
 // Importing this module skips a test file that needs permissions if the run has none, and reports
-// that. Deno ignores `test.include` once a path is named, and `deno.json` cannot preload a module,
+// that. `deno test FOLDER` runs every file in the folder, and `deno.json` cannot preload a module,
 // so `assert.ts` imports this one for every test. A run with any permission skips nothing.
 
-import config from "../../deno.json" with { type: "json" };
 import { print } from "./print.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { needsPermissions } from "./tiers.ts";
@@ -13,7 +12,7 @@ const hasPermissions = (["read", "write", "net", "env", "run"] as const)
 // A worker has no main module.
 if (!hasPermissions && Deno.mainModule?.startsWith(REPOSITORY_ROOT.href)) {
   const path = Deno.mainModule.slice(REPOSITORY_ROOT.href.length);
-  if (path.endsWith("_test.ts") && needsPermissions(path, config.test.include)) {
+  if (path.endsWith("_test.ts") && needsPermissions(path)) {
     print(`Skipped for lack of permissions. To run it: deno task test ${path}`);
     // This ends only the file's isolate, before its top-level code can ask for a permission.
     Deno.exit(0);

@@ -21,6 +21,29 @@ export const SLOW_FOLDERS: readonly string[] = [
 /** These tests use in-memory brokers without permissions, and real processes with permissions. */
 export const CONFORMANCE = "tests/conformance/";
 
+/** The module that plain `deno test` runs. It imports the conformance files that run in memory. */
+export const CONFORMANCE_SUITE = `${CONFORMANCE}suite.ts`;
+/** The test files under these paths run without permissions, unless they end in `_io_test.ts`. */
+const WITHOUT_PERMISSIONS: readonly string[] = [
+  "broker/",
+  "client/",
+  "console/",
+  "controlplane/",
+  "gateway/",
+  "kafka/",
+  "raft/",
+  "service/",
+  "storage/",
+  "transport/dial_test.ts",
+  "transport/quiche/packet_test.ts",
+  "wire/",
+  CONFORMANCE,
+  "tests/history/",
+  "tests/simulation/storage/",
+  "tests/simulation/raft/journal_test.ts",
+  "tests/notice_test.ts",
+];
+
 /** Whether a test file's name marks it as slow, whatever its folder. */
 export function hasSlowName(path: string): boolean {
   return path.endsWith("_slow_test.ts") || path.endsWith("_slow_io_test.ts");
@@ -35,17 +58,18 @@ export function startsClusters({ path, text }: { path: string; text: string }): 
       !path.startsWith("tests/simulation/");
 }
 
-/** Whether a test file runs only with permissions. `include` is `test.include` of `deno.json`. */
-export function needsPermissions(path: string, include: readonly string[]): boolean {
-  return path.endsWith("_io_test.ts") || !include.some((prefix) => path.startsWith(prefix));
+/** Whether a test file runs only with permissions. */
+export function needsPermissions(path: string): boolean {
+  return path.endsWith("_io_test.ts") ||
+    !WITHOUT_PERMISSIONS.some((prefix) => path.startsWith(prefix));
 }
 
-/** The runs of a test file. `include` is `test.include` of `deno.json`. */
-export function runsOf(path: string, include: readonly string[]): TestRun[] {
+/** The runs of a test file. */
+export function runsOf(path: string): TestRun[] {
   const isUnder = (prefix: string) => path.startsWith(prefix);
   const isSlow = SLOW_FOLDERS.some(isUnder) || hasSlowName(path);
   const tier = isSlow ? "slow" : "quick";
-  const permissions = needsPermissions(path, include) ? "all" : "none";
+  const permissions = needsPermissions(path) ? "all" : "none";
   if (!isUnder(CONFORMANCE)) return [{ tier, permissions }];
   const real: TestRun = { tier: "slow", permissions: "all" };
   return permissions === "all" ? [real] : [{ tier, permissions }, real];

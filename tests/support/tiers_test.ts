@@ -1,13 +1,18 @@
 // The path of a test file decides its tier and its permissions.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals, assertExists } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { succeed } from "../deploy/program.ts";
 import { isForTests, repositoryFiles } from "./repository.ts";
-import { CONFORMANCE, runsOf, startsClusters } from "./tiers.ts";
+import {
+  CONFORMANCE,
+  CONFORMANCE_SUITE,
+  needsPermissions,
+  runsOf,
+  startsClusters,
+} from "./tiers.ts";
 
 Deno.test("a test file's path sets its tier and permissions; conformance tests run in both", () => {
-  const include = ["wire/", "tests/conformance/", "tests/simulation/storage/"];
   const expected = {
     "wire/a_test.ts": ["quick none"],
     "wire/a_io_test.ts": ["quick all"],
@@ -21,7 +26,7 @@ Deno.test("a test file's path sets its tier and permissions; conformance tests r
     "tests/conformance/a_io_test.ts": ["slow all"],
   };
   for (const [path, runs] of Object.entries(expected)) {
-    const actual = runsOf(path, include).map(({ tier, permissions }) => `${tier} ${permissions}`);
+    const actual = runsOf(path).map(({ tier, permissions }) => `${tier} ${permissions}`);
     assertEquals(actual, runs, path);
   }
 });
@@ -48,12 +53,27 @@ Deno.test("only the conformance suite skips single tests for lack of permissions
   assertEquals(skipping.map(({ path }) => path), []);
 });
 
-Deno.test("plain `deno test` leaves out the `_io` files of every folder that it runs", () => {
-  // Each folder needs its own exclusion, because Deno does not apply a single `!**/*_io_test.ts`
-  // inside the members of a workspace.
-  const { include } = config.test;
-  const folders = include.filter((entry) => entry.endsWith("/"));
-  assertEquals(folders.filter((folder) => !include.includes(`!${folder}**/*_io_test.ts`)), []);
+Deno.test("the suite imports each conformance file that runs in memory, and no more", async () => {
+  const files = await repositoryFiles();
+  const expected = files.map(({ path }) => path)
+    .filter((path) => path.startsWith(CONFORMANCE) && path.endsWith("_test.ts"))
+    .filter((path) => !needsPermissions(path))
+    .map((path) => `import "./${path.slice(CONFORMANCE.length)}";`);
+  const suite = files.find(({ path }) => path === CONFORMANCE_SUITE);
+  assertExists(suite);
+  assertEquals<string[]>(suite.text.match(/^import .*/gm) ?? [], expected.sort());
+});
+
+Deno.test("plain `deno test` loads only the suite, and a named folder runs its tests", async () => {
+  const modulesOf = async (...args: string[]): Promise<string[]> => {
+    const output = await succeed(Deno.execPath(), ["test", "--no-check", ...args]);
+    return output.match(/(?<=running \d+ tests? from \.\/)[\w/.]+/g) ?? [];
+  };
+  // Deno runs every test of a workspace member that `test.include` does not mention.
+  const members = config.workspace.map((member) => `!${member.slice(2)}/`);
+  assertEquals(config.test.include, [CONFORMANCE_SUITE, "tests/notice_test.ts", ...members]);
+  assertEquals(await modulesOf("--filter", "vector"), [CONFORMANCE_SUITE]);
+  assert((await modulesOf("wire/", "--filter", "shard")).includes("wire/routing_test.ts"));
 });
 
 Deno.test("a file that needs permissions is skipped only in a run that has none", async () => {
