@@ -355,7 +355,7 @@ Deno.test("the README's commands and the tour work in an empty folder", async (c
   await using folder = await temporaryFolder();
   await using elsewhere = await temporaryFolder();
   const runtimes = await installRuntimes(elsewhere.path);
-  await whileServing('npx -y "git+$URL" dev\n', folder.path, async () => {
+  await whileServing('npx -y --allow-git=root "git+$URL" dev\n', folder.path, async () => {
     const install = (await readme("npm install")).replace("$URL", `file://${ROOT}`);
     await run("bash", ["-c", install], folder.path);
     await tour(folder.path);

@@ -1,8 +1,9 @@
 // `deno task test-readme`: types the README's commands in order, in a fresh clone of the last
 // commit and then in an empty folder, and runs the first example of each guide in Deno and Node 20.
-// Rule: programs run unchanged, and commands only get the arguments in `APPENDED`.
+// It installs with Node 20's npm and with npm 12. Rule: programs run unchanged, and commands only
+// get the arguments in `APPENDED`.
 
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertExists, assertMatch, assertStringIncludes } from "@std/assert";
 import { dirname } from "@std/path";
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -20,7 +21,7 @@ const APPENDED: Readonly<Record<string, string>> = {
   "deno task dev": FREE_PORTS,
   "npx felix dev": FREE_PORTS,
   "deno task test": "wire/routing_test.ts",
-  "deno test tests/conformance": "--no-check --filter vector",
+  "deno test": "--no-check --filter vector",
 };
 /** The commands that keep running, with the file that each writes when it is ready. */
 const SERVERS: Readonly<Record<string, string>> = {
@@ -32,6 +33,9 @@ const SERVERS: Readonly<Record<string, string>> = {
 const BROKER_PORTS = "FELIX_QUIC_BIND=127.0.0.1:0 FELIX_BROKER_METRICS_BIND=127.0.0.1:0";
 /** Guides whose first script is part of a web page, or needs a cluster's credentials. */
 const ELSEWHERE = ["browser.md", "cluster.md", "http.md"];
+const NODE_20 = ["node@20", "npm@10.8.2"];
+/** npm 12 does not run on Node 20. */
+const NPM_12 = ["node@24", "npm@12.2.3"];
 const LIBRARIES = "keyv@5.6.0 cache-manager@7.2.9 bullmq@6.9.0";
 
 /** The terminals of a user in one folder. */
@@ -81,10 +85,26 @@ class Terminals implements AsyncDisposable {
   }
 }
 
-/** The folder with the executable of an npm package such as `node@20`. */
-async function runtime(specifier: string): Promise<string> {
-  const script = `npm install --silent --prefix . ${specifier}`;
-  return `${await installedPeer(specifier.replace("@", "-"), script)}/node_modules/.bin`;
+/** The folder with the executables of npm packages such as `node@20`. */
+async function runtime(...specifiers: string[]): Promise<string> {
+  const script = `npm install --silent --prefix . ${specifiers.join(" ")}`;
+  const name = specifiers.join("-").replaceAll("@", "-");
+  return `${await installedPeer(name, script)}/node_modules/.bin`;
+}
+
+/** Saves the programs of a part of the README in `user`'s folder, and types its commands. */
+async function follow(part: string, user: Terminals, context: Deno.TestContext): Promise<void> {
+  for (const [, text = "", language, code = ""] of part.matchAll(/([^]*?)```(\w*)\n([^]*?)```/g)) {
+    if (/^Stop /m.test(text)) await user.stop();
+    if (language === "js") {
+      const name = /as\s`(\w+\.mjs)`/.exec(text)?.[1];
+      assertExists(name, `no file name for ${code}`);
+      await Deno.writeTextFile(`${user.folder}/${name}`, code);
+    }
+    for (const line of language === "sh" ? code.replace(/ +#.*/g, "").trim().split("\n") : []) {
+      assert(await context.step(line, () => user.type(line)), `${line} failed`);
+    }
+  }
 }
 
 /** Each guide's first example, by the name of a file to save it in. */
@@ -100,24 +120,32 @@ async function firstExamples(): Promise<Map<string, string>> {
 
 Deno.test("the README and the guides work as typed", async (context) => {
   await using base = await temporaryFolder();
-  const commands = `${await runtime("node@20")}:${dirname(Deno.execPath())}`;
+  const commands = `${await runtime(...NODE_20)}:${dirname(Deno.execPath())}`;
   await using clone = new Terminals(`${base.path}/felix`, commands);
   await using app = new Terminals(`${base.path}/app`, commands);
   await run("git", ["clone", "--quiet", ROOT, clone.folder], ".");
-  await Deno.mkdir(app.folder);
 
-  let user = clone;
   const page = await Deno.readTextFile(`${ROOT}README.md`);
-  for (const [, text, language, code] of page.matchAll(/([^]*?)```(\w*)\n([^]*?)```/g)) {
-    if (/^Stop /m.test(text!)) await clone.stop();
-    if (text!.includes("## Install with npm")) user = app;
-    for (const { folder } of language === "js" ? [clone, app] : []) {
-      await Deno.writeTextFile(`${folder}/${/as\s`(\w+\.mjs)`/.exec(text!)![1]}`, code!);
-    }
-    for (const line of language === "sh" ? code!.replace(/ +#.*/g, "").trim().split("\n") : []) {
-      assert(await context.step(line, () => user.type(line)), `${line} failed`);
-    }
-  }
+  const [inClone = "", withNpm = ""] = page.split("## Install with npm");
+  await follow(inClone, clone, context);
+  await clone.stop();
+
+  const install = async (user: Terminals, major: number): Promise<void> => {
+    const hasPassed = await context.step(`with npm ${major}`, async (context) => {
+      await Deno.mkdir(user.folder);
+      await Deno.copyFile(`${clone.folder}/tour.mjs`, `${user.folder}/tour.mjs`);
+      assertEquals(parseInt(await user.shell.type("npm --version")), major);
+      await follow(withNpm, user, context);
+    });
+    assert(hasPassed, `the installation with npm ${major} failed`);
+  };
+  await install(app, 10);
+  await using current = new Terminals(`${base.path}/current`, await runtime(...NPM_12));
+  await install(current, 12);
+  await current.stop();
+  await context.step("the project itself allows the dependency, as `npm ci` needs", async () => {
+    assertEquals(await current.shell.type("npm config get allow-git"), "root\n");
+  });
 
   // The libraries go above the project, where npm does not build Felix again.
   await run("npm", ["install", "--prefix", ".", ...LIBRARIES.split(" ")], base.path);
