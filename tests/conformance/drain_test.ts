@@ -40,7 +40,8 @@ function publishUntilTheEnd(stream: RawStream): { load: Load; done: Promise<unkn
   const sending = (async () => {
     while (!ended) {
       if (load.sent - answered() >= 64) {
-        await sleep(1);
+        // Refusals last for seconds, and each one checks the same thing.
+        await sleep(load.refused.length > 1000 ? 20 : 1);
         continue;
       }
       const requestId = load.sent + 1;
