@@ -4,3 +4,4 @@
  */
 
 export { type Done, promised, WriteLoop } from "./log/write_loop.ts";
+export { KEY_MEMORY_FULL } from "./projections/key_memory.ts";

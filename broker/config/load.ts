@@ -9,6 +9,7 @@ import {
   valuesOf,
 } from "@felix/service";
 import type { ResolvedSettings, UnknownVariable } from "@felix/service";
+import { defaultBudget } from "../memory/budgets.ts";
 import { parseArguments } from "./arguments.ts";
 import type { Mode } from "./arguments.ts";
 import { checkCombinations, combinationWarnings } from "./combinations.ts";
@@ -108,6 +109,19 @@ function ignoredByEngine(resolved: ResolvedSettings): string[] {
   return [pubConnRecvWindow.name, pubStreamRecvWindow.name].filter((name) => resolved.isSet(name));
 }
 
+/** The memory budgets that have their default size, as they do in a printed configuration. */
+function sharedBudgets(resolved: ResolvedSettings): NonNullable<BrokerSettings["sharedBudgets"]> {
+  const budgets = [
+    ["jobs", GROUP_SETTINGS.jobMemoryBytes],
+    ["keys", DELIVERY_SETTINGS.keyMemoryBytes],
+    ["caches", DELIVERY_SETTINGS.cacheMemoryBytes],
+    ["streams", DELIVERY_SETTINGS.streamMemoryBytes],
+  ] as const;
+  return budgets.filter(([budget, { name }]) =>
+    resolved.number(name) === defaultBudget(budget, resolved)
+  ).map(([budget]) => budget);
+}
+
 /** Builds the typed settings object. `ofTests` reads a test-only environment variable. */
 function toBrokerSettings(
   resolved: ResolvedSettings,
@@ -130,6 +144,7 @@ function toBrokerSettings(
     ...valuesOf(QUOTA_SETTINGS, resolved),
     ...valuesOf(DELIVERY_SETTINGS, resolved),
     ...valuesOf(LIFECYCLE_SETTINGS, resolved),
+    sharedBudgets: sharedBudgets(resolved),
     kafka: valuesOf(KAFKA_SETTINGS, resolved),
     internalTransport: transport,
     internal: {

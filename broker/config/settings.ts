@@ -40,7 +40,7 @@ export interface BrokerSettings
     Values<typeof PUBLISH_SETTINGS>,
     Values<typeof LIMIT_SETTINGS>,
     Values<typeof QUOTA_SETTINGS>,
-    Omit<Values<typeof DELIVERY_SETTINGS>, "streamMemoryBytes" | "keyMemoryBytes">,
+    Omit<Values<typeof DELIVERY_SETTINGS>, "memoryBytes" | "streamMemoryBytes" | "keyMemoryBytes">,
     Values<typeof LIFECYCLE_SETTINGS> {
   /** Whether clients can connect over QUIC; absent: `on`. */
   readonly quicListener?: "auto" | "on" | "off";
@@ -48,6 +48,10 @@ export interface BrokerSettings
   readonly fsyncMode: "none" | "periodic" | "on_commit";
   /** Whether the small appends of many shards share one fsync in mode `on_commit`. */
   readonly sharesFsync?: boolean;
+  /** The memory of the broker with all its workers; absent: unlimited. */
+  readonly memoryBytes?: number;
+  /** The budgets that share `memoryBytes`, and so may get less than their size; absent: none. */
+  readonly sharedBudgets?: readonly ("jobs" | "keys" | "caches" | "streams")[];
   /** Memory for the recent records of all durable streams; absent: unlimited. */
   readonly streamMemoryBytes?: number;
   /** Memory for the keys of durable caches and counters; absent: unlimited. */

@@ -55,7 +55,7 @@ export const LISTENER_SETTINGS = {
     summary:
       "Number of workers. Each uses up to one core, listens on its own port (counting up from " +
       "that of `FELIX_QUIC_BIND`) and serves a share of the shards. Limits and budgets apply " +
-      "per worker; cache memory and the compaction rate are divided among the workers.",
+      "per worker; the memory and the compaction rate are divided among the workers.",
   }),
   quicAlpnBind: setting("FELIX_QUIC_ALPN_BIND", ADDRESS, null, {
     key: "quic_alpn_bind",

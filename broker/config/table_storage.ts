@@ -13,7 +13,7 @@ import {
   setting,
 } from "@felix/service";
 import type { Kind } from "@felix/service";
-import { defaultBudget } from "./heap_share.ts";
+import { defaultBudget } from "../memory/budgets.ts";
 
 /** A number of seconds, capped at a round value below the maximum timer delay. */
 const TIMER_SECONDS: Kind<number> = {
@@ -139,9 +139,9 @@ export const GROUP_SETTINGS = {
       summary: "Maximum claimed, unacknowledged records per group and shard.",
     }),
   },
-  jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "half the heap limit, at most 512 MiB", {
+  jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "up to 3/5 of the heap limit", {
     key: "groups.job_memory_bytes",
-    derive: () => defaultBudget("jobs"),
+    derive: (settings) => defaultBudget("jobs", settings),
     summary: "Memory for delayed, retrying and dead jobs, job ids, schedules and steps.",
   }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {

@@ -13,7 +13,7 @@ import {
   MILLISECONDS_OR_ZERO,
   setting,
 } from "@felix/service";
-import { defaultBudget, defaultKeyBudget } from "./heap_share.ts";
+import { defaultBudget, machineMemoryBytes } from "../memory/budgets.ts";
 
 /** The publish path (spec/operations.md §3.3). */
 export const PUBLISH_SETTINGS = {
@@ -197,13 +197,18 @@ export const DELIVERY_SETTINGS = {
     key: "stream_ring_bytes",
     summary: "Maximum bytes of records that a stream shard keeps in memory.",
   }),
+  memoryBytes: setting("FELIX_MEMORY_BYTES", BYTES, "the container's limit, else the machine's", {
+    derive: () => Math.min(machineMemoryBytes(), Number.MAX_SAFE_INTEGER),
+    summary: "The broker's memory, which its workers divide. The heap limit and the default " +
+      "budgets derive from it, and the budgets that are not set share it.",
+  }),
   streamMemoryBytes: setting(
     "FELIX_STREAM_MEMORY_BYTES",
     BYTES,
     "an eighth of the heap limit, at most 128 MiB",
     {
       key: "stream_memory_bytes",
-      derive: () => defaultBudget("streams"),
+      derive: (settings) => defaultBudget("streams", settings),
       summary: "Memory for the recent records of all durable streams; older ones come from disk.",
     },
   ),
@@ -212,15 +217,15 @@ export const DELIVERY_SETTINGS = {
     BYTES,
     "a quarter of the heap limit, at most 256 MiB",
     {
-      derive: () => defaultBudget("caches"),
+      derive: (settings) => defaultBudget("caches", settings),
       key: "cache_memory_bytes",
       summary: "Memory for all caches together. Above it, in-memory caches evict the least " +
         "recently used entries; durable caches only drop values from memory and read them from " +
         "the log.",
     },
   ),
-  keyMemoryBytes: setting("FELIX_KEY_MEMORY_BYTES", BYTES, "3/4 of the machine's memory", {
-    derive: defaultKeyBudget,
+  keyMemoryBytes: setting("FELIX_KEY_MEMORY_BYTES", BYTES, "what jobs and caches leave", {
+    derive: (settings) => defaultBudget("keys", settings),
     key: "key_memory_bytes",
     summary: "Memory for the keys of durable caches and counters, in each worker. Near it, the " +
       "largest shards refuse new keys.",

@@ -8,6 +8,7 @@ import type { AdminAccess } from "./admin_server.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { fsyncModeOf, NAMESPACE, TENANT } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
+import { heapVariables } from "../memory/heap_size.ts";
 import { codeDirectory, programArguments } from "../process/program.ts";
 
 /** How the broker is started. */
@@ -66,7 +67,7 @@ export function planChild(
   const clientCa = settings["FELIX_TLS_CLIENT_CA"];
   const directories = [state.directory, ...config, ...code, ...(clientCa ? [clientCa] : [])];
   return {
-    env: settings,
+    env: { ...settings, ...heapVariables(settings) },
     args: brokerArguments(directories, [state.directory], quiche ? ["--allow-ffi"] : []),
   };
 }

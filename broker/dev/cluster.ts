@@ -12,6 +12,7 @@ import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 import { createCatalog } from "./cluster_catalog.ts";
 import { certifyBrokers } from "./cluster_certificates.ts";
 import { removeIfThere, replaceFile } from "../process/files.ts";
+import { heapVariables } from "../memory/heap_size.ts";
 import { programArguments } from "../process/program.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { felixCommand, nextLinkLine } from "./greeting.ts";
@@ -190,6 +191,7 @@ export async function planBrokers(
       ...kafkaPort !== undefined &&
         kafkaSettings(portOf(kafkaPort, at), anonymous, Deno.env.toObject()),
       ...internal?.get(id),
+      ...heapVariables(Deno.env.toObject()),
     };
     return { id, args: brokerArguments(readable, [state]), env, file };
   });

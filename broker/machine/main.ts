@@ -1,13 +1,20 @@
 // `felix server DIR`: one machine of a cluster. Exit codes are those of the broker and the control
 // plane: 0 clean, 1 a runtime failure, 2 settings refused.
 
-import { ConfigError, EXIT, lineWriter, readArguments, readFileOrNull } from "@felix/service";
+import {
+  BYTES,
+  ConfigError,
+  EXIT,
+  lineWriter,
+  readArguments,
+  readFileOrNull,
+} from "@felix/service";
 import { requireFileLocks } from "@felix/service/internal";
 import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { join, resolve } from "@std/path";
-import { machineMemoryBytes } from "../config/heap_share.ts";
+import { machineMemoryBytes } from "../memory/budgets.ts";
 import { DEFAULT_CONFIG_PATH } from "../config/load.ts";
 import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
 import type { Machine } from "./plan.ts";
@@ -60,12 +67,29 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
   const hasConfigFile = Boolean(Deno.env.get("FELIX_BROKER_CONFIG")) ||
     existsSync(DEFAULT_CONFIG_PATH);
   const { workers: written = 1 } = cluster.machines.find(({ id }) => id === cluster.id)!;
+  const memoryBytes = memoryOfMachine();
   const workers = countWorkers(flags.workers ?? written, () => ({
     cores: navigator.hardwareConcurrency,
-    memoryBytes: machineMemoryBytes(),
+    memoryBytes,
   }));
   const places = { directory, dataDirectory, address, bind };
-  return { cluster, ...places, workers, mayFound, hasConfigFile };
+  return {
+    cluster,
+    ...places,
+    workers,
+    mayFound,
+    hasConfigFile,
+    ...memoryBytes < Infinity && { memoryBytes },
+  };
+}
+
+/** `FELIX_MEMORY_BYTES`, else what can be measured. @throws {ConfigError} `bad_value` */
+function memoryOfMachine(): number {
+  const text = Deno.env.get("FELIX_MEMORY_BYTES")?.trim();
+  if (!text) return machineMemoryBytes();
+  const parsed = BYTES.parse(text, false);
+  if ("value" in parsed) return parsed.value!;
+  throw new ConfigError("bad_value", `FELIX_MEMORY_BYTES: ${parsed.problem}`);
 }
 
 function checkWorkers(machine: Machine): void {

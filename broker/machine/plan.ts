@@ -5,7 +5,8 @@
 import { ConfigError, formatAddress, MAX_WORKERS, workerDirectory, workerId } from "@felix/service";
 import { join } from "@std/path";
 import { z } from "zod";
-import { defaultBudget } from "../config/heap_share.ts";
+import { memoryOfWorker } from "../memory/budgets.ts";
+import { heapVariables } from "../memory/heap_size.ts";
 
 /**
  * The step between consecutive workers' ports. The gap leaves room for the machine's other ports,
@@ -69,6 +70,8 @@ export interface Machine {
   readonly bind: string;
   /** How many brokers the machine runs, not counting those that are being retired. */
   readonly workers: number;
+  /** The memory of the brokers and the control plane together; absent: unknown. */
+  readonly memoryBytes?: number;
   /** Whether the machine's directory still has `FOUNDING_FILE`, so it may create the cluster. */
   readonly mayFound: boolean;
   /** Whether the broker reads a configuration file, whose settings a variable would override. */
@@ -163,25 +166,16 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
   };
 }
 
-/** One worker's part of the machine's default memory and compaction limits. */
-function budgetsOfOne(workers: number): Variables {
-  const partOf = (total: number): string => `${Math.floor(total / workers)}`;
-  return {
-    FELIX_CACHE_MEMORY_BYTES: partOf(defaultBudget("caches")),
-    FELIX_STREAM_MEMORY_BYTES: partOf(defaultBudget("streams")),
-    FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: partOf(2 ** 26),
-  };
-}
-
 /** A worker's environment, derived from `env`, that of `felix server`. */
 export function brokerVariables(machine: Machine, env: Readonly<Variables>, worker = 1): Variables {
-  const { cluster, directory, address, bind, workers } = machine;
+  const { cluster, directory, address, bind, workers, memoryBytes } = machine;
   const { id, ports, machines, peerTransport, fsyncMode } = cluster;
   const controlPlanes = controlPlanesOf(cluster).join(",");
   const admitsConsole = !machine.hasConfigFile && env["FELIX_TCP_LISTENER"] !== "off";
   const { zone } = machines.find((machine) => machine.id === id)!;
   const variables: Variables = {
-    ...workers > 1 && !machine.hasConfigFile && budgetsOfOne(workers),
+    ...workers > 1 && !machine.hasConfigFile &&
+      { FELIX_STORAGE_COMPACTION_BYTES_PER_SEC: `${Math.floor(2 ** 26 / workers)}` },
     ...peerTransport !== undefined && { FELIX_INTERNAL_TRANSPORT: peerTransport },
     ...fsyncMode && !machine.hasConfigFile && { FELIX_DURABLE_FSYNC_MODE: fsyncMode },
     ...zone !== undefined && { FELIX_NODE_ZONE: zone },
@@ -189,6 +183,8 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
     FELIX_BROKER_METRICS_BIND: at(bind, ports.brokerMetrics),
     FELIX_CLIENT_ADVERTISE_ADDR: at(ownHost(cluster), ports.client),
     ...env,
+    ...memoryBytes !== undefined &&
+      { FELIX_MEMORY_BYTES: `${memoryOfWorker(memoryBytes, workers)}` },
     FELIX_NODE_ID: workerId(machineName(cluster), worker),
     FELIX_NODE_ADVERTISE_ADDR: at(address, ports.peer),
     FELIX_NODE_CREDENTIALS_FILE: join(directory, "broker.credentials.json"),
@@ -208,5 +204,5 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>, work
     variables[name] = variables[name]!
       .replace(/(?<=:)[1-9]\d*$/, (port) => `${own(Number(port), worker)}`);
   }
-  return variables;
+  return { ...variables, ...heapVariables(variables) };
 }

@@ -49,9 +49,16 @@ Deno.test("the first worker uses the machine's id, ports and data; others get th
   ]);
 });
 
-Deno.test("workers split the default cache memory, but each gets a configured size in full", () => {
+Deno.test("workers split what the control plane leaves, and get half of that as their heap", () => {
+  const machine = { ...MACHINE, memoryBytes: (160 + 4 * 512) * 2 ** 20 };
+  const variables = brokerVariables(machine, { FELIX_MEMORY_BYTES: `${machine.memoryBytes}` });
+  assertEquals(variables["FELIX_MEMORY_BYTES"], `${2 ** 29}`);
+  assertEquals(variables["DENO_V8_FLAGS"], "--max-old-space-size=256");
+  assertEquals(brokerVariables(MACHINE, {})["FELIX_MEMORY_BYTES"], undefined);
+});
+
+Deno.test("each worker gets a configured budget in full", () => {
   const name = "FELIX_CACHE_MEMORY_BYTES";
-  assertEquals(brokerVariables(MACHINE, {})[name], `${2 ** 26}`);
   assertEquals(brokerVariables(MACHINE, { [name]: "1000" })[name], "1000");
   assertEquals(brokerVariables({ ...MACHINE, workers: 1 }, {})[name], undefined);
 });

@@ -22,7 +22,7 @@ import type { ClusterMetrics } from "./cluster_families.ts";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
-import { heapLimitBytes } from "../config/heap_share.ts";
+import { heapLimitBytes } from "../memory/budgets.ts";
 import { jobFamilies } from "./job_families.ts";
 import { compactFamily, kafkaFamilies } from "./kafka_families.ts";
 import { queueFamilies } from "./queue_families.ts";
@@ -53,6 +53,8 @@ export interface ProcessReadings {
   readonly kafkaTopics?: (() => readonly Stream[]) | undefined;
   /** Memory use, evictions and expirations of all caches. */
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
+  /** The memory for the values of durable caches. */
+  readonly values?: { readonly bytes: number };
   /** The memory for the keys of durable caches and counters. */
   readonly keys?: { readonly usedBytes: number; readonly budgetBytes: number };
 }
@@ -331,10 +333,15 @@ function connectionFamilies({ connections, http, wire, auth }: BrokerMetrics): F
   ];
 }
 
-function cacheFamilies({ cache }: BrokerMetrics, { caches, keys }: ProcessReadings): Family[] {
+function cacheFamilies({ cache }: BrokerMetrics, readings: ProcessReadings): Family[] {
+  const { caches, values, keys } = readings;
   const requests = "felix_cache_requests_total";
   const size = caches === undefined ? [] : [
-    gauge("felix_cache_bytes", "Memory of all caches in bytes", () => caches.bytes),
+    gauge(
+      "felix_cache_bytes",
+      "Memory of all caches in bytes",
+      () => caches.bytes + (values?.bytes ?? 0),
+    ),
     counter("felix_cache_evicted_total", "Entries evicted to free memory", () => caches.evicted),
     counter("felix_cache_expired_total", "Entries that expired", () => caches.expired),
   ];

@@ -11,7 +11,8 @@ import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
-import { heapLimitBytes } from "../config/heap_share.ts";
+import { heapLimitBytes, isHeapCapped, poolBytes } from "../memory/budgets.ts";
+import { MemoryPool } from "../memory/memory_pool.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { createBrokerMetrics } from "../metrics/counters.ts";
@@ -45,6 +46,9 @@ export interface Parts {
   /** Shard ownership; `null` if this broker serves every shard. */
   readonly view: ClusterView | null;
   readonly keys: KeyMemory;
+  /** The memory for the values of durable caches. */
+  readonly values: ValueMemory;
+  readonly pool: MemoryPool;
   readonly metrics: BrokerMetrics;
   readonly log: Logger;
   readonly clock: BrokerClock;
@@ -61,7 +65,8 @@ export function makeParts(
   const metrics = createBrokerMetrics({ tenantMetricsMax: settings.tenantMetricsMax });
   const cacheMemoryBytes = Math.floor(settings.cacheMemoryBytes / settings.workers);
   const heap = { budgetBytes: heapLimitBytes(), usedBytes: 0 };
-  // Not divided among the workers, since one may hold the only large shard.
+  const values = new ValueMemory(cacheMemoryBytes);
+  // This setting is for each worker.
   const keys = { budgetBytes: settings.keyMemoryBytes ?? Infinity, usedBytes: 0, heap };
   const catalog = new ListedCatalog({
     store,
@@ -78,18 +83,34 @@ export function makeParts(
     },
     cacheMemoryBytes,
     jobMemoryBytes: Math.floor(settings.jobMemoryBytes / settings.workers),
-    cacheEnvironment: { ...cacheEnvironment(settings, cacheMemoryBytes, log, clock), keys },
+    cacheEnvironment: { ...cacheEnvironment(settings, values, log, clock), keys },
     mayConvertJournals: () => view?.features?.has("group_journal") ?? true,
     mayRecordJobs: () =>
       ["deno_jobs", "deno_job_records"].every((name) => view?.features?.has(name) ?? true),
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log, clock),
   });
-  return { settings, catalog, store, view, keys, metrics, log, clock };
+  const { memoryBytes = Number.MAX_SAFE_INTEGER, sharedBudgets = [] } = settings;
+  const pool = new MemoryPool({
+    poolBytes: poolBytes(memoryBytes, settings.workers),
+    isHeapCapped: isHeapCapped(memoryBytes),
+    jobs: {
+      budget: catalog.groups?.jobs ?? { budgetBytes: 0, usedBytes: 0 },
+      isFixed: !sharedBudgets.includes("jobs"),
+    },
+    keys: { budget: keys, isFixed: !sharedBudgets.includes("keys") },
+    counters: heap,
+    caches: [
+      { budget: catalog.caches.memory, isFixed: !sharedBudgets.includes("caches") },
+      { budget: values, isFixed: !sharedBudgets.includes("caches") },
+      { budget: catalog.streams.memory, isFixed: !sharedBudgets.includes("streams") },
+    ],
+  });
+  return { settings, catalog, store, view, keys, values, pool, metrics, log, clock };
 }
 
 function cacheEnvironment(
   settings: BrokerSettings,
-  memoryBytes: number,
+  values: ValueMemory,
   log: Logger,
   clock: BrokerClock,
 ): CacheEnvironment {
@@ -99,7 +120,7 @@ function cacheEnvironment(
     interruptibleSleep,
   );
   return {
-    values: new ValueMemory(memoryBytes),
+    values,
     pace: throttle,
     nowMs: clock.nowMs,
     isClockTrusted: clock.isTrusted,
@@ -112,7 +133,7 @@ function cacheEnvironment(
 
 /** Builds the metrics page for `parts`. */
 export function metricsOf(
-  { catalog, store, keys, metrics, settings: { kafka } }: Parts,
+  { catalog, store, keys, values, metrics, settings: { kafka } }: Parts,
   cluster: ClusterMetrics | null,
   certificates: CertificateWatch | null = null,
 ): MetricsPage {
@@ -124,6 +145,7 @@ export function metricsOf(
     recentBytes: catalog.streams.memory.usedBytes,
     caches: catalog.caches.memory,
     keys,
+    values,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,
     groups: catalog.groups,
     compactStreams: () => compactStreams(catalog),
@@ -164,7 +186,7 @@ export interface Serving {
 
 /** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
 export async function listen(
-  { settings, catalog, store, view, metrics, log, clock }: Parts,
+  { settings, catalog, store, view, pool, metrics, log, clock }: Parts,
   { clientTransport, tcpTransport, fetch, listenToSockets }: BrokerHost,
   { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
@@ -220,6 +242,7 @@ export async function listen(
       log,
       metrics,
       clock,
+      balanceMemory: () => pool.balance(),
       health: () => readHealth(store, certificates),
       httpApi: {
         version: VERSION,

@@ -136,10 +136,6 @@ export function forbidden(
 /** The `reason` of every quota refusal, including those for a principal's quota. */
 export const QUOTA_REASON = "tenant_quota";
 
-/** The end of the refusal of a new key, by which a forwarding broker recognizes it. */
-export const KEY_MEMORY_MESSAGE = "too many cache keys and counters; delete some, or raise " +
-  "FELIX_KEY_MEMORY_BYTES (counters must also fit in the heap)";
-
 /**
  * The refusal for an exceeded quota. Only rate limits know the exact wait; the default is one
  * second, the interval at which usage is measured.

@@ -54,6 +54,8 @@ export interface BrokerOptions extends ListenerOptions {
   readonly startKafka?: ((host: KafkaHost) => Promise<RunningKafka>) | undefined;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
+  /** Divides the broker's memory among its budgets anew; called every second. */
+  readonly balanceMemory?: () => void;
   /** The wall clock, and whether it is trusted to expire entries. Default: the system clock. */
   readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };
 }
@@ -173,6 +175,7 @@ class BrokerServer implements RunningBroker {
     this.#sweep = setInterval(() => {
       // Drop these soon: after a burst has ended, no garbage collection may come to free them.
       catalog.streams.memory.dropIdle();
+      options.balanceMemory?.();
       if (++sweeps % TIDY_SWEEPS === 0) {
         for (const [, groups] of catalog.groups?.open() ?? []) groups.tidy();
       }

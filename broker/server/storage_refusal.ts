@@ -4,7 +4,7 @@
 import { StorageError } from "@felix/storage";
 import { CommitUnknownError, DISK_FULL_MESSAGE, GroupRefused, NotReadyError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
-import { KEY_MEMORY_MESSAGE, type Refusal } from "./refusal.ts";
+import type { Refusal } from "./refusal.ts";
 
 /** Logs why `operation` failed, and returns the refusal for the client. */
 export function storageRefusal(
@@ -25,7 +25,8 @@ export function storageRefusal(
     return { code, message: `${operation} not served: internal error` };
   }
   if (code === "key_memory") {
-    const message = `${operation} not served: ${KEY_MEMORY_MESSAGE}`;
+    // This message names only the cache and a setting.
+    const message = `${operation} not served: ${(error as StorageError).message}`;
     return { code: "limit_exceeded", message, retry: "fatal", reason: code };
   }
   if (code === "full") {

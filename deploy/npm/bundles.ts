@@ -11,6 +11,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   controlplane: "controlplane/main.ts",
   dev: "broker/dev/dev.ts",
   felix: "felix.ts",
+  heap_size: "broker/memory/heap_size.ts",
   server: "broker/machine/main.ts",
   worker: "broker/process/workers/worker.ts",
 };
@@ -18,6 +19,22 @@ const SOURCES: Readonly<Record<string, string>> = {
 const COMMANDS = ["broker", "controlplane", "dev", "felix", "server"];
 /** Matches a path into the build machine's npm cache, as it appears in a bundle. */
 const PACKAGE_PATH = /(?:\.\.\/)*[^"'\s]*?\/npm\/[^/"'\s]+\/((?:@[^/]+\/)?[^/]+\/\d[^/]*)\//g;
+
+/** What `memoryVariables` of `launcher.ts` does, for the shell. */
+const SHELL_MEMORY = [
+  "limit=/sys/fs/cgroup/memory/memory.limit_in_bytes",
+  'if [ -z "$FELIX_MEMORY_BYTES" ] && [ -r $limit ]; then',
+  "  read -r bytes < $limit",
+  "  read -r _ total_kib _ < /proc/meminfo",
+  '  if [ $((bytes / 1024)) -lt "$total_kib" ]; then export FELIX_MEMORY_BYTES="$bytes"; fi',
+  "fi",
+  'if [ "$1" = broker ]; then',
+  "  export DENO_USE_CGROUPS=1",
+  '  if [ -n "$FELIX_MEMORY_BYTES" ]; then',
+  '    export DENO_V8_FLAGS="$(deno run --no-config -E "$here/heap_size.js")"',
+  "  fi",
+  "fi",
+];
 
 /** The part of `deno.json` that defines how programs are started. */
 interface Configuration {
@@ -74,7 +91,7 @@ function commandLines({ unstable, tasks }: Configuration): Record<string, readon
 }
 
 /** A `felix` launcher script that needs no Node. It uses `exec`, so signals reach Deno. */
-function shellCommand(programs: Readonly<Record<string, readonly string[]>>): string {
+export function shellCommand(programs: Readonly<Record<string, readonly string[]>>): string {
   const start = (name: string): string => {
     const words = programs[name]!;
     return `exec deno ${words.slice(0, -1).join(" ")} "$here/${words.at(-1)}" "$@"`;
@@ -83,6 +100,7 @@ function shellCommand(programs: Readonly<Record<string, readonly string[]>>): st
   return [
     "#!/bin/sh",
     'here=$(dirname "$(readlink -f "$0")")',
+    ...SHELL_MEMORY,
     'case "$1" in',
     ...servers.map((name) => `${name}) shift; ${start(name)} ;;`),
     `*) ${start("felix")} ;;`,

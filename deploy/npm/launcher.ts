@@ -3,9 +3,10 @@
 // forwards signals and exits with its status. Node runs this file on its own, so it imports nothing
 // from Felix.
 
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { totalmem } from "node:os";
 import { delimiter, dirname, join, sep } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
@@ -21,6 +22,8 @@ interface Programs {
 const HERE = dirname(fileURLToPath(import.meta.url));
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const SERVERS = ["server", "broker", "controlplane", "dev"];
+/** Where a container has its limit under cgroup v1. Deno does not look there. */
+const V1_LIMIT = "/sys/fs/cgroup/memory/memory.limit_in_bytes";
 
 /** Finds the Deno that npm installed beside this package, else the one on the PATH. */
 function findDeno(): string {
@@ -47,6 +50,28 @@ function commandLine(): string {
   return isOnPath ? "felix" : byPath;
 }
 
+/** The container's memory limit under cgroup v1, if it is below the machine's memory. */
+function v1LimitBytes(): string | undefined {
+  try {
+    const text = readFileSync(V1_LIMIT, "utf8").trim();
+    return Number(text) < totalmem() ? text : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The variables that tell the command `name` its memory, and size a broker's heap by it. */
+function memoryVariables(name: string, deno: string): NodeJS.ProcessEnv {
+  const bytes = process.env["FELIX_MEMORY_BYTES"] || v1LimitBytes();
+  const memory = bytes === undefined ? {} : { FELIX_MEMORY_BYTES: bytes };
+  // The other servers size the heaps of the brokers that they start.
+  if (name !== "broker") return memory;
+  if (bytes === undefined) return { DENO_USE_CGROUPS: "1" };
+  const ask = ["run", "--no-config", "-E", join(HERE, "heap_size.js")];
+  const { stdout } = spawnSync(deno, ask, { env: { ...process.env, ...memory }, encoding: "utf8" });
+  return { ...memory, ...stdout && { DENO_V8_FLAGS: stdout } };
+}
+
 function start(args: readonly string[]): ChildProcess {
   const [name = "", ...rest] = args;
   const { deno, programs } = JSON.parse(
@@ -54,14 +79,19 @@ function start(args: readonly string[]): ChildProcess {
   ) as Programs;
   const isProgram = Object.hasOwn(programs, name);
   const before = programs[isProgram ? name : "felix"]!;
-  const env = { ...process.env, NPM_FELIX_COMMAND: commandLine() } as NodeJS.ProcessEnv;
+  const executable = findDeno();
+  const env: NodeJS.ProcessEnv = {
+    ...process.env,
+    ...memoryVariables(name, executable),
+    NPM_FELIX_COMMAND: commandLine(),
+  };
   // npm sets INIT_CWD to the directory that a project script was run from; it does not apply here.
   delete env["INIT_CWD"];
   // Give a server a stdin pipe, and make it stop when the pipe closes. It then releases its ports
   // even if this launcher is killed. Other commands may need stdin, so they watch their parent.
   const hasPipe = SERVERS.includes(name) && env["FELIX_STOP_WITH_STDIN"] === undefined;
   if (hasPipe) env["FELIX_STOP_WITH_STDIN"] = "true";
-  const child = spawn(findDeno(), [
+  const child = spawn(executable, [
     ...before.slice(0, -1),
     join(HERE, before.at(-1)!),
     ...isProgram ? rest : args,

@@ -11,7 +11,7 @@ import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 import { ExpiryQueue } from "./cache/expiry_queue.ts";
 import type { Compactable, CompactionEnvironment } from "./compactor.ts";
-import { KeyAccount, type KeyMemory, keyMemoryFull } from "./key_memory.ts";
+import { KeyAccount, type KeyMemory } from "./key_memory.ts";
 import type { Write } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
 
@@ -170,7 +170,7 @@ export class CounterLog implements Compactable {
       if (!continues) return restated(key, state);
       return { record: { op: "delta", key, amount: delta }, state };
     });
-    if (isRefused) throw keyMemoryFull(this.#log.label);
+    if (isRefused) throw this.#account.refusal(this.#log.label);
     return after;
   }
 

@@ -8,12 +8,17 @@ const SHARE = 0.9;
 /** What a log may take even if the others leave nothing, so that small caches keep working. */
 const RESERVE = { share: 1 / 4096, minBytes: 64 * 1024 } as const;
 
+/** The part of a refusal's message by which a forwarding broker recognizes it. */
+export const KEY_MEMORY_FULL = "too many cache keys and counters";
+
 /** The memory for keys that all cache and counter logs of a broker share. */
 export interface KeyMemory {
   /** The limit, near which the largest logs refuse new keys with `StorageError` `key_memory`. */
   readonly budgetBytes: number;
   /** Bytes charged by the open logs. */
   usedBytes: number;
+  /** What a refusal tells the operator to do; default: to raise `FELIX_KEY_MEMORY_BYTES`. */
+  readonly advice?: string;
   /** A further budget, for the keys that are in the heap. */
   readonly heap?: KeyMemory;
 }
@@ -39,6 +44,20 @@ export class KeyAccount {
       this.#bytes >= Math.max(RESERVE.minBytes, RESERVE.share * budgetBytes);
   }
 
+  /** Whether the budget has room for `count` temporary copies of the log's keys. */
+  hasRoomForCopies(count: number): boolean {
+    if (this.#memory === undefined) return true;
+    return this.#memory.usedBytes + count * this.#bytes <= this.#memory.budgetBytes;
+  }
+
+  /** The error for a new key that the log named `label` refuses. */
+  refusal(label: string): StorageError {
+    if (this.#heap?.isFull) return this.#heap.refusal(label);
+    const advice = this.#memory?.advice ?? "raise FELIX_KEY_MEMORY_BYTES";
+    const message = `${label}: ${KEY_MEMORY_FULL}; delete some, or ${advice}`;
+    return new StorageError("key_memory", message);
+  }
+
   /** Replaces the log's charge. */
   set(bytes: number): void {
     if (this.#memory !== undefined) this.#memory.usedBytes += bytes - this.#bytes;
@@ -52,9 +71,4 @@ export class KeyAccount {
     this.#heap?.close();
     this.#memory = undefined;
   }
-}
-
-/** The error for a new key that the log named `label` refuses. */
-export function keyMemoryFull(label: string): StorageError {
-  return new StorageError("key_memory", `${label}: the memory for keys is full`);
 }

@@ -297,7 +297,7 @@ Deno.test("delayed jobs, schedules, claims and results survive a broker kill", a
 });
 
 Deno.test("delayed jobs over the memory limit are refused; metrics show pending jobs", async () => {
-  const env = { FELIX_JOB_MEMORY_BYTES: "65536" };
+  const env = { FELIX_JOB_MEMORY_BYTES: "28000" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await connectTo(broker);
   const queue = client.queue("events");

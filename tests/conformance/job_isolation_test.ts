@@ -10,7 +10,7 @@ const LATER = { delayMs: 3_600_000 };
 const WAIT = { timeoutMs: 60_000 };
 
 Deno.test("a refused add neither fails nor reorders the other adds of its request", async () => {
-  const env = { FELIX_JOB_MEMORY_BYTES: "65536" };
+  const env = { FELIX_JOB_MEMORY_BYTES: "28000" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await connectTo(broker);
   const queue = client.queue("events");

@@ -23,11 +23,17 @@ export class CacheMemory {
   readonly held: HeldValues = new HeldValues();
 
   /** `budgetBytes` (0 or more) limits the memory of all in-memory caches together. */
-  constructor(readonly budgetBytes: number) {}
+  constructor(public budgetBytes: number) {}
 
   /** Bytes of all entries. */
   get bytes(): number {
     return this.held.costBytes;
+  }
+
+  /** Changes the budget, and evicts the entries that no longer fit it. */
+  resize(budgetBytes: number): void {
+    this.budgetBytes = budgetBytes;
+    this.makeRoom(0);
   }
 
   /** Evicts the entries used least recently until `bytes` more fit; for `CacheStore`. */

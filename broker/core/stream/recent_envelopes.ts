@@ -18,7 +18,18 @@ export class RecentMemory {
   /** The durable shards that hold batches, in the order in which they began to. */
   readonly caches: Set<RecentEnvelopes> = new Set();
 
-  constructor(readonly budgetBytes: number = Infinity) {}
+  constructor(public budgetBytes: number = Infinity) {}
+
+  /** The bytes that count against the budget. */
+  get bytes(): number {
+    return this.usedBytes.durable;
+  }
+
+  /** Changes the budget, and empties caches until the others fit it. */
+  resize(budgetBytes: number): void {
+    this.budgetBytes = budgetBytes;
+    this.makeRoom();
+  }
 
   /** Empties the caches that have had no append since the previous call. */
   dropIdle(): void {

@@ -5,7 +5,8 @@
 import { backoffMs } from "../../replication/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./types.ts";
 import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
-import { KEY_MEMORY_MESSAGE, overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
+import { KEY_MEMORY_FULL } from "@felix/storage/internal";
+import { overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
 /** The most attempts for one request, counting retries to the same broker. */
@@ -77,7 +78,7 @@ function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
       const refusal: Refusal = {
         code: codeIn(message, MISTAKES) ?? "invalid_request",
         message,
-        ...message.endsWith(KEY_MEMORY_MESSAGE) && { reason: "key_memory" },
+        ...message.includes(KEY_MEMORY_FULL) && { reason: "key_memory" },
       };
       return { kind: "refuse", outcome: "refused", refusal };
     }

@@ -19,14 +19,14 @@ Deno.test("each expired entry is reported once, even after other entries are rem
 });
 
 Deno.test("values held through `CacheEntries` or `ValueMemory` share one memory budget", () => {
-  const values = new ValueMemory(200);
+  const values = new ValueMemory(60);
   const entries = new CacheEntries(values);
   const [indexed, loose] = [new CacheEntry("a", 0, 0, 0, 20), new CacheEntry("b", 1, 1, 0, 20)];
   const value = Uint8Array.of(1);
   entries.set(indexed);
   entries.hold(indexed, value);
   values.hold(loose, value);
-  assertEquals([entries.use(indexed), loose.value, values.bytes], [null, value, 163]);
+  assertEquals([entries.use(indexed), loose.value, values.bytes], [null, value, 49]);
   entries.hold(indexed, value);
-  assertEquals([entries.use(indexed), loose.value, values.bytes], [value, null, 163]);
+  assertEquals([entries.use(indexed), loose.value, values.bytes], [value, null, 49]);
 });

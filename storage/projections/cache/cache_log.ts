@@ -97,7 +97,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#expiry = new ExpiryQueue<CacheEntry>((entry) => this.isCurrent(entry));
     this.#watchers = new CacheWatchers(this);
     this.snapshots = replayed === undefined && this.#table !== null
-      ? new IndexSnapshots(log, this.#table, environment.snapshotFloorRecords)
+      ? new IndexSnapshots(log, this.#table, this.#account, environment.snapshotFloorRecords)
       : null;
     this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
       replay: (record) => this.#take(record, replayed),
@@ -139,6 +139,11 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Whether a put of a key that has no entry fails with `StorageError` `key_memory`. */
   get refusesNewKeys(): boolean {
     return this.#account.isFull;
+  }
+
+  /** The error for a new key while `refusesNewKeys` holds. */
+  newKeyRefusal(): StorageError {
+    return this.#account.refusal(this.label);
   }
 
   /** The log's name in errors. */

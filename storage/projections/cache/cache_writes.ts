@@ -6,7 +6,6 @@ import { type Allocate, encodeCacheRecord } from "../../format/cache_record.ts";
 import type { StorageError } from "../../storage_error.ts";
 import { CacheEntry } from "./cache_entry.ts";
 import type { CacheChange } from "./cache_watchers.ts";
-import { keyMemoryFull } from "../key_memory.ts";
 import type { Write } from "../ordered_writes.ts";
 
 /** The condition of a write: the key has no live value, or has this version. */
@@ -57,7 +56,7 @@ export interface CacheIndex {
   /** For each key, the newest write that is in the log but not yet applied to the index. */
   readonly staged: Map<string, CacheWrite>;
   readonly allocate?: Allocate | undefined;
-  readonly label: string;
+  newKeyRefusal(): StorageError;
   readonly refusesNewKeys: boolean;
   entryOf(key: string): CacheEntry | undefined;
   isCurrent(entry: CacheEntry): boolean;
@@ -118,7 +117,7 @@ export class CacheWrite implements Write {
         const wanted = condition === "absent" ? null : condition?.version;
         if (condition !== null && version !== wanted) return this.#leave(version);
         if (this.#index.refusesNewKeys && !this.#holdsAnything()) {
-          this.#failed(keyMemoryFull(this.#index.label));
+          this.#failed(this.#index.newKeyRefusal());
           return null;
         }
         break;

@@ -9,12 +9,15 @@ import {
 import type { SegmentLog } from "../../log/segment_log.ts";
 import type { CacheEntries } from "./cache_entries.ts";
 import type { Snapshots } from "../compactor.ts";
+import type { KeyAccount } from "../key_memory.ts";
 import type { OrderedWrites } from "../ordered_writes.ts";
 
 /** A log with fewer records replays in about a tenth of a second, and gets no snapshot. */
 const FLOOR_RECORDS = 65_536;
 /** A snapshot is replaced when the records after it reach this fraction of the keys. */
 const STALE_FRACTION = 1 / 8;
+/** A save holds a copy of the index, and its encoding. */
+const COPIES = 2;
 const ROWS_PER_STEP = 8192;
 
 export class IndexSnapshots implements Snapshots {
@@ -22,13 +25,20 @@ export class IndexSnapshots implements Snapshots {
   restoredKeys = 0;
   readonly #log: SegmentLog;
   readonly #entries: CacheEntries;
+  readonly #account: KeyAccount;
   readonly #floorRecords: number;
   /** The log offsets covered by the last snapshot that was loaded or whose save began. */
   #latest = { base: -1, next: 0 };
 
-  constructor(log: SegmentLog, entries: CacheEntries, floorRecords = FLOOR_RECORDS) {
+  constructor(
+    log: SegmentLog,
+    entries: CacheEntries,
+    account: KeyAccount,
+    floorRecords = FLOOR_RECORDS,
+  ) {
     this.#log = log;
     this.#entries = entries;
+    this.#account = account;
     this.#floorRecords = floorRecords;
   }
 
@@ -46,6 +56,7 @@ export class IndexSnapshots implements Snapshots {
     const { base } = this.#log;
     const { applied } = writes;
     if (applied - base < this.#floorRecords || !this.#isExact(writes)) return false;
+    if (!this.#account.hasRoomForCopies(COPIES)) return false;
     const maxReplay = Math.max(this.#floorRecords, this.#entries.size * STALE_FRACTION);
     return base !== this.#latest.base || applied - this.#latest.next >= maxReplay;
   }

@@ -209,3 +209,15 @@ Deno.test("keys from an index snapshot are charged to the key memory, and listed
   await cache.put("cc", VALUE, 5, 0);
   assertEquals([[...cache.sortedKeys({ prefix: "" }, 5)], keys.usedBytes], [["aa", "dd"], 3 * 82]);
 });
+
+Deno.test("no snapshot is saved while the key memory has no room for its copies", async () => {
+  await using shard = await Shard.open();
+  await shard.cache.close();
+  const keys = { budgetBytes: 3 * 4 * 82 - 1, usedBytes: 0 };
+  shard.cache = await CacheLog.open(shard.log, { ...shard.environment, keys });
+  await shard.fill(["dd", "cc", "bb", "aa"]);
+  assertEquals(shard.file, null);
+  keys.budgetBytes++;
+  await shard.fill(["aa"]);
+  assertEquals(await shard.restart(), 4);
+});

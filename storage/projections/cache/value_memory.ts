@@ -4,8 +4,8 @@
 import type { CacheEntry } from "./cache_entry.ts";
 import { HeldValues } from "./held_values.ts";
 
-/** Bytes charged for each cached value in addition to its key and contents. */
-const OVERHEAD_BYTES = 160;
+/** Bytes charged for each cached value beyond its contents. Its key is in the key memory. */
+const OVERHEAD_BYTES = 48;
 
 /** The memory for values that all cache logs of a broker share. */
 export class ValueMemory {
@@ -15,16 +15,22 @@ export class ValueMemory {
   readonly #handles = new Map<CacheEntry, number>();
 
   /** `budgetBytes` is the memory limit for cached values; 0 or more. */
-  constructor(readonly budgetBytes: number) {}
+  constructor(public budgetBytes: number) {}
 
   /** Bytes currently charged to the budget. */
   get bytes(): number {
     return this.held.costBytes;
   }
 
+  /** Changes the budget, and evicts the values that no longer fit it. */
+  resize(budgetBytes: number): void {
+    this.budgetBytes = budgetBytes;
+    while (this.bytes > budgetBytes) this.held.evictOldest();
+  }
+
   /** Evicts values until `value` fits; returns its cost in bytes, or `null` if it can never fit. */
-  makeRoom(key: string, value: Uint8Array): number | null {
-    const cost = OVERHEAD_BYTES + 2 * key.length + value.length;
+  makeRoom(_key: string, value: Uint8Array): number | null {
+    const cost = OVERHEAD_BYTES + value.length;
     if (cost > this.budgetBytes) return null;
     while (this.bytes + cost > this.budgetBytes) this.held.evictOldest();
     return cost;

@@ -6,7 +6,7 @@ import { CommitUnknownError, NotReadyError } from "../../committer.ts";
 import type { WriteSource } from "../../publish/publish_job.ts";
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
 import type { GroupShard } from "../shared/group_types.ts";
-import { SHARES } from "../shared/job_memory.ts";
+import { CHARGES, SHARES } from "../shared/job_memory.ts";
 import type { ArchivedId } from "../journal/id_block.ts";
 import type { StampedJob } from "./job_appender.ts";
 import {
@@ -17,7 +17,7 @@ import {
   revisionOf,
   type Timer,
 } from "../journal/job_format.ts";
-import { chargeOf, type JobLedger } from "./job_ledger.ts";
+import type { JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
 import { type EarlyValue, earlyValuesIn, withEarlyValues } from "../journal/job_terms.ts";
 import { CHILD_ID_PREFIX } from "../journal/stored_steps.ts";
@@ -181,7 +181,7 @@ export function addJobs(
       const mayRestart = body.replace && entry?.type === "placed" &&
         (entry.takenUntilMs > 0 || journal.isOpen(entry.offset));
       if (mayRestart && journal.jobs.steps.delays.size > 0) restarts.set(key, entry.offset);
-      if (owner === undefined) newBytes += chargeOf();
+      if (owner === undefined) newBytes += dueMs === null ? CHARGES.entry : CHARGES.timer;
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
       else {
         const timer = { dueMs, request: body.nonce ?? request, dedupeMs, addedMs, body };
@@ -200,7 +200,7 @@ export function addJobs(
     if (areChildren) on.memory.admitToFinish(newBytes, SHARES.children);
     else {
       on.memory.admit(newBytes);
-      if (!entries.has(producerKey)) on.memory.admit(chargeOf(), SHARES.plainJobs);
+      if (!entries.has(producerKey)) on.memory.admit(CHARGES.entry, SHARES.plainJobs);
       if (appends.length > 0 && plainOffsets().length === 0) on.memory.admitPlainJobs();
     }
     if (restarts.size > 0) {

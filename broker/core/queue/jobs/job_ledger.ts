@@ -47,7 +47,8 @@ const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
 /** The bytes that `entry` counts against the job memory budget. Omit `entry` for a delayed job. */
 export function chargeOf(entry?: Entry): number {
-  return CHARGES.entry + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
+  if (entry === undefined) return CHARGES.timer;
+  return entry.type === "schedule" ? CHARGES.schedule + bodyBytes(entry.body) : CHARGES.entry;
 }
 
 /** Tracks the delayed jobs, job ids, producers and schedules of one shard. */

@@ -14,7 +14,9 @@ export interface JobCounters {
 /** The job memory budget, counters and schedule evaluator that all shards of a broker share. */
 export interface JobEnvironment {
   /** The broker's memory budget for jobs; `JobMemory` has what is charged to it. */
-  readonly budgetBytes: number;
+  budgetBytes: number;
+  /** What a refusal tells the operator to do; default: to raise `FELIX_JOB_MEMORY_BYTES`. */
+  advice?: string;
   usedBytes: number;
   /** The part of `usedBytes` in shards that have many failed jobs. */
   failingBytes: number;

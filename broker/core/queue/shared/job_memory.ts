@@ -8,14 +8,17 @@ import { GroupRefused } from "./group_refused.ts";
 
 /** Estimated bytes in the heap and in the journal's index for each item. */
 export const CHARGES = {
-  /** A timer, id, producer or schedule. */
+  timer: 150,
+  /** An id or a producer. */
   entry: 350,
+  /** A schedule, without its job. */
+  schedule: 1200,
   /** A job with steps or progress, including its retry entry. */
   jobWithSteps: 800,
   step: 50,
   deadLetter: 140,
   movedJob: 90,
-  retry: 700,
+  retry: 840,
   historyPart: 300,
   idBlock: 2300,
   lane: 300,
@@ -50,8 +53,7 @@ const SCARCE = 0.7;
 const INDEX = { share: 0.25, until: 0.6 } as const;
 /** Minimum interval between a shard's warnings that the job memory is full. */
 const WARN_MS = 60_000;
-const ADVICE = "raise FELIX_JOB_MEMORY_BYTES";
-const FAILURES = `too many dead and retrying jobs; retry or discard them, or ${ADVICE}`;
+const FAILURES = "too many dead and retrying jobs; retry or discard them, or";
 
 export class JobMemory {
   readonly #label: string;
@@ -125,7 +127,7 @@ export class JobMemory {
 
   /** Reports that a group delivers no new jobs, because too many of its jobs have failed. */
   warnHeldBack(group: string): void {
-    this.#warn(`group ${group} starts no new jobs: ${FAILURES}`);
+    this.#warn(`group ${group} starts no new jobs: ${FAILURES} ${this.#advice}`);
   }
 
   /** Counts `bytes` against the budget. A negative value releases them. */
@@ -158,6 +160,10 @@ export class JobMemory {
     return budgetBytes - usedBytes + this.#bytes + excess;
   }
 
+  get #advice(): string {
+    return this.#environment.jobs.advice ?? "raise FELIX_JOB_MEMORY_BYTES";
+  }
+
   get #failedBytes(): number {
     const { counts: { letters, retries }, jobs: { steps } } = this.#journal;
     return letters * CHARGES.deadLetter + Math.max(0, retries - steps.jobCount) * CHARGES.retry;
@@ -174,10 +180,10 @@ export class JobMemory {
   #refuse(): never {
     this.#environment.jobs.counters.refused++;
     const message = 5 * this.#failedBytes > this.#bytes
-      ? FAILURES
-      : `too many delayed jobs, ids, steps and schedules; ${ADVICE}`;
+      ? `${FAILURES} ${this.#advice}`
+      : `too many delayed jobs, ids, steps and schedules; ${this.#advice}`;
     this.#warn(`new jobs are refused and first steps wait: ${message}`);
-    throw new GroupRefused("limit_exceeded", "fatal", message, "job_memory");
+    throw new GroupRefused("limit_exceeded", "fatal", `${this.#label}: ${message}`, "job_memory");
   }
 
   #warn(what: string): void {
