@@ -16,6 +16,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["event-sources", "http/event_sources.ts"],
   ["distance", "distance/main.ts"],
   ["locks", "locks.ts"],
+  ["memory-limit", "memory_limit.ts"],
   ["new-disk", "new_disk.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
