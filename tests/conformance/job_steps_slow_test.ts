@@ -288,7 +288,7 @@ const TESTS: Record<string, Test> = {
       const step = (name: string, value: unknown = 0) => job.step(name, () => value);
       if (job.data === "twice") await step("a").then(() => step("a"));
       if (job.data === "large") await step("a", "x".repeat(20 * 1024 * 1024));
-      if (job.data === "bigint") await step("a", 1n);
+      if (job.data === "no JSON") await step("a", { toJSON: () => 1n });
       if (job.data === "queue") await job.children("a", {} as never, [1]);
       if (job.data === "delay") await job.sleep("a", NaN);
       await Promise.all(Array.from({ length: 1001 }, (_, at) => step(`${at}`)));
@@ -297,7 +297,7 @@ const TESTS: Record<string, Test> = {
       onError: (error, { data }) => void (codes[`${data}`] = (error as JobError).code),
     });
     const attempts = [];
-    for (const data of ["twice", "large", "queue", "delay", "many", "bigint"]) {
+    for (const data of ["twice", "large", "queue", "delay", "many", "no JSON"]) {
       const job = await queue.add(data, { attempts: 2 });
       await until(job, "dead");
       attempts.push([codes[data], (await job.info())!.attempts]);
