@@ -4,7 +4,7 @@
 import { requireName } from "./internal/bytes.ts";
 import { CacheEngine } from "./cache/cache_engine.ts";
 import { FelixCache } from "./cache/cache_handle.ts";
-import type { LockingCacheHandle } from "./cache/cache_handle.ts";
+import type { FullCacheHandle } from "./cache/cache_handle.ts";
 import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
@@ -279,7 +279,7 @@ export class Client implements CreatingClient {
     );
   }
 
-  cache(name: string, options: HandleOptions = {}): LockingCacheHandle {
+  cache(name: string, options: HandleOptions = {}): FullCacheHandle {
     this.#core.hooks.optionNames.check("cache", options, known.HANDLE);
     const cache = requireName(name, "cache", "cache");
     const scope = this.#cache.scope(this.#namespace(options), cache);

@@ -1,6 +1,6 @@
 // The client's public interfaces; implementations are elsewhere.
 
-import type { LockingCacheHandle } from "./cache/cache_handle.ts";
+import type { FullCacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import type {
   GroupHandle,
@@ -38,7 +38,7 @@ export interface NamespaceView {
   /** Returns a handle for a stream in this namespace. */
   stream(name: string, options?: Omit<HandleOptions, "namespace">): StreamHandle;
   /** Returns a handle for a cache in this namespace. */
-  cache(name: string, options?: Omit<HandleOptions, "namespace">): LockingCacheHandle;
+  cache(name: string, options?: Omit<HandleOptions, "namespace">): FullCacheHandle;
   /** Returns a handle for a cache's counters in this namespace. */
   counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
   /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
@@ -74,7 +74,7 @@ export interface FelixClient extends AsyncDisposable {
   /** Returns a handle for a stream; sends no request. */
   stream(name: string, options?: HandleOptions): StreamHandle;
   /** Returns a handle for a cache; sends no request. */
-  cache(name: string, options?: HandleOptions): LockingCacheHandle;
+  cache(name: string, options?: HandleOptions): FullCacheHandle;
   /** Returns a handle for a cache's counters; sends no request. */
   counters(cache: string, options?: HandleOptions): CounterHandle;
   /** Returns a handle for a consumer group, which reads a stream as a queue; sends no request. */

@@ -29,10 +29,13 @@ export { configFromEnv, connectFromEnv } from "./connect_from_environment.ts";
 export type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
 export type {
+  CacheClearOptions,
   CacheHandle,
   CacheLoadOptions,
   CachePutOptions,
+  CacheTouchOptions,
   CacheWriteOptions,
+  FullCacheHandle,
   LockingCacheHandle,
 } from "./cache/cache_handle.ts";
 export type { HeldLock, LockContext, LockOptions } from "./cache/locks.ts";

@@ -70,6 +70,7 @@ export type { LogCommitter } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";
 export { Throttle } from "./projections/throttle.ts";
 export { UseOrder } from "./projections/cache/use_order.ts";
+export type { CacheLimit } from "./projections/cache/evictor.ts";
 export { ValueMemory } from "./projections/cache/value_memory.ts";
 export { packSequence } from "./producers/record_sequence.ts";
 export type { RecordSequence } from "./producers/record_sequence.ts";

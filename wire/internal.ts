@@ -12,6 +12,7 @@ export {
   isUploadProgress,
 } from "./distance.ts";
 export { decodeRequest } from "./json/json_decode.ts";
+export { isLeaseKey, LOAD_SUFFIX, MUTEX_SUFFIX } from "./lease_keys.ts";
 export {
   MAX_PRIORITY,
   priorityOf,

@@ -3,7 +3,7 @@
 // at a time.
 
 import { CacheLog, CounterLog } from "@felix/storage";
-import type { CacheEnvironment, LogStore, SegmentLog, ShardKey } from "@felix/storage";
+import type { CacheEnvironment, CacheLimit, LogStore, SegmentLog, ShardKey } from "@felix/storage";
 import { ReplicatedCache, ReplicatedCounters } from "../core/mod.ts";
 import type { CacheOnLogs, LedCache, ServedCache, ServedCounters } from "../core/mod.ts";
 
@@ -20,6 +20,7 @@ export class CacheShardLogs implements CacheOnLogs {
   readonly #options: DurableCachesOptions;
   readonly #key: ShardKey;
   #values: CacheLog | null = null;
+  #limit: CacheLimit | null = null;
   #sums: CounterLog | null = null;
   #counters: Promise<ServedCounters> | null = null;
   /** Whether the counter log (`#sums`) has been replayed and accepts writes. */
@@ -94,6 +95,25 @@ export class CacheShardLogs implements CacheOnLogs {
     if (this.#areSumsOpen) this.#sums?.sweep(nowMs, max);
   }
 
+  expire(nowMs: number, max: number): false | Promise<boolean> {
+    const logs = [this.served && this.#values, this.#areSumsOpen ? this.#sums : null];
+    const behind = logs.flatMap((log) =>
+      log?.sweep(nowMs, max) === max ? log.projection.writes : []
+    );
+    if (behind.length === 0) return false;
+    const hasAdvanced = async (writes: (typeof behind)[number]): Promise<boolean> => {
+      const before = writes.applied;
+      await writes.settled();
+      return writes.applied > before;
+    };
+    return Promise.all(behind.map(hasAdvanced)).then((each) => each.includes(true));
+  }
+
+  setLimit(limit: CacheLimit | null): void {
+    this.#limit = limit;
+    this.#values?.setLimit(limit);
+  }
+
   pause(log: "cache" | "counters"): () => void {
     if (this.served !== null) {
       return (log === "cache" ? this.#values : this.#sums)?.projection.pause() ?? (() => {});
@@ -140,7 +160,9 @@ export class CacheShardLogs implements CacheOnLogs {
   #valuesOn(log: SegmentLog): CacheLog {
     if (this.#values?.projection.isOn(log) === true) return this.#values;
     void this.#values?.close();
-    return this.#values = CacheLog.follow(log, this.#options.logs);
+    this.#values = CacheLog.follow(log, this.#options.logs);
+    this.#values.setLimit(this.#limit);
+    return this.#values;
   }
 
   #sumsOn(log: SegmentLog): CounterLog {

@@ -6,6 +6,7 @@ export type {
   Cache,
   CacheDefinition,
   CacheOnLogs,
+  CacheUsage,
   LedCache,
   LedLog,
 } from "./cache/cache_registry.ts";

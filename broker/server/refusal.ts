@@ -106,7 +106,7 @@ export const REFUSAL = {
   valueTooLarge: {
     code: "limit_exceeded",
     message:
-      "cache put not served: the value is too large (over 8 MiB or FELIX_CACHE_MEMORY_BYTES)",
+      "cache put not served: the value is too large (over 8 MiB, maxBytes or FELIX_CACHE_MEMORY_BYTES)",
   },
   staleShardCount: {
     code: "stale_width",

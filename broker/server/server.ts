@@ -10,6 +10,7 @@ import { PublishPipeline } from "../core/mod.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
+import { CacheExpiry } from "./caches/cache_expiry.ts";
 import { ClientConnection, CLOSE_SHUTDOWN } from "./connection.ts";
 import type { SessionMaker } from "./connection.ts";
 import { PublishOnlySession } from "./streams/publish_only_session.ts";
@@ -82,8 +83,6 @@ export interface RunningBroker {
 const SWEEP_MS = 1000;
 /** One of this many sweeps frees the memory that idle shards hold. */
 const TIDY_SWEEPS = 10;
-/** The most cache entries examined per sweep. */
-const SWEEP_ENTRIES = 1000;
 /**
  * How long the server must be idle to count as drained, and how long written bytes then get to
  * reach clients before connections are closed.
@@ -124,6 +123,7 @@ class BrokerServer implements RunningBroker {
   /** Rate-limits the log of refused tokens. */
   readonly #authLog = new LogGate();
   readonly #limitLog = new LogGate();
+  readonly #expiry: CacheExpiry;
   readonly #sweep: ReturnType<typeof setInterval>;
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #kafka: RunningKafka | undefined;
@@ -170,6 +170,7 @@ class BrokerServer implements RunningBroker {
       this.#storageFailed("storage failed to persist a publish", failure, { shard });
     };
     metrics.publish.queueDepth = (): number => this.#pipeline.queuedJobs;
+    this.#expiry = new CacheExpiry(catalog.caches, this.#context.wallMs);
     let sweeps = 0;
     let reportedWaits = 0;
     this.#sweep = setInterval(() => {
@@ -181,10 +182,7 @@ class BrokerServer implements RunningBroker {
       }
       const isClockTrusted = options.clock?.isTrusted() ?? true;
       this.#kafka?.sweep(isClockTrusted);
-      if (isClockTrusted) {
-        catalog.caches.sweep(this.#context.wallMs(), SWEEP_ENTRIES);
-        catalog.caches.sweepLogs(this.#context.wallMs(), SWEEP_ENTRIES);
-      }
+      if (isClockTrusted) this.#expiry.tick();
       this.#context.quotas?.sweep();
       const extendedWaits = this.#context.cluster?.extendedWaits ?? 0;
       for (const client of this.#connections) {
@@ -442,6 +440,7 @@ class BrokerServer implements RunningBroker {
   async close(): Promise<void> {
     this.#draining = this.#isClosed = true;
     clearInterval(this.#sweep);
+    this.#expiry.stop();
     clearTimeout(this.#deadline);
     this.#context.quotas?.close();
     this.#kafka?.close();

@@ -2,6 +2,7 @@
 // log; the client learns whether a retry can help.
 
 import { StorageError } from "@felix/storage";
+import { EntryTooLargeError } from "@felix/storage/internal";
 import { CommitUnknownError, DISK_FULL_MESSAGE, GroupRefused, NotReadyError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { Refusal } from "./refusal.ts";
@@ -18,6 +19,13 @@ export function storageRefusal(
   if (error instanceof NotReadyError) {
     const message = `${operation} not served: ${error.message}`;
     return { code: "shard_unavailable", message, reason: "not_ready" };
+  }
+  if (error instanceof EntryTooLargeError) {
+    return {
+      code: "limit_exceeded",
+      message: `${operation} not served: ${error.message}`,
+      retry: "fatal",
+    };
   }
   context.onStorageFailure(`${operation} failed`, error);
   const code = error instanceof StorageError ? error.code : "internal";

@@ -10,6 +10,7 @@
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
+import { clearPrefix } from "./prefixed_keys.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -72,6 +73,7 @@ export function sessionStore<Store extends object>(
     set: (id: string, data: Session, callback?: Callback) => report(set(id, data), callback),
     touch: (id: string, data: Session, callback?: Callback) => report(touch(id, data), callback),
     destroy: (id: string, callback?: Callback) => report(destroy(id), callback),
+    clear: (callback?: Callback) => report(clearPrefix(cache, prefix, call), callback),
   });
 }
 

@@ -10,6 +10,7 @@
 
 import type { CacheHandle } from "../cache/cache_handle.ts";
 import { storeCalls } from "../cache/fail_fast.ts";
+import { clearPrefix, keyPages } from "./prefixed_keys.ts";
 
 /** The store interface that Keyv 5 and 6 require. */
 export interface KeyvStore {
@@ -23,7 +24,7 @@ export interface KeyvStore {
   set(key: string, value: string, ttlMs?: number): Promise<void>;
   /** Removes a key; returns whether it had a value. */
   delete(key: string): Promise<boolean>;
-  /** Removes the keys of the namespace, page by page. */
+  /** Removes the keys of the namespace. */
   clear(): Promise<void>;
   /** Yields `[key, value]` for each entry. Keyv 6 needs it to clear a namespace. */
   iterator?<Value>(
@@ -44,15 +45,6 @@ export function keyvStore(
   const call = storeCalls(cache, "keyvStore", options.timeoutMs);
   const keyOf = (key: string): string => `${store.namespace ?? ""}::${key}`;
 
-  async function* pages(prefix: string): AsyncGenerator<readonly string[]> {
-    let after: string | undefined;
-    do {
-      const { keys, next } = await call((limit) => cache.keys({ prefix, after, ...limit }));
-      yield keys;
-      after = next;
-    } while (after !== undefined);
-  }
-
   const store: KeyvStore = {
     // Keyv 5 reads `url` from any store that has an iterator.
     opts: { url: "" },
@@ -64,14 +56,12 @@ export function keyvStore(
       await call((limit) => cache.put(keyOf(key), value, { ...expiry, ...limit }));
     },
     delete: async (key) => await call((limit) => cache.delete(keyOf(key), limit)) !== null,
-    async clear() {
-      const remove = (key: string) =>
-        call((limit) => cache.delete(key, { idempotentRetry: true, ...limit }));
-      for await (const keys of pages(keyOf(""))) await Promise.all(keys.map(remove));
-    },
+    clear: () => clearPrefix(cache, keyOf(""), call),
     async *iterator<Value>(namespace = "") {
       // Keyv 6 puts its namespace into the keys, and leaves the store's unset.
-      for await (const page of pages(keyOf(store.namespace === undefined ? namespace : ""))) {
+      for await (
+        const page of keyPages(cache, keyOf(store.namespace === undefined ? namespace : ""), call)
+      ) {
         for (const key of page.map((key) => key.slice(keyOf("").length))) {
           const value = await store.get<Value>(key);
           if (value !== undefined) yield [key, value];

@@ -11,6 +11,7 @@ import type { Call, CallWork } from "../call/call.ts";
 import type { Effect } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
+import type { KeyTurns, Turn, TurnKind } from "./key_turns.ts";
 
 /** The requests whose responses have versions. */
 export type VersionedKind = "entry" | "putIf" | "deleteIf";
@@ -31,18 +32,18 @@ export type CacheAnswer =
   | CacheConditionResultMessage
   | null;
 
-/** Each kind's operation name, and whether it is read-only. */
-const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly reads: boolean }>> =
+/** Each kind's operation name, and with which calls on its key it may be in flight. */
+const KINDS: Readonly<Record<CacheKind, { readonly operation: string; readonly turn: TurnKind }>> =
   {
-    get: { operation: "cache.get", reads: true },
-    put: { operation: "cache.put", reads: false },
-    delete: { operation: "cache.delete", reads: false },
-    entry: { operation: "cache.entry", reads: true },
-    putIf: { operation: "cache.putIf", reads: false },
-    deleteIf: { operation: "cache.deleteIf", reads: false },
-    counterAdd: { operation: "counter.add", reads: false },
-    counterGet: { operation: "counter.get", reads: true },
-    counterDelete: { operation: "counter.delete", reads: false },
+    get: { operation: "cache.get", turn: "read" },
+    put: { operation: "cache.put", turn: "put" },
+    delete: { operation: "cache.delete", turn: "alone" },
+    entry: { operation: "cache.entry", turn: "read" },
+    putIf: { operation: "cache.putIf", turn: "alone" },
+    deleteIf: { operation: "cache.deleteIf", turn: "alone" },
+    counterAdd: { operation: "counter.add", turn: "add" },
+    counterGet: { operation: "counter.get", turn: "read" },
+    counterDelete: { operation: "counter.delete", turn: "alone" },
   };
 
 /** The operation name used in errors and hooks. */
@@ -61,6 +62,13 @@ export interface CacheScope {
   readonly resource: string;
   readonly pieces: CachePieces;
   readonly route: Route;
+  readonly turns: KeyTurns<CacheCall>;
+}
+
+/** A stream, as far as a request that follows another one needs to know it. */
+export interface SendingStream {
+  readonly usable: boolean;
+  send(call: CacheCall, requestId: number, nowMs: number): void;
 }
 
 /** A request that uses the general codec instead of the fast path. */
@@ -83,6 +91,10 @@ export class CacheRequest implements CallWork {
   shard = 0;
   /** Whether the request counts toward the in-flight limit. */
   counted = false;
+  /** The request's place among those on its key; `null` for a lease, which orders its own. */
+  turn: Turn<CacheCall> | null = null;
+  /** The stream of the latest attempt. */
+  stream: SendingStream | null = null;
 
   /**
    * `mayRepeat` allows a retry after an unknown outcome. `other` supplies the message and required
@@ -97,12 +109,16 @@ export class CacheRequest implements CallWork {
     readonly ttlMs: number | null = null,
     readonly other: OtherRequest | null = null,
   ) {
-    this.effect = KINDS[kind].reads ? "read" : mayRepeat ? "repeatable" : "once";
+    this.effect = KINDS[kind].turn === "read" ? "read" : mayRepeat ? "repeatable" : "once";
   }
 
   /** Whether the request needs a stream that has offered versions. */
   get isVersioned(): boolean {
     return this.other?.feature === "cacheConditional";
+  }
+
+  get turnKind(): TurnKind {
+    return KINDS[this.kind].turn;
   }
 
   get isLarge(): boolean {

@@ -3,6 +3,7 @@
 // (spec/client.md §13.1).
 
 import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
+import { isLeaseKey, LOAD_SUFFIX, MUTEX_SUFFIX } from "@felix/wire/internal";
 import { Deque } from "../internal/deque.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { FelixError } from "../errors/felix_error.ts";
@@ -13,16 +14,23 @@ import { endedAtOnce } from "../connection/connection.ts";
 import { asFelixError } from "../connection/retrier.ts";
 import { Call } from "../call/call.ts";
 import { nextAttempt } from "../routing/next_attempt.ts";
+import type { Route } from "../routing/route.ts";
 import type { Routes } from "../routing/routes.ts";
 import type { CallOptions } from "../types.ts";
-import type { CacheAnswer, CacheCall, CacheRequest, CacheScope } from "./cache_call.ts";
+import type {
+  CacheAnswer,
+  CacheCall,
+  CacheRequest,
+  CacheScope,
+  SendingStream,
+} from "./cache_call.ts";
 import { CachePieces } from "./cache_frames.ts";
 import { CacheStream } from "./cache_stream.ts";
 import type { CacheStreamHost } from "./cache_stream.ts";
 import { FailFast } from "./fail_fast.ts";
-import { MUTEX_SUFFIX } from "./lock.ts";
+import { KeyTurns, type TurnHost } from "./key_turns.ts";
 import { Locks } from "./locks.ts";
-import { LOCK_SUFFIX, SharedLoads } from "./shared_loads.ts";
+import { SharedLoads } from "./shared_loads.ts";
 
 /** Number of outstanding requests at which a stream counts as busy. */
 const BUSY_REQUESTS = 64;
@@ -59,7 +67,7 @@ class BrokerLanes {
 }
 
 /** All cache requests of one client. */
-export class CacheEngine implements CacheStreamHost {
+export class CacheEngine implements CacheStreamHost, TurnHost<CacheCall> {
   readonly stallMs: number;
   /** The `getOrSet` calls in flight. */
   readonly loads: SharedLoads = new SharedLoads();
@@ -70,11 +78,14 @@ export class CacheEngine implements CacheStreamHost {
   readonly #routes: Routes;
   readonly #streams = new Map<Broker, BrokerLanes>();
   readonly #waiting: Deque<CacheCall> = new Deque();
-  /** Calls that wait for a route, a stream or their next attempt. */
+  readonly #turns = new WeakMap<Route, KeyTurns<CacheCall>>();
+  /** Calls that wait for their turn, a route, a stream or their next attempt. */
   readonly #parked = new Set<CacheCall>();
   readonly #settled = (call: CacheCall, answer: CacheAnswer | undefined): void =>
     this.#onSettled(call, answer);
   #inflight = 0;
+  /** Calls that have not settled, whether they are in flight or wait. */
+  #unsettled = 0;
   #isClosed = false;
   readonly #idle: (() => void)[] = [];
 
@@ -92,7 +103,9 @@ export class CacheEngine implements CacheStreamHost {
   scope(namespace: string, cache: string): CacheScope {
     const route = this.#routes.route("cache", namespace, cache);
     const pieces = new CachePieces(this.#core.settings.tenant, namespace, cache);
-    return { namespace, cache, resource: `${namespace}/${cache}`, pieces, route };
+    const turns = this.#turns.get(route) ?? new KeyTurns(this);
+    this.#turns.set(route, turns);
+    return { namespace, cache, resource: `${namespace}/${cache}`, pieces, route, turns };
   }
 
   request(request: CacheRequest, options: CallOptions): Promise<CacheAnswer> {
@@ -114,14 +127,20 @@ export class CacheEngine implements CacheStreamHost {
       this.#core.hooks,
     );
     counters.cache.requests++;
-    if (!isVersioned && this.#inflight >= settings.cacheInflight) this.#waiting.push(call);
-    else this.#admit(call);
+    this.#unsettled++;
+    const { key, scope: { turns } } = request;
+    // A lock must be able to give up on a renewal that is stuck, without waiting for it.
+    if (!isLeaseKey(key)) request.turn = turns.enter(key, request.turnKind, call);
+    if (request.turn?.state === "waiting") {
+      turns.advance(request.turn);
+      if (call.state === "waiting") this.#parked.add(call);
+    } else this.start(call);
     return call.promise;
   }
 
   /** Resolves once no request is pending. */
   drained(): Promise<void> {
-    if (this.#inflight + this.#waiting.size === 0) return Promise.resolve();
+    if (this.#unsettled === 0) return Promise.resolve();
     return new Promise((resolve) => this.#idle.push(resolve));
   }
 
@@ -140,6 +159,37 @@ export class CacheEngine implements CacheStreamHost {
     for (const call of this.#waiting.takeAll()) call.fail(error);
     for (const call of [...this.#parked]) call.fail(error);
     for (const stream of this.#open()) stream.channel.abandon(error);
+  }
+
+  // Implements `TurnHost`: sends a request whose turn has come.
+
+  start(call: CacheCall): void {
+    const { counted, isVersioned } = call.work;
+    if (this.#isClosed) return call.fail(clientClosed(call.operation));
+    if (counted) return this.#route(call);
+    if (!isVersioned && this.#isFull) this.#waiting.push(call);
+    else this.#admit(call);
+  }
+
+  follow(call: CacheCall, last: CacheCall): boolean {
+    const { stream, shard, viaOwner } = last.work;
+    if (last.state !== "sent" || !stream!.usable) return false;
+    if (!call.work.counted) {
+      if (this.#isFull) return false;
+      this.#count(call);
+    }
+    call.work.shard = shard;
+    call.work.viaOwner = viaOwner;
+    this.#send(call, stream!);
+    return true;
+  }
+
+  supersede(call: CacheCall): void {
+    call.succeed(null);
+  }
+
+  get #isFull(): boolean {
+    return this.#inflight >= this.#core.settings.cacheInflight;
   }
 
   // Implements `CacheStreamHost`: retries or rejects a failed request.
@@ -182,7 +232,7 @@ export class CacheEngine implements CacheStreamHost {
     // The key of a lock's line extends that of the lock. Most loads are short, so their locks are
     // worth a dial only during a slow transfer.
     const isLease = isVersioned && (key.includes(MUTEX_SUFFIX) ||
-      key.endsWith(LOCK_SUFFIX) && (isBlocked || lanes.lease.open.length > 0));
+      key.endsWith(LOAD_SUFFIX) && (isBlocked || lanes.lease.open.length > 0));
     if (isLease) return lanes.lease;
     return (isBlocked ? lanes.detour : lanes.usual)[isVersioned ? 1 : 0];
   }
@@ -190,14 +240,19 @@ export class CacheEngine implements CacheStreamHost {
   #later(call: CacheCall, delayMs: number | null): void {
     if (call.isDone) return;
     this.#parked.add(call);
-    call.later(delayMs, () => this.#route(call));
+    const { turn, scope } = call.work;
+    call.later(delayMs, () => turn?.kind === "put" ? scope.turns.retry(turn) : this.#route(call));
   }
 
   #admit(call: CacheCall): void {
+    this.#count(call);
+    this.#route(call);
+  }
+
+  #count(call: CacheCall): void {
     this.#inflight++;
     this.#core.counters.cache.inflight = this.#inflight;
     call.work.counted = true;
-    this.#route(call);
   }
 
   #route(call: CacheCall): void {
@@ -224,10 +279,13 @@ export class CacheEngine implements CacheStreamHost {
     void this.#openFor(call, broker);
   }
 
-  #send(call: CacheCall, stream: CacheStream): void {
+  #send(call: CacheCall, stream: SendingStream): void {
     if (this.#parked.size > 0) this.#parked.delete(call);
     const nowMs = call.attempts === 0 ? call.startedMs : this.#core.clock.now();
+    const { turn, scope } = call.work;
+    call.work.stream = stream;
     stream.send(call, this.#core.nextRequestId(), nowMs);
+    if (turn?.lane.waiting?.size) scope.turns.advance(turn);
   }
 
   #pick(broker: Broker, streams: BrokerStreams): CacheStream | undefined {
@@ -284,10 +342,11 @@ export class CacheEngine implements CacheStreamHost {
       this.#core.counters.cache[answer === null ? "misses" : "hits"]++;
     }
     if (this.#parked.size > 0) this.#parked.delete(call);
-    if (!call.work.counted) return this.#settleIdle();
-    this.#inflight--;
-    this.#core.counters.cache.inflight = this.#inflight;
-    while (this.#waiting.size > 0 && this.#inflight < this.#core.settings.cacheInflight) {
+    const { counted, turn, scope } = call.work;
+    this.#unsettled--;
+    if (counted) this.#core.counters.cache.inflight = --this.#inflight;
+    if (turn !== null) scope.turns.leave(turn, answer !== undefined);
+    while (this.#waiting.size > 0 && !this.#isFull) {
       const next = this.#waiting.shift()!;
       if (next.state !== "done") this.#admit(next);
     }
@@ -295,7 +354,7 @@ export class CacheEngine implements CacheStreamHost {
   }
 
   #settleIdle(): void {
-    if (this.#idle.length === 0 || this.#inflight + this.#waiting.size > 0) return;
+    if (this.#idle.length === 0 || this.#unsettled > 0) return;
     for (const resolve of this.#idle.splice(0)) resolve();
   }
 }

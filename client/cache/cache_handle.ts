@@ -1,7 +1,8 @@
 // The public cache API. A miss is `null`, never an error (spec/client.md §9). Arguments are
 // validated here, before a request is created.
 
-import { fromUtf8, requireKey, toBytes } from "../internal/bytes.ts";
+import { MUTEX_SUFFIX } from "@felix/wire/internal";
+import { fromUtf8, requireKey, requireText, toBytes } from "../internal/bytes.ts";
 import { checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import * as known from "../internal/known_options.ts";
@@ -20,7 +21,7 @@ import { type KeyPage, type KeysOptions, listKeys } from "./cache_keys.ts";
 import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
-import { MUTEX_SUFFIX } from "./lock.ts";
+import { clearKeys, touchKey } from "./shard_writes.ts";
 import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
 import { Versioned } from "./versioned.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
@@ -163,6 +164,46 @@ export interface CacheHandle {
   shards(options?: CallOptions): Promise<number>;
 }
 
+/** Options of `touch`. */
+export interface CacheTouchOptions extends CallOptions {
+  /** The new time to live in milliseconds; `null` makes the entry permanent. */
+  readonly ttlMs: number | null;
+}
+
+/** Options of `clear`. Without `timeoutMs` or `signal`, it continues while brokers answer. */
+export interface CacheClearOptions extends CallOptions {
+  /** Only keys that begin with this; by default all. The token must cover the whole prefix. */
+  readonly prefix?: string;
+}
+
+/** A cache as `client.cache` returns it. A program's own `CacheHandle` needs none of this. */
+export interface FullCacheHandle extends LockingCacheHandle {
+  /**
+   * Replaces a key's TTL without sending its value; returns whether the key has one. The entry gets
+   * a new version, and watches see a change.
+   *
+   * @example
+   * ```ts
+   * import type { FelixClient } from "@felix/client";
+   *
+   * function keepAlive(client: FelixClient, id: string): Promise<boolean> {
+   *   return client.cache("sessions").touch(id, { ttlMs: 60_000 });
+   * }
+   * ```
+   * @throws {UnsupportedError} the broker does not support it
+   */
+  touch(key: string, options: CacheTouchOptions): Promise<boolean>;
+  /**
+   * Deletes all entries, or those whose keys have a prefix, and returns their number. Locks and
+   * counters stay. Brokers delete in slices, so other clients can see a part of the entries gone,
+   * and what they write meanwhile may stay. A slice that is repeated after a failover is not
+   * counted twice, and may not be counted at all.
+   * @throws {OutcomeUnknownError} some entries may have been deleted; it is safe to call again
+   * @throws {UnsupportedError} the broker does not support it
+   */
+  clear(options?: CacheClearOptions): Promise<number>;
+}
+
 /** A cache with its locks. A program's own implementation of `CacheHandle` needs none. */
 export interface LockingCacheHandle extends CacheHandle {
   /**
@@ -197,7 +238,7 @@ export interface LockingCacheHandle extends CacheHandle {
 }
 
 /** What the HTTP API and locks use of a cache handle, beyond its public methods. */
-export interface VersionedCache extends LockingCacheHandle {
+export interface VersionedCache extends FullCacheHandle {
   /** Like `putIf`, and also returns the `logId` of the new version. */
   putVersioned(...args: Parameters<CacheHandle["putIf"]>): Promise<EntryVersion | null>;
 }
@@ -217,7 +258,7 @@ export class FelixCache implements VersionedCache {
   readonly namespace: string;
   readonly name: string;
   readonly #core: ClientCore;
-  readonly #context: LeaderContext;
+  readonly #context: LeaderContext & { readonly queries: Queries };
   readonly #engine: CacheEngine;
   readonly #queries: Queries;
   readonly #scope: CacheScope;
@@ -230,7 +271,7 @@ export class FelixCache implements VersionedCache {
     this.namespace = scope.namespace;
     this.name = scope.cache;
     this.#core = core;
-    this.#context = { core, brokers: parts.brokers, routes: parts.routes };
+    this.#context = { core, brokers: parts.brokers, routes: parts.routes, queries };
     this.#engine = engine;
     this.#queries = queries;
     this.#scope = scope;
@@ -312,6 +353,33 @@ export class FelixCache implements VersionedCache {
     this.#core.hooks.optionNames.check("cache.deleteIf", options, known.DELETE_IF);
     this.#check("cache.deleteIf", key, null, options);
     return await this.#versioned.deleteIf(key, version, options);
+  }
+
+  async touch(key: string, options: CacheTouchOptions): Promise<boolean> {
+    const operation = "cache.touch";
+    if (options?.ttlMs === undefined) {
+      throw new InvalidArgumentError({ message: "pass { ttlMs }, or null for no TTL", operation });
+    }
+    this.#core.hooks.optionNames.check(operation, options, known.TOUCH);
+    this.#check(operation, key, null, options);
+    const ttlMs = wholeTtl(options.ttlMs ?? undefined, operation);
+    return await touchKey(this.#context, this.#scope, { key, ttlMs }, options);
+  }
+
+  async clear(options: CacheClearOptions = {}): Promise<number> {
+    const operation = "cache.clear";
+    // A prefix that is misspelled or misplaced must not clear the whole cache.
+    const isKnown = Object(options) === options &&
+      Object.keys(options).every((name) => name in known.CLEAR);
+    if (!isKnown) {
+      throw new InvalidArgumentError({
+        message: "clear takes { prefix, timeoutMs, signal }",
+        operation,
+      });
+    }
+    const prefix = "prefix" in options ? requireText(options.prefix!, "prefix", operation) : "";
+    this.#engine.loads.invalidateAll(this, prefix);
+    return await clearKeys(this.#context, this.#scope, prefix, options);
   }
 
   getOrMiss(key: string, options: CallOptions = {}): ReturnType<Versioned["getOrMiss"]> {

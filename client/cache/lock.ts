@@ -9,8 +9,6 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 import type { CacheEntry, EntryVersion, VersionOptions } from "./versioned.ts";
 
-/** Keeps a lock apart from the key of its name and from that key's `getOrSet` lock. */
-export const MUTEX_SUFFIX = "\u001fmutex";
 /** The part of a lease that its holder relies on; the rest allows for clock skew. */
 const TRUSTED = 0.9;
 /** How often a write whose outcome is unknown is tried. */

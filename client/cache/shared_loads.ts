@@ -2,6 +2,7 @@
 // share a load, and clients compete for a lock entry that its holder renews. Rule: a loaded value
 // is stored only while the lock is held, and only if its key was not written or deleted meanwhile.
 
+import { LOAD_SUFFIX } from "@felix/wire/internal";
 import { CallGuard, watchCall } from "../call/call_guard.ts";
 import { lastFailure } from "../call/timed_out.ts";
 import { ConnectionError, InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
@@ -13,8 +14,6 @@ import { type FailFast, STORE_TIMEOUT_MS } from "./fail_fast.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
 
 const OPERATION = "cache.getOrSet";
-/** The lock key is the key plus a suffix, so a permission on a key prefix covers the lock too. */
-export const LOCK_SUFFIX = "\u001flock";
 /** After this many loads of other clients without a value, a waiter runs its own loader. */
 const MAX_AWAITED_LOADS = 2;
 
@@ -93,6 +92,12 @@ export class SharedLoads {
     if (this.#loads.size > 0) this.#loads.delete(idOf(cache, key));
   }
 
+  /** Does what `invalidate` does for every key that begins with `prefix`. */
+  invalidateAll(cache: LoadCache, prefix: string): void {
+    const start = idOf(cache, prefix);
+    for (const id of this.#loads.keys()) if (id.startsWith(start)) this.#loads.delete(id);
+  }
+
   #start(id: string, request: LoadRequest): Load {
     const load: Load = { abort: new AbortController(), callers: 0, state: "waiting" };
     this.#loads.set(id, load);
@@ -120,7 +125,7 @@ async function getOrLoad(
 ): Promise<Uint8Array> {
   const [{ key, ttlMs, lockMs }, { signal }] = [request, load.abort];
   const cache = failingFast(request);
-  const lock = new Lock(cache, key + LOCK_SUFFIX, lockMs, OPERATION);
+  const lock = new Lock(cache, key + LOAD_SUFFIX, lockMs, OPERATION);
   const holders = new Set<string>();
   // The requests of one poll share a deadline, and so do all that follow the loader.
   let round: CallGuard | undefined;
@@ -142,7 +147,7 @@ async function getOrLoad(
       if (cached !== null) return cached;
       signal.throwIfAborted();
       if (await lock.acquire(null, limit)) break;
-      const holder = await cache.entry(key + LOCK_SUFFIX, limit);
+      const holder = await cache.entry(key + LOAD_SUFFIX, limit);
       if (holder !== null) holders.add(holder.text());
     }
     // Check the cache again: the lock's previous holder may have stored a value just before it

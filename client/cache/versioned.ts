@@ -17,6 +17,11 @@ export interface CacheEntry {
    * brokers up to 0.3.0.
    */
   readonly logId?: string;
+  /**
+   * Milliseconds that the entry had left when it was read; `null` if it never expires. Absent if the
+   * broker does not report it.
+   */
+  readonly remainingMs?: number | null;
   /** The value as UTF-8 text. */
   text(): string;
 }
@@ -43,8 +48,10 @@ export class Versioned {
   /** The value of a key with its version. */
   async entry(key: string, options: CallOptions): Promise<CacheEntry | null> {
     const answer = await this.#get(key, false, options);
-    const { value } = answer;
-    return value === null ? null : { value, ...versionIn(answer), text: () => fromUtf8(value) };
+    const { value, remaining_ms } = answer;
+    if (value === null) return null;
+    const expiry = remaining_ms !== undefined && { remainingMs: Number(remaining_ms) || null };
+    return { value, ...versionIn(answer), ...expiry, text: () => fromUtf8(value) };
   }
 
   /**
@@ -101,7 +108,7 @@ export class Versioned {
     const { tenant: tenant_id, scope: { namespace, cache } } = this;
     return this.#ask("entry", key, options, (request_id) => ({
       ...{ type: "cache_get" as const, tenant_id, namespace, cache, key, request_id, log_id: "" },
-      ...versionsMiss && { version_miss: true },
+      ...versionsMiss ? { version_miss: true } : { tell_expiry: true },
     }));
   }
 

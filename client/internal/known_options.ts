@@ -149,6 +149,8 @@ export const STEP = {
   retryIf: "function",
 } as const;
 export const WORK = { steps: STEP, rate: { max: true, perMs: true }, onError: "function" } as const;
+export const TOUCH = { ...CALL, ttlMs: true } as const;
+export const CLEAR = { ...CALL, prefix: true } as const;
 export const WAIT_FOR = { timeoutMs: true } as const;
 export const RETRY_AFTER = { wholeKey: "boolean" } as const;
 export const DRAIN_JOBS = { ...CALL, delayed: "boolean", retrying: "boolean" } as const;

@@ -180,16 +180,17 @@ export class CounterLog implements Compactable {
     return live(before, nowMs)?.sum ?? null;
   }
 
-  /** Starts to delete up to `max` expired counters. After a failure, a later sweep retries. */
-  sweep(nowMs: number, max: number): void {
-    for (let left = max; left > 0; left--) {
+  /** Starts to delete up to `max` expired counters, and returns how many. A later sweep retries. */
+  sweep(nowMs: number, max: number): number {
+    for (let found = 0; found < max; found++) {
       const counter = this.#expiry.takeExpired(nowMs);
-      if (counter === null) return;
+      if (counter === null) return found;
       const { key } = counter;
       this.#write(key, (state) => live(state, nowMs) === state ? null : deleted(key)).catch(() => {
         if (this.#isCurrent(counter)) this.#expiry.add(counter);
       });
     }
+    return max;
   }
 
   /** Resolves when no compaction is running. */

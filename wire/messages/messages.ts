@@ -53,6 +53,8 @@ import type {
   TrimOkMessage,
 } from "./messages_subscribe.ts";
 import type {
+  CacheClearedMessage,
+  CacheClearMessage,
   CacheConditionResultMessage,
   CacheDeleteIfMessage,
   CacheDeleteMessage,
@@ -63,6 +65,7 @@ import type {
   CacheOkMessage,
   CachePutIfMessage,
   CachePutMessage,
+  CacheTouchMessage,
   CacheValueMessage,
   CacheWatchLaggedMessage,
   CacheWatchMessage,
@@ -267,6 +270,9 @@ export type Message =
   | BrokerStatsInfoMessage
   | CacheKeysMessage
   | CacheKeyPageMessage
+  | CacheTouchMessage
+  | CacheClearMessage
+  | CacheClearedMessage
   | JobAddMessage
   | JobAddStrictMessage
   | JobAddedMessage

@@ -26,6 +26,8 @@ export interface CacheGetMessage extends AboutKey {
   readonly log_id?: string;
   /** This implementation only: asks for a `version` also if the key has no value. */
   readonly version_miss?: boolean;
+  /** This implementation only: asks for the value's `remaining_ms`. */
+  readonly tell_expiry?: boolean;
 }
 
 /** Removes a value and returns it. */
@@ -54,6 +56,8 @@ export interface CacheValueMessage extends AboutKey {
   readonly version?: bigint;
   /** This implementation only: the log that `version` belongs to, if asked for. */
   readonly log_id?: string;
+  /** This implementation only, if asked for: milliseconds until the value expires; 0 for never. */
+  readonly remaining_ms?: bigint;
 }
 
 /** Stores a value if a condition holds. */
@@ -217,4 +221,34 @@ export interface CacheKeyPageMessage extends WithRequestId {
   readonly keys: readonly string[];
   /** Whether further keys match. */
   readonly more: boolean;
+}
+
+/** Replaces a key's TTL; answered by `cache_condition_result`, applied if the key has a value. */
+export interface CacheTouchMessage extends AboutKey, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.cache_touch";
+  /** Time to live in milliseconds; if unset, the value never expires. */
+  readonly ttl_ms?: bigint;
+}
+
+/** Deletes a slice of one shard's entries, in key order; answered by `deno.cache_cleared`. */
+export interface CacheClearMessage extends AboutCache, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.cache_clear";
+  /** Shard index. */
+  readonly shard: number;
+  /** Only keys with this prefix. */
+  readonly prefix: string;
+  /** Only keys after this one. */
+  readonly after?: string;
+}
+
+/** The response to `deno.cache_clear`. */
+export interface CacheClearedMessage extends WithRequestId {
+  /** Message type. */
+  readonly type: "deno.cache_cleared";
+  /** How many entries were deleted. */
+  readonly count: number;
+  /** The `after` of the next slice; absent if no further key matches. */
+  readonly next?: string;
 }

@@ -39,6 +39,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     optional("request_id", U64),
     optional("log_id", TEXT),
     optional("version_miss", BOOL),
+    optional("tell_expiry", BOOL),
   ),
   message(
     "cache_delete",
@@ -59,6 +60,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     optional("request_id", U64),
     optional("version", U64),
     optional("log_id", TEXT),
+    optional("remaining_ms", U64),
   ),
   message(
     "cache_put_if",
@@ -170,6 +172,31 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("prefix", TEXT),
     optional("after", TEXT),
     required("limit", U16),
+  ),
+  message(
+    "deno.cache_touch",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("cache", TEXT),
+    required("key", TEXT),
+    required("request_id", U64),
+    optional("ttl_ms", U64),
+  ),
+  message(
+    "deno.cache_clear",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("cache", TEXT),
+    required("shard", U32),
+    required("request_id", U64),
+    required("prefix", TEXT),
+    optional("after", TEXT),
+  ),
+  message(
+    "deno.cache_cleared",
+    required("request_id", U64),
+    required("count", U32),
+    optional("next", TEXT),
   ),
   message(
     "deno.cache_key_page",

@@ -1,10 +1,10 @@
 // The caches of one broker, by name. A cache's shards are either in the shared cache memory or on
 // their own logs. A cache and a stream with the same name are unrelated.
 
-import type { LogCommitter, SegmentLog } from "@felix/storage";
+import type { CacheLimit, LogCommitter, SegmentLog } from "@felix/storage";
 import { CacheMemory, CacheStore } from "./cache_store.ts";
 import type { QuorumCommitter } from "../committer.ts";
-import type { ServedCache, ServedCounters } from "./replicated_cache.ts";
+import { ReplicatedCache, type ServedCache, type ServedCounters } from "./replicated_cache.ts";
 import { CoreError } from "../core_error.ts";
 import { checkScope, checkShards, scopeKey } from "../scope.ts";
 
@@ -49,6 +49,13 @@ export interface CacheOnLogs {
   counters(): Promise<ServedCounters>;
   /** Removes up to `max` expired counters, if the shard is served and its counter log is open. */
   sweepCounters?(nowMs: number, max: number): void;
+  /**
+   * Removes up to `max` expired entries, and as many counters. If more may be left, it resolves,
+   * once those are committed, to whether another call is worthwhile.
+   */
+  expire?(nowMs: number, max: number): false | Promise<boolean>;
+  /** Sets the size above which the shard's leader evicts entries; `null` for none. */
+  setLimit?(limit: CacheLimit | null): void;
   /** Starts serving the shard without replication. @throws {StorageError} */
   take(): Promise<void>;
   /** Loads the shard and serves it, unless leadership was lost meanwhile. @throws {StorageError} */
@@ -59,6 +66,20 @@ export interface CacheOnLogs {
   pause(log: "cache" | "counters"): () => void;
   /** Stops the shard's watches and compactions. With `isLeft`, also closes its logs. */
   leave(isLeft: boolean): Promise<void>;
+}
+
+/** How large a cache or one of its shards is, and how well it serves its readers. */
+export interface CacheUsage {
+  /** The number of entries, including expired ones that are not removed yet. */
+  readonly entries: number;
+  /** The size that `maxBytes` limits. */
+  readonly bytes: number;
+  /** Reads that found a value. */
+  readonly hits: number;
+  /** Reads that found none. */
+  readonly misses: number;
+  /** Entries that were evicted. */
+  readonly evictions: number;
 }
 
 /** A registered cache. */
@@ -75,6 +96,40 @@ export class Cache {
     readonly definition: CacheDefinition,
     readonly logs: readonly CacheOnLogs[] | null,
   ) {}
+
+  /**
+   * Sets the size above which entries are evicted, or `null` for none. Each shard gets an equal
+   * part. `isPinned` names the entries that stay.
+   */
+  setLimit(maxBytes: number | null, isPinned: (key: string) => boolean): void {
+    const { shards } = this.definition;
+    const limit = maxBytes === null ? null : { maxBytes: Math.floor(maxBytes / shards), isPinned };
+    for (const shard of this.logs ?? this.shards) shard.setLimit?.(limit);
+  }
+
+  /** The figures of the shards that this broker serves, counted since it began to serve them. */
+  get usage(): CacheUsage {
+    const usage = { entries: 0, bytes: 0, hits: 0, misses: 0, evictions: 0 };
+    for (const index of (this.logs ?? this.shards).keys()) {
+      const part = this.usageOf(index);
+      if (part === null) continue;
+      usage.entries += part.entries;
+      usage.bytes += part.bytes;
+      usage.hits += part.hits;
+      usage.misses += part.misses;
+      usage.evictions += part.evictions;
+    }
+    return usage;
+  }
+
+  /** The figures of one shard; `null` if this broker does not serve it. */
+  usageOf(index: number): CacheUsage | null {
+    const served = this.logs === null ? this.shards[index] : this.logs[index]?.served;
+    if (!served || this.elsewhere.has(index)) return null;
+    const shard = served instanceof ReplicatedCache ? served.log : served;
+    const bytes = shard instanceof CacheStore ? shard.bytes : shard.sizes.liveBytes;
+    return { entries: shard.size, bytes, ...shard.reads, evictions: shard.evicted };
+  }
 }
 
 /** The caches that one broker serves. */

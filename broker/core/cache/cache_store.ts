@@ -3,7 +3,8 @@
 // exceeded (B11): the least recently used entry of any shard is evicted.
 
 import { HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
-import type { CacheCondition, KeyRange } from "@felix/storage";
+import type { CacheCondition, CacheLimit, KeyRange } from "@felix/storage";
+import { EvictionClock } from "@felix/storage/internal";
 import { CacheLimitError, invariant } from "../core_error.ts";
 
 /**
@@ -15,6 +16,8 @@ export const ENTRY_OVERHEAD_BYTES = 160;
 /** An entry's numeric table columns. `EXPIRY` is Unix time in milliseconds; 0 means never. */
 const [EXPIRY, VERSION, COST] = [0, 1, 2];
 const COLUMNS = 3;
+/** After a limit was lowered, each write and sweep evicts at most this many entries. */
+const EVICTIONS_AT_ONCE = 16_384;
 
 export class CacheMemory {
   evicted = 0;
@@ -54,6 +57,11 @@ export class CacheMemory {
 
 /** The entries of one shard of an in-memory cache. */
 export class CacheStore {
+  /** How many reads have found a value, and how many have not. */
+  readonly reads: { hits: number; misses: number } = { hits: 0, misses: 0 };
+  /** The number of entries that were evicted, for the shard's limit or for the shared memory. */
+  evicted = 0;
+  #limit: { readonly limit: CacheLimit; readonly clock: EvictionClock } | null = null;
   readonly #memory: CacheMemory;
   readonly #table: KeyTable;
   /** The table row at which the next sweep for expired entries continues. */
@@ -70,7 +78,13 @@ export class CacheStore {
   /** `memory` is shared by every store of the broker. */
   constructor(memory: CacheMemory) {
     this.#memory = memory;
-    this.#table = new KeyTable(COLUMNS, memory.held, (row) => this.#forget(row));
+    this.#table = new KeyTable(COLUMNS, memory.held, (row) => this.#evict(row));
+  }
+
+  /** Sets the size above which entries are evicted; `null` for none. */
+  setLimit(limit: CacheLimit | null): void {
+    this.#limit = limit && { limit, clock: this.#limit?.clock ?? new EvictionClock(this.size) };
+    this.#keepLimit();
   }
 
   /** The number of entries, including expired ones that have not been removed yet. */
@@ -108,18 +122,38 @@ export class CacheStore {
     const table = this.#table;
     let row = table.find(key);
     const known = row === -1 ? null : table.valueAt(row);
+    if (row !== -1) this.#limit?.clock.used(row);
     if (known?.length === value.length) {
       known.set(value);
       table.use(row);
     } else row = this.#store(key, value, row);
     table.set(row, VERSION, version);
     this.#setExpiry(row, expiresAtMs);
+    this.#keepLimit();
+  }
+
+  /** Replaces a key's TTL as a put of the same value would; returns whether the key has a value. */
+  touch(key: string, ttlMs: number | null, wallMs: number): boolean {
+    const row = this.#findLive(key, wallMs);
+    if (row !== -1) this.put(key, this.#table.valueAt(row)!, ttlMs, wallMs);
+    return row !== -1;
+  }
+
+  /** When a key's value expires, in Unix milliseconds; 0 if it never does, or there is none. */
+  expiryOf(key: string): number {
+    const row = this.#table.find(key);
+    return row === -1 ? 0 : this.#table.get(row, EXPIRY);
   }
 
   /** Returns a view, valid until the store next changes; `null` if missing or expired. */
   get(key: string, wallMs: number): Uint8Array | null {
     const row = this.#findLive(key, wallMs);
-    if (row === -1) return null;
+    if (row === -1) {
+      this.reads.misses++;
+      return null;
+    }
+    this.reads.hits++;
+    this.#limit?.clock.used(row);
     this.#table.use(row);
     return this.#table.valueAt(row);
   }
@@ -146,6 +180,7 @@ export class CacheStore {
 
   /** Checks the next `maxEntries` entries; returns how many expired ones it removed. */
   sweep(wallMs: number, maxEntries: number): number {
+    this.#keepLimit();
     this.#table.sweepOrder(wallMs);
     let removed = 0;
     for (let looked = 0; looked < maxEntries && this.#expiring > 0; looked++) {
@@ -164,6 +199,7 @@ export class CacheStore {
 
   clear(): void {
     this.#table.clear();
+    this.#limit &&= { limit: this.#limit.limit, clock: new EvictionClock(0) };
     this.#sweepRow = this.#expiring = this.#bytes = 0;
   }
 
@@ -175,10 +211,15 @@ export class CacheStore {
     // For a value that can never fit, `makeRoom` throws here, before the key's old value is
     // dropped.
     if (bytes > memory.budgetBytes) memory.makeRoom(bytes);
+    const limit = this.#limit?.limit;
+    if (limit !== undefined && bytes > limit.maxBytes && !limit.isPinned(key)) {
+      throw new CacheLimitError(`an entry of ${bytes} bytes exceeds its shard's part of maxBytes`);
+    }
     if (known !== -1) table.drop(known);
     memory.makeRoom(bytes);
     // Look up the key's row again, because an eviction may have moved it.
     const row = table.add(key);
+    if (known === -1) this.#limit?.clock.added();
     this.#bytes += bytes - table.get(row, COST);
     table.set(row, COST, bytes);
     table.hold(row, value.length > MAX_SLAB_VALUE_BYTES ? value.slice() : value, bytes);
@@ -204,11 +245,29 @@ export class CacheStore {
     this.#forget(row);
   }
 
+  #keepLimit(): void {
+    if (this.#limit === null) return;
+    const { limit, clock } = this.#limit;
+    const isEvictable = (row: number): boolean => !limit.isPinned(this.#table.keyAt(row));
+    for (let left = EVICTIONS_AT_ONCE; left > 0 && this.#bytes > limit.maxBytes; left--) {
+      const row = clock.choose(isEvictable, Infinity);
+      if (row === -1) return;
+      this.#memory.evicted++;
+      this.#evict(row);
+    }
+  }
+
+  #evict(row: number): void {
+    this.evicted++;
+    this.#forget(row);
+  }
+
   #forget(row: number): void {
     this.#setExpiry(row, 0);
     this.#bytes -= this.#table.get(row, COST);
     invariant(this.#bytes >= 0, "B11: an entry is counted out once");
     this.#table.remove(row);
+    this.#limit?.clock.removed(row);
   }
 
   #setExpiry(row: number, expiresAtMs: number): void {

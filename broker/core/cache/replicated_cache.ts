@@ -96,6 +96,15 @@ export class ReplicatedCache {
     return write(this.quorum, () => this.log.deleteIf(key, version, nowMs), isApplied);
   }
 
+  touch(key: string, ttlMs: number | null, nowMs: number): Promise<boolean> {
+    // Whether anything was appended is not known, so leadership is always confirmed.
+    return write(this.quorum, () => this.log.touch(key, ttlMs, nowMs), () => false);
+  }
+
+  clear(keys: readonly string[], prefix: string): Promise<number> {
+    return write(this.quorum, () => this.log.clear(keys, prefix), (count) => count > 0);
+  }
+
   /** Watchers receive changes once they are committed. */
   watch(filter: KeyFilter, start: WatchStart, budgetBytes: number): WatchResult {
     return this.log.watch(filter, start, budgetBytes);

@@ -2,20 +2,19 @@
 // response repeats the `log_id` of its request, which `CacheRequests` has set to the cache's own.
 
 import type { CounterState } from "@felix/storage";
-import type {
-  CacheDeleteIfMessage,
-  CacheDeleteMessage,
-  CacheGetMessage,
-  CachePutIfMessage,
-  Message,
-} from "@felix/wire";
+import type { CacheDeleteMessage, CacheGetMessage, CachePutIfMessage, Message } from "@felix/wire";
 
-/** A key's current or removed value. `version` is set for clients that support versions. */
+/**
+ * A key's current or removed value. `version` is set for clients that support versions, and
+ * `remainingMs` is sent if the request asks for it.
+ */
 export function cacheValue(
   request: CacheGetMessage | CacheDeleteMessage,
   value: Uint8Array | null,
   version: bigint | null = null,
+  remainingMs: bigint | null = null,
 ): Message {
+  const isTimed = request.type === "cache_get" && request.tell_expiry && remainingMs !== null;
   const { tenant_id, namespace, cache, key, request_id } = request;
   return {
     type: "cache_value",
@@ -27,6 +26,7 @@ export function cacheValue(
     ...(request_id === undefined ? {} : { request_id }),
     ...(version === null ? {} : { version }),
     ..."log_id" in request && { log_id: request.log_id },
+    ...isTimed && { remaining_ms: remainingMs },
   };
 }
 
@@ -36,7 +36,7 @@ export function cacheOk(requestId: bigint | undefined): Message {
 
 /** The result of a conditional write; `version` is that of the current value, if any. */
 export function conditionResult(
-  { request_id, log_id }: CachePutIfMessage | CacheDeleteIfMessage,
+  { request_id, log_id }: Pick<CachePutIfMessage, "request_id" | "log_id">,
   applied: boolean,
   version: bigint | null,
 ): Message {
@@ -66,4 +66,9 @@ export function counterValue(
 /** Milliseconds until a counter expires; `null`: never. */
 export function remainingMsOf({ expiresAtMs }: CounterState, nowMs: number): bigint | null {
   return expiresAtMs === 0 ? null : BigInt(Math.max(0, Math.floor(expiresAtMs - nowMs)));
+}
+
+/** A live value's `remaining_ms`: at least 1, or 0 if `expiresAtMs` is 0, which means never. */
+export function valueRemainingMs(expiresAtMs: number, nowMs: number): bigint {
+  return expiresAtMs === 0 ? 0n : BigInt(Math.max(1, Math.floor(expiresAtMs - nowMs)));
 }

@@ -6,7 +6,7 @@ import { MAX_RECORD_BYTES } from "@felix/wire";
 import type { CacheDeleteIfMessage, CachePutIfMessage, CachePutMessage } from "@felix/wire";
 import { CacheLimitError } from "../../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../../core/mod.ts";
-import { cacheOk, cacheValue, conditionResult } from "./cache_answers.ts";
+import { cacheOk, cacheValue, conditionResult, valueRemainingMs } from "./cache_answers.ts";
 import { CacheForwards } from "../forwarding/cache_forwards.ts";
 import { cacheForbidden, coversKey, keyPermissions } from "./cache_permissions.ts";
 import type { KeyPermissions } from "./cache_permissions.ts";
@@ -190,9 +190,9 @@ export class CacheRequests {
     switch (request.type) {
       case "cache_get": {
         const version = wide(this.#versionOf(store, request.key, now));
-        return this.#answers.respond(
-          cacheValue(request, this.#get(store, request.key, now), version),
-        );
+        const value = this.#get(store, request.key, now);
+        const remainingMs = value && valueRemainingMs(store.expiryOf(request.key), now);
+        return this.#answers.respond(cacheValue(request, value, version, remainingMs));
       }
       case "cache_delete":
         return this.#answers.respond(cacheValue(request, this.#delete(store, request.key, now)));

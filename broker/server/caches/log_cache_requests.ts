@@ -24,6 +24,7 @@ import {
   conditionResult,
   counterValue,
   remainingMsOf,
+  valueRemainingMs,
 } from "./cache_answers.ts";
 import type { BrokerContext } from "../context.ts";
 import { offers } from "../negotiation.ts";
@@ -94,6 +95,7 @@ export class LogCacheRequests {
     // point.
     if (isReplicated && !served.quorum.tryConfirm?.()) return undefined;
     this.#countGet(value);
+    log.countRead(key, value !== null);
     return { value, version: this.#versions ? entry?.version ?? null : null };
   }
 
@@ -191,7 +193,10 @@ export class LogCacheRequests {
     this.#add("cache get", ANSWER_BYTES, read, (found) => {
       this.#countGet(found?.value ?? null);
       const version = this.#versions ? found?.version ?? missVersion : null;
-      this.#value(request, found?.value ?? null, version);
+      const remainingMs = found && request.tell_expiry
+        ? valueRemainingMs(found.expiresAtMs ?? 0, now)
+        : null;
+      this.#value(request, found?.value ?? null, version, remainingMs);
     });
   }
 
@@ -242,8 +247,9 @@ export class LogCacheRequests {
     request: CacheGetMessage | CacheDeleteMessage,
     value: Uint8Array | null,
     version: number | null,
+    remainingMs: bigint | null = null,
   ): void {
-    this.#send(cacheValue(request, value, version === null ? null : BigInt(version)));
+    this.#send(cacheValue(request, value, version === null ? null : BigInt(version), remainingMs));
   }
 
   #send(message: Message): void {

@@ -109,7 +109,8 @@ function forwardOf(request: LogCacheRequest, sendsVersions: boolean): CacheForwa
   switch (request.type) {
     case "cache_get": {
       const versioned = request.version_miss ? "absent" : "told";
-      return { ...plain, operation: "get", condition: sendsVersions ? versioned : null };
+      const ttlMs = request.tell_expiry && sendsVersions ? 1 : null;
+      return { ...plain, operation: "get", ttlMs, condition: sendsVersions ? versioned : null };
     }
     case "cache_put":
     case "cache_put_if": {
@@ -140,8 +141,10 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
   const nothing = { value: null, version: null, isApplied: true };
   const { value, version, isApplied } = result.kind === "cached" ? result : nothing;
   switch (request.type) {
-    case "cache_get":
-      return cacheValue(request, value, version);
+    case "cache_get": {
+      if (isApplied || value === null) return cacheValue(request, value, version);
+      return cacheValue(request, value.subarray(8), version, numberIn(value));
+    }
     case "cache_delete":
       return cacheValue(request, mayRead ? value : null);
     case "cache_put":

@@ -7,7 +7,7 @@ import type { Grants } from "../../auth/grants.ts";
 import { CacheLimitError, CommitUnknownError, RECORD_PREFIX_BYTES } from "../../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
-import { remainingMsOf } from "../caches/cache_answers.ts";
+import { remainingMsOf, valueRemainingMs } from "../caches/cache_answers.ts";
 import { coversKey, keyPermissions } from "../caches/cache_permissions.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
@@ -171,7 +171,7 @@ async function serveCache(
 
 const TOO_LARGE = refused(
   "malformed",
-  "limit_exceeded: the value is too large (over 8 MiB or FELIX_CACHE_MEMORY_BYTES)",
+  "limit_exceeded: the value is too large (over 8 MiB, maxBytes or FELIX_CACHE_MEMORY_BYTES)",
 );
 
 function done(
@@ -180,6 +180,19 @@ function done(
   isApplied = true,
 ): ForwardDone {
   return { kind: "cached", isApplied, value, version: version === null ? null : BigInt(version) };
+}
+
+/** The response to a get that asks for the value's remaining time. */
+function timed(
+  value: Uint8Array,
+  version: number | null,
+  expiresAtMs: number,
+  now: number,
+): ForwardDone {
+  const bytes = new Uint8Array(8 + value.length);
+  bytes.set(bytesOfNumber(valueRemainingMs(expiresAtMs, now)));
+  bytes.set(value, 8);
+  return done(bytes, version, false);
 }
 
 async function onLog(
@@ -191,7 +204,9 @@ async function onLog(
   if (operation === "get") {
     const missVersion = condition === "absent" ? log.missVersion(key, now) : null;
     const found = await log.get(key, now);
-    return done(found?.value ?? null, found?.version ?? missVersion);
+    if (found === null) return done(null, missVersion);
+    if (ttlMs !== null) return timed(found.value, found.version, found.expiresAtMs ?? 0, now);
+    return done(found.value, found.version);
   }
   const version = typeof condition === "object" && condition !== null
     ? Number(condition.version)
@@ -240,8 +255,12 @@ function inMemory(
 ): Served {
   if (store === undefined) return MOVED;
   const version = () => store.versionOf(key, now);
-  // Copy the value, because the store overwrites its values in place.
-  if (operation === "get") return done(store.get(key, now)?.slice() ?? null, version());
+  if (operation === "get") {
+    const found = store.get(key, now);
+    if (found !== null && ttlMs !== null) return timed(found, version(), store.expiryOf(key), now);
+    // Copy the value, because the store overwrites its values in place.
+    return done(found?.slice() ?? null, version());
+  }
   if (operation !== "put" && operation !== "delete") {
     return refused("malformed", `${operation} not served: the cache is in memory`);
   }

@@ -3,7 +3,7 @@
 // interrupted restore; until nothing is missing, some resource is `restoring`, which stops backups.
 
 import { Buffer } from "node:buffer";
-import { MUTEX_SUFFIX } from "../../cache/lock.ts";
+import { MUTEX_SUFFIX } from "@felix/wire/internal";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
 import { kindOf, labelOf, nameOf, resourcesOf, shardId, storedShards } from "./manifest.ts";

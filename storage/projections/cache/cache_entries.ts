@@ -5,6 +5,7 @@
 
 import type { KeySnapshot, SnapshotRow, SnapshotRows } from "../../format/key_snapshot.ts";
 import { CacheEntry } from "./cache_entry.ts";
+import { EvictionClock } from "./eviction_clock.ts";
 import { ALL_KEYS, type KeyRange } from "./key_bytes.ts";
 import { type KeyRows, KeyTable } from "./key_table.ts";
 import type { ValueMemory } from "./value_memory.ts";
@@ -19,6 +20,8 @@ const BLOCK_ROWS = 64;
  * this many more rows along, so that the snapshot is eventually freed.
  */
 const DRAIN_ROWS = 4;
+/** How many rows of the index snapshot each eviction moves to the key table. */
+const VICTIM_LOAD_ROWS = 16;
 /** Bytes charged per key beyond its text: its row, hash slots and place in a `KeyOrder`. */
 const KEY_OVERHEAD_BYTES = 80;
 
@@ -39,6 +42,8 @@ export class CacheEntries {
   #firstUnused = 0;
   /** No row that remains in the snapshot expires before this time. */
   #nextExpiryMs = 0;
+  /** The use counts of the table's rows; `null` unless `tracksUse`. */
+  #clock: EvictionClock | null = null;
 
   /** `values` is the shared memory budget for the entries' values. */
   constructor(values: ValueMemory) {
@@ -59,6 +64,7 @@ export class CacheEntries {
   /** Removes all entries, then starts from `snapshot` if one is given. */
   reset(snapshot: KeySnapshot | null = null): void {
     this.#table.clear();
+    this.#clock &&= new EvictionClock(0);
     this.#blockExpiriesMs.length = 0;
     this.#unused = snapshot?.rows ?? 0;
     this.#unusedKeyBytes = snapshot?.keyBytes(0, snapshot.rows) ?? 0;
@@ -79,7 +85,9 @@ export class CacheEntries {
   /** Sets the entry of its key. Returns the `bytes` of the entry that it replaces, or 0. */
   set(entry: SnapshotRow): number {
     const known = this.#find(entry.key);
-    const row = known === -1 ? this.#table.add(entry.key) : known;
+    const row = known === -1 ? this.#add(entry.key) : known;
+    // A put that compaction has copied keeps its version, and is no use of the key.
+    if (known !== -1 && entry.version === entry.offset) this.#clock?.used(row);
     const replacedBytes = this.#table.get(row, BYTES);
     this.#table.drop(row);
     this.#write(row, entry);
@@ -91,6 +99,7 @@ export class CacheEntries {
     if (row === -1) return undefined;
     const entry = entryAt(this.#table, row, key);
     this.#table.remove(row);
+    this.#clock?.removed(row);
     if (row < this.#table.size) this.#boundExpiry(row);
     return entry;
   }
@@ -110,6 +119,32 @@ export class CacheEntries {
     if (row === -1) return entry.value;
     this.#table.use(row);
     return entry.value ?? this.#table.valueAt(row);
+  }
+
+  /** Turns on or off the counting of uses that `chooseVictim` needs. */
+  tracksUse(isOn: boolean): void {
+    this.#clock = isOn ? this.#clock ?? new EvictionClock(this.#table.size) : null;
+  }
+
+  /** Counts a read of `key`, which protects it from eviction for a while. */
+  markUsed(key: string): void {
+    const row = this.#clock === null ? -1 : this.#table.find(key);
+    if (row !== -1) this.#clock!.used(row);
+  }
+
+  /** The next entry to evict; see `EvictionClock.choose`. */
+  chooseVictim(isPinned: (key: string) => boolean, maxSteps: number): CacheEntry | null {
+    // Rows that nobody has asked for since the start must become candidates too.
+    this.loadRows(VICTIM_LOAD_ROWS);
+    const table = this.#table;
+    const row = this.#clock?.choose((row) => !isPinned(table.keyAt(row)), maxSteps) ?? -1;
+    return row === -1 ? null : entryAt(table, row);
+  }
+
+  /** Makes a chosen entry that was not evicted a candidate again. */
+  spare(key: string): void {
+    const row = this.#table.find(key);
+    if (row !== -1) this.#clock?.spare(row);
   }
 
   dropValues(): void {
@@ -198,6 +233,12 @@ export class CacheEntries {
     return row;
   }
 
+  #add(key: string): number {
+    const row = this.#table.add(key);
+    this.#clock?.added();
+    return row;
+  }
+
   #rowOf({ key, offset }: CacheEntry): number {
     const row = this.#table.find(key);
     return row !== -1 && this.#table.get(row, OFFSET) === offset ? row : -1;
@@ -239,7 +280,7 @@ export class CacheEntries {
   /** Moves a snapshot row into the table and returns its table row. */
   #load(stored: number, key: string = this.#snapshot!.keyAt(stored)): number {
     const snapshot = this.#snapshot!;
-    const row = this.#table.add(key);
+    const row = this.#add(key);
     this.#write(row, {
       key,
       offset: snapshot.offsetAt(stored),

@@ -16,6 +16,7 @@ import type { CacheChange, KeyFilter, WatchResult, WatchStart } from "./cache_wa
 import { CacheWrite } from "./cache_writes.ts";
 import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./cache_writes.ts";
 import type { Compactable, CompactionEnvironment } from "../compactor.ts";
+import { type CacheLimit, EntryTooLargeError, Evictor } from "./evictor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogCommitter } from "../ordered_writes.ts";
@@ -59,10 +60,14 @@ export interface VersionedValue {
   readonly value: Uint8Array;
   /** Offset of the put that wrote the value. */
   readonly version: number;
+  /** When the value expires, in Unix milliseconds; absent if it never does. */
+  readonly expiresAtMs?: number;
 }
 
 /** A cache shard on a log; made by `CacheLog.open`. */
 export class CacheLog implements CacheIndex, Compactable {
+  /** How many reads of clients have found a value, and how many have not. */
+  readonly reads: { hits: number; misses: number } = { hits: 0, misses: 0 };
   readonly #log: SegmentLog;
   readonly #environment: CacheEnvironment;
   readonly #entries: CacheEntries | PackedEntries;
@@ -82,6 +87,8 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
   readonly #account: KeyAccount;
+  /** `null` with the compact index (`packed`). */
+  readonly #evictor: Evictor | null;
   #observer: Replayed | null = null;
   readonly #misses = new OpenMisses();
   readonly #reads = new Set<Promise<unknown>>();
@@ -95,6 +102,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#entries = this.#table ?? new PackedEntries();
     this.#account = new KeyAccount(environment.keys);
     this.#expiry = new ExpiryQueue<CacheEntry>((entry) => this.isCurrent(entry));
+    this.#evictor = this.#table && new Evictor(this, this.#table);
     this.#watchers = new CacheWatchers(this);
     this.snapshots = replayed === undefined && this.#table !== null
       ? new IndexSnapshots(log, this.#table, this.#account, environment.snapshotFloorRecords)
@@ -138,7 +146,29 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Whether a put of a key that has no entry fails with `StorageError` `key_memory`. */
   get refusesNewKeys(): boolean {
-    return this.#account.isFull;
+    return !this.#evictor?.limit && this.#account.isFull;
+  }
+
+  /** The number of entries that were evicted. */
+  get evicted(): number {
+    return this.#evictor?.evicted ?? 0;
+  }
+
+  /**
+   * Sets the size above which entries are evicted, from the next write or sweep on; `null` for none.
+   * With a limit, entries are also evicted when key memory is short, and no new key is refused.
+   */
+  setLimit(limit: CacheLimit | null): void {
+    if (this.#evictor !== null) this.#evictor.limit = limit;
+    this.#table?.tracksUse(limit !== null);
+  }
+
+  /** Counts a client's read of `key`, for the statistics and for eviction. */
+  countRead(key: string, isHit: boolean): void {
+    if (isHit) {
+      this.reads.hits++;
+      this.#table?.markUsed(key);
+    } else this.reads.misses++;
   }
 
   /** The error for a new key while `refusesNewKeys` holds. */
@@ -228,9 +258,10 @@ export class CacheLog implements CacheIndex, Compactable {
   async get(key: string, nowMs: number): Promise<VersionedValue | null> {
     for (;;) {
       const entry = this.find(key, nowMs);
+      this.countRead(key, entry !== null);
       if (entry === null) return null;
       try {
-        return { value: await this.valueOf(entry), version: entry.version };
+        return versioned(await this.valueOf(entry), entry.version, entry.expiresAtMs);
       } catch (error) {
         // Compaction moved the record during the read; retry.
         if (error instanceof TrimmedError && !this.isCurrent(entry)) continue;
@@ -259,8 +290,27 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Reads a key after all earlier writes have committed; later writes are not visible. */
   async getInOrder(key: string, nowMs: number): Promise<VersionedValue | null> {
+    const { value, version, expiresAtMs } = await this.#write({ op: "read", key, nowMs });
+    this.countRead(key, value !== null);
+    return value === null ? null : versioned(value, version!, expiresAtMs);
+  }
+
+  /** Stores a key's value again with another TTL; resolves to whether the key has a value. */
+  async touch(key: string, ttlMs: number | null, nowMs: number): Promise<boolean> {
     const { value, version } = await this.#write({ op: "read", key, nowMs });
-    return value === null ? null : { value, version: version! };
+    if (value === null) return false;
+    // If another put has come between, this touch counts as having been before it.
+    return (await this.putIf(key, value, ttlMs, { version: version! }, nowMs)).version !== null;
+  }
+
+  /**
+   * Removes `keys`, and resolves to how many had an entry. Values that clients are loading for any
+   * key with `prefix` will not be stored.
+   */
+  async clear(keys: readonly string[], prefix: string): Promise<number> {
+    this.#misses.closeAll(prefix);
+    const results = await Promise.all(keys.map((key) => this.erase(key)));
+    return results.filter(({ applied }) => applied).length;
   }
 
   /**
@@ -291,6 +341,10 @@ export class CacheLog implements CacheIndex, Compactable {
       this.#log.checkSpace(value.length);
     } catch (error) {
       return Promise.reject(error);
+    }
+    const limit = this.#evictor?.limit;
+    if (limit && key.length + value.length > limit.maxBytes && !limit.isPinned(key)) {
+      return Promise.reject(new EntryTooLargeError(key.length + value.length, limit));
     }
     // A version that is no open miss is checked in log order, and leaves a miss open if it fails.
     const version = condition === "absent" ? undefined : condition?.version;
@@ -332,6 +386,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Writes deletes for up to `max` expired entries and returns how many. */
   sweep(nowMs: number, max: number): number {
+    this.#evictor?.run();
     this.#table?.sweepOrder(nowMs);
     for (const entry of this.#table?.findExpired(nowMs, max) ?? []) this.#expiry.add(entry);
     let found = 0;
@@ -387,6 +442,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Ends watches and stops compaction. The caller closes the log. */
   async close(): Promise<void> {
+    this.setLimit(null);
     this.#watchers.close();
     this.#account.close();
     await this.projection.compactor.stop();
@@ -396,8 +452,17 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Applies a committed put. For `CacheWrite`. */
   replace(entry: CacheEntry, value: Uint8Array): void {
     this.projection.compactor.logBytes += entry.bytes;
+    const keys = this.size;
     this.#index(entry);
     this.#table?.hold(entry, value);
+    if (!this.#evictor?.limit) return;
+    if (this.size > keys && this.#account.isFull) this.#evictor.oweKey();
+    this.#evictor.run();
+  }
+
+  /** Deletes `entry` unless it was replaced, and resolves to whether it did. For eviction. */
+  async evictEntry(entry: CacheEntry): Promise<boolean> {
+    return (await this.#write({ op: "evict", key: entry.key, entry })).applied;
   }
 
   /** Called by `CacheWrite` to apply a committed delete; `bytes` is the size of its record. */
@@ -559,6 +624,10 @@ export class CacheLog implements CacheIndex, Compactable {
     }
     return put.value;
   }
+}
+
+function versioned(value: Uint8Array, version: number, expiresAtMs = 0): VersionedValue {
+  return expiresAtMs === 0 ? { value, version } : { value, version, expiresAtMs };
 }
 
 /** Latest expiry that a record can hold exactly. */

@@ -18,6 +18,8 @@ export interface WriteResult {
   readonly version: number | null;
   /** For a read, the key's value; for a delete, the removed value. `null` if none was live. */
   readonly value: Uint8Array | null;
+  /** For a read of a value with a TTL, when it expires. */
+  readonly expiresAtMs?: number;
 }
 
 /** An operation on a cache log. Expiry is evaluated at `nowMs`. */
@@ -48,8 +50,8 @@ export type CacheRequest =
   | { readonly op: "erase"; readonly key: string }
   /** Writes nothing; returns the key's value after all earlier writes. */
   | { readonly op: "read"; readonly key: string; readonly nowMs: number }
-  /** Deletes the expired `entry` if it is still the key's latest entry. */
-  | { readonly op: "expire"; readonly key: string; readonly entry: CacheEntry };
+  /** Deletes the expired or evicted `entry` if it is still the key's latest entry. */
+  | { readonly op: "expire" | "evict"; readonly key: string; readonly entry: CacheEntry };
 
 /** The methods and state of a `CacheLog` that a pending write (`CacheWrite`) uses. */
 export interface CacheIndex {
@@ -70,6 +72,7 @@ export interface CacheIndex {
 /** A key's live version and value, including writes that are appended but not yet applied. */
 interface Live {
   readonly version: number;
+  readonly expiresAtMs: number;
   readonly value: () => Uint8Array | Promise<Uint8Array>;
 }
 
@@ -89,6 +92,7 @@ export class CacheWrite implements Write {
   #value: Uint8Array | null = null;
   /** The key's existing value, which a read or a delete returns. */
   #held: Uint8Array | Promise<Uint8Array> | null = null;
+  #heldExpiryMs = 0;
 
   constructor(
     index: CacheIndex,
@@ -133,10 +137,12 @@ export class CacheWrite implements Write {
         if (!this.#holdsAnything()) return this.#leave(null);
         break;
       case "read":
+        this.#heldExpiryMs = live?.expiresAtMs ?? 0;
         this.#held = live?.value() ?? null;
         return this.#leave(version);
       case "copy":
       case "expire":
+      case "evict":
         if (!this.#holds(request.entry)) return this.#leave(null);
         if (request.op === "copy") this.#own(request, request.entry);
     }
@@ -209,14 +215,18 @@ export class CacheWrite implements Write {
     if (staged === undefined) {
       const entry = index.entryOf(this.key);
       if (entry === undefined || entry.expired(nowMs)) return null;
-      return { version: entry.version, value: () => index.valueOf(entry) };
+      return {
+        version: entry.version,
+        expiresAtMs: entry.expiresAtMs,
+        value: () => index.valueOf(entry),
+      };
     }
     const value = staged.#value;
     const request = staged.#request;
     const expiresAtMs = expiryOf(request);
     if (value === null || (expiresAtMs !== 0 && expiresAtMs <= nowMs)) return null;
     const version = request.op === "copy" ? request.entry.version : staged.#offset;
-    return { version, value: () => value };
+    return { version, expiresAtMs, value: () => value };
   }
 
   /** Responds without writing, once any earlier write of the key is committed. */
@@ -230,7 +240,11 @@ export class CacheWrite implements Write {
 
   #answer(applied: boolean, version: number | null): void {
     const held = this.#held;
-    const done = (value: Uint8Array | null): void => this.#done({ applied, version, value });
+    const expiresAtMs = this.#heldExpiryMs;
+    const done = (value: Uint8Array | null): void =>
+      this.#done(
+        expiresAtMs === 0 ? { applied, version, value } : { applied, version, value, expiresAtMs },
+      );
     if (held instanceof Promise) held.then(done, this.#failed);
     else done(held);
   }

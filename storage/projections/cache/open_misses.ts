@@ -38,6 +38,11 @@ export class OpenMisses {
   close(key: string): void {
     if (this.#bytes > 0 && this.#misses.delete(key)) this.#bytes -= bytesOf(key);
   }
+
+  /** Called when the keys that begin with `prefix` are deleted. */
+  closeAll(prefix: string): void {
+    for (const key of this.#misses.keys()) if (key.startsWith(prefix)) this.close(key);
+  }
 }
 
 function bytesOf(key: string): number {

@@ -283,7 +283,8 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
     kafka: "ApiVersions SaslHandshake SaslAuthenticate InitProducerId",
   },
   "removes data, which must work when a quota is used up": {
-    native: `cache_delete cache_delete_if deno.counter_delete trim_before group_discard group_delete
+    native: `cache_delete cache_delete_if deno.cache_clear deno.counter_delete trim_before
+      group_discard group_delete
       deno.job_cancel deno.job_cancel_many deno.queue_drain deno.schedule_delete deno.job_prune
       deno.job_remove`,
     http: "deleteEntry deleteCounter cancelJob deleteSchedule",
@@ -299,6 +300,9 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
   },
   "has no data of its own: it brings a stored schedule's tick forward": {
     native: "deno.schedule_promote",
+  },
+  "has no data of its own: it stores a key's value again, within the quotas": {
+    native: "deno.cache_touch",
   },
   "is administration": {
     native: "group_configure deno.queue_configure deno.restore_open",

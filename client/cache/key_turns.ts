@@ -1,0 +1,221 @@
+// Makes one client's calls on a key of one cache take effect in call order (spec/client.md §9).
+// Rule: calls run together only if they all read, or are all puts or all counter adds on one stream.
+// Any other call waits until the earlier calls on its key have settled. Pure.
+
+import { Deque } from "../internal/deque.ts";
+
+/** With which calls on its key a call may be in flight: those of the same kind, unless `alone`. */
+export type TurnKind = "read" | "put" | "add" | "alone";
+
+/** One call's place among the calls on its key. */
+export class Turn<Call> {
+  state: "waiting" | "running" | "over" = "waiting";
+
+  constructor(
+    readonly lane: Lane<Call>,
+    readonly number: number,
+    readonly kind: TurnKind,
+    /** `null` for the turn of a barrier. */
+    readonly call: Call | null,
+    readonly barrier: Barrier<Call> | null = null,
+  ) {}
+}
+
+/** The unsettled calls on one key. */
+class Lane<Call> {
+  running = 0;
+  /** The turn that began last. */
+  last: Turn<Call> | null = null;
+  waiting: Deque<Turn<Call>> | null = null;
+  /** Puts that must be sent again, once no other put is in flight. */
+  refused: Turn<Call>[] | null = null;
+  turns = 0;
+  /** The number of the newest put that a broker has acknowledged. */
+  stored = -1;
+  isAdvancing = false;
+
+  constructor(readonly key: string) {}
+}
+
+/** An action that takes its turn on a key, or on all keys with a prefix. */
+class Barrier<Call> {
+  readonly turns: Turn<Call>[] = [];
+  /** The earlier barriers and the keys that it still waits for. */
+  blockers = 1;
+  readonly followers: Barrier<Call>[] = [];
+
+  constructor(readonly prefix: string | null, readonly begin: () => void) {}
+
+  unblock(): void {
+    if (--this.blockers === 0) this.begin();
+  }
+}
+
+/** What `KeyTurns` makes of a call that had to wait. */
+export interface TurnHost<Call> {
+  start(call: Call): void;
+  /** Sends `call` behind `last` on the same stream; false if that is not possible now. */
+  follow(call: Call, last: Call): boolean;
+  /** Completes a refused put whose value a later put has replaced. */
+  supersede(call: Call): void;
+}
+
+/** The order of one client's calls on one cache. */
+export class KeyTurns<Call> {
+  readonly #host: TurnHost<Call>;
+  readonly #lanes = new Map<string, Lane<Call>>();
+  /** The barriers with a prefix, oldest first. */
+  readonly #barriers = new Set<Barrier<Call>>();
+
+  constructor(host: TurnHost<Call>) {
+    this.#host = host;
+  }
+
+  /** How many keys have unsettled calls. */
+  get size(): number {
+    return this.#lanes.size;
+  }
+
+  /** Adds a call. The caller starts it if its turn is `running`, and otherwise calls `advance`. */
+  enter(key: string, kind: TurnKind, call: Call): Turn<Call> {
+    const lane = this.#laneOf(key);
+    const turn = new Turn(lane, lane.turns++, kind, call);
+    if (!lane.waiting?.size && mayBegin(turn)) begin(turn);
+    else (lane.waiting ??= new Deque()).push(turn);
+    return turn;
+  }
+
+  /** Ends a call's turn, whether it has begun or not. */
+  leave(turn: Turn<Call>, hasSucceeded: boolean): void {
+    const { lane } = turn;
+    if (turn.state === "running") lane.running--;
+    turn.state = "over";
+    if (hasSucceeded && turn.kind === "put") lane.stored = Math.max(lane.stored, turn.number);
+    this.advance(turn);
+  }
+
+  /** Takes back a put that must be sent again; it must not overwrite a later one. */
+  retry(turn: Turn<Call>): void {
+    const { lane } = turn;
+    lane.running--;
+    turn.state = "waiting";
+    (lane.refused ??= []).push(turn);
+    this.advance(turn);
+  }
+
+  /** Starts the calls on the key of `turn` that need not wait any longer. */
+  advance({ lane }: Turn<Call>): void {
+    if (lane.isAdvancing) return;
+    // The host may settle a call at once, which calls this method again.
+    lane.isAdvancing = true;
+    while (this.#step(lane));
+    lane.isAdvancing = false;
+    if (lane.running === 0 && this.#lanes.get(lane.key) === lane) this.#lanes.delete(lane.key);
+  }
+
+  /**
+   * Calls `run` once the earlier calls on the target's keys have settled. Later calls on them wait
+   * until the returned function is called, which may also be before `run`.
+   */
+  barrier(target: { readonly key: string } | { readonly prefix: string }, run: () => void) {
+    const prefix = "prefix" in target ? target.prefix : null;
+    const barrier = new Barrier<Call>(prefix, run);
+    const lanes = "key" in target
+      ? [this.#laneOf(target.key)]
+      : [...this.#lanes.values()].filter(({ key }) => key.startsWith(target.prefix));
+    if (prefix !== null) this.#follow(barrier, prefix);
+    for (const lane of lanes) this.#block(lane, barrier);
+    barrier.unblock();
+    return (): void => {
+      barrier.blockers = Infinity;
+      this.#barriers.delete(barrier);
+      for (const turn of barrier.turns.splice(0)) this.leave(turn, false);
+      for (const follower of barrier.followers.splice(0)) follower.unblock();
+    };
+  }
+
+  /** Makes `barrier` wait for the earlier ones whose keys may be among its own. */
+  #follow(barrier: Barrier<Call>, prefix: string): void {
+    for (const earlier of this.#barriers) {
+      if (!earlier.prefix!.startsWith(prefix) && !prefix.startsWith(earlier.prefix!)) continue;
+      barrier.blockers++;
+      earlier.followers.push(barrier);
+    }
+    this.#barriers.add(barrier);
+  }
+
+  #laneOf(key: string): Lane<Call> {
+    const known = this.#lanes.get(key);
+    if (known !== undefined) return known;
+    const lane = new Lane<Call>(key);
+    this.#lanes.set(key, lane);
+    if (this.#barriers.size === 0) return lane;
+    for (const barrier of this.#barriers) {
+      if (key.startsWith(barrier.prefix!)) this.#block(lane, barrier);
+    }
+    return lane;
+  }
+
+  #block(lane: Lane<Call>, barrier: Barrier<Call>): void {
+    const turn = new Turn(lane, lane.turns++, "alone", null, barrier);
+    barrier.turns.push(turn);
+    if (!lane.waiting?.size && mayBegin(turn)) return begin(turn);
+    barrier.blockers++;
+    (lane.waiting ??= new Deque()).push(turn);
+  }
+
+  /** Starts or drops one waiting turn; false if the next one must go on waiting. */
+  #step(lane: Lane<Call>): boolean {
+    if (lane.refused !== null) {
+      if (lane.running > 0) return false;
+      this.#requeue(lane, lane.refused);
+    }
+    const next = lane.waiting?.peek();
+    if (next === undefined) return false;
+    if (next.state === "over") {
+      lane.waiting!.shift();
+      return true;
+    }
+    if (next.kind === "put" && next.number < lane.stored) {
+      this.#host.supersede(next.call!);
+      return true;
+    }
+    if (!mayBegin(next)) return this.#pipeline(next);
+    lane.waiting!.shift();
+    begin(next);
+    if (next.barrier === null) this.#host.start(next.call!);
+    else next.barrier.unblock();
+    return true;
+  }
+
+  #pipeline(next: Turn<Call>): boolean {
+    const { lane } = next;
+    const last = lane.last!;
+    if (next.kind === "alone" || next.kind !== last.kind || last.state !== "running") return false;
+    if (!this.#host.follow(next.call!, last.call!)) return false;
+    lane.waiting!.shift();
+    // A request that cannot be encoded has failed already.
+    if (next.state === "waiting") begin(next);
+    return true;
+  }
+
+  #requeue(lane: Lane<Call>, refused: Turn<Call>[]): void {
+    const later = lane.waiting?.takeAll() ?? [];
+    lane.refused = null;
+    lane.waiting = new Deque();
+    refused.sort((one, other) => one.number - other.number);
+    for (const turn of [...refused, ...later]) lane.waiting.push(turn);
+  }
+}
+
+/** Whether the first waiting turn of a key may be sent on any stream. */
+function mayBegin<Call>({ lane, kind }: Turn<Call>): boolean {
+  if (lane.refused !== null) return false;
+  return lane.running === 0 || (kind === "read" && lane.last!.kind === "read");
+}
+
+function begin<Call>(turn: Turn<Call>): void {
+  turn.state = "running";
+  turn.lane.running++;
+  turn.lane.last = turn;
+}

@@ -1,0 +1,137 @@
+// `touch` and `clear`, which the leader of a shard carries out without sending a value
+// (spec/wire.md §4.6). Rule: each takes its turn among the client's other calls on its keys.
+
+import { afterWrite, allWrites } from "../call/call.ts";
+import { type CallGuard, guarded, guardedRequest } from "../call/call_guard.ts";
+import { withRetries } from "../connection/retrier.ts";
+import { clientClosed } from "../errors/broker_failure.ts";
+import type { LeaderContext } from "../routing/ask_leader.ts";
+import { askShard } from "../routing/ask_shard.ts";
+import type { Queries } from "../routing/queries.ts";
+import type { CallOptions } from "../types.ts";
+import type { CacheScope } from "./cache_call.ts";
+
+type Context = LeaderContext & { readonly queries: Queries };
+
+const CLEAR = "cache.clear";
+
+/** Replaces a key's TTL; resolves to whether the key has a value. */
+export function touchKey(
+  context: Context,
+  scope: CacheScope,
+  { key, ttlMs }: { readonly key: string; readonly ttlMs: number | null },
+  options: CallOptions,
+): Promise<boolean> {
+  const operation = "cache.touch";
+  return guardedRequest(
+    context.core,
+    operation,
+    options,
+    (guard) =>
+      inTurn(context, scope, { key }, guard, operation, async () => {
+        const { route } = scope;
+        await guard.wait(Promise.resolve(context.routes.prepare(route, false)));
+        const { answer } = await askShard(context, route, route.shardOfText(key), {
+          operation,
+          feature: "unsupported",
+          answers: ["cache_condition_result"],
+          effect: "repeatable",
+          message: ({ stream: cache, shard: _, ...fields }) => ({
+            type: "deno.cache_touch",
+            cache,
+            ...fields,
+            key,
+            ...ttlMs !== null && { ttl_ms: BigInt(ttlMs) },
+          }),
+        }, limitOf(options, guard));
+        return answer.applied;
+      }),
+  );
+}
+
+/** Deletes the entries whose keys begin with `prefix`; resolves to their number. */
+export function clearKeys(
+  context: Context,
+  scope: CacheScope,
+  prefix: string,
+  options: CallOptions,
+): Promise<number> {
+  // Without a timeout of its own, the call lasts as long as each slice is answered in time.
+  return guarded(
+    CLEAR,
+    options,
+    Infinity,
+    (guard) =>
+      inTurn(context, scope, { prefix }, guard, CLEAR, async () => {
+        const limit = limitOf(options, guard);
+        const { namespace, cache, resource } = scope;
+        const call = { operation: CLEAR, resource, options: limit };
+        const ask = () => context.queries.cacheShards(namespace, cache);
+        // For a missing cache, the request to shard 0 gets the broker's refusal.
+        const length = Math.max(1, await withRetries(context.core, call, ask));
+        const shards = Array.from(
+          { length },
+          (_, shard) => clearShard(context, scope, shard, prefix, limit),
+        );
+        const counts = await allWrites(CLEAR, shards);
+        return counts.reduce((sum, count) => sum + count, 0);
+      }),
+  );
+}
+
+async function clearShard(
+  context: Context,
+  { route }: CacheScope,
+  shard: number,
+  prefix: string,
+  options: CallOptions,
+): Promise<number> {
+  let count = 0;
+  let after: string | undefined;
+  do {
+    const slice = askShard(context, route, shard, {
+      operation: CLEAR,
+      feature: "unsupported",
+      answers: ["deno.cache_cleared"],
+      effect: "repeatable",
+      message: ({ stream: cache, ...fields }) => ({
+        type: "deno.cache_clear",
+        cache,
+        ...fields,
+        prefix,
+        ...after !== undefined && { after },
+      }),
+    }, options);
+    const { answer } = await (count === 0 ? slice : afterWrite(CLEAR, slice));
+    count += answer.count;
+    after = answer.next;
+  } while (after !== undefined);
+  return count;
+}
+
+/** The options of a request that `guard` ends, and that may take as long as its caller allows. */
+function limitOf({ timeoutMs }: CallOptions, { signal }: CallGuard): CallOptions {
+  return timeoutMs === undefined ? { signal } : { signal, timeoutMs };
+}
+
+/** Calls `run` after the earlier calls on the target and before later ones. */
+async function inTurn<Result>(
+  { core }: Context,
+  { turns }: CacheScope,
+  target: { readonly key: string } | { readonly prefix: string },
+  guard: CallGuard,
+  operation: string,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  if (core.closed) throw clientClosed(operation);
+  guard.client = core.hooks;
+  let begin!: () => void;
+  const begun = new Promise<void>((resolve) => begin = resolve);
+  const end = turns.barrier(target, begin);
+  try {
+    await guard.wait(begun);
+    return await run();
+  } finally {
+    end();
+  }
+}
