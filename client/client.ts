@@ -5,14 +5,20 @@ import { requireName } from "./internal/bytes.ts";
 import { CacheEngine } from "./cache/cache_engine.ts";
 import { FelixCache } from "./cache/cache_handle.ts";
 import type { FullCacheHandle } from "./cache/cache_handle.ts";
+import { warnOfOtherLimit } from "./cache/cache_stats.ts";
 import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
 import type { Call } from "./call/call.ts";
 import { CallGuard, guardedRequest } from "./call/call_guard.ts";
-import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
+import type {
+  CacheHandleOptions,
+  FelixClient,
+  HandleOptions,
+  NamespaceView,
+} from "./client_types.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
-import { checkShards, Creator } from "./create/creation.ts";
+import { checkMaxBytes, checkShards, Creator } from "./create/creation.ts";
 import { InvalidArgumentError, TimeoutError, UnsupportedError } from "./errors/classes.ts";
 import { clientClosed } from "./errors/broker_failure.ts";
 import { serves } from "./config/features.ts";
@@ -279,7 +285,7 @@ export class Client implements CreatingClient {
     );
   }
 
-  cache(name: string, options: HandleOptions = {}): FullCacheHandle {
+  cache(name: string, options: CacheHandleOptions = {}): FullCacheHandle {
     this.#core.hooks.optionNames.check("cache", options, known.HANDLE);
     const cache = requireName(name, "cache", "cache");
     const scope = this.#cache.scope(this.#namespace(options), cache);
@@ -350,7 +356,7 @@ export class Client implements CreatingClient {
     name: string,
     shards: number | undefined,
   ): Promise<number> {
-    return this.#creator.ensureNow(this.#routes.route(kind, namespace, name), shards);
+    return this.#creator.ensureNow(this.#routes.route(kind, namespace, name), { shards });
   }
 
   async queues(
@@ -496,17 +502,32 @@ export class Client implements CreatingClient {
     for (const call of this.#core.calls) call.fail(clientClosed(call.operation));
   }
 
-  #handle<Handle extends object>(handle: Handle, route: Route, { create }: HandleOptions): Handle {
+  #handle<Handle extends object>(
+    handle: Handle,
+    route: Route,
+    { create }: CacheHandleOptions,
+  ): Handle {
     if (create === undefined || create === false) return handle;
-    if (create !== true && `${Object.keys(create ?? {})}` !== "shards") {
-      const message = "create is true or false, or { shards }; for other settings, use the admin " +
-        "client's ensure";
-      throw new InvalidArgumentError({ message, operation: route.kind });
+    const { kind } = route;
+    const settings = kind === "cache" ? ["shards", "maxBytes"] : ["shards"];
+    const given = Object.keys(create ?? {});
+    if (
+      create !== true && (given.length === 0 || !given.every((name) => settings.includes(name)))
+    ) {
+      const message = `create is true or false, or { ${settings.join(", ")} }; for other ` +
+        "settings, use the admin client's ensure";
+      throw new InvalidArgumentError({ message, operation: kind });
     }
-    const shards = create === true ? undefined : create.shards;
-    checkShards(shards, route.kind);
+    const { shards, maxBytes } = create === true ? {} : create;
+    const { hooks } = this.#core;
+    checkShards(shards, kind);
+    if (maxBytes !== undefined) checkMaxBytes(maxBytes, kind);
     this.#creator.enable(route, shards);
-    return creatingHandle(handle, route, this.#core.hooks);
+    if (maxBytes === undefined) return creatingHandle(handle, route, hooks);
+    this.#creator.limit(route, maxBytes);
+    const context = { core: this.#core, brokers: this.#brokers, routes: this.#routes };
+    const check = () => warnOfOtherLimit(context, route, maxBytes);
+    return creatingHandle(handle, this.#creator.withSetUp(route, `${maxBytes}`, check), hooks);
   }
 
   #namespace(options: { readonly namespace?: string }): string {

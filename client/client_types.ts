@@ -31,6 +31,16 @@ export interface HandleOptions {
   create?: boolean | { readonly shards: number };
 }
 
+/** Options of `cache`. */
+export interface CacheHandleOptions extends Omit<HandleOptions, "create"> {
+  /**
+   * Create the cache on first use if it is missing; see `HandleOptions`. With `maxBytes`, it evicts
+   * little-used entries once its keys and values exceed that size. A cache that exists
+   * with other settings is used as it is, with a warning.
+   */
+  create?: boolean | { readonly shards?: number; readonly maxBytes?: number };
+}
+
 /** One namespace of the client's tenant. */
 export interface NamespaceView {
   /** The namespace's name. */
@@ -38,7 +48,7 @@ export interface NamespaceView {
   /** Returns a handle for a stream in this namespace. */
   stream(name: string, options?: Omit<HandleOptions, "namespace">): StreamHandle;
   /** Returns a handle for a cache in this namespace. */
-  cache(name: string, options?: Omit<HandleOptions, "namespace">): FullCacheHandle;
+  cache(name: string, options?: Omit<CacheHandleOptions, "namespace">): FullCacheHandle;
   /** Returns a handle for a cache's counters in this namespace. */
   counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
   /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
@@ -74,7 +84,7 @@ export interface FelixClient extends AsyncDisposable {
   /** Returns a handle for a stream; sends no request. */
   stream(name: string, options?: HandleOptions): StreamHandle;
   /** Returns a handle for a cache; sends no request. */
-  cache(name: string, options?: HandleOptions): FullCacheHandle;
+  cache(name: string, options?: CacheHandleOptions): FullCacheHandle;
   /** Returns a handle for a cache's counters; sends no request. */
   counters(cache: string, options?: HandleOptions): CounterHandle;
   /** Returns a handle for a consumer group, which reads a stream as a queue; sends no request. */

@@ -26,7 +26,12 @@
  */
 export { connect } from "./connect.ts";
 export { configFromEnv, connectFromEnv } from "./connect_from_environment.ts";
-export type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
+export type {
+  CacheHandleOptions,
+  FelixClient,
+  HandleOptions,
+  NamespaceView,
+} from "./client_types.ts";
 export type { StreamHandle } from "./stream/stream_handle.ts";
 export type {
   CacheClearOptions,
@@ -41,6 +46,7 @@ export type {
 export type { HeldLock, LockContext, LockOptions } from "./cache/locks.ts";
 export type { CacheEntry, VersionOptions } from "./cache/versioned.ts";
 export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
+export type { CacheStats } from "./cache/cache_stats.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";
 export type { CacheChange } from "./cache/mirror_state.ts";
 export type { CacheChangeItem, CacheWatch, WatchItem, WatchOptions } from "./cache/watch_types.ts";

@@ -189,7 +189,8 @@ export class Gateway {
         throw new Problem(403, "forbidden", "the origin is not listed in FELIX_WEB_ORIGINS");
       }
       exchange.headers["access-control-allow-origin"] = origin;
-      exchange.headers["access-control-expose-headers"] = "content-range, etag, retry-after";
+      exchange.headers["access-control-expose-headers"] =
+        "content-range, etag, felix-remaining-ms, retry-after";
       exchange.headers["vary"] = "origin";
       if (method === "OPTIONS") return { reply: () => ({ ...NO_CONTENT, headers: PREFLIGHT }) };
     }

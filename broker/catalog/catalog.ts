@@ -11,6 +11,7 @@ import type {
   ShardKey,
 } from "@felix/storage";
 import { StorageError } from "@felix/storage";
+import { isLeaseKey } from "@felix/wire/internal";
 import { CacheRegistry, jobEnvironment, StreamRegistry } from "../core/mod.ts";
 import type { Cache, CacheDefinition, CacheOnLogs, GroupEnvironment } from "../core/mod.ts";
 import type { Stream, StreamDefinition, StreamRegistryOptions } from "../core/mod.ts";
@@ -412,7 +413,9 @@ export class ListedCatalog implements Catalog {
     const { tenant, namespace, cache: name, shards } = definition;
     const known = this.caches.find(tenant, namespace, name) !== undefined;
     register(cacheName(definition), known, change, () => {
-      const { elsewhere } = this.caches.register(definition, logs);
+      const cache = this.caches.register(definition, logs);
+      const { elsewhere } = cache;
+      cache.setLimit(definition.maxBytes ?? null, isLeaseKey);
       if (known) return;
       for (let shard = 0; shard < shards; shard++) {
         const isServed = this.#serves({ kind: "cache", tenant, namespace, name, shard });

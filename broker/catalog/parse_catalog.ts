@@ -38,7 +38,7 @@ const Stream = mapOf({
   ...KAFKA_FIELDS,
   creation: Creation,
 });
-const Cache = mapOf({ name: Name, shards: Shards.nullish(), creation: Creation });
+const Cache = mapOf({ name: Name, shards: Shards.nullish(), max_bytes: Bound, creation: Creation });
 const Namespace = mapOf({
   name: Name.refine((name) => !isHiddenNamespace(name), "is reserved"),
   streams: listOf(Stream, "name"),
@@ -78,8 +78,14 @@ export function catalogOf(document: unknown): CatalogFile {
           ...creation && { creation },
         });
       }
-      for (const { name, shards, creation } of namespace.caches) {
-        caches.push({ ...scope, cache: name, shards: shards ?? 1, ...creation && { creation } });
+      for (const { name, shards, max_bytes: maxBytes, creation } of namespace.caches) {
+        caches.push({
+          ...scope,
+          cache: name,
+          shards: shards ?? 1,
+          ...maxBytes && { maxBytes },
+          ...creation && { creation },
+        });
       }
     }
   }

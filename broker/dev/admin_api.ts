@@ -40,6 +40,7 @@ const Settings = z.object({
   cleanup_policy: z.enum(["compact"]).optional(),
   replication_factor: z.int().min(1).max(9).default(1),
 });
+const CacheLimit = z.object({ max_bytes: z.int().min(1).nullable().optional() });
 const Kafka = z.object(KAFKA_FIELDS);
 const Changes = Kafka.extend({
   retention_changes: z.object({ max_age_seconds: Limit, max_size_bytes: Limit }).partial(),
@@ -218,15 +219,18 @@ class ResourceList {
       throw new Refused(400, "validation_error", "cleanup_policy: only for a durable stream");
     }
     const existing = this.entries.find((other) => other.name === name);
-    const entry: Entry = this.kind === "caches" ? { name, shards } : {
-      name,
-      shards,
-      routing,
-      retention,
-      durable: durable && !this.catalog.isInMemory,
-      ...cleanup_policy && { cleanup_policy },
-      ...kafkaSettingsOf({ ...existing, ...Kafka.parse(body) }),
-    };
+    const max_bytes = CacheLimit.parse(body).max_bytes ?? existing?.max_bytes;
+    const entry: Entry = this.kind === "caches"
+      ? { name, shards, ...max_bytes && { max_bytes } }
+      : {
+        name,
+        shards,
+        routing,
+        retention,
+        durable: durable && !this.catalog.isInMemory,
+        ...cleanup_policy && { cleanup_policy },
+        ...kafkaSettingsOf({ ...existing, ...Kafka.parse(body) }),
+      };
     if (entry.durable === false && durable) {
       this.#warnings.push("dev runs with --memory: the stream is not durable and has no queues");
     }
@@ -254,7 +258,10 @@ class ResourceList {
     }
     const { retention_changes, kafka_configs, ...plain } = Changes.parse(body);
     const merged = mergeStreamChanges(existing, { retention, retention_changes, kafka_configs });
-    const entry = { ...existing, ...this.kind === "streams" && { ...plain, ...merged } };
+    const entry = {
+      ...existing,
+      ...this.kind === "streams" ? { ...plain, ...merged } : CacheLimit.parse(body),
+    };
     await this.#replace(name, entry);
     return this.#respond(entry);
   }
@@ -308,7 +315,7 @@ class ResourceList {
   }
 
   #body(entry: Entry): object {
-    const { name, shards, durable, routing, retention, cleanup_policy } = entry;
+    const { name, shards, durable, routing, retention, cleanup_policy, max_bytes } = entry;
     const common = {
       tenant_id: this.scope.tenant,
       namespace: this.scope.namespace,
@@ -317,15 +324,17 @@ class ResourceList {
       replication_factor: 1,
       consistency: "Leader",
     };
-    return this.kind === "caches" ? { ...common, display_name: name } : {
-      ...common,
-      kind: "Stream",
-      delivery: "AtLeastOnce",
-      durable: durable ?? false,
-      retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
-      ...cleanup_policy && { cleanup_policy },
-      ...kafkaSettingsOf(entry),
-      ...routing === "jump_hash" && { routing },
-    };
+    return this.kind === "caches"
+      ? { ...common, display_name: name, ...max_bytes && { max_bytes } }
+      : {
+        ...common,
+        kind: "Stream",
+        delivery: "AtLeastOnce",
+        durable: durable ?? false,
+        retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
+        ...cleanup_policy && { cleanup_policy },
+        ...kafkaSettingsOf(entry),
+        ...routing === "jump_hash" && { routing },
+      };
   }
 }

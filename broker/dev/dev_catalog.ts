@@ -19,6 +19,7 @@ export interface Entry extends KafkaSettings {
   readonly routing?: string | null;
   readonly retention?: Readonly<Record<string, number | null>> | null;
   readonly cleanup_policy?: "compact" | null;
+  readonly max_bytes?: number | null | undefined;
   /** Tells it from earlier ones of its name; absent if release 0.3.0 or earlier created it. */
   creation?: number | undefined;
 }

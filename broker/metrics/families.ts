@@ -16,7 +16,7 @@ import type { Family, Sample } from "@felix/service";
 import type { LogStore } from "@felix/storage";
 import type { CompactStream } from "../catalog/compact_streams.ts";
 import { MAX_APPEND_JOBS } from "../core/mod.ts";
-import type { Stream } from "../core/mod.ts";
+import type { Cache, Stream } from "../core/mod.ts";
 import { clusterFamilies } from "./cluster_families.ts";
 import type { ClusterMetrics } from "./cluster_families.ts";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
@@ -25,6 +25,7 @@ import { groupFamilies } from "./group_families.ts";
 import { heapLimitBytes } from "../memory/budgets.ts";
 import { jobFamilies } from "./job_families.ts";
 import { compactFamily, kafkaFamilies } from "./kafka_families.ts";
+import { usageFamilies } from "./cache_families.ts";
 import { queueFamilies } from "./queue_families.ts";
 import { quotaFamilies } from "./quota_families.ts";
 import { storageFamilies } from "./storage_families.ts";
@@ -53,6 +54,8 @@ export interface ProcessReadings {
   readonly kafkaTopics?: (() => readonly Stream[]) | undefined;
   /** Memory use, evictions and expirations of all caches. */
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
+  /** Lists the caches. */
+  readonly listCaches?: () => readonly Cache[];
   /** The memory for the values of durable caches. */
   readonly values?: { readonly bytes: number };
   /** The memory for the keys of durable caches and counters. */
@@ -351,6 +354,7 @@ function cacheFamilies({ cache }: BrokerMetrics, readings: ProcessReadings): Fam
   ];
   return [
     ...keyMemory,
+    ...usageFamilies(readings.listCaches ?? (() => [])),
     samples(requests, "Cache requests; a failed one counts under its operation too", () => [
       { value: cache.puts, labels: { op: "put", result: "all" } },
       { value: cache.hits, labels: { op: "get", result: "hit" } },

@@ -144,6 +144,7 @@ export function metricsOf(
     memory: () => Deno.memoryUsage(),
     recentBytes: catalog.streams.memory.usedBytes,
     caches: catalog.caches.memory,
+    listCaches: () => catalog.caches.list(),
     keys,
     values,
     groupsInFlight: () => catalog.groups?.inFlight ?? 0,

@@ -105,8 +105,8 @@ export const REFUSAL = {
   },
   valueTooLarge: {
     code: "limit_exceeded",
-    message:
-      "cache put not served: the value is too large (over 8 MiB, maxBytes or FELIX_CACHE_MEMORY_BYTES)",
+    message: "cache put not served: the value is too large " +
+      "(over 8 MiB, maxBytes or FELIX_CACHE_MEMORY_BYTES)",
   },
   staleShardCount: {
     code: "stale_width",

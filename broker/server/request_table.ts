@@ -2,7 +2,7 @@
 // handler. Publishes, subscriptions and topology queries are in `session_requests.ts`.
 
 import type { JobContent, Message } from "@felix/wire";
-import { clearKeys, listKeys, touchKey } from "./caches/cache_shard_requests.ts";
+import { clearKeys, listKeys, reportUsage, touchKey } from "./caches/cache_shard_requests.ts";
 import * as claims from "./queues/claim_requests.ts";
 import * as finished from "./queues/finished_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
@@ -69,6 +69,7 @@ export const REQUESTS: RequestTable = {
   "deno.counter_delete": { ...WRITE_KEY, feature: "deno_counter_expiry" },
   "deno.cache_keys": { owner: "handler", inMemory: "always", bytes: LIST.bytes, handle: listKeys },
   "deno.cache_clear": { ...SURVEY, handle: clearKeys },
+  "deno.cache_stats": { owner: "handler", inMemory: "always", handle: reportUsage },
   "deno.cache_touch": { owner: "handler", inMemory: "always", handle: touchKey },
 
   stream_read: READ,

@@ -1,5 +1,6 @@
 // Cache management (spec/controlplane.md §4.2). Keys and values are accessed through the client.
 
+import { UnsupportedError } from "../errors/classes.ts";
 import type { Known } from "../internal/option_names.ts";
 import { ensured } from "./http/ensured.ts";
 import { createQuery, serializable } from "./resources.ts";
@@ -21,6 +22,8 @@ export interface CacheSpec {
   readonly replicationFactor?: number;
   /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;
+  /** The size of keys and values above which entries are evicted; by default none is evicted. */
+  readonly maxBytes?: number;
 }
 
 /** The mutable settings of a cache. */
@@ -31,6 +34,8 @@ export interface CachePatch {
   readonly consistency?: Consistency;
   /** Replicas per shard, leader included, 1 to 9. Replicas are added or removed one at a time. */
   readonly replicationFactor?: number;
+  /** The size of keys and values above which entries are evicted; `null` for no limit. */
+  readonly maxBytes?: number | null;
 }
 
 /** A cache. */
@@ -49,6 +54,8 @@ export interface CacheInfo {
   readonly replicationFactor: number;
   /** Whether a write is acknowledged by the leader alone or by a quorum. */
   readonly consistency: Consistency;
+  /** The size above which entries are evicted; absent or `null` if there is none. */
+  readonly maxBytes?: number | null;
   /**
    * Distinguishes this cache from deleted caches of the same name; may be absent. Not enumerable.
    */
@@ -75,8 +82,21 @@ export interface Caches {
   delete(name: string): Promise<void>;
 }
 
-const PATCH: Known<CachePatch> = { displayName: true, consistency: true, replicationFactor: true };
+const PATCH: Known<CachePatch> = {
+  displayName: true,
+  consistency: true,
+  replicationFactor: true,
+  maxBytes: true,
+};
 const SPEC: Known<CacheSpec> = { ...PATCH, name: true, namespace: true, shards: true };
+
+/** Returns `info`, unless an older control plane ignored the limit. @throws {UnsupportedError} */
+function limited({ maxBytes }: CachePatch, info: CacheInfo): CacheInfo {
+  if (!maxBytes || info.maxBytes) return serializable(info);
+  const message =
+    `${info.name} exists without maxBytes, which needs a control plane of 0.7.0 or later`;
+  throw new UnsupportedError({ message, operation: "cache", feature: "deno_cache_limits" });
+}
 
 /** Implements `Caches`; `space` is the default namespace. */
 export function cachesOver(rest: Rest, space: string): Caches {
@@ -87,7 +107,7 @@ export function cachesOver(rest: Rest, space: string): Caches {
   const create = async ({ namespace, name, ...spec }: CacheSpec): Promise<CacheInfo> => {
     rest.optionNames.check("caches.create", spec, SPEC);
     const ask = { query: createQuery(spec), body: { displayName: name, ...spec, cache: name } };
-    return serializable(await rest.change<CacheInfo>("POST", all(namespace), ask));
+    return limited(spec, await rest.change<CacheInfo>("POST", all(namespace), ask));
   };
   return {
     async *list() {
@@ -98,7 +118,8 @@ export function cachesOver(rest: Rest, space: string): Caches {
     ensure: (spec) => ensured(rest, spec, ["shards"], create, () => get(spec.name, spec.namespace)),
     async update(name, patch) {
       rest.optionNames.check("caches.update", patch, PATCH);
-      return serializable(
+      return limited(
+        patch,
         await rest.change<CacheInfo>("PATCH", pathOf(all(), name), { body: patch }),
       );
     },

@@ -21,6 +21,7 @@ import { type KeyPage, type KeysOptions, listKeys } from "./cache_keys.ts";
 import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { FAIL_FAST, type FailFast } from "./fail_fast.ts";
+import { type CacheStats, statsOf } from "./cache_stats.ts";
 import { clearKeys, touchKey } from "./shard_writes.ts";
 import type { HeldLock, LockContext, LockOptions, LockRequest } from "./locks.ts";
 import { Versioned } from "./versioned.ts";
@@ -202,6 +203,11 @@ export interface FullCacheHandle extends LockingCacheHandle {
    * @throws {UnsupportedError} the broker does not support it
    */
   clear(options?: CacheClearOptions): Promise<number>;
+  /**
+   * The cache's size, hits, misses and evictions. Needs `cache.read` on the whole cache.
+   * @throws {UnsupportedError} the broker does not support it
+   */
+  stats(options?: CallOptions): Promise<CacheStats>;
 }
 
 /** A cache with its locks. A program's own implementation of `CacheHandle` needs none. */
@@ -456,6 +462,11 @@ export class FelixCache implements VersionedCache {
     this.#core.hooks.optionNames.check("cache.keys", options, known.KEYS);
     const { prefix: _prefix, after: _after, limit: _limit, ...call } = options;
     return await listKeys(this.#context, this.#scope.route, await this.shards(call), options);
+  }
+
+  async stats(options: CallOptions = {}): Promise<CacheStats> {
+    this.#core.hooks.optionNames.check("cache.stats", options, known.CALL);
+    return await statsOf(this.#context, this.#scope.route, await this.shards(options), options);
   }
 
   async shards(options: CallOptions = {}): Promise<number> {

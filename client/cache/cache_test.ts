@@ -261,7 +261,7 @@ test("a request can be aborted before and after it is sent", async () => {
   assertEquals(script.seen, 0);
   const abort = new AbortController();
   const get = sessions.get("k", { signal: abort.signal });
-  const put = sessions.put("k", "v", { signal: abort.signal });
+  const put = sessions.put("other", "v", { signal: abort.signal });
   await until(() => script.seen === 2);
   abort.abort(reason);
   assertEquals(await assertRejects(() => get), reason);

@@ -1,5 +1,5 @@
 // Makes one client's calls on a key of one cache take effect in call order (spec/client.md §9).
-// Rule: calls run together only if they all read, or are all puts or all counter adds on one stream.
+// Rule: calls run together only if they all read, or are all puts or all adds on one stream.
 // Any other call waits until the earlier calls on its key have settled. Pure.
 
 import { Deque } from "../internal/deque.ts";

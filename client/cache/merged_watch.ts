@@ -31,10 +31,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
   readonly retainedCount: bigint | null;
   readonly #setup: MergeSetup<I>;
   readonly #waiters: Deque<Waiter<I>> = new Deque();
-  /**
-   * Shards whose snapshot is not fully delivered; `null` once `stateComplete` was yielded, or if no
-   * snapshot was requested.
-   */
+  /** Shards whose snapshot is not fully delivered; `null` while no `stateComplete` is owed. */
   #incomplete: Set<number> | null;
   #turn = 0;
   #closed = false;
@@ -149,7 +146,7 @@ export class MergedWatch<I extends FeedItem> implements AsyncIterable<I>, AsyncD
 
   #note(item: FeedItem): void {
     if (item.type === "snapshotEnd") this.#incomplete?.delete(item.shard);
-    else if (item.type === "resnapshot") this.#incomplete?.add(item.shard);
+    else if (item.type === "resnapshot") (this.#incomplete ??= new Set()).add(item.shard);
     else if (item.type === "lagged" && this.#setup.onLag === "end") this.#end();
   }
 

@@ -64,6 +64,11 @@ export class ShardWatch implements FrameReceiver, Follower<OpenWatch> {
   #resumeReading: (() => void) | null = null;
   /** Whether this watch has ever buffered a change of a key. */
   #changed = false;
+  /**
+   * The values that a resnapshot still owes, `Infinity` if the broker has not counted them, and the
+   * offset at which the changes after it begin; `null` outside of one.
+   */
+  #resnapshot: { left: number; readonly until: bigint } | null = null;
 
   /** A watch that is not open yet. */
   constructor(setup: ShardWatchSetup) {
@@ -126,6 +131,7 @@ export class ShardWatch implements FrameReceiver, Follower<OpenWatch> {
     const logId = logIdIn(message);
     if (logId !== null) this.#logId = logId;
     else if (message.type === "cache_event") this.#event(message);
+    else if (message.type === "deno.watch_progress") this.#progress(message.offset);
     else return endOf(message, context);
     return null;
   }
@@ -137,13 +143,30 @@ export class ShardWatch implements FrameReceiver, Follower<OpenWatch> {
 
   #event(message: CacheEventMessage): void {
     const { key, value, offset } = message;
+    if (this.#resnapshot?.left === Infinity && offset >= this.#resnapshot.until) {
+      this.#endResnapshot();
+    }
     const kind = this.#position.see(offset);
     if (kind === "known") return;
     this.hasProgressed = true;
     this.#changed = true;
     const item = new ChangeItem(message, this.shard, kind !== "news");
     this.#push(item, ITEM_BYTES + key.length * 2 + (value?.length ?? 0));
+    if (this.#resnapshot !== null && --this.#resnapshot.left === 0) this.#endResnapshot();
     if (kind === "lastCurrent") this.#push({ type: "snapshotEnd", shard: this.shard });
+  }
+
+  #endResnapshot(): void {
+    const { until } = this.#resnapshot!;
+    this.#resnapshot = null;
+    this.#position.progressed(until);
+    this.#push({ type: "snapshotEnd", shard: this.shard });
+  }
+
+  #progress(offset: bigint): void {
+    this.#position.progressed(offset);
+    // With items in the buffer, the application's position follows at the next report or change.
+    if (this.#queue.size === 0) this.resume = this.#position.resume;
   }
 
   #push(item: FeedItem, bytes = ITEM_BYTES): void {
@@ -166,10 +189,13 @@ export class ShardWatch implements FrameReceiver, Follower<OpenWatch> {
       resnapshot,
       retainedCount: retained_count,
     });
-    const again = asked.kind === "retained" && this.#changed;
-    if (again || (asked.kind === "from" && resnapshot)) {
+    const isResnapshot = asked.kind === "from" && resnapshot;
+    if (isResnapshot || (asked.kind === "retained" && this.#changed)) {
       this.#push({ type: "resnapshot", shard: this.shard });
     }
+    const left = Number(started.retained_count ?? Infinity);
+    this.#resnapshot = isResnapshot ? { left, until: resume_offset } : null;
+    if (this.#resnapshot?.left === 0) this.#endResnapshot();
     if (asked.kind === "retained" && retained_count === 0n) {
       this.#push({ type: "snapshotEnd", shard: this.shard });
     }

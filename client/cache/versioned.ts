@@ -18,8 +18,8 @@ export interface CacheEntry {
    */
   readonly logId?: string;
   /**
-   * Milliseconds that the entry had left when it was read; `null` if it never expires. Absent if the
-   * broker does not report it.
+   * Milliseconds that the entry had left when it was read; `null` if it never expires. Absent if
+   * the broker does not report it.
    */
   readonly remainingMs?: number | null;
   /** The value as UTF-8 text. */

@@ -72,6 +72,13 @@ export class WatchPosition {
     return "news";
   }
 
+  /** Records that the broker has sent every change below `offset`. */
+  progressed(offset: bigint): void {
+    if (this.#remaining > 0n) return;
+    this.#until = null;
+    if (this.#next === null || offset > this.#next) this.#next = offset;
+  }
+
   /** Records a lag: the broker delivered all changes before `resumeFrom` and dropped the rest. */
   lagged(resumeFrom: bigint): void {
     if (this.#remaining > 0n) return;

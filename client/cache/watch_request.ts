@@ -85,6 +85,7 @@ function watchMessage(target: WatchTarget, start: WatchStart): Readonly<CacheWat
     ...(start.kind === "from" ? { from_offset: start.offset } : {}),
     retained: start.kind === "retained",
     tell_expiry: true,
+    tell_progress: true,
   });
 }
 

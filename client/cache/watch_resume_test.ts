@@ -280,3 +280,16 @@ test("closing a reconnecting watch resolves its pending read with null", async (
   await watched.close();
   assertEquals(await reading, null);
 });
+
+test("a quiet watch resumes at the position that the broker has reported", async () => {
+  await using broker = await watchBroker(inTurn(
+    { at: 5, play: (events) => events.send({ type: "deno.watch_progress", offset: 900n }) },
+    { at: 950 },
+  ));
+  await using client = await connectTo(broker);
+  await using watched = await watch(client);
+  await until(() => watched.resumeOffset === 900n);
+  broker.drop();
+  await until(() => broker.asked.length === 2);
+  assertEquals(starts(broker.asked), ["live", 900n]);
+});

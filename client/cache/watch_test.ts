@@ -36,6 +36,7 @@ test("a key is watched [watch.delivers_changes_for_the_filter, CA16]", async () 
     key: "k",
     retained: false,
     tell_expiry: true,
+    tell_progress: true,
     log_id: "",
   }]);
   assertEquals<unknown>(structuredClone(await watched.next()), {
@@ -131,7 +132,7 @@ test("a watch from a compacted offset yields `resnapshot`, then values [CA19]", 
   await using watched = await watch(client, { prefix: "", from: { 0: 3n } });
   assertEquals(await items(watched, 3), ["resnapshot 0", "*b=1@8", "*a=1@5"]);
   assertEquals(watched.resumeOffset, 3n, "nobody said that these were all");
-  assertEquals(await items(watched, 1), ["a=2@9"]);
+  assertEquals(await items(watched, 2), ["complete", "a=2@9"]);
   assertEquals(watched.resumeOffset, 10n);
 });
 

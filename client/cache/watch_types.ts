@@ -52,11 +52,11 @@ export interface CacheChangeItem {
 /** An item that a watch yields. */
 export type WatchItem =
   | CacheChangeItem
-  /** All current values have been delivered; sent once, with `retained`. */
+  /** All current values have been delivered: those of `retained`, or of a `resnapshot`. */
   | { readonly type: "stateComplete" }
   /** The broker dropped changes from `resumeFrom` on. */
   | { readonly type: "lagged"; readonly shard: number; readonly resumeFrom: Offset }
-  /** A new snapshot of the shard follows; keys that it omits were removed. */
+  /** A new snapshot of the shard follows, up to `stateComplete`; keys that it omits are gone. */
   | { readonly type: "resnapshot"; readonly shard: number }
   /** A shard moved to another broker; the watch continues on that broker. */
   | { readonly type: "shardMoved"; readonly shard: number; readonly addr: string | null }

@@ -89,6 +89,7 @@ const CLIENT = {
   }),
   cache: () => ({
     keys: () => Promise.resolve({ keys: [HOSTILE] }),
+    stats: () => Promise.resolve({ entries: 1 }),
     watch: () =>
       Promise.resolve({
         async *[Symbol.asyncIterator]() {

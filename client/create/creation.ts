@@ -39,6 +39,21 @@ export function checkShards(shards: number | undefined, operation: string): void
   throw new InvalidArgumentError({ message, operation });
 }
 
+/** Checks `maxBytes` of a `create` option. @throws {InvalidArgumentError} */
+export function checkMaxBytes(maxBytes: number, operation: string): void {
+  if (Number.isSafeInteger(maxBytes) && maxBytes >= 1) return;
+  throw new InvalidArgumentError({
+    message: "create.maxBytes is a whole number, 1 or more",
+    operation,
+  });
+}
+
+/** The settings of what is created; only a cache has `maxBytes`. */
+export interface Wanted {
+  readonly shards?: number | undefined;
+  readonly maxBytes?: number | undefined;
+}
+
 /** Creates streams and caches for one client. */
 export class Creator {
   readonly #core: ClientCore;
@@ -47,6 +62,8 @@ export class Creator {
   readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   /** The shard counts that a route's handles have asked for, in order, and the one that it has. */
   readonly #shards = new WeakMap<Route, { readonly wanted: Set<number>; found: number | null }>();
+  /** The first `maxBytes` that a cache's handles have asked for. */
+  readonly #maxBytes = new WeakMap<Route, number>();
   readonly #running = new Map<Promise<unknown>, CallGuard>();
   readonly #turns = new ByteBudget(AT_ONCE);
   /** When a creation last succeeded, on the clock of `CallGuard`. */
@@ -76,14 +93,22 @@ export class Creator {
     if (shards !== undefined) counts.wanted.add(shards);
     this.#warnOfOtherCount(route);
     this.#once(route, async (call) => {
-      counts.found = await this.#ensureInTurn(route, [...counts.wanted][0], call);
+      counts.found = await this.#ensureInTurn(route, {
+        shards: [...counts.wanted][0],
+        maxBytes: this.#maxBytes.get(route),
+      }, call);
       this.#warnOfOtherCount(route);
     });
   }
 
+  /** Gives the cache of `route` this limit if it is created, unless an earlier handle has one. */
+  limit(route: Route, maxBytes: number): void {
+    if (!this.#maxBytes.has(route)) this.#maxBytes.set(route, maxBytes);
+  }
+
   /** Creates the stream or cache of `route` if it is missing now; resolves to its shard count. */
-  ensureNow(route: Route, shards: number | undefined): Promise<number> {
-    return this.#start((call) => this.#ensureInTurn(route, shards, call));
+  ensureNow(route: Route, wanted: Wanted): Promise<number> {
+    return this.#start((call) => this.#ensureInTurn(route, wanted, call));
   }
 
   #warnOfOtherCount(route: Route): void {
@@ -158,7 +183,7 @@ export class Creator {
     );
   }
 
-  async #ensureInTurn(route: Route, shards: number | undefined, call: CallGuard): Promise<number> {
+  async #ensureInTurn(route: Route, wanted: Wanted, call: CallGuard): Promise<number> {
     await new Promise<void>((admitted) => {
       if (this.#turns.acquire({ budgetBytes: 1, admitted })) admitted();
     });
@@ -170,7 +195,7 @@ export class Creator {
         const cause = this.#core.hooks.status.error;
         throw timedOut({ operation, resource: route.resource }, call.elapsedMs, cause);
       }
-      const found = await this.#timed(call, (guard) => this.#ensure(route, shards, guard));
+      const found = await this.#timed(call, (guard) => this.#ensure(route, wanted, guard));
       this.#progressMs = call.startedMs + call.elapsedMs;
       return found;
     } finally {
@@ -178,12 +203,12 @@ export class Creator {
     }
   }
 
-  async #ensure(route: Route, shards: number | undefined, guard: CallGuard): Promise<number> {
+  async #ensure(route: Route, wanted: Wanted, guard: CallGuard): Promise<number> {
     const ask = <Answer>(question: () => Promise<Answer>) =>
       withRetries(this.#core, { operation, resource: route.resource, guard }, question);
     let found = await ask(() => this.#shardCount(route));
     if (found > 0) return found;
-    await this.#create(route, shards, guard);
+    await this.#create(route, wanted, guard);
     const isServed = async () => {
       found = await this.#shardCount(route);
       return found > 0 && await this.#isPlaced(route);
@@ -219,7 +244,7 @@ export class Creator {
 
   async #create(
     { kind, namespace, name, resource }: Route,
-    shards: number | undefined,
+    { shards, maxBytes }: Wanted,
     guard: CallGuard,
   ): Promise<void> {
     if (this.#access === undefined) {
@@ -232,7 +257,11 @@ export class Creator {
     try {
       const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
       // Ignore a conflict: another process created the resource first, with other settings.
-      const spec = { name, ...shards !== undefined && { shards } };
+      const spec = {
+        name,
+        ...shards !== undefined && { shards },
+        ...maxBytes !== undefined && { maxBytes },
+      };
       const create = () => resources.create(spec).catch(ignoring("conflict"));
       if (await create().catch(ignoring("not_found")) !== "not_found") return;
       await namespacesOver(rest).create({ namespace }).catch(ignoring("already_exists"));

@@ -1,6 +1,11 @@
-// Kafka broker ids, group caches, topic names and cleanup policies in the control plane.
+// Kafka broker ids, group caches, topic names, and the settings that need a fleet feature.
 
-import { KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE, KAFKA_GROUPS } from "@felix/service";
+import {
+  CACHE_LIMITS_FEATURE,
+  KAFKA_CONFIGS_FEATURE,
+  KAFKA_FEATURE,
+  KAFKA_GROUPS,
+} from "@felix/service";
 import { assertEquals } from "@std/assert";
 import { TestApi } from "../api/testing/api_fixture.ts";
 import { createSigningKey } from "../auth/signing_keys.ts";
@@ -131,6 +136,24 @@ Deno.test("a topic's other configs are stored only once their feature is finaliz
   await store.write({ op: "finalize_fleet_feature", feature: KAFKA_CONFIGS_FEATURE });
   await ask(`PATCH ${STREAMS}/a`, configs);
   assertEquals((await ask(`POST ${STREAMS}`, TOPIC)).body.kafka_configs, configs.kafka_configs);
+});
+
+Deno.test("a cache's limit is stored only once its feature is finalized", async () => {
+  const { api, store, ask } = await open(registration(1, false, []));
+  const [all, cache] = ["/v1/tenants/t1/namespaces/ns/caches", { cache: "a", display_name: "" }];
+  await ask(`POST ${all}`, cache);
+  await api.placement.pass();
+  const limit = { max_bytes: 500 };
+  const created = await ask(`POST ${all}`, { ...cache, cache: "b", ...limit });
+  const patched = await ask(`PATCH ${all}/a`, limit);
+  assertEquals([created.body.code, patched.body.code], ["not_finalized", "not_finalized"]);
+  await store.write(registration(1, false, [CACHE_LIMITS_FEATURE]));
+  await store.write({ op: "finalize_fleet_feature", feature: CACHE_LIMITS_FEATURE });
+  await ask(`PATCH ${all}/a`, limit);
+  assertEquals((await ask(`POST ${all}`, cache)).body.max_bytes, 500, "created again, without");
+  assertEquals((await ask(`POST ${all}`, { ...cache, max_bytes: 7 })).status, 409);
+  assertEquals((await ask(`PATCH ${all}/a`, { max_bytes: 0 })).status, 400);
+  assertEquals((await ask(`PATCH ${all}/a`, { max_bytes: null })).body.max_bytes, null);
 });
 
 /** A cluster with the topic `a`, which can store configs. */

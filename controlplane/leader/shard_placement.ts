@@ -2,7 +2,7 @@
 // A pass first confirms leadership. Each write is conditional on the generation it was planned
 // from, and a stale fencing token ends the pass.
 
-import { KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
+import { CACHE_LIMITS_FEATURE, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
 import { trackHandovers, trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
 import { planning } from "../placement/plan.ts";
@@ -52,6 +52,7 @@ const FROM_THE_START = [
   "deno_shared_fsync",
   KAFKA_FEATURE,
   KAFKA_CONFIGS_FEATURE,
+  CACHE_LIMITS_FEATURE,
 ];
 /** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;

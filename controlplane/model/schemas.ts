@@ -119,6 +119,9 @@ export const StreamPatch = StreamBody.pick({
     .openapi({ description: "Changes only the configs that it names; null removes one, or all" }),
 }).partial();
 
+const MaxBytes = z.int().min(1).nullable().optional()
+  .openapi({ description: "The size above which entries are evicted; null for none" });
+
 export const CacheBody = z.object({
   tenant_id: Name,
   namespace: Name.or(z.literal(KAFKA_GROUPS.namespace)),
@@ -127,6 +130,7 @@ export const CacheBody = z.object({
   shards: Shards,
   replication_factor: Factor,
   consistency: Consistency,
+  max_bytes: MaxBytes,
   incarnation: Incarnation,
   ...RESTORED,
 }).openapi("Cache");
@@ -142,5 +146,6 @@ export const NewCache = CacheBody.omit(GIVEN).extend({
 export const CachePatch = z.object({
   display_name: z.string().max(1024),
   consistency: Consistency,
+  max_bytes: MaxBytes,
   replication_factor: Factor,
 }).partial();

@@ -31,7 +31,7 @@ export function findProduct(sku: string): Promise<Product | undefined> {
 /** The shop's handles. Each is created at its first use, if the token may do that. */
 export function openShop(client: FelixClient) {
   return {
-    products: client.cache("products", { create: true }),
+    products: client.cache("products", { create: { maxBytes: 50_000_000 } }),
     events: client.stream("order-events", { create: true }),
     checkout: client.queue<Order, Outcome>("checkout", {
       create: { retentionMs: 30 * DAY },

@@ -11,7 +11,7 @@ import {
   rangeOf,
 } from "../conditions.ts";
 import { Problem } from "../problem.ts";
-import { NO_CONTENT, type Reply } from "../reply.ts";
+import { json, NO_CONTENT, type Reply } from "../reply.ts";
 import { BYTES, type Call, integer, query, type Route, route } from "../route.ts";
 
 const PATH = "/v1/caches/{cache}/entries/{key}";
@@ -56,7 +56,7 @@ const get = route({
   id: "getEntry",
   method: "GET",
   path: PATH,
-  summary: "Get a value and its ETag",
+  summary: "Get a value, its ETag, and in Felix-Remaining-Ms what is left of its TTL",
   query: query({}),
   headers: {
     ...CONDITIONS,
@@ -72,7 +72,9 @@ const get = route({
     const [cache, key] = entryOf(call);
     const entry = await cache.entry(key);
     if (entry === null) throw new Problem(404, "key_not_found", "the key has no value");
-    const headers = { etag: etagOf(entry, call.namesLogs) };
+    const { remainingMs } = entry;
+    const expiry = typeof remainingMs === "number" && { "felix-remaining-ms": `${remainingMs}` };
+    const headers = { etag: etagOf(entry, call.namesLogs), ...expiry };
     const failed = failedCondition(conditionsOf(call), entry);
     if (failed !== null) return failed === "match" ? changed() : { status: 304, headers };
     const [type, { value }] = ["application/octet-stream", entry];
@@ -133,4 +135,36 @@ const remove = route({
   },
 });
 
-export const CACHE_ROUTES: readonly Route[] = [get, put, remove];
+const touch = route({
+  id: "touchEntry",
+  method: "POST",
+  path: `${PATH}/touch`,
+  summary: "Replace a value's TTL",
+  query: query({}),
+  body: z.strictObject({ ttlMs: z.int().min(0).describe("0: no expiry.") })
+    .meta({ title: "EntryTtl" }),
+  responses: { 204: ["The entry has the new TTL, and a new `ETag`", null] },
+  async handle(call) {
+    const [cache, key] = entryOf(call);
+    if (await cache.touch(key, { ttlMs: call.body.ttlMs || null })) return NO_CONTENT;
+    throw new Problem(404, "key_not_found", "the key has no value");
+  },
+});
+
+const clear = route({
+  id: "clearCache",
+  method: "POST",
+  path: "/v1/caches/{cache}/clear",
+  summary: "Delete the entries whose keys have a prefix",
+  query: query({}),
+  body: z.strictObject({ prefix: z.string().describe("Empty for all entries.") })
+    .meta({ title: "KeyPrefix" }),
+  responses: {
+    200: ["How many were deleted", z.object({ count: z.int() }).meta({ title: "Cleared" })],
+  },
+  async handle({ felix, params, body: { prefix } }) {
+    return json(200, { count: await felix.cache(params["cache"]!).clear({ prefix }) });
+  },
+});
+
+export const CACHE_ROUTES: readonly Route[] = [get, put, remove, touch, clear];

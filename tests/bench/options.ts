@@ -15,6 +15,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],
   ["distance", "distance/main.ts"],
+  ["eviction", "eviction.ts"],
   ["locks", "locks.ts"],
   ["memory-limit", "memory_limit.ts"],
   ["new-disk", "new_disk.ts"],

@@ -16,6 +16,26 @@ function shown(item: WatchItem | null): string {
   return `${item.key}${item.value === null ? " gone" : `=${text(item.value)}`}`;
 }
 
+Deno.test("a quiet watch keeps its position current, and a resnapshot has an end", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using felix = await connectTo(broker);
+  const cache = felix.cache("sessions");
+  await cache.put("flag:old", "on");
+  await cache.put("flag:new", "on");
+  await cache.delete("flag:old");
+  await using quiet = await cache.watch({ prefix: "flag:" });
+  const value = new Uint8Array(8000);
+  await Promise.all(Array.from({ length: 300 }, () => cache.put("hot", value)));
+  await poll(() => quiet.resumeOffset! > 256n, { what: "the watch's progress" });
+  await poll(async () => {
+    await using watch = await cache.watch({ prefix: "flag:", from: 2n });
+    if ((await watch.next())?.type !== "resnapshot") return false;
+    const rest = [await watch.next(), await watch.next()];
+    assertEquals(rest.map(shown), ["flag:new=on", "stateComplete"]);
+    return true;
+  }, { what: "a compaction" });
+});
+
 Deno.test("watches, mirrors and counters survive broker restarts", async () => {
   await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
   await using felix = await connectTo(broker);

@@ -106,6 +106,12 @@ async function caches(felix: Felix): Promise<void> {
     await done(felix, "cache watch sessions --prefix al --retained --count 1"),
     "alice\tonline\n",
   );
+  assertMatch(await done(felix, "cache ttl sessions alice"), /^\d{6}\n$/);
+  await done(felix, "cache touch sessions alice --ttl-ms 0");
+  assertEquals(await done(felix, "cache ttl sessions alice"), "no expiry\n");
+  await fails(felix, 5, "cache touch sessions nobody --ttl-ms 5");
+  await fails(felix, 2, "cache clear sessions --prefix b");
+  assertEquals(await done(felix, "cache clear sessions --prefix b --yes"), "deleted 1\n");
   await done(felix, "cache del sessions alice");
   const message = JSON.parse(await fails(felix, 5, "cache get sessions alice --json"));
   assertEquals(message, { error: "no alice in sessions", exit: 5 });

@@ -85,6 +85,20 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     assertEquals(codeOf(both), "400 invalid_argument");
   });
 
+  await test.step("an entry's TTL is set and read alone, and a prefix is cleared", async () => {
+    const path = "caches/sessions/entries/page%2F1";
+    const touch = (ttlMs: number) => api(`POST ${path}/touch`, { ttlMs });
+    const remaining = async () => (await api(`GET ${path}`)).headers.get("felix-remaining-ms");
+    assertEquals(codeOf(await touch(5)), "404 key_not_found");
+    await api(`PUT ${path}`, "v");
+    assertEquals([(await touch(900_000)).status, (await remaining())?.length], [204, 6]);
+    assertEquals([(await touch(0)).status, await remaining()], [204, null]);
+    const clear = (body: object) => api("POST caches/sessions/clear", body);
+    assertEquals((await clear({})).status, 400);
+    assertEquals((await clear({ prefix: "page/" })).json, { count: 1 });
+    assertEquals(codeOf(await api(`GET ${path}`)), "404 key_not_found");
+  });
+
   await test.step("cache entries have versions, and are never served as HTML", async () => {
     const path = "caches/sessions/entries/a%2Fb%20%C3%A9";
     assertEquals(codeOf(await api(`GET ${path}`)), "404 key_not_found");

@@ -65,7 +65,9 @@ import type {
   CacheOkMessage,
   CachePutIfMessage,
   CachePutMessage,
+  CacheStatsMessage,
   CacheTouchMessage,
+  CacheUsageMessage,
   CacheValueMessage,
   CacheWatchLaggedMessage,
   CacheWatchMessage,
@@ -75,6 +77,7 @@ import type {
   CounterDeleteMessage,
   CounterGetMessage,
   CounterValueMessage,
+  WatchProgressMessage,
 } from "./messages_cache.ts";
 import type {
   GroupAckMessage,
@@ -272,6 +275,9 @@ export type Message =
   | CacheKeyPageMessage
   | CacheTouchMessage
   | CacheClearMessage
+  | CacheStatsMessage
+  | CacheUsageMessage
+  | WatchProgressMessage
   | CacheClearedMessage
   | JobAddMessage
   | JobAddStrictMessage

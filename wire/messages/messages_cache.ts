@@ -114,6 +114,8 @@ export interface CacheWatchMessage extends AboutCache {
   readonly subscription_id?: bigint;
   /** This implementation only: report `expires_at_millis` instead of 0 on removals by expiry. */
   readonly tell_expiry?: boolean;
+  /** This implementation only: asks for `deno.watch_progress`, and for the size of a resnapshot. */
+  readonly tell_progress?: boolean;
   /**
    * This implementation only: the `log_id` of the watch being resumed, by which the broker detects
    * a replaced log. An empty string requests the id.
@@ -251,4 +253,38 @@ export interface CacheClearedMessage extends WithRequestId {
   readonly count: number;
   /** The `after` of the next slice; absent if no further key matches. */
   readonly next?: string;
+}
+
+/** Tells a watch that it has received every change of its keys below `offset`. */
+export interface WatchProgressMessage {
+  /** Message type. */
+  readonly type: "deno.watch_progress";
+  /** The offset at which the watch can resume. */
+  readonly offset: bigint;
+}
+
+/** Asks for the size and use of one shard; answered by `deno.cache_usage`. */
+export interface CacheStatsMessage extends AboutCache, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.cache_stats";
+  /** Shard index. */
+  readonly shard: number;
+}
+
+/** The size of a cache's shard, and its use since its leader began to serve it. */
+export interface CacheUsageMessage extends WithRequestId {
+  /** Message type. */
+  readonly type: "deno.cache_usage";
+  /** The number of entries. */
+  readonly entries: bigint;
+  /** The size of the entries. */
+  readonly bytes: bigint;
+  /** The limit of the whole cache, if it has one. */
+  readonly max_bytes?: bigint;
+  /** Reads that found a value. */
+  readonly hits: bigint;
+  /** Reads that found none. */
+  readonly misses: bigint;
+  /** Entries that were evicted. */
+  readonly evictions: bigint;
 }

@@ -103,6 +103,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     omitted("retained", BOOL, false),
     optional("subscription_id", U64),
     optional("tell_expiry", BOOL),
+    optional("tell_progress", BOOL),
     optional("log_id", TEXT),
   ),
   message(
@@ -197,6 +198,25 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("count", U32),
     optional("next", TEXT),
+  ),
+  message("deno.watch_progress", required("offset", U64)),
+  message(
+    "deno.cache_stats",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("cache", TEXT),
+    required("shard", U32),
+    required("request_id", U64),
+  ),
+  message(
+    "deno.cache_usage",
+    required("request_id", U64),
+    required("entries", U64),
+    required("bytes", U64),
+    optional("max_bytes", U64),
+    required("hits", U64),
+    required("misses", U64),
+    required("evictions", U64),
   ),
   message(
     "deno.cache_key_page",

@@ -50,6 +50,8 @@ export interface ControlPlaneCache {
   readonly namespace: string;
   readonly cache: string;
   readonly shards: number;
+  /** The size above which entries are evicted. */
+  readonly max_bytes?: number | null;
   readonly incarnation?: number;
   /** Whether a write is acknowledged by the leader alone or by a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
@@ -417,8 +419,16 @@ function listedStream(stream: ControlPlaneStream): ListedStream {
 }
 
 function cacheDefinition(listed: ControlPlaneCache) {
-  const { tenant_id: tenant, namespace, cache, shards } = listed;
-  return { tenant, namespace, cache, shards, ...incarnationOf(listed) } satisfies CacheDefinition;
+  const { tenant_id: tenant, namespace, cache, shards, max_bytes: maxBytes } = listed;
+  const limit = maxBytes ? { maxBytes } : {};
+  return {
+    tenant,
+    namespace,
+    cache,
+    shards,
+    ...limit,
+    ...incarnationOf(listed),
+  } satisfies CacheDefinition;
 }
 
 function incarnationOf({ incarnation }: { readonly incarnation?: number }) {

@@ -19,6 +19,8 @@ export interface CacheDefinition {
   readonly incarnation?: number;
   /** Stands in for `incarnation` in log ids, and is not part of any file's name. */
   readonly creation?: number;
+  /** The size above which entries are evicted. `Cache.maxBytes` is the one in force. */
+  readonly maxBytes?: number;
 }
 
 /**
@@ -88,6 +90,8 @@ export class Cache {
   readonly shards: CacheStore[] = [];
   /** `false` once the cache has been removed from the registry. */
   active = true;
+  /** The size above which entries are evicted; `null` for none. */
+  maxBytes: number | null = null;
   /** Indexes of the cache's shards that other brokers serve. */
   readonly elsewhere: Set<number> = new Set();
 
@@ -103,26 +107,12 @@ export class Cache {
    */
   setLimit(maxBytes: number | null, isPinned: (key: string) => boolean): void {
     const { shards } = this.definition;
+    this.maxBytes = maxBytes;
     const limit = maxBytes === null ? null : { maxBytes: Math.floor(maxBytes / shards), isPinned };
     for (const shard of this.logs ?? this.shards) shard.setLimit?.(limit);
   }
 
-  /** The figures of the shards that this broker serves, counted since it began to serve them. */
-  get usage(): CacheUsage {
-    const usage = { entries: 0, bytes: 0, hits: 0, misses: 0, evictions: 0 };
-    for (const index of (this.logs ?? this.shards).keys()) {
-      const part = this.usageOf(index);
-      if (part === null) continue;
-      usage.entries += part.entries;
-      usage.bytes += part.bytes;
-      usage.hits += part.hits;
-      usage.misses += part.misses;
-      usage.evictions += part.evictions;
-    }
-    return usage;
-  }
-
-  /** The figures of one shard; `null` if this broker does not serve it. */
+  /** The figures of one shard since this broker began to serve it; `null` if it does not. */
   usageOf(index: number): CacheUsage | null {
     const served = this.logs === null ? this.shards[index] : this.logs[index]?.served;
     if (!served || this.elsewhere.has(index)) return null;
@@ -190,7 +180,10 @@ export class CacheRegistry {
     return [...this.#caches.values()];
   }
 
-  /** Removes up to `maxEntries` expired entries, and as many counters, from every durable shard. */
+  /**
+   * Removes up to `maxEntries` expired entries, and as many counters, from every durable shard.
+   * @deprecated The broker calls each shard's `expire`, which keeps up with a backlog.
+   */
   sweepLogs(wallMs: number, maxEntries: number): void {
     for (const { logs } of this.#caches.values()) {
       for (const shard of logs ?? []) {
@@ -203,6 +196,7 @@ export class CacheRegistry {
   /**
    * Checks up to `maxEntries` entries of the next in-memory shard; returns how many expired ones it
    * removed.
+   * @deprecated The broker calls each store's `sweep`, and repeats that during a backlog.
    */
   sweep(wallMs: number, maxEntries: number): number {
     const caches = this.list();

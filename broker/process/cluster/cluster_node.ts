@@ -2,6 +2,7 @@
 // stopped before draining. Exists only if `FELIX_NODE_ID` is set.
 
 import {
+  CACHE_LIMITS_FEATURE,
   formatAddress,
   KAFKA_CONFIGS_FEATURE,
   KAFKA_FEATURE,
@@ -320,6 +321,7 @@ export class ClusterNode {
           "group_journal",
           KAFKA_FEATURE,
           KAFKA_CONFIGS_FEATURE,
+          CACHE_LIMITS_FEATURE,
           HTTP_LOG_IDS,
           SHARED_FSYNC,
           ...RECORD_FORMS,

@@ -1,6 +1,11 @@
 // Describes a broker's catalog for a backup (spec/backup.md §1).
 
-import { isHiddenNamespace, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
+import {
+  CACHE_LIMITS_FEATURE,
+  isHiddenNamespace,
+  KAFKA_CONFIGS_FEATURE,
+  KAFKA_FEATURE,
+} from "@felix/service";
 import type { BackupCatalogMessage } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
@@ -26,8 +31,10 @@ export function catalogDocument(
     const labels = { kind: "Stream", delivery: "AtLeastOnce" };
     return { tenant_id: tenant, ...rest, ...labels, retention, ...policy };
   });
-  const caches = catalog.caches.list().map(({ definition: { tenant, creation: _, ...rest } }) => {
-    return { tenant_id: tenant, ...rest, display_name: rest.cache };
+  const caches = catalog.caches.list().map(({ definition, maxBytes }) => {
+    const { tenant, creation: _, maxBytes: _first, ...rest } = definition;
+    const limit = maxBytes !== null && { max_bytes: maxBytes };
+    return { tenant_id: tenant, ...rest, display_name: rest.cache, ...limit };
   });
   const namespaces = new Map(
     [...streams, ...caches].filter(({ namespace }) => !isHiddenNamespace(namespace)).map((
@@ -44,6 +51,7 @@ export function catalogDocument(
   const isCompact = streams.some((stream) => "cleanup_policy" in stream);
   if (settings.kafka.listen !== null || isCompact) features.push(KAFKA_FEATURE);
   if (streams.some((stream) => "kafka_configs" in stream)) features.push(KAFKA_CONFIGS_FEATURE);
+  if (caches.some((cache) => "max_bytes" in cache)) features.push(CACHE_LIMITS_FEATURE);
   const entries = [...tenants, ...namespaces.values()];
   const document = JSON.stringify({ features, entries, streams, caches });
   return { type: "deno.backup_catalog", document };

@@ -1,7 +1,12 @@
 // The cache requests that only a shard's leader serves, and that other brokers redirect
-// (spec/wire.md §4.6). The cursor of a listing or a clearing is a key, so any leader can continue it.
+// (spec/wire.md §4.6). The cursor of a listing or clearing is a key, so any leader can go on.
 
-import type { CacheClearMessage, CacheKeysMessage, CacheTouchMessage } from "@felix/wire";
+import type {
+  CacheClearMessage,
+  CacheKeysMessage,
+  CacheStatsMessage,
+  CacheTouchMessage,
+} from "@felix/wire";
 import { isLeaseKey } from "@felix/wire/internal";
 import { CacheStore, ReplicatedCache } from "../../core/mod.ts";
 import type { ServedCache } from "../../core/mod.ts";
@@ -20,7 +25,7 @@ const CLEAR_KEYS = 2000;
 const MAX_UNITS = 512 * 1024;
 
 type Shard = CacheStore | ServedCache;
-type ShardRequest = CacheKeysMessage | CacheClearMessage | CacheTouchMessage;
+type ShardRequest = Omit<CacheKeysMessage, "type" | "limit"> | CacheTouchMessage;
 
 /** The shard that a request names, if the client has `action` on its keys and this broker leads. */
 function shardOf(
@@ -102,4 +107,25 @@ export async function touchKey(request: CacheTouchMessage, call: Call): Reply {
   if (refusal) return refusal;
   context.metrics.cache.puts++;
   return conditionResult(request, await shard.touch(key, ttlMs, wallMs), null);
+}
+
+export function reportUsage(request: CacheStatsMessage, call: Call): Reply {
+  const shard = shardOf({ ...request, prefix: "" }, "cache.read", call);
+  if ("code" in shard) return Promise.resolve(shard);
+  const cache = call.context.catalog.caches.find(
+    request.tenant_id,
+    request.namespace,
+    request.cache,
+  )!;
+  const usage = cache.usageOf(request.shard)!;
+  return Promise.resolve({
+    type: "deno.cache_usage",
+    request_id: request.request_id,
+    entries: BigInt(usage.entries),
+    bytes: BigInt(usage.bytes),
+    ...cache.maxBytes !== null && { max_bytes: BigInt(cache.maxBytes) },
+    hits: BigInt(usage.hits),
+    misses: BigInt(usage.misses),
+    evictions: BigInt(usage.evictions),
+  });
 }

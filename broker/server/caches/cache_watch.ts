@@ -70,12 +70,21 @@ export async function watchCache(
     return refuse(context, client, outbox, REFUSAL.noStreamCredit);
   }
   const { cache, shard } = wanted;
+  const sendsProgress = request.tell_progress === true;
+  const isCounted = request.retained || (sendsProgress && watch.resnapshot);
   const last = (restart: number | null) => lastMessage(context, client, id, cache, shard, restart);
   const events = new WatchStream(
     context,
     stream,
     watch,
-    { id, client, identity, lastMessage: last, sendsExpiry: request.tell_expiry === true },
+    {
+      id,
+      client,
+      identity,
+      lastMessage: last,
+      sendsExpiry: request.tell_expiry === true,
+      sendsProgress,
+    },
     () => {
       connection.releaseSubscription(id);
       context.metrics.cache.watches--;
@@ -90,7 +99,7 @@ export async function watchCache(
     resume_offset: BigInt(watch.resumeOffset),
     resnapshot: watch.resnapshot,
     ...(identity ? { log_id: identity.id } : {}),
-    ...(request.retained ? { retained_count: BigInt(watch.currentValues) } : {}),
+    ...(isCounted ? { retained_count: BigInt(watch.currentValues) } : {}),
   }, outbox.writer);
   outbox.flush();
   events.start();

@@ -30,12 +30,16 @@ const BEGINNING = ((): Uint8Array => {
  * probed when its connection reaches the subscription limit.
  */
 const RETAINED_BYTES = 2;
+/** A quiet watch is told its position at most this often, once the log has grown by this much. */
+const PROGRESS = { everyMs: 5000, offsets: 256 };
 
 export interface WatchStreamOptions {
   readonly id: bigint;
   readonly client: ClientInfo;
   /** Whether the client asked to distinguish expiries from deletions. */
   readonly sendsExpiry: boolean;
+  /** Whether the client asked for `deno.watch_progress`. */
+  readonly sendsProgress: boolean;
   /** The last message when the cache leaves this broker; `restart` is the resume offset, if any. */
   readonly lastMessage: (restart: number | null) => Message;
   /** The identity of the shard's log; present only if the client asked for `log_id`. */
@@ -60,6 +64,10 @@ export class WatchStream implements Deliverer, Feed {
   #last: Message | null = null;
   /** Bytes of the next frame's header that were already sent, to probe an idle reader. */
   #ahead = 0;
+  /** The offset at which the client would resume, as far as it was told. */
+  #toldOffset: number;
+  #toldMs = -Infinity;
+  #isProgressDue = false;
 
   /** `onEnd` is called once, when nothing more will be sent. */
   constructor(
@@ -75,6 +83,7 @@ export class WatchStream implements Deliverer, Feed {
     this.#options = options;
     this.client = options.client;
     this.#onEnd = onEnd;
+    this.#toldOffset = watch.behind ? 0 : watch.resumeOffset;
     watch.onReady = (): void => {
       if (watch.ended) options.identity?.freeze();
       if (!this.#busy) context.turn.deliverLater(this);
@@ -114,8 +123,9 @@ export class WatchStream implements Deliverer, Feed {
     this.deliver();
   }
 
-  /** Probes an idle reader if a probe is due, and returns whether it did. */
+  /** Tells a quiet reader its position, or probes it if that is due; returns whether it probed. */
   probeIfIdle(nowMs: number): boolean {
+    this.#reportProgress(nowMs);
     const isDue = this.#quiet.due(nowMs, this.#active || this.#busy);
     this.#active = false;
     return isDue && this.#ahead < BEGINNING.length - RETAINED_BYTES && this.probe() !== null;
@@ -146,6 +156,14 @@ export class WatchStream implements Deliverer, Feed {
     } else if (watch.behind) this.#run(watch.fetch());
   }
 
+  #reportProgress(nowMs: number): void {
+    if (!this.#options.sendsProgress || nowMs - this.#toldMs < PROGRESS.everyMs) return;
+    if ((this.#watch.progress ?? 0) - this.#toldOffset < PROGRESS.offsets) return;
+    this.#toldMs = nowMs;
+    this.#isProgressDue = true;
+    this.deliver();
+  }
+
   /** Resumes delivery when `work` completes. Only a log read can reject. */
   #run(work: Promise<void>): void {
     this.#busy = true;
@@ -159,12 +177,19 @@ export class WatchStream implements Deliverer, Feed {
   #next(): ByteWriter | null {
     let change = this.#watch.take();
     const update = this.#options.identity?.update();
-    if (change === undefined && !update) return null;
+    const progress = this.#isProgressDue && change === undefined ? this.#watch.progress : null;
+    this.#isProgressDue = false;
+    if (change === undefined && !update && progress === null) return null;
     const out = this.#context.writers.borrow();
     if (update) encodeMessage(update, out);
+    if (progress !== null) {
+      encodeMessage({ type: "deno.watch_progress", offset: BigInt(progress) }, out);
+      this.#toldOffset = progress;
+    }
     const { subMaxBytesPerWrite } = this.#context.settings;
     for (; change !== undefined; change = this.#watch.take()) {
       encodeMessage(eventOf(change, this.#options.sendsExpiry), out);
+      this.#toldOffset = Math.max(this.#toldOffset, change.offset);
       if (out.length >= subMaxBytesPerWrite) break;
     }
     return out;

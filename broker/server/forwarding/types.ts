@@ -36,9 +36,9 @@ export interface CacheForward {
     | "deno.counter_delete";
   readonly key: string;
   /**
-   * The TTL of a put or of `deno.counter_add_expiring`, in milliseconds; `null` for none. A get with
-   * a TTL asks for the value's remaining time; a response that is not `isApplied` has it, in 8 bytes
-   * before the value.
+   * The TTL of a put or of `deno.counter_add_expiring`, in milliseconds; `null` for none. A get
+   * with a TTL asks for the value's remaining time; a response that is not `isApplied` has it, in
+   * 8 bytes before the value.
    */
   readonly ttlMs: number | null;
   /** The value of a put, or the delta of an add as a signed 8-byte integer. */

@@ -9,6 +9,7 @@ interface Guarantees {
   readonly replicationFactor?: number;
   readonly consistency?: string;
   readonly durable?: boolean;
+  readonly maxBytes?: number | null;
 }
 
 /**
@@ -39,9 +40,11 @@ export async function ensured<
     other.push("replicationFactor");
   }
   if (other.length === 0) {
-    for (const member of ["consistency", "durable"] as const) {
+    for (const member of ["consistency", "durable", "maxBytes"] as const) {
       if (spec[member] === undefined || spec[member] === info[member]) continue;
-      rest.warn(`${spec.name} exists with ${member} ${info[member]}, not ${spec[member]}`);
+      rest.warn(
+        `${spec.name} exists with ${member} ${info[member] ?? "none"}, not ${spec[member]}`,
+      );
     }
     return info;
   }

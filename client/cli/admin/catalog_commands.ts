@@ -3,10 +3,14 @@
 
 import type { CacheInfo } from "../../admin/caches.ts";
 import type { StreamInfo } from "../../admin/streams.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
+import { visible } from "../output/visible_text.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 import {
   CONSISTENCY,
+  MAX_BYTES,
   REPLICATION_FLAGS,
   SPREAD,
   spreadOf,
@@ -76,6 +80,24 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
   }),
 ];
 
+/** How long `cache show` waits for the brokers, without which it still shows the settings. */
+const USAGE_MS = 3000;
+
+/** A cache's size and use; nothing, with a note, if no broker reports them to this caller. */
+async function usageOf(call: Call): Promise<object> {
+  try {
+    await using client = await call.connect({ timeoutMs: USAGE_MS });
+    const { maxBytes: _, ...usage } = await client.cache(call.args[0]!).stats({
+      timeoutMs: USAGE_MS,
+    });
+    return usage;
+  } catch (error) {
+    if (!(error instanceof FelixError)) throw error;
+    call.host.err(`Size and use are not shown: ${visible(error.message)}\n`);
+    return {};
+  }
+}
+
 export const CACHE_ADMIN_COMMANDS: readonly Command[] = [
   listing({
     name: "cache list",
@@ -88,25 +110,39 @@ export const CACHE_ADMIN_COMMANDS: readonly Command[] = [
   showing({
     name: "cache show",
     takes: "CACHE",
-    summary: "show a cache's settings",
+    summary: "show a cache's settings, and its size, hits, misses and evictions",
     examples: ["cache show sessions"],
-    show: (admin, { args }) => admin.caches.get(args[0]!),
+    show: async (admin, call) => {
+      const settings = await admin.caches.get(call.args[0]!);
+      return Object.assign(settings, await usageOf(call));
+    },
   }),
   showing({
     name: "cache create",
     takes: "CACHE",
     summary: "create a cache; succeeds if it exists with the same settings",
-    flags: { ...SPREAD, ...CONSISTENCY },
-    examples: ["cache create sessions --shards 4"],
-    show: (admin, { args, flags }) => admin.caches.create({ name: args[0]!, ...spreadOf(flags) }),
+    flags: { ...SPREAD, ...CONSISTENCY, ...MAX_BYTES },
+    examples: ["cache create sessions --shards 4", "cache create pages --max-bytes 500000000"],
+    show(admin, { args, flags }) {
+      const maxBytes = flags.count("max-bytes");
+      return admin.caches.create({
+        name: args[0]!,
+        ...spreadOf(flags),
+        ...maxBytes && { maxBytes },
+      });
+    },
   }),
   showing({
     name: "cache update",
     takes: "CACHE",
     summary: "change a cache's settings",
-    flags: { ...CONSISTENCY, ...REPLICATION_FLAGS },
-    examples: ["cache update sessions --consistency quorum"],
-    show: (admin, { args, flags }) => admin.caches.update(args[0]!, spreadOf(flags)),
+    flags: { ...CONSISTENCY, ...REPLICATION_FLAGS, ...MAX_BYTES },
+    examples: ["cache update sessions --consistency quorum", "cache update pages --max-bytes 0"],
+    show(admin, { args, flags }) {
+      const maxBytes = flags.count("max-bytes");
+      const limit = maxBytes !== undefined && { maxBytes: maxBytes || null };
+      return admin.caches.update(args[0]!, { ...spreadOf(flags), ...limit });
+    },
   }),
   doing({
     name: "cache delete",

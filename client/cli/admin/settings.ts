@@ -30,6 +30,10 @@ export const CONSISTENCY: FlagTable = {
   },
 };
 
+export const MAX_BYTES: FlagTable = {
+  "max-bytes": { takes: "N", summary: "evict entries above this size; 0: never evict" },
+};
+
 /** Flags for a stream's mutable settings. */
 export const STREAM_SETTINGS: FlagTable = {
   ...CONSISTENCY,

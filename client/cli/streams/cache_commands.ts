@@ -3,7 +3,8 @@
 
 import type { CacheHandle } from "../../cache/cache_handle.ts";
 import type { WatchOptions } from "../../cache/watch_types.ts";
-import { NotFoundError } from "../../errors/classes.ts";
+import { NotFoundError, UnsupportedError } from "../../errors/classes.ts";
+import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
@@ -39,6 +40,39 @@ async function remove(call: Call): Promise<void> {
   await using client = await call.connect();
   if (await client.cache(cache).delete(key) === null) throw missing(cache, key);
   call.printLine({ key, done: "deleted" }, `deleted ${key}`);
+}
+
+async function touch(call: Call): Promise<void> {
+  const [cache, key] = call.args as [string, string];
+  const ttlMs = call.flags.count("ttl-ms") ?? usageError("give --ttl-ms, or 0 for no expiry");
+  await using client = await call.connect();
+  if (!await client.cache(cache).touch(key, { ttlMs: ttlMs || null })) throw missing(cache, key);
+  call.printLine({ key, done: "touched" }, `touched ${key}`);
+}
+
+async function printTtl(call: Call): Promise<void> {
+  const [cache, key] = call.args as [string, string];
+  await using client = await call.connect();
+  const entry = await client.cache(cache).entry(key);
+  if (entry === null) throw missing(cache, key);
+  const { remainingMs } = entry;
+  if (remainingMs === undefined) {
+    throw new UnsupportedError({
+      message: "the broker does not report TTLs; upgrade it",
+      operation: "cache.entry",
+      feature: "remainingMs",
+    });
+  }
+  call.printLine({ key, remaining_ms: remainingMs }, `${remainingMs ?? "no expiry"}`);
+}
+
+async function clear(call: Call): Promise<void> {
+  const [cache] = call.args as [string];
+  const prefix = call.flags.text("prefix") ?? "";
+  call.confirm(`Delete all entries of ${cache}${prefix && ` whose keys begin with ${prefix}`}?`);
+  await using client = await call.connect();
+  const count = await client.cache(cache).clear({ prefix });
+  call.printLine({ count }, `deleted ${count}`);
 }
 
 async function listKeys(call: Call): Promise<void> {
@@ -141,6 +175,29 @@ export const CACHE_COMMANDS: readonly Command[] = [
     summary: "delete a key",
     examples: ["cache del sessions alice"],
     run: remove,
+  },
+  {
+    name: "cache clear",
+    takes: "CACHE",
+    summary: "delete all entries, except locks and counters",
+    flags: { prefix: { takes: "PREFIX", summary: "only keys with this prefix" }, ...YES },
+    examples: ["cache clear sessions --prefix user- --yes"],
+    run: clear,
+  },
+  {
+    name: "cache touch",
+    takes: "CACHE KEY",
+    summary: "replace a key's time to live",
+    flags: { "ttl-ms": { takes: "MS", summary: "expire the key after this time; 0: never" } },
+    examples: ["cache touch sessions alice --ttl-ms 60000"],
+    run: touch,
+  },
+  {
+    name: "cache ttl",
+    takes: "CACHE KEY",
+    summary: "print the milliseconds until a key expires",
+    examples: ["cache ttl sessions alice"],
+    run: printTtl,
   },
   {
     name: "cache keys",

@@ -7,13 +7,22 @@ import { useScope } from "../scope.ts";
 import { Action, flag } from "../ui/action.tsx";
 import { ifOffered } from "../ui/diagnosis.ts";
 import { type Feed, useFeed } from "../ui/feed.ts";
-import { duration } from "../ui/format.ts";
-import { Badge, Card, Clipped, Heading } from "../ui/layout.tsx";
+import { count, duration, size } from "../ui/format.ts";
+import { Badge, Card, Clipped, Facts, Heading } from "../ui/layout.tsx";
 import { Payload, useFormat } from "../ui/payload.tsx";
+import { useQuery } from "../ui/query.ts";
 import { Empty, Loading, Problem } from "../ui/states.tsx";
 import { PAGE_ROWS } from "../ui/page_size.ts";
 import { Pager, Table } from "../ui/table.tsx";
 import { type Entry, KeyPage } from "./key_page.ts";
+
+/** The field for a cache's size limit. */
+export const MAX_BYTES = {
+  label: "Size limit in bytes",
+  kind: "count",
+  isOptional: true,
+  hint: "Above it, entries that were not used lately are evicted. Empty: none is evicted.",
+} as const;
 
 /** Loads `page` and returns a feed of its changes, which is empty if watches are unavailable. */
 async function follow(cache: CacheHandle, prefix: string, page: KeyPage): Promise<Feed<WatchItem>> {
@@ -40,12 +49,13 @@ function useNowMs(): number {
 
 /** The keys of the cache `name`. */
 export function CachePage({ name }: { name: string }): JSX.Element {
-  const { data, link, command } = useScope();
+  const { admin, data, link, command } = useScope();
   // `starts` holds, for each page visited so far, the key that the page starts after.
   const [{ prefix, starts }, setPlace] = useState({ prefix: "", starts: [] as string[] });
   const [format, formatControl] = useFormat();
   const nowMs = useNowMs();
   const cache = async () => (await data()).cache(name);
+  const stats = useQuery(async () => await (await cache()).stats(), [name]);
   const page = useMemo(() => new KeyPage(starts.at(-1), PAGE_ROWS), [prefix, starts]);
   const { isOpen, error } = useFeed(
     async () => follow(await cache(), prefix, page),
@@ -112,7 +122,32 @@ export function CachePage({ name }: { name: string }): JSX.Element {
           }}
           onDone={() => {}}
         />
+        <Action
+          label="Limit size"
+          needs={[["cache.manage", name]]}
+          title={`Limit the size of ${name}`}
+          fields={{ maxBytes: { ...MAX_BYTES, initial: stats.data?.maxBytes ?? "" } }}
+          command={({ maxBytes }) =>
+            command("cache", "update", name, ...flag("max-bytes", maxBytes || "0"))}
+          run={async ({ maxBytes }) => {
+            await admin.caches.update(name, { maxBytes: Number(maxBytes) || null });
+            return `Changed the size limit of ${name}`;
+          }}
+          onDone={stats.reload}
+        />
       </Heading>
+      {stats.data && (
+        <Facts
+          facts={{
+            Entries: count(stats.data.entries),
+            Size: size(stats.data.bytes),
+            "Size limit": stats.data.maxBytes === null ? "none" : size(stats.data.maxBytes),
+            Hits: count(stats.data.hits),
+            Misses: count(stats.data.misses),
+            Evictions: count(stats.data.evictions),
+          }}
+        />
+      )}
       <Card title="Keys" tools={tools}>
         {error && <Problem error={error} />}
         {!isLoaded ? !error && <Loading /> : (

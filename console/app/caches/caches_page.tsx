@@ -4,11 +4,12 @@ import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action, flag } from "../ui/action.tsx";
 import { Catalog, CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
+import { size } from "../ui/format.ts";
 import { Heading } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
-import { CachePage } from "./cache_page.tsx";
+import { CachePage, MAX_BYTES } from "./cache_page.tsx";
 
 /** Shows the list of caches, or the cache that the URL names. */
 export function CachesPage({ rest: [name] }: { rest: readonly string[] }): JSX.Element {
@@ -46,11 +47,21 @@ function CacheList(): JSX.Element {
               initial: 1,
               hint: "Cannot be changed later.",
             },
+            maxBytes: MAX_BYTES,
           }}
-          command={({ name, shards }) =>
-            command("cache", "create", name || "NAME", ...flag("shards", shards))}
-          run={({ name, shards }) =>
-            admin.caches.create({ name, shards: Number(shards) }).then(() => `Created ${name}`)}
+          command={({ name, shards, maxBytes }) =>
+            command(
+              "cache",
+              "create",
+              name || "NAME",
+              ...flag("shards", shards),
+              ...flag("max-bytes", maxBytes),
+            )}
+          run={async ({ name, shards, maxBytes }) => {
+            const limit = Number(maxBytes) > 0 && { maxBytes: Number(maxBytes) };
+            await admin.caches.create({ name, shards: Number(shards), ...limit });
+            return `Created ${name}`;
+          }}
           onDone={caches.reload}
         />
       </Heading>
@@ -70,6 +81,7 @@ function CacheList(): JSX.Element {
               ["Shards", ({ shards }) => shards, "number"],
               ["Replicas", ({ replicationFactor }) => replicationFactor, "number"],
               ["Consistency", ({ consistency }) => consistency],
+              ["Size limit", ({ maxBytes }) => maxBytes ? size(maxBytes) : "none", "number"],
               ["Actions", remove, "actions"],
             ]}
           />

@@ -1,7 +1,12 @@
 // Stream and cache routes, single and batch (spec/controlplane.md §4.2, §4.3). Callers see and
 // create only resources that their permissions cover, and learn nothing about other namespaces.
 
-import { isHiddenNamespace, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
+import {
+  CACHE_LIMITS_FEATURE,
+  isHiddenNamespace,
+  KAFKA_CONFIGS_FEATURE,
+  KAFKA_FEATURE,
+} from "@felix/service";
 import type { Context } from "@hono/hono";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
@@ -198,7 +203,7 @@ function addKind(
       const advice = `create a new ${kind}, or delete this one first`;
       throw new ApiError(409, "conflict", `${fixed} is fixed at creation: ${advice}`);
     }
-    await checkConfigs(store, [patch]);
+    await checkGated(store, [patch]);
     const command = { op: `patch_${kind}`, key: { tenant_id, ...names }, patch };
     const isMerged = ["retention", "retention_changes", "kafka_configs"].some((it) => it in patch);
     const resource = isMerged
@@ -238,13 +243,27 @@ async function checkCompact(store: ApiContext["store"], streams: readonly Stream
   throw new ApiError(409, "not_finalized", message);
 }
 
-/** Refuses `kafka_configs` until all brokers enforce them. */
-async function checkConfigs(store: ApiContext["store"], bodies: readonly object[]): Promise<void> {
-  if (!bodies.some((body) => "kafka_configs" in body)) return;
-  await store.barrier();
-  if (hasOrWillHave(store.state, KAFKA_CONFIGS_FEATURE)) return;
-  const advice = `run felix feature finalize ${KAFKA_CONFIGS_FEATURE}`;
-  throw new ApiError(409, "not_finalized", `kafka_configs is not enabled: ${advice}`);
+/** The settings that need a fleet feature. A `max_bytes` of `null` sets nothing. */
+const GATED = [
+  ["kafka_configs", KAFKA_CONFIGS_FEATURE, (value: unknown) => value !== undefined],
+  ["max_bytes", CACHE_LIMITS_FEATURE, (value: unknown) => typeof value === "number"],
+] as const;
+
+/** Refuses settings until all brokers enforce them. */
+async function checkGated(store: ApiContext["store"], bodies: readonly object[]): Promise<void> {
+  for (const [field, feature, isSet] of GATED) {
+    if (!bodies.some((body) => isSet(Reflect.get(body, field)))) continue;
+    await store.barrier();
+    if (hasOrWillHave(store.state, feature)) continue;
+    const advice = `run felix feature finalize ${feature}`;
+    throw new ApiError(409, "not_finalized", `${field} is not enabled: ${advice}`);
+  }
+}
+
+/** A new cache with the limit of the `held` one, unless it asks for another. */
+function withLimit({ max_bytes, ...cache }: Cache, held: Cache | undefined): Cache {
+  if (typeof max_bytes === "number") return { ...cache, max_bytes };
+  return held?.max_bytes === undefined ? cache : { ...cache, max_bytes: held.max_bytes };
 }
 
 /** Settings with a replication factor: the requested one, else the cluster's default. */
@@ -299,10 +318,12 @@ async function create(
     streams: placed<Stream>("stream", streams).map((each) =>
       withKafkaSettings(each, store.state.streams.get(keyOf(tenant_id, namespace, each.stream)))
     ),
-    caches: placed<Cache>("cache", caches),
+    caches: placed<Cache>("cache", caches).map((each) =>
+      withLimit(each, store.state.caches.get(keyOf(tenant_id, namespace, each.cache)))
+    ),
   };
   await checkCompact(store, wanted.streams);
-  await checkConfigs(store, streams);
+  await checkGated(store, [...streams, ...caches]);
   const made = await store.write({
     op: "create_resources",
     ...wanted,

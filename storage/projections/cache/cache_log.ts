@@ -155,7 +155,7 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
-   * Sets the size above which entries are evicted, from the next write or sweep on; `null` for none.
+   * Sets the size above which entries are evicted, from the next write or sweep; `null` for none.
    * With a limit, entries are also evicted when key memory is short, and no new key is refused.
    */
   setLimit(limit: CacheLimit | null): void {
@@ -247,6 +247,11 @@ export class CacheLog implements CacheIndex, Compactable {
   sortedKeys(range: Omit<KeyRange, "before">, nowMs: number): Iterable<string> {
     if (this.#table !== null) return this.#table.sortedKeys(range, nowMs);
     throw new StorageError("invalid_config", `${this.label}: a packed index has no key order`);
+  }
+
+  /** For watches: as `sortedKeys`, but `null` if the log uses the compact index (`packed`). */
+  keysWith(prefix: string, nowMs: number): Iterable<string> | null {
+    return this.#table?.sortedKeys({ prefix }, nowMs) ?? null;
   }
 
   /** An entry's value, returned synchronously if it is in memory. Must not be modified. */
@@ -387,6 +392,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Writes deletes for up to `max` expired entries and returns how many. */
   sweep(nowMs: number, max: number): number {
     this.#evictor?.run();
+    this.#watchers.sweep();
     this.#table?.sweepOrder(nowMs);
     for (const entry of this.#table?.findExpired(nowMs, max) ?? []) this.#expiry.add(entry);
     let found = 0;

@@ -4,6 +4,9 @@
 
 import { StorageError } from "../../storage_error.ts";
 import type { CacheEntry } from "./cache_entry.ts";
+import { ChangedKeys, type KeyFilter } from "./changed_keys.ts";
+
+export type { KeyFilter };
 
 /** Maximum number of changes queued for a slow reader (spec/semantics.md §6.4). */
 const CAPACITY_CHANGES = 1024;
@@ -30,6 +33,8 @@ export interface WatchedCache {
   /** A key's entry, expired or not. */
   entryOf(key: string): CacheEntry | undefined;
   entries(range: { readonly prefix: string }): IterableIterator<CacheEntry>;
+  /** The live keys with a prefix, at a cost that follows their number; `null` if not available. */
+  keysWith?(prefix: string, nowMs: number): Iterable<string> | null;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
   /** One page of the changes in [from, until), and the offset of the next page. */
   changes(
@@ -37,9 +42,6 @@ export interface WatchedCache {
     until: number,
   ): Promise<{ readonly changes: CacheChange[]; readonly next: number }>;
 }
-
-/** Which keys are watched. */
-export type KeyFilter = { readonly key: string } | { readonly prefix: string };
 
 /** The history that a watch receives before the live changes. */
 export type WatchStart =
@@ -62,16 +64,18 @@ type Past =
 export class CacheWatchers {
   readonly #cache: WatchedCache;
   readonly #byKey = new Map<string, Set<CacheWatch>>();
-  readonly #byPrefix = new Set<CacheWatch>();
+  readonly #byPrefix = new Map<string, Set<CacheWatch>>();
+  /** How many of the watched prefixes have each length. */
+  readonly #lengths = new Map<number, number>();
+  readonly #changed: ChangedKeys;
 
   constructor(cache: WatchedCache) {
     this.#cache = cache;
+    this.#changed = new ChangedKeys(cache);
   }
 
   get size(): number {
-    let size = this.#byPrefix.size;
-    for (const watches of this.#byKey.values()) size += watches.size;
-    return size;
+    return this.#all().length;
   }
 
   /**
@@ -90,45 +94,82 @@ export class CacheWatchers {
     else if (start.kind !== "live") {
       past = { kind: "values", entries: this.#current(filter, start.nowMs), at: 0 };
     }
-    const watch = new CacheWatch(cache, filter, { past, resnapshot, frontier, budgetBytes });
+    const watch = new CacheWatch(cache, filter, {
+      past,
+      resnapshot,
+      frontier,
+      budgetBytes,
+      changed: this.#changed,
+    });
     const slot = this.#slot(filter);
     slot.add(watch);
     watch.onClose = (): void => {
       slot.delete(watch);
-      if ("key" in filter && slot.size === 0) this.#byKey.delete(filter.key);
+      if (slot.size === 0) this.#dropSlot(filter);
     };
     return { kind: "watching", watch };
   }
 
   /** Delivers a change to the matching watches. */
   notify(change: CacheChange): void {
-    const watches = this.#byKey.get(change.key);
-    if (watches !== undefined) { for (const watch of watches) watch.offer(change); }
-    for (const watch of this.#byPrefix) if (watch.matches(change.key)) watch.offer(change);
+    const { key } = change;
+    offerTo(this.#byKey.get(key), change);
+    for (const length of this.#lengths.keys()) {
+      if (length <= key.length) offerTo(this.#byPrefix.get(key.slice(0, length)), change);
+    }
+  }
+
+  /** Frees what replays have left behind, once it is idle. */
+  sweep(): void {
+    this.#changed.sweep();
   }
 
   /** Ends every watch, because this broker no longer serves the cache. */
   close(): void {
-    const open = [...this.#byPrefix, ...[...this.#byKey.values()].flatMap((some) => [...some])];
-    for (const watch of open) watch.end();
+    for (const watch of this.#all()) watch.end();
+  }
+
+  #all(): CacheWatch[] {
+    return [...this.#byPrefix.values(), ...this.#byKey.values()].flatMap((slot) => [...slot]);
   }
 
   #slot(filter: KeyFilter): Set<CacheWatch> {
-    if ("prefix" in filter) return this.#byPrefix;
-    let slot = this.#byKey.get(filter.key);
-    if (slot === undefined) this.#byKey.set(filter.key, slot = new Set());
+    const slots = "key" in filter ? this.#byKey : this.#byPrefix;
+    const name = "key" in filter ? filter.key : filter.prefix;
+    const known = slots.get(name);
+    if (known !== undefined) return known;
+    const slot = new Set<CacheWatch>();
+    slots.set(name, slot);
+    if ("prefix" in filter) this.#countLength(name.length, 1);
     return slot;
+  }
+
+  #dropSlot(filter: KeyFilter): void {
+    if ("key" in filter) this.#byKey.delete(filter.key);
+    else if (this.#byPrefix.delete(filter.prefix)) this.#countLength(filter.prefix.length, -1);
+  }
+
+  #countLength(length: number, change: number): void {
+    const count = (this.#lengths.get(length) ?? 0) + change;
+    if (count === 0) this.#lengths.delete(length);
+    else this.#lengths.set(length, count);
   }
 
   #current(filter: KeyFilter, nowMs: number): CacheEntry[] {
     const entry = "key" in filter ? this.#cache.find(filter.key, nowMs) : null;
     if ("key" in filter) return entry === null ? [] : [entry];
-    const found: CacheEntry[] = [];
-    for (const entry of this.#cache.entries(filter)) {
-      if (!entry.expired(nowMs)) found.push(entry);
-    }
+    // A watch of everything is served faster by one pass than by sorting the keys.
+    const keys = filter.prefix === "" ? null : this.#cache.keysWith?.(filter.prefix, nowMs);
+    const found = keys
+      ? [...keys].flatMap((key) => this.#cache.entryOf(key) ?? [])
+      : [...this.#cache.entries(filter)].filter((entry) => !entry.expired(nowMs));
     return found.sort((one, other) => one.offset - other.offset);
   }
+}
+
+function offerTo(watches: ReadonlySet<CacheWatch> | undefined, change: CacheChange): void {
+  if (watches === undefined) return;
+  for (const watch of watches) watch.offer(change);
 }
 
 interface WatchSettings {
@@ -136,6 +177,8 @@ interface WatchSettings {
   readonly resnapshot: boolean;
   readonly frontier: number;
   readonly budgetBytes: number;
+  /** Lets a replay skip records; without it, all are read. */
+  readonly changed?: ChangedKeys;
 }
 
 /** One watch. Call `take` until it is empty, `fetch` while `behind`, then wait for `onReady`. */
@@ -154,6 +197,7 @@ export class CacheWatch {
   readonly #cache: WatchedCache;
   readonly #filter: KeyFilter;
   readonly #budgetBytes: number;
+  readonly #changed: ChangedKeys | undefined;
   #past: Past | null;
   #page: CacheChange[] = [];
   #pageAt = 0;
@@ -168,6 +212,7 @@ export class CacheWatch {
     this.#cache = cache;
     this.#filter = filter;
     this.#budgetBytes = budgetBytes;
+    this.#changed = settings.changed;
     this.#past = past;
     this.resumeOffset = frontier;
     this.resnapshot = resnapshot;
@@ -202,6 +247,12 @@ export class CacheWatch {
     const past = this.#past;
     if (past === null) return this.#cache.frontier;
     return past.kind === "changes" ? past.from : null;
+  }
+
+  /** The offset below which every matching change has been taken; `null` while some are owed. */
+  get progress(): number | null {
+    const isCurrent = this.#past === null && this.queued === 0 && this.#missed === null;
+    return isCurrent && !this.#ended ? this.#cache.frontier : null;
   }
 
   /** Number of changes ready to take. */
@@ -281,7 +332,13 @@ export class CacheWatch {
   }
 
   async #changes(past: { from: number }): Promise<CacheChange[]> {
-    const { changes, next } = await this.#cache.changes(past.from, this.resumeOffset);
+    const isSelective = "key" in this.#filter || this.#filter.prefix !== "";
+    const span = isSelective && past.from < this.resumeOffset
+      ? await this.#changed?.look(this.#filter, past.from, this.resumeOffset)
+      : undefined;
+    const { changes, next } = span?.mayMatch === false
+      ? { changes: [], next: span.next }
+      : await this.#cache.changes(past.from, span?.next ?? this.resumeOffset);
     past.from = next;
     if (next >= this.resumeOffset) this.#past = null;
     return changes.filter(({ key }) => this.matches(key));

@@ -267,7 +267,8 @@ export const WRITE_PATHS: readonly WritePath[] = [
 /** The other requests, by the reason why the rules for writes are not run through them. */
 export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string>>>> = {
   "only reads": {
-    native: `cache_get counter_get cache_watch deno.cache_keys stream_read offset_for_time state_get
+    native: `cache_get counter_get cache_watch deno.cache_keys deno.cache_stats stream_read
+      offset_for_time state_get
       subscribe group_dead_letters group_describe deno.job_get deno.job_list deno.job_wait
       deno.queue_events deno.queue_describe deno.queue_list deno.schedule_list deno.kafka_groups
       deno.kafka_ends topology stream_shards cache_shards shard_owners shard_inspect
@@ -287,7 +288,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
       group_discard group_delete
       deno.job_cancel deno.job_cancel_many deno.queue_drain deno.schedule_delete deno.job_prune
       deno.job_remove`,
-    http: "deleteEntry deleteCounter cancelJob deleteSchedule",
+    http: "deleteEntry clearCache deleteCounter cancelJob deleteSchedule",
     kafka: "DeleteTopics DeleteGroups DeleteRecords OffsetDelete",
   },
   "records a consumer's progress with records that are stored already": {
@@ -303,6 +304,7 @@ export const NOT_WRITES: Readonly<Record<string, Partial<Record<Protocol, string
   },
   "has no data of its own: it stores a key's value again, within the quotas": {
     native: "deno.cache_touch",
+    http: "touchEntry",
   },
   "is administration": {
     native: "group_configure deno.queue_configure deno.restore_open",

@@ -3,6 +3,7 @@
 import datetime, io, json, os, ssl
 
 from client import AuthenticatedClient, models as m
+from client.api.caches import clear_cache, touch_entry
 from client.api.caches import add_to_counter, delete_counter, delete_entry, get_counter
 from client.api.caches import get_entry, put_cache, put_entry
 from client.api.queues import add_jobs, cancel_job, claim_jobs, complete_job, count_jobs
@@ -89,6 +90,9 @@ call(put_entry, "sessions", "a/b", body=File(io.BytesIO(b"\xff\0")), ttl_ms=MONT
 entry = get_entry.sync_detailed("sessions", "a/b", client=app)
 assert entry.parsed.payload.read() == b"\xff\0"
 call(delete_entry, "sessions", "a/b", if_match=entry.headers["etag"])
+call(put_entry, "sessions", "a/c", body=File(io.BytesIO(b"x")))
+call(touch_entry, "sessions", "a/c", body=m.EntryTtl(ttl_ms=MONTH_MS))
+assert call(clear_cache, "sessions", body=m.KeyPrefix(prefix="a/")).count == 1
 assert call(add_to_counter, "sessions", "n", body=m.CounterChange(delta=2**40)).value == 2**40
 assert call(get_counter, "sessions", "n").value == 2**40
 call(delete_counter, "sessions", "n")

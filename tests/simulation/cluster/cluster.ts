@@ -38,6 +38,9 @@ export const TAGGED = "tagged";
  * the newest records.
  */
 export const RETAINED_BYTES = 128 * 1024;
+/** A cache that evicts above this size. */
+export const EVICTING = "evicting";
+export const EVICTING_BYTES = 2000;
 
 /** Replication lag, in records, that still counts as caught up while clients publish. */
 const IN_FLIGHT_RECORDS = 50;
@@ -110,6 +113,7 @@ export class SimulatedCluster {
     await this.createStream(WORKED, { shards: SHARDS });
     await this.createStream(FLOWS, { shards: SHARDS });
     await this.createCache(CACHE);
+    await this.createCache(EVICTING, { max_bytes: EVICTING_BYTES });
   }
 
   /** Creates a cache from the profile; `fields` override the REST request. */

@@ -1,4 +1,5 @@
-// A full key memory in a cluster (spec/storage.md §13.5).
+// Cache requests that another broker forwards: a TTL, and a full key memory
+// (spec/replication.md §11, spec/storage.md §13.5).
 
 import { FelixError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
@@ -10,6 +11,17 @@ import { asSteps } from "./steps.ts";
 const keyOf = (at: number): string => `${at}`.padStart(10_000, "0");
 
 export const SCENARIOS: Scenarios = {
+  "a forwarded read reports what is left of the TTL": {
+    async run(cluster) {
+      const [, { address }] = await create(cluster, "cache", "timed");
+      await using client = await cluster.connect({ addresses: address, mapAddress: () => address });
+      const cache = client.cache("timed");
+      await Promise.all([cache.put("brief", "v", { ttlMs: 60_000 }), cache.put("kept", "")]);
+      const [brief, kept] = [(await cache.entry("brief"))!, (await cache.entry("kept"))!];
+      assertEquals([brief.value.length, Math.ceil(brief.remainingMs! / 10_000)], [1, 6]);
+      assertEquals([kept.value.length, kept.remainingMs], [0, null]);
+    },
+  },
   "a full key memory refuses a forwarded write, and a failover keeps every key": {
     settings: { brokers: { FELIX_KEY_MEMORY_BYTES: "100000" } },
     async run(cluster) {
@@ -35,4 +47,4 @@ export const SCENARIOS: Scenarios = {
   },
 };
 
-Deno.test("the key memory holds in a cluster", asSteps(import.meta.url, SCENARIOS));
+Deno.test("TTLs and the key memory hold in a cluster", asSteps(import.meta.url, SCENARIOS));

@@ -2,12 +2,12 @@
 // key, group or stream, so it can predict every result. A failed write ends it. Reads are retried,
 // so they verify after a fault what was acknowledged before it.
 
-import type { FelixClient } from "@felix/client";
+import type { FelixClient, FullCacheHandle } from "@felix/client";
 import { CursorError } from "@felix/client/errors";
 import { assert, assertEquals } from "@std/assert";
 import { CACHE, CALL_MS, QUEUE } from "../../../cluster/campaign/ground.ts";
 import { sleep } from "../../../support/poll.ts";
-import { RETAINED_BYTES, SHARDED, SHARDS } from "../cluster.ts";
+import { EVICTING, EVICTING_BYTES, RETAINED_BYTES, SHARDED, SHARDS } from "../cluster.ts";
 import { ignoreFailedCall } from "./liveness.ts";
 import type { Scheduler } from "../scheduler.ts";
 
@@ -55,6 +55,39 @@ const expireKey: Routine = async (client, key, { scheduler }) => {
     if (value === null) return assert(performance.now() >= sentMs + ttlMs - 1, "expired early");
     assert(askedMs <= expiredMs, "an expired key was read");
   }
+};
+
+/** Removes one key's TTL, and clears a prefix beside that key. */
+const clearKeys: Routine = async (client, id, { scheduler }) => {
+  const cache = client.cache(CACHE) as FullCacheHandle;
+  await cache.put(id, id, { ...CALL, ttlMs: 3_600_000 });
+  const isTouched = await cache.touch(id, { ...CALL, ttlMs: null });
+  if (scheduler.hasClockJumped && !isTouched) return;
+  const prefix = `${id}/`;
+  await Promise.all(["a", "b", "c"].map((name) => cache.put(prefix + name, id, CALL)));
+  // A slice whose answer was lost is sent again, and then finds fewer keys.
+  assert(await cache.clear({ ...CALL, prefix }) <= 3, "cleared other keys");
+  const { keys } = await readLater(() => cache.keys({ ...CALL, prefix }));
+  assertEquals(keys, [], "cleared keys");
+  assertEquals((await readLater(() => cache.entry(id, CALL)))?.remainingMs, null, "a removed TTL");
+  await cache.delete(id, CALL);
+};
+
+/** Overfills a cache: it returns to its limit, keeps its lock, and no evicted entry comes back. */
+const evictKeys: Routine = async (client, id) => {
+  const cache = client.cache(EVICTING) as FullCacheHandle;
+  const [lock, value] = ["held\u001fmutex", id.padEnd(EVICTING_BYTES / 4)];
+  const keys = Array.from({ length: 6 }, (_, at) => `${id}/${at}`);
+  await cache.put(lock, id, CALL);
+  await Promise.all(keys.map((key) => cache.put(key, value, CALL)));
+  const readAll = () => Promise.all(keys.map((key) => readLater(() => cache.getText(key, CALL))));
+  while ((await readLater(() => cache.stats(CALL))).bytes > EVICTING_BYTES);
+  const [earlier, later] = [await readAll(), await readAll()];
+  for (const [at, found] of later.entries()) {
+    assert(found === null || found === value, "a wrong value");
+    assert(found === null || earlier[at] !== null, "an evicted entry came back");
+  }
+  assert(await readLater(() => cache.get(lock, CALL)) !== null, "an evicted lock");
 };
 
 /** Tests a new group: delays or dead-letters its first record, then seeks and deletes the group. */
@@ -114,4 +147,11 @@ const trimShard: Routine = async (client, id, { scheduler: { random } }) => {
   assertEquals(await readLater(() => read(first + 1n)), values.slice(1), "the record after a trim");
 };
 
-export const ROUTINES: readonly Routine[] = [deleteKey, expireKey, manageGroup, trimShard];
+export const ROUTINES: readonly Routine[] = [
+  deleteKey,
+  expireKey,
+  clearKeys,
+  evictKeys,
+  manageGroup,
+  trimShard,
+];
