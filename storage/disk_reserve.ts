@@ -14,6 +14,8 @@ const MAX_DEFAULT_BYTES = 1024 * 1024 * 1024;
 const RESUME_FACTOR = 1.25;
 /** Minimum bytes appended between two write-triggered measurements of free space. */
 const MIN_STEP_BYTES = 64 * 1024;
+/** The most of the reserve that counts as free while compaction has borrowed it. */
+const CREDIT_SHARE = 1 / 4;
 
 /** How much space a store keeps free. */
 export interface ReserveSettings {
@@ -41,6 +43,8 @@ export class DiskReserve {
   #measuredAt = 0;
   /** While `appendedBytes` is below this, no write can reach the reserve, so none is checked. */
   #safeBelow = Infinity;
+  /** Bytes that running compaction steps may write before they free a segment. */
+  #borrowedBytes = 0;
 
   /** Takes the first measurement. `counters` are the counters of the store's logs. */
   constructor(
@@ -63,7 +67,12 @@ export class DiskReserve {
     const { bytes, writers } = this.#settings;
     const reserveBytes = bytes ??
       Math.min(MAX_DEFAULT_BYTES, Math.floor(space.bytes * DEFAULT_SHARE));
-    const spareBytes = space.freeBytes - reserveBytes * (this.status?.isLow ? RESUME_FACTOR : 1);
+    // Compaction returns what it has borrowed, so its copies do not start the refusal of new data.
+    const creditBytes = Math.min(this.#borrowedBytes, reserveBytes * CREDIT_SHARE);
+    const neededBytes = this.status?.isLow
+      ? reserveBytes * RESUME_FACTOR
+      : reserveBytes - creditBytes;
+    const spareBytes = space.freeBytes - neededBytes;
     if (reserveBytes > 0) this.#safeBelow = this.#measuredAt + spareBytes / (2 * writers);
     return this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
   }
@@ -73,6 +82,27 @@ export class DiskReserve {
     const status = this.measure();
     if (status === null) return Infinity;
     return Math.max(0, status.freeBytes - status.reserveBytes * RESUME_FACTOR);
+  }
+
+  /**
+   * Whether compaction may write `bytes` of copies; if so, it must `repay` them after its trim. All
+   * copies together leave half of the reserve free, or half of the free space if that is less.
+   */
+  borrow(bytes: number): boolean {
+    const status = this.measure();
+    if (status !== null && bytes > 0) {
+      const { freeBytes, reserveBytes } = status;
+      const leftBytes = freeBytes - this.#borrowedBytes - bytes;
+      if (leftBytes < Math.min(reserveBytes, freeBytes) / 2) return false;
+    }
+    this.#borrowedBytes += bytes;
+    return true;
+  }
+
+  /** Ends a `borrow` of `bytes`, and measures the space that the trim has freed. */
+  repay(bytes: number): void {
+    this.#borrowedBytes -= bytes;
+    this.measure();
   }
 
   /**

@@ -99,3 +99,13 @@ Deno.test("a full disk rejects cache puts and counter adds, but allows deletes",
   await Promise.all([cache, journal, counters].map((each) => each.close()));
   await store.close();
 });
+
+Deno.test("compaction borrows at most half of the reserve, and starts no refusal", () => {
+  const { reserve, disk } = volume(64 * MIB);
+  disk.otherBytes = 55 * MIB;
+  assertEquals([6, 4, 2].map((mebibytes) => reserve.borrow(mebibytes * MIB)), [false, true, false]);
+  disk.otherBytes += 2 * MIB;
+  assertEquals(reserve.measure()!.isLow, false);
+  reserve.repay(4 * MIB);
+  assertEquals(reserve.status!.isLow, true);
+});

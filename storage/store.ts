@@ -431,6 +431,14 @@ export class LogStore {
   }
 
   /**
+   * Starts the compactions that no write has started: those that failed, and those that are due
+   * because the disk is low. Call it every second.
+   */
+  retryCompactions(): void {
+    for (const { log } of this.#slots.values()) log?.retryCompaction?.();
+  }
+
+  /**
    * Removes the shared fsync files that should not stay: one with copies of removed records, and
    * those for whose records the disk had no space at the start. Makes the length of the file in use
    * durable. Call it every few seconds; what fails is retried on the next call.
@@ -478,7 +486,14 @@ export class LogStore {
     const isExempt = kind === "groups" || kind === "dead-letters" || this.#mayUseReserve(key);
     const reserve = isExempt ? {} : { reserve: this.reserve };
     const sharedFsync = fsync === "on_commit" ? this.#environment.sharedFsync : undefined;
-    return { ...this.#environment, ...reserve, sharedFsync, settings: { ...settings, fsync } };
+    const compacted = kind === "streams" ? {} : { compactedOn: this.reserve };
+    return {
+      ...this.#environment,
+      ...reserve,
+      ...compacted,
+      sharedFsync,
+      settings: { ...settings, fsync },
+    };
   }
 
   #rootOf(kind: LogKind): string {

@@ -178,7 +178,11 @@ function startTimers(
     retaining ??= store.retain(clock.isTrusted()).finally(() => retaining = null);
   // Runs even without broker-wide limits, because a stream can get its own at any time.
   every(settings.retentionIntervalSeconds * 1000, retain);
-  timers.push(setInterval(watchDisk(store.reserve, log), DISK_WATCH_MS));
+  const checkDisk = watchDisk(store.reserve, log);
+  timers.push(setInterval(() => {
+    checkDisk();
+    store.retryCompactions();
+  }, DISK_WATCH_MS));
   every(FULL_RETENTION_MS, async () => {
     if (store.reserve.status?.isLow) await retain();
   });

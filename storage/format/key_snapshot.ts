@@ -20,6 +20,8 @@ const MAX_PROBES = 256;
 const ROWS_PER_STEP = 8192;
 /** The bits of a slot that hold the row number; the rest hold bits of the key's hash. */
 const ROW_MASK = 2 ** 25 - 1;
+/** The row of a slot whose key was dropped. It occurs only in memory, and no snapshot has that many. */
+const DROPPED_ROW = ROW_MASK - 1;
 
 /** The range of records that a snapshot covers. */
 export interface SnapshotRange {
@@ -107,12 +109,12 @@ export function* encodeKeySnapshot(
 
 /** A snapshot file in memory. Rows are numbered from 0. */
 export class KeySnapshot {
-  readonly range: SnapshotRange;
-  /** Payload bytes of all records of the range. */
+  range: SnapshotRange;
+  /** Payload bytes of all records of the range that was saved. */
   readonly logBytes: number;
   /** Payload bytes of the records that the rows point to. */
-  readonly liveBytes: number;
-  readonly rows: number;
+  liveBytes: number;
+  rows: number;
   readonly #file: Uint8Array;
   readonly #view: DataView;
   readonly #slots: number;
@@ -150,6 +152,42 @@ export class KeySnapshot {
     return isWhole && snapshot.range.next > snapshot.range.base ? snapshot : null;
   }
 
+  /**
+   * Drops the rows of records below `base`, which leaves what a replay from `base` would build. It
+   * renumbers the other rows, in the bytes that were passed to `decode`.
+   */
+  dropBelow(base: number): void {
+    if (base <= this.range.base) return;
+    const file = this.#file;
+    const view = this.#view;
+    const newRows = new Uint32Array(this.rows).fill(DROPPED_ROW);
+    let rows = 0;
+    let keyStart = this.#keysAt;
+    let keysEnd = this.#keysAt;
+    for (let row = 0; row < this.rows; row++) {
+      const keyEnd = this.#keyEnd(row);
+      if (this.offsetAt(row) < base) this.liveBytes -= this.bytesAt(row);
+      else {
+        const from = HEADER_BYTES + ROW_BYTES * row;
+        const to = HEADER_BYTES + ROW_BYTES * rows;
+        file.copyWithin(to, from, from + ROW_BYTES);
+        file.copyWithin(keysEnd, keyStart, keyEnd);
+        keysEnd += keyEnd - keyStart;
+        view.setUint32(to + 28, keysEnd - this.#keysAt, true);
+        newRows[row] = rows++;
+      }
+      keyStart = keyEnd;
+    }
+    for (let at = this.#slotsAt; at < this.#keysAt; at += 4) {
+      const word = view.getUint32(at, true);
+      if (word === 0) continue;
+      const row = newRows[(word & ROW_MASK) - 1] ?? DROPPED_ROW;
+      view.setUint32(at, (word & ~ROW_MASK) | (row + 1), true);
+    }
+    this.rows = rows;
+    this.range = { ...this.range, base };
+  }
+
   /** The row number of a key; -1 if the key is absent. */
   find(key: string): number {
     const hash = hashOf(key, this.range.payloadCrc);
@@ -157,6 +195,7 @@ export class KeySnapshot {
       const slot = (hash + probe) & (this.#slots - 1);
       const word = this.#view.getInt32(this.#slotsAt + 4 * slot, true);
       const row = (word & ROW_MASK) - 1;
+      if (row === DROPPED_ROW) continue;
       // Compare the slot's hash bits before its key: that saves two CPU cache misses on a mismatch.
       if (row === -1 || ((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key)) return row;
     }

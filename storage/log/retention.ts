@@ -36,6 +36,19 @@ export function partBytes({ maxBytes }: RetentionPolicy, segmentBytes: number): 
   return Math.min(segmentBytes, Math.max(MIN_PART_BYTES, Math.ceil(maxBytes / PARTS)));
 }
 
+/** The range of a compacted log's segment size, unless the disk reserve is small. */
+const COMPACTED_PART_BYTES = { min: 4 * 1024 * 1024, max: 32 * 1024 * 1024 };
+
+/**
+ * The segment size at which to roll a compacted log of `logBytes`. Compaction copies one segment
+ * before it frees any, so a segment is a small part of the disk reserve, if there is one.
+ */
+export function compactedPartBytes(logBytes: number, reserveBytes: number): number {
+  const { min, max } = COMPACTED_PART_BYTES;
+  const bytes = Math.min(max, Math.max(min, logBytes / PARTS));
+  return reserveBytes === 0 ? bytes : partBytes({ maxBytes: reserveBytes }, bytes);
+}
+
 /** The fewest bytes that size-based retention leaves in a log, whatever its segment size. */
 export function retainedBytes(maxBytes: number): number {
   return Math.max(maxBytes - partBytes({ maxBytes }, Infinity), Math.floor(maxBytes / 2));

@@ -22,6 +22,7 @@ import { openLog } from "./open_log.ts";
 import { OperationQueue } from "./operation_queue.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
 import {
+  compactedPartBytes,
   countBelow,
   countExpired,
   isRollDue,
@@ -36,7 +37,8 @@ import { writeAll, writeInBackground } from "../disk/write_all.ts";
 import { SnapshotFile } from "./metadata/snapshot_file.ts";
 import { StoredBatch } from "./stored_records.ts";
 import { verifyMetadata } from "./metadata/verify_metadata.ts";
-import { EXTENDED_VERSION } from "../format/record.ts";
+import { EXTENDED_VERSION, RECORD_HEADER_BYTES } from "../format/record.ts";
+import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import { type Done, promised, type WriteLoop } from "./write_loop.ts";
 
 /** Records that are written and may not be durable yet. */
@@ -76,6 +78,10 @@ export class SegmentLog {
    * never modify a buffer that they passed to `stageBody`.
    */
   onAppend: ((first: number, records: RecordRun) => void) | null = null;
+  /** Set by the log's compactor, and called by `LogStore.retryCompactions`. */
+  retryCompaction: (() => void) | null = null;
+  /** A compacted log's segment size, computed again when it is reached or the log shrinks. */
+  #partBytes = 0;
   /** Approximate time of the active segment's first record; 0 if unknown. */
   #sinceMicros: number;
   /**
@@ -166,6 +172,22 @@ export class SegmentLog {
   /** Bytes of all segment files. */
   get bytes(): number {
     return this.#state.bytes;
+  }
+
+  /** Bytes of all records without their headers. */
+  get payloadBytes(): number {
+    const records = this.tail - this.base;
+    return this.bytes - SEGMENT_HEADER_BYTES * this.segments - RECORD_HEADER_BYTES * records;
+  }
+
+  /** The end offset and the size of the oldest segment, which may be the active one. */
+  get oldestSegment(): { readonly next: number; readonly bytes: number } {
+    return this.#state.sealed[0] ?? this.#state.active;
+  }
+
+  /** The free space and reserve of a compacted log's volume; `undefined` for other logs. */
+  get volume(): LogEnvironment["compactedOn"] {
+    return this.#state.environment.compactedOn;
   }
 
   /** Estimated size of the records from `offset` on, using each segment's average record size. */
@@ -477,12 +499,21 @@ export class SegmentLog {
     if (at !== undefined && at !== active.next) {
       throw new OffsetMismatchError(this.label, at, active.next);
     }
-    const full = active.bytes + size > this.segmentBytes && active.next > active.base;
+    const full = this.#isFull(active.bytes + size) && active.next > active.base;
     if (!full && version <= active.version) return this.#write(batch);
     return rollSegment(state, version).then(() => this.#write(batch), (error) => {
       state.noteWriteFailure(error);
       throw error;
     });
+  }
+
+  /** Whether the active segment must not grow to `bytes`. */
+  #isFull(bytes: number): boolean {
+    if (bytes > this.segmentBytes) return true;
+    const { volume } = this;
+    if (volume === undefined || bytes <= this.#partBytes) return false;
+    this.#partBytes = compactedPartBytes(this.bytes, volume.status?.reserveBytes ?? 0);
+    return bytes > this.#partBytes;
   }
 
   #write(batch: AppendBatch | StoredBatch): StagedAppend | Promise<StagedAppend> {
@@ -542,6 +573,7 @@ export class SegmentLog {
     const state = this.#state;
     state.environment.counters.retentionSegmentsDeleted += markForRemoval(state, count);
     state.forgetRemoved();
+    this.#partBytes = 0;
     const removal = this.#removal.then(() => removeCondemned(state));
     this.#removal = removal.then(() => {}, () => {});
     return removal;

@@ -74,6 +74,8 @@ export interface LogEnvironment {
   readonly commitSaves?: { lastMicros: number };
   /** Used by `checkSpace`. If absent, the log may use the reserved space. */
   readonly reserve?: DiskReserve;
+  /** Set for a log that is compacted: its volume, whose reserve limits the size of its segments. */
+  readonly compactedOn?: DiskReserve;
   /** Recovery plans of directories unchanged since planning, by path; each is used once. */
   readonly plans?: Map<string, DirectoryPlan>;
   /** Receives warnings about damage that was found or repaired. */

@@ -1,15 +1,23 @@
-// Log compaction (spec/storage.md §14): the live records below a cut offset are appended again,
-// then everything below the cut is removed. Nothing is removed until the new records are fsynced,
-// on a majority if the log is replicated. Writes never wait for a pass, and an unfinished pass only
-// leaves a longer log.
+// Log compaction (spec/storage.md §14), in steps of one segment: the live records of the oldest
+// segment are appended again, then the segment is removed. Nothing is removed until the new records
+// are fsynced, on a majority if the log is replicated. Writes never wait for a step, and an
+// unfinished step only leaves a longer log.
 
+import { RECORD_HEADER_BYTES } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
+import { type Done, promised } from "../log/write_loop.ts";
 import { StorageError } from "../storage_error.ts";
+import { allowedGarbageBytes } from "./compaction_policy.ts";
 import type { OrderedWrites } from "./ordered_writes.ts";
 import type { Throttle } from "./throttle.ts";
 
-/** A log is compacted when it holds more than this many times its live bytes. */
-const WASTE_FACTOR = 4;
+/** The most by which a copy exceeds its original: it carries the entry's version. */
+export const COPY_GROWTH_BYTES = 8;
+/** After a trim, the next index snapshot waits until this share of the log's records is new. */
+const SNAPSHOT_SHARE = 1 / 8;
+
+/** Throttles work of this many bytes, and rejects if compaction is stopped. */
+export type Spend = (bytes: number) => Promise<void>;
 
 /** Saves snapshots of a projection's index next to its log. */
 export interface Snapshots {
@@ -27,13 +35,15 @@ export interface Snapshots {
 export interface Compactable {
   /** Saves index snapshots. If absent or `null`, the index is always rebuilt by replay. */
   readonly snapshots?: Snapshots | null;
+  /** Number of live records. */
+  readonly size: number;
   /**
-   * Re-appends the live records below `cut`. After each step it calls `spend`, which throttles the
-   * work and rejects if compaction is stopped.
+   * Re-appends the live records below `cut`, and calls `spend` after each part. Once it resolves,
+   * no record below `cut` is needed. @throws {StorageError}
    */
-  copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void>;
-  /** Whether any record that is still needed lies below `cut`, where compaction will trim. */
-  holdsBelow(cut: number): boolean;
+  copyBelow(cut: number, spend: Spend): Promise<void>;
+  /** The most bytes that `copyBelow` would append to the log now. @throws {StorageError} */
+  copyBytesBelow(cut: number, spend: Spend): Promise<number>;
   /** Resolves once the reads now in flight have ended. They may still need replaced records. */
   readersGone(): Promise<unknown>;
 }
@@ -41,7 +51,7 @@ export interface Compactable {
 /** The resources shared by a broker's compactions. */
 export interface CompactionEnvironment {
   readonly pace: Throttle;
-  /** Called when compacting the log `label` fails. It is retried once the log has grown. */
+  /** Called when compacting the log `label` begins to fail. The compaction is retried. */
   readonly onCompactionFailed: (label: string, error: unknown) => void;
   /** The size above which a log is compacted; for the default, see spec/storage.md §14.1. */
   readonly compactionFloorBytes?: number;
@@ -52,7 +62,7 @@ export class Compactor {
   logBytes = 0;
   /** Payload bytes of the live records. */
   liveBytes = 0;
-  /** Number of completed compactions. */
+  /** Number of completed steps. */
   passes = 0;
 
   readonly #log: SegmentLog;
@@ -60,8 +70,18 @@ export class Compactor {
   readonly #environment: CompactionEnvironment;
   readonly #stop = new AbortController();
   #running: Promise<void> | null = null;
-  /** After a compaction has failed, the log size at which it is tried again. */
+  /** The log's `retryCompaction`, once this compactor has begun. */
+  #retry: (() => void) | null = null;
+  /** After a step has failed, the log size at which it is tried again, unless `#retry` is first. */
   #retryBytes = 0;
+  /** Whether a failure was reported, and no step has completed since. */
+  #isFailing = false;
+  /** No record below this offset is needed, but a backup or a failure may have delayed the trim. */
+  #copiedBelow = 0;
+  /** The last result of `copyBytesBelow`, and the state for which it holds. */
+  #measured = { cut: 0, logBytes: 0, copyBytes: 0 };
+  /** The log's range when the last index snapshot began; `null` before the first. */
+  #snapshotAt: { readonly base: number; readonly next: number } | null = null;
 
   /** Logs below `floorBytes` are not compacted; the environment may override it. */
   constructor(log: SegmentLog, floorBytes: number, environment: CompactionEnvironment) {
@@ -70,33 +90,62 @@ export class Compactor {
     this.#environment = environment;
   }
 
-  /** Starts a compaction if one is due, else an index snapshot if due; only one runs at a time. */
+  /** Starts a step if one is due, else an index snapshot if due; only one runs at a time. */
   consider(target: Compactable, writes: OrderedWrites): void {
     if (this.#running !== null || this.#stop.signal.aborted) return;
-    const { logBytes, liveBytes } = this;
-    const isWasteful = logBytes > this.#floorBytes && logBytes > WASTE_FACTOR * liveBytes;
     const { snapshots } = target;
-    if (isWasteful && logBytes >= this.#retryBytes) {
+    if (this.#isStepDue(target)) {
       this.#running = this.#run(target, writes, () => this.#compact(target, writes));
-    } else if (snapshots?.isDue(writes)) {
+    } else if (snapshots?.isDue(writes) && this.#allowsSnapshot(writes)) {
       this.#running = this.#run(target, writes, () => this.#snapshot(snapshots, writes));
     }
   }
 
-  /** After a replay, caps `logBytes` at the log's size, as it may have been trimmed meanwhile. */
-  begin(): void {
-    this.logBytes = Math.min(this.logBytes, this.#log.bytes);
+  /**
+   * Takes over after a replay. It sets `logBytes` from the log, which may have been trimmed
+   * meanwhile, and lets the log's store start steps while nothing is written.
+   */
+  begin(target: Compactable, writes: OrderedWrites): void {
+    this.logBytes = this.#log.payloadBytes;
+    if (this.#stop.signal.aborted) return;
+    this.#retry = () => {
+      if (this.#running !== null || this.#log.failure !== null) return;
+      this.#retryBytes = 0;
+      if (this.#isStepDue(target)) this.consider(target, writes);
+    };
+    this.#log.retryCompaction = this.#retry;
   }
 
-  /** Resolves when no compaction pass or snapshot is running. */
+  /** Resolves when no compaction step or snapshot is running. */
   async idle(): Promise<void> {
     while (this.#running !== null) await this.#running;
   }
 
-  /** Stops a running compaction at its next step and prevents new ones. */
+  /** Stops a running compaction at its next pause and prevents new ones. */
   async stop(): Promise<void> {
     this.#stop.abort();
+    if (this.#log.retryCompaction === this.#retry) this.#log.retryCompaction = null;
     await this.idle();
+  }
+
+  #isStepDue({ size }: Compactable): boolean {
+    const log = this.#log;
+    const { logBytes } = this;
+    if (logBytes <= this.#floorBytes || logBytes < this.#retryBytes || log.isFollowing) {
+      return false;
+    }
+    const storedBytes = logBytes + RECORD_HEADER_BYTES * (log.tail - log.base);
+    const liveBytes = this.liveBytes + RECORD_HEADER_BYTES * size;
+    return storedBytes - liveBytes > allowedGarbageBytes(liveBytes, log.volume?.status ?? null);
+  }
+
+  /** A snapshot takes disk space and a pass over all keys, so not every step is followed by one. */
+  #allowsSnapshot({ applied }: OrderedWrites): boolean {
+    const { base, volume } = this.#log;
+    if (volume?.status?.isLow) return false;
+    const last = this.#snapshotAt;
+    if (last === null || last.base === base) return true;
+    return applied - last.next >= (applied - base) * SNAPSHOT_SHARE;
   }
 
   async #run(target: Compactable, writes: OrderedWrites, work: () => Promise<void>): Promise<void> {
@@ -104,7 +153,8 @@ export class Compactor {
       await work();
     } catch (error) {
       const closed = error instanceof StorageError && error.code === "closed";
-      if (!closed) this.#environment.onCompactionFailed(this.#log.label, error);
+      if (!closed && !this.#isFailing) this.#environment.onCompactionFailed(this.#log.label, error);
+      this.#isFailing = true;
     } finally {
       this.#running = null;
     }
@@ -113,41 +163,77 @@ export class Compactor {
 
   async #compact(target: Compactable, writes: OrderedWrites): Promise<void> {
     this.#retryBytes = this.logBytes + this.#floorBytes;
-    if (!await this.#pass(target, writes)) return;
+    if (!await this.#step(target, writes)) return;
     this.#retryBytes = 0;
+    this.#isFailing = false;
     this.passes++;
   }
 
-  #snapshot(snapshots: Snapshots, writes: OrderedWrites): Promise<void> {
+  async #snapshot(snapshots: Snapshots, writes: OrderedWrites): Promise<void> {
     const { signal } = this.#stop;
     const { pace } = this.#environment;
-    return snapshots.save(writes, () => this.logBytes, async (bytes) => {
+    this.#snapshotAt = { base: this.#log.base, next: writes.applied };
+    await snapshots.save(writes, () => this.logBytes, async (bytes) => {
       await Promise.all([pace.spend(bytes, signal), pace.rest(signal)]);
       if (signal.aborted) throw stopped();
     });
+    this.#isFailing = false;
   }
 
-  async #pass(target: Compactable, writes: OrderedWrites): Promise<boolean> {
+  /** Copies and trims the oldest segment. Resolves to `false` if the log must retain it for now. */
+  async #step(target: Compactable, writes: OrderedWrites): Promise<boolean> {
+    const log = this.#log;
     const { signal } = this.#stop;
-    const below = Promise.withResolvers<number>();
-    // Avoid an unhandled rejection if `seal` throws before this promise is awaited.
-    below.promise.catch(() => {});
-    const cut = await writes.seal((failure) => {
-      if (failure === null) below.resolve(this.logBytes);
-      else below.reject(failure);
-    });
-    const bytesBelow = await below.promise;
-    await target.copyBelow(cut, async (bytes) => {
-      await this.#environment.pace.spend(bytes, signal);
-      if (signal.aborted) throw stopped();
-    });
-    if (target.holdsBelow(cut)) return false;
-    await unlessAborted(writes.secure(), signal);
-    await target.readersGone();
-    await this.#log.trimBefore(cut);
-    this.logBytes -= bytesBelow;
-    return true;
+    if (log.segments === 1) await writes.seal(() => {});
+    const { next: cut, bytes } = log.oldestSegment;
+    const applied = promised((done: Done) => writes.whenApplied(cut, done));
+    await unlessAborted(applied, signal);
+    const isCopied = cut <= this.#copiedBelow;
+    const borrowedBytes = isCopied ? 0 : await this.#borrow(target, cut, bytes);
+    try {
+      if (!isCopied) await target.copyBelow(cut, this.#spend);
+      this.#copiedBelow = cut;
+      await unlessAborted(writes.secure(), signal);
+      await target.readersGone();
+      await this.#trim(cut);
+    } finally {
+      log.volume?.repay(borrowedBytes);
+    }
+    return log.base >= cut;
   }
+
+  /**
+   * Borrows disk space for the copies of the oldest segment, and resolves to how much.
+   * @throws {StorageError} `full`
+   */
+  async #borrow(target: Compactable, cut: number, segmentBytes: number): Promise<number> {
+    const { volume, base, label } = this.#log;
+    const maxBytes = segmentBytes + COPY_GROWTH_BYTES * (cut - base);
+    if (volume === undefined || volume.borrow(maxBytes)) return maxBytes;
+    const { logBytes } = this;
+    if (this.#measured.cut !== cut || this.#measured.logBytes !== logBytes) {
+      this.#measured = { cut, logBytes, copyBytes: await target.copyBytesBelow(cut, this.#spend) };
+    }
+    const { copyBytes } = this.#measured;
+    if (volume.borrow(copyBytes)) return copyBytes;
+    throw new StorageError("full", `${label}: the disk has no space to copy ${copyBytes} bytes`);
+  }
+
+  async #trim(cut: number): Promise<void> {
+    const log = this.#log;
+    const before = log.payloadBytes;
+    // The log drops the segment at once, even if removing its files then fails.
+    const removal = log.trimBefore(cut);
+    const after = log.payloadBytes;
+    this.logBytes = Math.min(after, Math.max(this.liveBytes, this.logBytes - (before - after)));
+    await removal;
+  }
+
+  readonly #spend: Spend = async (bytes) => {
+    const { signal } = this.#stop;
+    await this.#environment.pace.spend(bytes, signal);
+    if (signal.aborted) throw stopped();
+  };
 }
 
 function stopped(): StorageError {

@@ -5,12 +5,12 @@
 
 import { decodeCounterRecord, encodeCounterRecord } from "../format/counter_record.ts";
 import type { CounterRecord } from "../format/counter_record.ts";
-import { RecordKind } from "../format/record.ts";
+import { RECORD_HEADER_BYTES, RecordKind } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 import { ExpiryQueue } from "./cache/expiry_queue.ts";
-import type { Compactable, CompactionEnvironment } from "./compactor.ts";
+import type { Compactable, CompactionEnvironment, Spend } from "./compactor.ts";
 import { KeyAccount, type KeyMemory } from "./key_memory.ts";
 import type { Write } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
@@ -19,8 +19,8 @@ import { Projection } from "./projection.ts";
 const FLOOR_BYTES = 64 * 1024;
 const MIN_SUM = -(2n ** 63n);
 const MAX_SUM = 2n ** 63n - 1n;
-/** Number of counters whose full sum one compaction step rewrites. */
-const CHECKPOINTS_PER_STEP = 64;
+/** Number of counters whose full sum compaction rewrites in one append. */
+const CHECKPOINTS_PER_STEP = 512;
 /** Heap bytes charged per counter beyond its record, which contains the key. */
 const COUNTER_OVERHEAD_BYTES = 200;
 
@@ -81,6 +81,7 @@ function deleted(key: string): Change {
 /** A shard of counters on a log; made by `CounterLog.open`. */
 export class CounterLog implements Compactable {
   readonly #log: SegmentLog;
+  /** The counters in the order of `since`, so that compaction visits only those that it copies. */
   readonly #counters = new Map<string, Counter>();
   /** Each key's newest write that is in the log but not applied yet. */
   readonly #staged = new Map<string, CounterWrite>();
@@ -205,8 +206,8 @@ export class CounterLog implements Compactable {
   }
 
   /** Appends a checkpoint for each sum that needs records below `cut`. For compaction. */
-  async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
-    const below = [...this.#counters.values()].filter(({ since }) => since < cut);
+  async copyBelow(cut: number, spend: Spend): Promise<void> {
+    const below = [...this.#below(cut)];
     for (let at = 0; at < below.length; at += CHECKPOINTS_PER_STEP) {
       const step = below.slice(at, at + CHECKPOINTS_PER_STEP);
       await Promise.all(
@@ -216,15 +217,29 @@ export class CounterLog implements Compactable {
     }
   }
 
-  /** Whether any counter depends on records below offset `cut`, which compaction would remove. */
+  /** The most bytes that `copyBelow` would append now. For compaction. */
+  copyBytesBelow(cut: number): Promise<number> {
+    let sum = 0;
+    for (const { bytes } of this.#below(cut)) sum += RECORD_HEADER_BYTES + bytes;
+    return Promise.resolve(sum);
+  }
+
+  /** Whether any counter depends on records below offset `cut`. */
   holdsBelow(cut: number): boolean {
-    for (const { since } of this.#counters.values()) if (since < cut) return true;
-    return false;
+    return !this.#below(cut).next().done;
   }
 
   /** Compaction awaits this for log reads in flight; counters have none, as sums are in memory. */
   readersGone(): Promise<unknown> {
     return Promise.resolve();
+  }
+
+  /** The counters that depend on records below `cut`. */
+  *#below(cut: number): Generator<Counter> {
+    for (const counter of this.#counters.values()) {
+      if (counter.since >= cut) return;
+      yield counter;
+    }
   }
 
   #write(key: string, decide: Decide): Promise<Written> {
@@ -275,8 +290,8 @@ export class CounterLog implements Compactable {
       return;
     }
     compactor.liveBytes -= known?.bytes ?? 0;
-    if (op === "delete") this.#counters.delete(key);
-    else {
+    if (known !== undefined) this.#counters.delete(key);
+    if (op !== "delete") {
       const counter = new Counter(key, amount, expiresAtMs, offset, bytes);
       this.#counters.set(key, counter);
       compactor.liveBytes += bytes;

@@ -16,6 +16,7 @@ export class Projection {
   /** The log's compactor, for use by the derived state. */
   readonly compactor: Compactor;
   readonly #log: SegmentLog;
+  readonly #derived: Compactable;
   readonly #replay: Replay;
   readonly #consider: () => void;
   #isBegun = false;
@@ -32,6 +33,7 @@ export class Projection {
     index: Replayed,
   ) {
     this.#log = log;
+    this.#derived = derived;
     this.#replay = new Replay(log, index);
     this.compactor = new Compactor(log, floorBytes, environment);
     this.#consider = () => this.compactor.consider(derived, this.writes);
@@ -54,7 +56,7 @@ export class Projection {
   async begin(committer: LogCommitter = localCommitter(this.#log)): Promise<void> {
     if (!this.#isBegun) {
       await this.#replay.catchUp(this.#log.tail);
-      this.compactor.begin();
+      this.compactor.begin(this.#derived, this.writes);
     }
     this.#isBegun = true;
     this.writes.begin(committer);

@@ -1,5 +1,6 @@
 // The file with a cache's index, next to its log (spec/storage.md §13.8). A snapshot is used only
-// if the log still holds exactly the records that it covers (README S18).
+// if the log still holds the last record that it covers, and without the rows of records that
+// compaction has trimmed since (README S18).
 
 import { readWhole } from "../../disk/whole_file.ts";
 import { crc32 } from "../../format/crc32.ts";
@@ -33,9 +34,11 @@ export class SnapshotFile {
       const file = await readWhole(disk, this.#path);
       const snapshot = file && KeySnapshot.decode(file);
       if (snapshot === null || snapshot.range.next > until) return null;
+      const held = await this.#rangeUntil(snapshot.range.next);
+      if (held === null) return null;
+      snapshot.dropBelow(held.base);
       const stored = snapshot.range;
-      const held = await this.#rangeUntil(stored.next);
-      const isMatch = held !== null && this.#state.cuts === cuts &&
+      const isMatch = this.#state.cuts === cuts &&
         (Object.keys(held) as (keyof SnapshotRange)[]).every((name) => held[name] === stored[name]);
       return isMatch ? snapshot : null;
     } catch (error) {

@@ -4,7 +4,7 @@
 // to watches.
 
 import type { Allocate } from "../../format/cache_record.ts";
-import type { LogRecord } from "../../format/record.ts";
+import { type LogRecord, RECORD_HEADER_BYTES } from "../../format/record.ts";
 import type { SegmentLog } from "../../log/segment_log.ts";
 import { StorageError, TrimmedError } from "../../storage_error.ts";
 import { decodeChange } from "./cache_change.ts";
@@ -15,7 +15,12 @@ import { CacheWatchers } from "./cache_watchers.ts";
 import type { CacheChange, KeyFilter, WatchResult, WatchStart } from "./cache_watchers.ts";
 import { CacheWrite } from "./cache_writes.ts";
 import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./cache_writes.ts";
-import type { Compactable, CompactionEnvironment } from "../compactor.ts";
+import {
+  type Compactable,
+  type CompactionEnvironment,
+  COPY_GROWTH_BYTES,
+  type Spend,
+} from "../compactor.ts";
 import { type CacheLimit, EntryTooLargeError, Evictor } from "./evictor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
@@ -29,8 +34,8 @@ import type { ValueMemory } from "./value_memory.ts";
 
 /** A log smaller than this is not compacted (spec/storage.md §14.1). */
 const FLOOR_BYTES = 1024 * 1024;
-/** Records processed per compaction step. */
-const COPIES_PER_STEP = 64;
+/** Records that compaction examines for one append of copies. */
+const COPIES_PER_STEP = 512;
 /** Values at most this many records apart are fetched in one disk read of up to `RUN_BYTES`. */
 const NEAR_RECORDS = 16;
 const RUN_BYTES = 1024 * 1024;
@@ -62,6 +67,12 @@ export interface VersionedValue {
   readonly version: number;
   /** When the value expires, in Unix milliseconds; absent if it never does. */
   readonly expiresAtMs?: number;
+}
+
+/** A put that is its key's latest entry. */
+interface LivePut {
+  readonly entry: CacheEntry;
+  readonly value: Uint8Array;
 }
 
 /** A cache shard on a log; made by `CacheLog.open`. */
@@ -484,20 +495,21 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /** Re-appends the live puts below `cut`, in log order. For compaction. */
-  async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
-    for (let from = this.#log.base; from < cut;) {
-      const { records, next } = await this.#log.readSome(from, { until: cut });
-      let bytes = 0;
-      for (let at = 0; at < records.length; at += COPIES_PER_STEP) {
-        bytes += await this.#copy(records.slice(at, at + COPIES_PER_STEP));
-      }
-      for (const { payload } of records) bytes += payload.length;
-      from = next;
-      await spend(bytes);
-    }
+  copyBelow(cut: number, spend: Spend): Promise<void> {
+    return this.#visitLive(cut, spend, (puts) => this.#copy(puts));
   }
 
-  /** Whether any live entry's record is below offset `cut`, which compaction would remove. */
+  /** The most bytes that `copyBelow` would append now. For compaction. */
+  async copyBytesBelow(cut: number, spend: Spend): Promise<number> {
+    let sum = 0;
+    await this.#visitLive(cut, spend, (puts) => {
+      for (const { entry } of puts) sum += RECORD_HEADER_BYTES + COPY_GROWTH_BYTES + entry.bytes;
+      return 0;
+    });
+    return sum;
+  }
+
+  /** Whether any live entry's record is below offset `cut`. It takes a pass over all keys. */
   holdsBelow(cut: number): boolean {
     return this.#entries.holdsBelow(cut);
   }
@@ -507,22 +519,57 @@ export class CacheLog implements CacheIndex, Compactable {
     return Promise.allSettled(this.#reads);
   }
 
-  /** Re-appends the live puts among `records` and resolves to their size. */
-  async #copy(records: readonly LogRecord[]): Promise<number> {
-    const nowMs = this.#environment.isClockTrusted?.() === false ? 0 : this.#environment.nowMs();
-    let bytes = 0;
-    const writes: Promise<unknown>[] = [];
-    for (const record of records) {
-      const put = decodeChange(record, this.label);
-      const entry = put === null ? undefined : this.#entries.get(put.key);
-      if (put?.op !== "put" || entry?.offset !== record.offset) continue;
-      const { key, value } = put;
-      if (entry.expired(nowMs)) writes.push(this.#expire(entry));
-      else writes.push(this.#write({ op: "copy", key, value, entry }));
-      bytes += entry.bytes;
+  /** Reads the log below `cut` and passes its live puts to `visit`, which returns what it wrote. */
+  async #visitLive(
+    cut: number,
+    spend: Spend,
+    visit: (puts: readonly LivePut[]) => number | Promise<number>,
+  ): Promise<void> {
+    let illFormed: Map<number, CacheEntry> | undefined;
+    for (let from = this.#log.base; from < cut;) {
+      const { records, next } = await this.#log.readSome(from, { until: cut });
+      let bytes = 0;
+      for (let at = 0; at < records.length; at += COPIES_PER_STEP) {
+        const puts: LivePut[] = [];
+        for (const record of records.slice(at, at + COPIES_PER_STEP)) {
+          bytes += record.payload.length;
+          const put = decodeChange(record, this.label);
+          if (put?.op !== "put") continue;
+          let entry = this.#entries.get(put.key);
+          // The log stores a lone surrogate as U+FFFD, so the index has that key under another name.
+          if (entry?.offset !== record.offset && put.key.includes("\uFFFD")) {
+            illFormed ??= this.#illFormedEntries();
+            entry = illFormed.get(record.offset);
+          }
+          if (entry?.offset === record.offset) puts.push({ entry, value: put.value });
+        }
+        bytes += await visit(puts);
+      }
+      from = next;
+      await spend(bytes);
     }
-    await Promise.all(writes);
-    return bytes;
+  }
+
+  /** The entries whose keys have lone surrogates, by offset. */
+  #illFormedEntries(): Map<number, CacheEntry> {
+    const entries = this.#entries.all().filter(({ key }) => !key.isWellFormed());
+    return new Map(entries.map((entry) => [entry.offset, entry]));
+  }
+
+  /** Re-appends `puts`, or deletes those that have expired, and resolves to their size. */
+  async #copy(puts: readonly LivePut[]): Promise<number> {
+    const nowMs = this.#environment.isClockTrusted?.() === false ? 0 : this.#environment.nowMs();
+    await Promise.all(puts.map(({ entry, value }) => {
+      const { key } = entry;
+      return this.#write(
+        entry.expired(nowMs) ? { op: "expire", key, entry } : { op: "copy", key, value, entry },
+      );
+    }));
+    // A copy yields to a write of its key that is in flight, and that write may have failed.
+    if (puts.some(({ entry }) => this.isCurrent(entry))) {
+      throw new StorageError("busy", `${this.label}: a live record was not copied`);
+    }
+    return puts.reduce((bytes, { entry }) => bytes + entry.bytes, 0);
   }
 
   /** Deletes an expired entry. On failure, a later sweep retries. */
