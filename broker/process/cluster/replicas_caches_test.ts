@@ -138,6 +138,23 @@ Deno.test("caches: compaction reaches every replica and loses no value", async (
   await brokers.close();
 });
 
+Deno.test("caches: deletes free the disk of every replica, without further writes", async () => {
+  const { brokers, a, b, c } = await three();
+  await brokers.assignLeaders({ replicas: ["b", "c"] });
+  await leads(a);
+  const value = new Uint8Array(256 * 1024);
+  const keys = Array.from({ length: 56 }, (_, at) => `${at}`);
+  for (const key of keys) await shardOf(a).served!.put(key, value, null, 0);
+  await Promise.all(keys.slice(1).map((key) => shardOf(a).served!.delete(key, 0)));
+  // One segment of 4 MiB may remain, beside a log that is too small to be compacted.
+  const isSmall = ({ replicas }: Broker) => replicas.logOf(CACHE_SHARD)!.bytes < 5 * 2 ** 20;
+  await poll(() => [a, b, c].every(isSmall), { what: "small logs everywhere" });
+  await brokers.assignLeaders({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await leads(b);
+  assertEquals((await shardOf(b).served!.get("0", 0))?.value.length, value.length);
+  await brokers.close();
+});
+
 Deno.test("caches: a new leader first fetches both value and counter logs [FE10]", async () => {
   const { brokers, a, b } = await three();
   brokers.isLost = (node, log) => node === (log === "counters" ? "b" : "c");
