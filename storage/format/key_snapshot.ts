@@ -20,7 +20,7 @@ const MAX_PROBES = 256;
 const ROWS_PER_STEP = 8192;
 /** The bits of a slot that hold the row number; the rest hold bits of the key's hash. */
 const ROW_MASK = 2 ** 25 - 1;
-/** The row of a slot whose key was dropped. It occurs only in memory, and no snapshot has that many. */
+/** The row of a slot whose key was dropped; it occurs only in memory. No snapshot has this row. */
 const DROPPED_ROW = ROW_MASK - 1;
 
 /** The range of records that a snapshot covers. */

@@ -104,7 +104,7 @@ class Volume implements AsyncDisposable {
   }
 }
 
-Deno.test("a refreshed cache of 27 % or 65 % of its volume leaves space for other logs", async () => {
+Deno.test("a refreshed cache of up to 65 % of its volume leaves space for other logs", async () => {
   for (const keys of [280, 680]) {
     await using volume = await Volume.open();
     const stream = await volume.store.openLog("streams", KEY);

@@ -536,7 +536,7 @@ export class CacheLog implements CacheIndex, Compactable {
           const put = decodeChange(record, this.label);
           if (put?.op !== "put") continue;
           let entry = this.#entries.get(put.key);
-          // The log stores a lone surrogate as U+FFFD, so the index has that key under another name.
+          // The log stores a lone surrogate as U+FFFD, so the index has another key for it.
           if (entry?.offset !== record.offset && put.key.includes("\uFFFD")) {
             illFormed ??= this.#illFormedEntries();
             entry = illFormed.get(record.offset);
