@@ -131,6 +131,14 @@ Deno.test("disks, clocks, certificates and the CA are reported with their machin
   }
 });
 
+Deno.test("the advice on low memory names the broker's memory before a single budget", () => {
+  const full = { bytes: 71, limit_bytes: 100 };
+  const health = new Map([["b", { job_memory: full, key_memory: full }]]);
+  const findings = healthy().found({ health });
+  assertEquals(findings.length, 2);
+  for (const { advice } of findings) assertMatch(advice, /FELIX_MEMORY_BYTES.*if you have set/);
+});
+
 Deno.test("mixed versions and disagreeing broker clocks are reported", () => {
   const { found, codes } = healthy();
   const versions = new Map([["a", { version: "1" }], ["b", { version: "2" }]]);

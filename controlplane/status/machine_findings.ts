@@ -183,10 +183,13 @@ function* ofSlowness(
   };
 }
 
+/** Raising a budget that has its default would only take the memory of the others. */
+const MORE_MEMORY = "give the broker more memory (FELIX_MEMORY_BYTES)";
 const MEMORY_ADVICE = {
-  job: "find the queues with many dead jobs and retry or discard those, or raise " +
-    "FELIX_JOB_MEMORY_BYTES",
-  key: "delete cache keys and counters, or raise FELIX_KEY_MEMORY_BYTES",
+  job: `find the queues with many dead jobs and retry or discard those, or ${MORE_MEMORY}; ` +
+    "if you have set FELIX_JOB_MEMORY_BYTES, raise that",
+  key: `delete cache keys and counters, or ${MORE_MEMORY}; ` +
+    "if you have set FELIX_KEY_MEMORY_BYTES, raise that",
 };
 
 /** Only notices, because the remedy may be a restart, which a warning would advise against. */
