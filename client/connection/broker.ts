@@ -4,7 +4,7 @@
 import type { CloseInfo } from "@felix/transport";
 import type { BrokerAddress } from "../internal/address.ts";
 import type { Negotiated } from "../config/features.ts";
-import { ClosedError, ConnectionError, OverloadedError } from "../errors/classes.ts";
+import { ClosedError, ConnectionError } from "../errors/classes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { ConnectionRole } from "../types.ts";
 import type { ClientCore } from "./client_core.ts";
@@ -83,7 +83,12 @@ export class Broker {
     this.address = address;
     const { pools } = core.settings;
     const pool = (role: ConnectionRole, maximum: number, busyLoad: number): LinkPool =>
-      new LinkPool({ maximum, busyLoad, dial: () => this.#dialInReach(role) });
+      new LinkPool({
+        maximum,
+        busyLoad,
+        dial: () => this.#dialInReach(role),
+        standIn: () => this.#standIn(role),
+      });
     this.#pools = pools.shared
       ? new Map([["shared", pool("shared", pools.sharedConnections, pools.sharedStreams)]])
       : new Map<ConnectionRole | SideLink, LinkPool>([
@@ -134,22 +139,14 @@ export class Broker {
     return this.#requestPool ??= this.pool(isNear ? "event" : "request");
   }
 
-  /** A connection of `requestPool`. At a connection quota, that becomes the subscriptions' pool. */
+  /** A connection of `requestPool`. */
   pollLink(): Promise<Link> {
-    const [own, events] = [this.requestPool, this.pool("event")];
-    return own === events ? own.acquire() : own.acquire().catch((error) => {
-      if (!(error instanceof OverloadedError && events.anyOpen)) throw error;
-      return (this.#requestPool = events).acquire();
-    });
+    return this.requestPool.acquire();
   }
 
-  /** A connection for a subscription. At a connection quota, it shares one with the requests. */
+  /** A connection for a subscription. */
   eventLink(): Promise<Link> {
-    return this.pool("event").acquire().catch((error) => {
-      const shared = this.pool("request").anyOpen;
-      if (error instanceof OverloadedError && shared !== undefined) return shared;
-      throw error;
-    });
+    return this.pool("event").acquire();
   }
 
   /**
@@ -171,14 +168,16 @@ export class Broker {
     if (this.roundTripMs > 0 && !pool.anyOpen) pool.acquire().catch(() => undefined);
   }
 
-  /** The connection for `purpose`, or any other if a connection quota is reached. */
-  async sideLink(purpose: SideLink): Promise<Link> {
-    try {
-      return await this.pool(purpose).acquire();
-    } catch (error) {
-      if (error instanceof OverloadedError && this.connected) return await this.anyLink();
-      throw error;
-    }
+  /** The connection for `purpose`. */
+  sideLink(purpose: SideLink): Promise<Link> {
+    return this.pool(purpose).acquire();
+  }
+
+  /** An open connection, if possible one with `role`. The lease connection is the last choice. */
+  #standIn(role: ConnectionRole): Link | undefined {
+    const leases = this.pool("lease");
+    const others = this.links.filter((link) => link.open && !leases.links.includes(link));
+    return others.find((link) => link.role === role) ?? others[0] ?? leases.anyOpen;
   }
 
   /** Closes all connections and cancels dials; resolves once they have ended. */

@@ -230,6 +230,21 @@ testWithPermissions("quotas: the development command accepts quota settings", as
   await assertRefused(() => client.stream("events").subscribe(), setting);
 });
 
+for (const limit of ["1", "3"]) {
+  Deno.test(`quotas: every kind of call works within a limit of ${limit} connections`, async () => {
+    await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: limit });
+    await using client = await connectTo(broker, ONCE);
+    const cache = client.cache("sessions");
+    await cache.put("config", "1");
+    await cache.withLock("migration", () => {});
+    await client.queue("events").add(1);
+    assertEquals((await client.queue("events").claim()).length, 1);
+    await using subscription = await client.stream("events").subscribe();
+    await client.stream("events").publish("live");
+    assertEquals((await subscription.next())?.text(), "live");
+  });
+}
+
 Deno.test("quotas: a client at its connection limit shares its open connections", async () => {
   await using broker = await start({ FELIX_PRINCIPAL_MAX_CONNECTIONS: "3" });
   await using client = await connectTo(broker, { pools: { publish: { sharding: "roundRobin" } } });
