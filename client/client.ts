@@ -365,7 +365,8 @@ export class Client implements CreatingClient {
     this.#core.hooks.optionNames.check("queues", options, known.OWNERS);
     const { namespace: _, ...call } = options;
     const namespace = this.#namespace(options);
-    const find = () => findQueues(this.#brokers, this.#queries, namespace);
+    const warn = (message: string) => this.#core.hooks.warn(message);
+    const find = () => findQueues(this.#brokers, this.#queries, namespace, warn);
     const names = await this.#ask("queues", namespace, call, find);
     return countQueues(
       names,

@@ -9,6 +9,7 @@ export type StorageCode =
   | "busy"
   | "sync_failed"
   | "corruption"
+  | "newer_release"
   | "trimmed"
   | "below_commit"
   | "stale_generation"
@@ -57,6 +58,17 @@ export class CorruptionError extends StorageError {
     const where = `${label}: segment ${segment}, byte ${position}`;
     super("corruption", `${where}: ${kind}${detail === "" ? "" : ` (${detail})`}`);
   }
+}
+
+/** The error for intact data in a format that this release does not know. Nothing was changed. */
+export function newerRelease(what: string): StorageError {
+  return new StorageError("newer_release", `${what} was written by a newer release; run that one`);
+}
+
+/** Whether `error` concerns one log's contents, so that opening the log again cannot help. */
+export function isUnreadable(error: unknown): boolean {
+  if (!(error instanceof StorageError)) return false;
+  return error.code === "corruption" || error.code === "newer_release";
 }
 
 /** The record asked for has been removed by retention, compaction or a purge. */

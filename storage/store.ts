@@ -36,7 +36,7 @@ import { DeferredFiles } from "./shared_fsync/deferred_files.ts";
 import { recoverSharedFiles, replayLog } from "./shared_fsync/replay.ts";
 import { guardDirectory, removeGuard } from "./shared_fsync/shared_files.ts";
 import { SharedFsync, type SharedFsyncOptions } from "./shared_fsync/shared_fsync.ts";
-import { StorageError } from "./storage_error.ts";
+import { isUnreadable, StorageError } from "./storage_error.ts";
 import { StoredLayout } from "./stored_layout.ts";
 
 /** The kind of data in a log. Each kind except `streams` has its own subdirectory of the root. */
@@ -259,7 +259,7 @@ export class LogStore {
         if (!this.#slots.has(directory)) plans!.set(directory, plan);
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
-        if (error.code === "corruption") this.#damaged.add(directory);
+        if (isUnreadable(error)) this.#damaged.add(directory);
         refusals.push({ directory, error });
       }
     }

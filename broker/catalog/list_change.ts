@@ -1,6 +1,7 @@
 // Helpers that add and remove a catalog's streams and caches, and record what was refused.
 
 import { StorageError } from "@felix/storage";
+import { isUnreadable } from "@felix/storage/internal";
 import { CoreError } from "../core/mod.ts";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 import { identityOf } from "./shard_keys.ts";
@@ -48,7 +49,7 @@ export function register(
   }
 }
 
-/** Awaits `opening`; `null` if the log is damaged, which makes only its shard unavailable. */
+/** Awaits `opening`; `null` if the log is unreadable, which makes only its shard unavailable. */
 export async function unlessDamaged<Opened>(
   opening: Promise<Opened>,
   name: string,
@@ -57,7 +58,7 @@ export async function unlessDamaged<Opened>(
   try {
     return await opening;
   } catch (error) {
-    if (!(error instanceof StorageError) || error.code !== "corruption") throw error;
+    if (!(error instanceof StorageError && isUnreadable(error))) throw error;
     refused.push({ name, error: error.message });
     return null;
   }

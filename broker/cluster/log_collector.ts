@@ -5,6 +5,7 @@
 import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
 import type { LogStore } from "@felix/storage";
+import { isUnreadable } from "@felix/storage/internal";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import { LOGS_ON_DISK as KINDS } from "../catalog/shard_keys.ts";
 import { labelOf } from "../replication/mod.ts";
@@ -180,7 +181,7 @@ export class LogCollector {
       return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
         listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
     } catch (error) {
-      if (error instanceof StorageError && error.code === "corruption") return false;
+      if (isUnreadable(error)) return false;
       throw error;
     }
   }

@@ -5,6 +5,7 @@
 import { isHiddenNamespace, type Logger } from "@felix/service";
 import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, DiskReserve, RetentionPolicy } from "@felix/storage";
+import { isUnreadable } from "@felix/storage/internal";
 import { resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
@@ -124,7 +125,7 @@ export function sharedFsyncCheck(
   };
 }
 
-/** Verifies every stored log and reports the errors; corruption alone does not prevent startup. */
+/** Verifies every stored log and reports the errors; an unreadable log does not prevent startup. */
 async function isReadable(store: LogStore, log: Logger): Promise<boolean> {
   const refusals = await store.verify();
   for (const { directory, error } of refusals) {
@@ -138,7 +139,7 @@ async function isReadable(store: LogStore, log: Logger): Promise<boolean> {
         : {}),
     });
   }
-  return refusals.every(({ error }) => error.code === "corruption");
+  return refusals.every(({ error }) => isUnreadable(error));
 }
 
 /** The default retention policy, for streams that set none. */

@@ -41,6 +41,10 @@ export function storageRefusal(
     const message = `${operation} not served: ${DISK_FULL_MESSAGE}`;
     return { code: "storage", message, retry: "retry", reason: "disk_full" };
   }
+  if (code === "newer_release") {
+    const message = `${operation} not served: its log was written by a newer release of Felix`;
+    return { code: "storage", message, retry: "fatal", reason: code };
+  }
   // After a failed fsync the record may or may not be stored; other failures wrote nothing.
   const unsure = code === "sync_failed";
   const message = unsure

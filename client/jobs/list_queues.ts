@@ -13,12 +13,18 @@ import type { QueueHandle, QueueSummary } from "./queue_types.ts";
 /** Maximum queues whose counts are fetched concurrently. */
 const COUNT_BATCH = 8;
 
-/** The names of the queues, by stream and then by group. @throws {UnsupportedError} */
+/**
+ * The names of the queues, by stream and then by group. A stream whose journal a broker cannot read
+ * is left out, with a warning.
+ * @throws {UnsupportedError}
+ */
 export async function findQueues(
   brokers: BrokerSet,
   queries: Queries,
   namespace: string,
+  warn: (message: string) => void,
 ): Promise<QueueEntry[]> {
+  const unreadable = new Map<string, string>();
   const found = new Map<string, QueueEntry>();
   const toVisit = new Set([await brokers.reach()]);
   // The loop also visits the brokers that it adds.
@@ -26,6 +32,7 @@ export async function findQueues(
     for (let after: string | undefined = ""; after !== undefined;) {
       const page = await queries.queues(broker, namespace, after);
       for (const queue of page.queues) found.set(`${queue.stream}\0${queue.group}`, queue);
+      for (const { stream, message } of page.unreadable ?? []) unreadable.set(stream, message);
       for (const leader of page.leaders) {
         const address = parseAdvertisedAddress(leader);
         if (address !== null) toVisit.add(brokers.broker(address));
@@ -33,7 +40,9 @@ export async function findQueues(
       after = page.next;
     }
   }
-  return [...found.keys()].sort().map((key) => found.get(key)!);
+  for (const [stream, message] of unreadable) warn(`queues() leaves out ${stream}: ${message}`);
+  const names = [...found.keys()].sort().map((key) => found.get(key)!);
+  return names.filter(({ stream }) => !unreadable.has(stream));
 }
 
 /** Adds the counts to each name. A queue whose stream was deleted meanwhile is left out. */

@@ -35,6 +35,14 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   return bytes;
 }
 
+/** Whether a file begins with an intact header of a version that only a newer release reads. */
+export function isNewerSegment(bytes: Uint8Array): boolean {
+  if (bytes.length < SEGMENT_HEADER_BYTES) return false;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, SEGMENT_HEADER_BYTES);
+  return view.getUint32(0) === MAGIC && view.getUint16(4) > NEWEST_VERSION &&
+    view.getUint32(24) === crc32(bytes, 0, 24);
+}
+
 /** Decodes the header from the first bytes of a file, or returns the kind of format error. */
 export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | FormatKind {
   if (bytes.length < SEGMENT_HEADER_BYTES) return "Truncated";

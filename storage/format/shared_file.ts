@@ -106,7 +106,7 @@ export class FrameWriter {
 /**
  * The entries of a file, as views of `bytes`. `mark` holds the file's salt and a length that was
  * fsynced; only beyond it does a damaged last frame count as a torn write.
- * @throws {StorageError} `corruption` if the file is from a newer release
+ * @throws {StorageError} `newer_release` if the file is from a newer release
  */
 export function decodeSharedFile(
   bytes: Uint8Array,
@@ -117,7 +117,7 @@ export function decodeSharedFile(
   const hasHeader = bytes.length >= SHARED_HEADER_BYTES && view.getUint32(0) === MAGIC &&
     view.getUint32(12) === crc32(bytes, 0, 12);
   if (hasHeader && view.getUint16(4) !== VERSION) {
-    throw new StorageError("corruption", `${path} is from a newer release; start that one once`);
+    throw new StorageError("newer_release", `${path} is from a newer release; start that one once`);
   }
   const salt = bytes.length < SHARED_HEADER_BYTES ? 0 : view.getUint32(8);
   const synced = mark === null || hasHeader && mark.segment !== salt ? 0 : mark.syncedBytes;

@@ -5,10 +5,14 @@
 import type { DiskFile } from "../disk/disk.ts";
 import { readAllSync } from "../disk/whole_file.ts";
 import { RECORD_HEADER_BYTES, RecordCursor, RecordKind } from "../format/record.ts";
-import { decodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
+import {
+  decodeSegmentHeader,
+  isNewerSegment,
+  SEGMENT_HEADER_BYTES,
+} from "../format/segment_header.ts";
 import type { SegmentHeader } from "../format/segment_header.ts";
 import { SparseIndex } from "../format/sparse_index.ts";
-import { CorruptionError } from "../storage_error.ts";
+import { CorruptionError, newerRelease } from "../storage_error.ts";
 import type { FormatKind } from "../storage_error.ts";
 import { FileWindow } from "./file_window.ts";
 
@@ -66,7 +70,9 @@ export function readSegmentHeader(
   segment: number,
 ): SegmentHeader {
   const bytes = new Uint8Array(Math.min(SEGMENT_HEADER_BYTES, length));
-  const header = decodeSegmentHeader(readAllSync(file, bytes, 0));
+  const start = readAllSync(file, bytes, 0);
+  if (isNewerSegment(start)) throw newerRelease(`${label}: segment ${segment}`);
+  const header = decodeSegmentHeader(start);
   if (typeof header === "string") throw new CorruptionError(header, label, segment, 0);
   return header;
 }

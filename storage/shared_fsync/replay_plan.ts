@@ -16,7 +16,7 @@ import { segmentFileName } from "../recovery/directory_view.ts";
 import { FileWindow } from "../recovery/file_window.ts";
 import { planDirectory } from "../recovery/recover.ts";
 import { readSegmentHeader } from "../recovery/segment_scan.ts";
-import { CorruptionError } from "../storage_error.ts";
+import { isUnreadable } from "../storage_error.ts";
 import { witnessOf } from "./shared_files.ts";
 
 /** Bytes to write to an existing file. */
@@ -60,8 +60,8 @@ export async function patchesOf(
   if (entries === undefined) return new Map();
   if (damagedAt !== null) {
     return await salvage(disk, directory, entries).catch((error) => {
-      // The log is damaged itself, which opening it reports.
-      if (error instanceof CorruptionError) return new Map();
+      // The log is unreadable itself, which opening it reports.
+      if (isUnreadable(error)) return new Map();
       throw error;
     });
   }

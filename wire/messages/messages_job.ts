@@ -611,6 +611,8 @@ export interface QueuePageMessage extends WithRequestId {
   readonly queues: readonly QueueEntry[];
   /** Addresses of the other brokers that lead durable shards of the namespace. */
   readonly leaders: readonly string[];
+  /** The streams with a shard whose queues cannot be read, each with the reason. */
+  readonly unreadable?: readonly { readonly stream: string; readonly message: string }[];
   /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
 }

@@ -304,6 +304,11 @@ export const GROUP_LIMITS: JsonShape = object(
 
 export const QUEUE_ENTRY: JsonShape = object(required("stream", TEXT), required("group", TEXT));
 
+export const UNREADABLE_STREAM: JsonShape = object(
+  required("stream", TEXT),
+  required("message", TEXT),
+);
+
 export const BACKUP_SHARD: JsonShape = object(
   required("kind", word("stream", "cache")),
   required("tenant_id", TEXT),

@@ -25,6 +25,7 @@ import {
   ROUTING,
   SCHEDULE_ENTRY,
   SCHEDULE_RULE,
+  UNREADABLE_STREAM,
 } from "../messages/value_shapes.ts";
 
 export const JOB_MESSAGES: readonly MessageSchema[] = [
@@ -258,6 +259,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     required("queues", list(QUEUE_ENTRY)),
     required("leaders", list(TEXT)),
+    optional("unreadable", list(UNREADABLE_STREAM)),
     optional("next", TEXT),
   ),
   message(

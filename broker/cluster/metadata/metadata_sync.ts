@@ -3,6 +3,7 @@
 
 import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
+import { isUnreadable } from "@felix/storage/internal";
 import type { CatalogFile } from "../../catalog/catalog_file.ts";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { RefusedChange } from "../../catalog/list_change.ts";
@@ -183,9 +184,9 @@ export class MetadataSync {
         }
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
-        // Do not retry opening a corrupt shard, which cannot heal by itself. Other errors are
-        // retried in every sync.
-        if (error.code === "corruption") assignments.changed.delete(key);
+        // Do not retry opening an unreadable shard, which cannot heal by itself. Other errors
+        // are retried in every sync.
+        if (isUnreadable(error)) assignments.changed.delete(key);
         if (this.#unopened.has(key)) continue;
         this.#unopened.add(key);
         log.error("a shard cannot be opened", { shard: key, code: error.code, error });

@@ -3,6 +3,7 @@
 
 import { StorageError } from "@felix/storage";
 import type { IncomingLog, LogKind } from "@felix/storage";
+import { isUnreadable } from "@felix/storage/internal";
 import type { BackupLog, Message } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
@@ -114,7 +115,7 @@ async function refusalOf(writing: Promise<void>): Promise<Refusal | null> {
     await writing;
     return null;
   } catch (error) {
-    if (!(error instanceof StorageError) || error.code !== "corruption") throw error;
+    if (!(error instanceof StorageError) || !isUnreadable(error)) throw error;
     return { code: "invalid_request", message: `the backup is damaged: ${error.message}` };
   }
 }

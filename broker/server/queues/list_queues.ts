@@ -1,12 +1,15 @@
 // Lists the queues of a namespace on the shards that this broker leads (spec/jobs.md §6). A client
 // sees only the queues that it may read, and listing creates nothing on disk. Rule: any shard may
-// hold a queue, so the request is refused while one is not served.
+// hold a queue, so the request is refused while one is not served. An unreadable journal will not
+// recover, so its stream is reported instead.
 
+import { isUnreadable } from "@felix/storage/internal";
 import type { QueueEntry, QueueListMessage } from "@felix/wire";
 import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import { notServed } from "../redirect.ts";
 import type { Call, Reply } from "../request_types.ts";
+import { storageRefusal } from "../storage_refusal.ts";
 
 const PAGE_QUEUES = 500;
 
@@ -16,6 +19,7 @@ export async function listQueues(request: QueueListMessage, { context, client }:
   const { streams, groups } = context.catalog;
   const found = new Map<string, QueueEntry>();
   const leaders = new Set<string>();
+  const unreadable = new Map<string, string>();
   for (const { definition, shards } of streams.list()) {
     const { stream, durable } = definition;
     if (!durable || definition.tenant !== tenant || definition.namespace !== namespace) continue;
@@ -30,7 +34,15 @@ export async function listQueues(request: QueueListMessage, { context, client }:
         else if (!refusal.leader && refusal.reason !== "not_assigned") return refusal;
         continue;
       }
-      for (const group of (await groups?.existing(shard))?.queueNames() ?? []) {
+      let names: string[] = [];
+      try {
+        names = (await groups?.existing(shard))?.queueNames() ?? [];
+      } catch (error) {
+        if (!isUnreadable(error)) throw error;
+        const { message } = storageRefusal(context, "listing", error);
+        unreadable.set(stream, message);
+      }
+      for (const group of names) {
         // No group name contains U+001F, so the key is unique.
         const key = `${stream}\x1f${group}`;
         if (key > after && mayReadGroup(client.grants, path, group)) {
@@ -45,6 +57,9 @@ export async function listQueues(request: QueueListMessage, { context, client }:
     request_id,
     queues: keys.map((key) => found.get(key)!),
     leaders: [...leaders],
+    ...unreadable.size > 0 && {
+      unreadable: [...unreadable].map(([stream, message]) => ({ stream, message })),
+    },
     ...keys.length < found.size && { next: keys.at(-1)! },
   };
 }

@@ -5,6 +5,7 @@
 
 import { CacheLog, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogCommitter, SegmentLog, WriteResult } from "@felix/storage";
+import { newerRelease } from "@felix/storage/internal";
 import { parseOwner } from "./history_format.ts";
 import { StoredJobs } from "./stored_jobs.ts";
 import { transientBytes } from "../../slab.ts";
@@ -111,13 +112,14 @@ export class GroupJournal {
 
   /**
    * Opens and replays a journal without writing to it.
-   * @throws {StorageError} `corruption` if an entry is not understood
+   * @throws {StorageError} `newer_release` for a later version; `corruption` for an unknown entry
    */
   static async open(storage: JournalStorage): Promise<GroupJournal> {
     const journal = new GroupJournal(storage);
     const state = journal.#state;
     const replay: Replay = (label, key, value, version) => {
       if (journal.jobs.replay(key, value, version) || state.apply(key, value)) return;
+      if (key === VERSION_KEY && value?.length === 1) throw newerRelease(label);
       const what = `${JSON.stringify(key)} is damaged or was written by a newer release`;
       throw new StorageError("corruption", `${label}: ${what}`);
     };

@@ -245,5 +245,6 @@ Deno.test("a journal of a later version is refused", async () => {
   const world = await GroupWorld.open(1);
   const newer = await CacheLog.open(world.journalLog, journalEnvironment());
   await newer.put(VERSION_KEY, Uint8Array.of(6), null, 0);
-  await assertRejects(() => world.restart(), StorageError, "newer release");
+  const error = await assertRejects(() => world.restart(), StorageError, "newer release");
+  assertEquals(error.code, "newer_release");
 });
