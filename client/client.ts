@@ -63,7 +63,7 @@ import { TurnClock } from "./call/turn_clock.ts";
 import { backgroundInterval } from "./runtime/runtime.ts";
 import { resolveSettings } from "./config/settings.ts";
 import type { Settings } from "./config/settings.ts";
-import { FelixStream } from "./stream/stream_handle.ts";
+import { type BeforeClose, FelixStream } from "./stream/stream_handle.ts";
 import type { StreamHandle } from "./stream/stream_handle.ts";
 import { Subscriptions } from "./subscribe/subscriptions.ts";
 import { startTimeout } from "./internal/timeout.ts";
@@ -148,6 +148,7 @@ export class Client implements CreatingClient {
   readonly #routes: Routes;
   readonly #creator: Creator;
   readonly #stops: (() => void)[] = [];
+  readonly #beforeClose = new Set<BeforeClose>();
   readonly #access: ConnectOptions["controlPlane"];
   /** Opened by the first `createToken`. */
   #controlPlane: ReturnType<typeof controlPlaneLink> | null = null;
@@ -275,6 +276,7 @@ export class Client implements CreatingClient {
       brokers: this.#brokers,
       subscriptions: this.#subscriptions,
       jobs: this.#jobs,
+      beforeClose: this.#beforeClose,
       group: (group: string, options: StreamGroupOptions) =>
         this.group(stream, group, { ...options, namespace: scope.namespace }),
     };
@@ -473,6 +475,11 @@ export class Client implements CreatingClient {
   }
 
   async #close(drainMs: number): Promise<void> {
+    let stopTimer: (() => void) | undefined;
+    const late = new Promise<void>((resolve) => stopTimer = startTimeout(resolve, drainMs));
+    if (this.#beforeClose.size > 0) {
+      await Promise.race([Promise.all([...this.#beforeClose].map((flush) => flush())), late]);
+    }
     this.#core.closed = true;
     this.#core.hooks.setStatus("closed");
     this.#creator.close();
@@ -486,8 +493,6 @@ export class Client implements CreatingClient {
       this.#jobs.drained(),
       this.#groups.drained(drainMs),
     ]);
-    let stopTimer: (() => void) | undefined;
-    const late = new Promise<void>((resolve) => stopTimer = startTimeout(resolve, drainMs));
     await Promise.race([drained, late]);
     stopTimer?.();
     this.#publisher.close();

@@ -27,7 +27,8 @@ export interface SocketIoAdapterOptions {
 
 /**
  * Subscribes to `stream`, and returns the argument for `io.adapter`. `base` is the
- * `socket.io-adapter` module. `io.close()` ends the subscription.
+ * `socket.io-adapter` module. `io.close()` ends the subscription. A server without a port only
+ * emits, and ends when its client is closed.
  * @throws {FelixError} the stream cannot be read
  */
 export async function socketIoAdapter<Adapter extends object>(

@@ -149,8 +149,15 @@ export interface StreamParts {
   readonly brokers: BrokerSet;
   readonly subscriptions: Subscriptions;
   readonly jobs: Jobs;
+  readonly beforeClose: Set<BeforeClose>;
   group(name: string, options: StreamGroupOptions): GroupHandle;
 }
+
+/** Sends what an adapter still holds, while its closing client accepts calls. Never rejects. */
+export type BeforeClose = () => Promise<void>;
+
+/** The member of a stream's handle that holds its client's `BeforeClose` functions. */
+export const BEFORE_CLOSE = Symbol("beforeClose");
 
 export class FelixStream implements StreamHandle {
   readonly namespace: string;
@@ -166,6 +173,10 @@ export class FelixStream implements StreamHandle {
     this.#parts = parts;
     this.#scope = scope;
     this.#ack = ack;
+  }
+
+  get [BEFORE_CLOSE](): Set<BeforeClose> {
+    return this.#parts.beforeClose;
   }
 
   publish(payload: BytesLike, options: PublishOptions = {}): Promise<PublishResult> {

@@ -1,11 +1,18 @@
 // What the Socket.IO namespaces of one process share: one log, whose messages it passes to their
-// adapters. Rule: nothing here throws into Socket.IO; a failure is reported.
+// adapters. Rules: nothing here throws into Socket.IO; a failure is reported. No server waits for
+// one that only emits.
 
 import type { CacheHandle } from "../../cache/cache_handle.ts";
 import { guarded } from "../../call/call_guard.ts";
 import { ClosedError } from "../../errors/classes.ts";
-import type { StreamHandle } from "../../stream/stream_handle.ts";
-import { type Message, MessageLog, OPERATION } from "./log.ts";
+import { microtask } from "../../internal/microtask.ts";
+import {
+  BEFORE_CLOSE,
+  type BeforeClose,
+  type FelixStream,
+  type StreamHandle,
+} from "../../stream/stream_handle.ts";
+import { type Message, MessageLog, type OnSettled, OPERATION } from "./log.ts";
 import { Turns } from "./order.ts";
 import { BROADCAST } from "./replay.ts";
 import { type Recovering, Sessions } from "./sessions.ts";
@@ -21,6 +28,10 @@ const RESPONSES: Readonly<Record<number, number>> = {
 };
 /** Begins the id of a server that has one id for all namespaces, and answers for all of them. */
 export const WHOLE_SERVER = "@";
+/** Socket.IO's id for a sender that is not a server, and that no server waits for. */
+const EMITTER = "emitter";
+/** The events of a namespace that do not come from other servers. */
+const OWN_EVENTS: readonly unknown[] = ["connect", "connection", "new_namespace"];
 const CLOSE_TIMEOUT_MS = 5000;
 
 type Adapter = ClusterAdapter & Recovering;
@@ -35,13 +46,18 @@ export class Hub {
   readonly #adapters = new Map<string, Set<Adapter>>();
   /** Closed adapters that may await responses: a namespace can close before `disconnect` fires. */
   readonly #closed = new Set<Adapter>();
+  /** The main adapters of the servers that have no port and no listener so far, by their id. */
+  readonly #emitters = new Map<string, Adapter>();
+  /** Absent if the handle is not a client's own. */
+  readonly #beforeClose: Set<BeforeClose> | undefined;
 
   constructor(stream: StreamHandle, cache: CacheHandle | undefined, report: Hub["report"]) {
     this.report = report;
+    this.#beforeClose = (stream as Partial<FelixStream>)[BEFORE_CLOSE];
     this.log = new MessageLog(stream, {
       message: (message, cursor) => this.#receive(message, cursor),
       gap: () => {
-        for (const adapter of [...this.#adapters.values()].flatMap((set) => [...set])) {
+        for (const adapter of this.#all) {
           for (const recovery of adapter.recoveries.values()) recovery.events = null;
         }
       },
@@ -57,6 +73,46 @@ export class Hub {
     const roots = [...this.#adapters.get("/") ?? []] as Own[];
     return roots.findLast(({ nsp }) => nsp.server === server) ?? adapter;
   }
+
+  /** Registers a server by its main adapter, once that has its id. */
+  addServer(root: Adapter): void {
+    this.#beforeClose?.add(this.#flush);
+    if (!this.#isEmitter(root)) return;
+    this.#emitters.set(root.uid, root);
+    // Socket.IO's constructor creates the adapter before it attaches the server.
+    microtask(() => this.announceServers());
+  }
+
+  /** Makes the emitters that have gained a port or a listener known to the other servers. */
+  announceServers(): void {
+    for (const [uid, root] of this.#emitters) {
+      if (this.#isEmitter(root)) continue;
+      this.#emitters.delete(uid);
+      for (const adapter of this.#adaptersOf(root)) adapter.publish({ type: HEARTBEAT });
+    }
+  }
+
+  /** Whether a server has nothing to answer: neither sockets, nor listeners for other servers. */
+  #isEmitter(root: Adapter): boolean {
+    if (root.nsp.server.engine !== undefined) return false;
+    const events = this.#adaptersOf(root).flatMap(({ nsp }) => nsp.eventNames());
+    return events.every((event) => OWN_EVENTS.includes(event));
+  }
+
+  #adaptersOf(root: Adapter): Adapter[] {
+    return this.#all.filter(({ nsp }) => nsp.server === root.nsp.server);
+  }
+
+  get #all(): Adapter[] {
+    return [...this.#adapters.values()].flatMap((set) => [...set]);
+  }
+
+  /** `io.close()` fails on a server without a port, so closing the client closes its adapters. */
+  readonly #flush = async (): Promise<void> => {
+    const portless = this.#all.filter(({ nsp }) => nsp.server.engine === undefined);
+    await Promise.all(portless.map((adapter) => adapter.close()));
+    await this.log.flush();
+  };
 
   /** Removes an adapter; false if it is closed already. */
   remove(adapter: Adapter): boolean {
@@ -85,18 +141,26 @@ export class Hub {
       }
     }).catch(report);
     if (!isLast) return;
+    this.#beforeClose?.delete(this.#flush);
     log.close(new ClosedError({ message: "the adapter is closed", operation: OPERATION }));
   }
 
   /** Socket.IO has no caller to throw to, so a message that cannot be encoded is reported. */
-  publish(...args: Parameters<MessageLog["publish"]>): boolean {
+  publish(message: Message, onSettled?: OnSettled): boolean {
+    const { uid: sender } = message;
+    const sent = this.#emitters.has(sender) ? { ...message, uid: EMITTER, sender } : message;
     try {
-      this.log.publish(...args);
+      this.log.publish(sent, onSettled);
       return true;
     } catch (error) {
       this.report(error);
       return false;
     }
+  }
+
+  /** Publishes a response, unless it is an emitter's, which would count as another server's. */
+  respond(response: Message): void {
+    if (!this.#emitters.has(response.uid)) this.publish(response);
   }
 
   /** Publishes a message of Socket.IO's own for `adapter`, which may have closed. */
@@ -110,9 +174,10 @@ export class Hub {
   #receive(message: Message, cursor: string): void {
     const adapters = this.#adapters;
     try {
+      this.announceServers();
       for (const adapter of adapters.get(message.nsp) ?? []) {
         this.sessions?.collect(adapter, message, cursor);
-        adapter.onMessage(message, cursor);
+        if (message.sender !== adapter.uid) adapter.onMessage(message, cursor);
       }
       if (message.data?.requestId === undefined) return;
       for (const root of adapters.get("/") ?? []) this.#answerIfAbsent(root, message);
@@ -125,13 +190,15 @@ export class Hub {
   }
 
   /** Answers a request for a namespace that this server lacks. The sender's id is no answer. */
-  #answerIfAbsent(root: Adapter, { uid, nsp, type, data }: Message): void {
+  #answerIfAbsent(root: Adapter, message: Message): void {
+    const { nsp, type, data } = message;
+    const uid = message.sender ?? message.uid;
     if (!RESPONSES[type] || uid === root.uid || !uid.startsWith(WHOLE_SERVER)) return;
     if ([...this.#adapters.get(nsp) ?? []].some((adapter) => adapter.uid === root.uid)) return;
     const nothing = { requestId: data!.requestId, clientCount: 0, sockets: [], packet: uid };
     // Under the namespace's own name, a server of release 0.4.0 would take this one for a peer.
     const response = { uid: root.uid, nsp: WHOLE_SERVER + nsp, type: RESPONSES[type] };
-    this.publish({ ...response, data: nothing as object });
+    this.respond({ ...response, data: nothing as object });
   }
 
   #forgetIdle(): void {

@@ -32,6 +32,8 @@ const FOREIGN = "skipped a record that no adapter wrote: give Socket.IO a stream
 /** A message between servers, as far as the adapter looks into it. */
 export interface Message {
   readonly uid: string;
+  /** The id of a server that sends as an emitter. */
+  readonly sender?: string;
   readonly nsp: string;
   readonly type: number;
   readonly data?: {
@@ -54,7 +56,7 @@ export interface LogListener {
 }
 
 /** Receives a message as it was read back, or with an empty cursor if it was not. */
-type OnSettled = (message: Message, cursor: string) => void;
+export type OnSettled = (message: Message, cursor: string) => void;
 
 interface Outgoing {
   readonly id: string;

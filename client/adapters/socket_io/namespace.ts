@@ -34,7 +34,9 @@ export function adapterClass(
       this.#root = hub.open(this);
       if (this.nsp.name === "/") this.uid = WHOLE_SERVER + this.uid;
       this.uid = this.#root.uid;
-      if (this.#root === this) this.#meeting = log.meet().then(() => void (this.#meeting = null));
+      if (this.#root !== this) return;
+      hub.addServer(this);
+      this.#meeting = log.meet().then(() => void (this.#meeting = null));
     }
 
     doPublish(message: Message): Promise<string> {
@@ -43,7 +45,7 @@ export function adapterClass(
     }
 
     doPublishResponse(_requester: string, response: Message): Promise<string> {
-      hub.publish(response);
+      hub.respond(response);
       return Promise.resolve("");
     }
 
@@ -137,6 +139,7 @@ export function adapterClass(
     /** A socket joins the room of its id at the moment at which it becomes connected. */
     override addAll(id: string, rooms: Set<string>): void {
       super.addAll(id, rooms);
+      hub.announceServers();
       const [recovery, socket] = [this.recoveries.get(id), this.nsp.sockets.get(id)];
       if (recovery === undefined || socket === undefined) return;
       this.recoveries.delete(id);

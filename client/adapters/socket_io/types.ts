@@ -13,7 +13,10 @@ export interface Session {
 export interface Namespace {
   readonly name: string;
   readonly sockets: ReadonlyMap<string, Socket>;
+  eventNames(): (string | symbol)[];
   readonly server: {
+    /** Absent until the server is attached to a port. */
+    readonly engine?: object;
     readonly opts: { readonly connectionStateRecovery: { maxDisconnectionDuration: number } };
   };
 }
@@ -37,6 +40,7 @@ export interface ClusterAdapter {
   readonly nodesMap: Map<string, number>;
   readonly customRequests: ReadonlyMap<string, unknown>;
   readonly ackRequests: ReadonlyMap<string, unknown>;
+  publish(message: Pick<Message, "type">): void;
   onMessage(message: Message, cursor: string): void;
   onResponse(message: Message): void;
   removeNode(uid: string): void;

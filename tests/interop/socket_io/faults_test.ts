@@ -6,7 +6,7 @@ import { connectTo } from "../../support/dev_client.ts";
 import { type SharedTest, testsOnOneBroker } from "../../support/one_broker.ts";
 import { poll, within } from "../../support/poll.ts";
 import type { DevBroker } from "../../support/servers.ts";
-import { type Browser, onFelix, sessionsStored, type Untyped, World } from "./world.ts";
+import { type Browser, onFelix, portless, sessionsStored, type Untyped, World } from "./world.ts";
 
 // In Deno, a heartbeat timer of Socket.IO that has fired and was refreshed outlives `clearTimeout`.
 Deno.test.sanitizer({ ops: false, resources: false });
@@ -18,6 +18,7 @@ interface Scene {
   readonly broker: DevBroker;
   /** The servers' clients. */
   readonly clients: FelixClient[];
+  connect(): Promise<FelixClient>;
   codes(): string[];
 }
 
@@ -35,7 +36,7 @@ function scene(
     const options = { connectionStateRecovery: { skipMiddlewares } };
     await using world = await World.start(onFelix(connect, errors, stream), options);
     const codes = () => [...new Set(errors.map((error) => (error as FelixError).code))];
-    await test({ world, io: world.servers[0], client, broker, clients, codes });
+    await test({ world, io: world.servers[0], client, broker, clients, connect, codes });
   };
 }
 
@@ -158,6 +159,33 @@ testsOnOneBroker("the Socket.IO adapter", { durable: true, env }, {
     scene.io.emit("local");
     await browser.receives("local");
     assertEquals(scene.codes(), ["closed"]);
+  }),
+
+  "a server without a port emits when its client closes, and none waits for it": scene(
+    async ({ world, io, connect }) => {
+      const browser = await world.browser(1);
+      await using client = await connect();
+      const worker = await portless(client);
+      assertEquals((await worker.fetchSockets()).length, 1);
+      assertEquals(await worker.of("/absent").fetchSockets(), []);
+      assertEquals(await io.sockets.adapter.serverCount(), 3);
+      browser.socket.on("question", (ack: (answer: string) => void) => ack("answer"));
+      assertEquals(await io.timeout(5000).emitWithAck("question"), ["answer"]);
+      worker.emit("report");
+      await client.close();
+      await browser.receives("report");
+      assert(worker.sockets.adapter.cleanupTimer._destroyed, "its timers have ended");
+    },
+  ),
+
+  "a server without a port is awaited once it has a listener": scene(async ({ io, connect }) => {
+    await using client = await connect();
+    const worker = await portless(client);
+    await worker.fetchSockets();
+    worker.on("ping", (ack: (answer: string) => void) => ack("pong"));
+    await poll(async () => await io.sockets.adapter.serverCount() === 4);
+    await client.close();
+    await poll(async () => await io.sockets.adapter.serverCount() === 3, { deadlineMs: 5000 });
   }),
 
   "a message above the broker's limit fails alone": scene(async ({ world, io, codes }) => {

@@ -35,6 +35,12 @@ export function onFelix(
   };
 }
 
+/** A server without a port, as a job worker has it. */
+export async function portless(client: FelixClient): Promise<Untyped> {
+  const io = new (require("socket.io").Server)();
+  return io.adapter(await socketIoAdapter(require("socket.io-adapter"), client.stream("events")));
+}
+
 /** Waits until `count` sessions of disconnected sockets are stored. */
 export async function sessionsStored(client: FelixClient, count = 1): Promise<void> {
   const isStored = async () => (await client.cache("sessions").keys()).keys.length >= count;
