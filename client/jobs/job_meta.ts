@@ -1,5 +1,6 @@
-// The options of a job that only clients act on. They travel as JSON in one header, which brokers
-// do not read (spec/jobs.md §7). Any producer can write it, so malformed members are ignored.
+// The options of a job that clients act on. They travel as JSON in one header, of which
+// brokers read only `attempts` (spec/jobs.md §7). Any producer can write it, so malformed members
+// are ignored.
 
 import { JOB_LIMITS, nameProblem } from "@felix/wire";
 import { refuse, whole } from "./job_content.ts";

@@ -19,7 +19,7 @@ import { checkedData, refuse, whole } from "./job_content.ts";
 import { backoffDelay, backoffOfQueue, handlerResultOf, wakeParent } from "./job_outcomes.ts";
 import { isLostTooOften, isSpent, LOST_TOO_OFTEN } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
-import { limitsOf, requireOptions } from "./queue_settings.ts";
+import { limitsOf, requireOptions, warnIfOverridden } from "./queue_settings.ts";
 import type { JobBackoff, JobSchema, WorkflowJob, WorkOptions } from "./queue_types.ts";
 import { RunningJob } from "./running_job.ts";
 import type { WorkerMemory } from "./steps/handler_run.ts";
@@ -54,7 +54,9 @@ export function work<Data>(
   const runner = new JobRunner(link, schema, handler, options);
   if (rate) limitsOf({ rate }, 0, 1);
   const ratesOf = !rate ? undefined : async (length: number, signal: AbortSignal) => {
-    await requireOptions(link, "a worker's rate", OPERATION, { signal });
+    const stored = await requireOptions(link, "a worker's rate", OPERATION, { signal });
+    const remedy = "call configure({ rate: null }) on the queue";
+    warnIfOverridden(link, limitsOf({ rate }, 0, length), stored, remedy);
     return Array.from({ length }, (_, shard) => limitsOf({ rate }, shard, length));
   };
   return link.group.startWorker(OPERATION, runner.run, rest, true, gate, ratesOf);

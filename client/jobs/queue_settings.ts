@@ -7,6 +7,7 @@ import { FelixError } from "../errors/felix_error.ts";
 import { didYouMean } from "../internal/nearest.ts";
 import type { CallOptions } from "../types.ts";
 import { refuse, whole } from "./job_content.ts";
+import type { PollRate } from "../groups/polls.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { QueueRetention, QueueSettings } from "./queue_types.ts";
 import { checkBackoff } from "./job_meta.ts";
@@ -24,15 +25,34 @@ export const JOB_TERMS =
 export const JOB_OPTIONS =
   "brokers of 0.6.0 or later, and in a cluster `felix feature finalize deno_job_options`";
 
-/** Refuses `option` if a broker might ignore it. @throws {UnsupportedError} */
+/**
+ * Refuses `option` if a broker might ignore it. Resolves to the rate of the queue's first shard.
+ * @throws {UnsupportedError}
+ */
 export async function requireOptions(
   link: QueueLink,
   option: string,
   operation: string,
   options: CallOptions,
-): Promise<void> {
-  const { has_options } = await link.askFirst("deno.queue_describe", {}, options);
+): Promise<PollRate> {
+  const { has_options, settings } = await link.askFirst("deno.queue_describe", {}, options);
   if (!has_options) throw tooOld(option, operation, JOB_OPTIONS);
+  return settings;
+}
+
+/** Warns if the rate that is `stored` for a queue's first shard replaces a worker's `own`. */
+export function warnIfOverridden(
+  link: QueueLink,
+  own: PollRate,
+  stored: PollRate,
+  remedy: string,
+): void {
+  if (stored.rate_max === undefined) return;
+  if (stored.rate_max === own.rate_max && stored.rate_per_ms === own.rate_per_ms) return;
+  link.core.hooks.warn(
+    `the rate limit of a worker of ${link.scope.route.name} is ignored, because the queue has a ` +
+      `limit of its own; to use the worker's, ${remedy}`,
+  );
 }
 
 /** The error for an option that an older broker ignored. */

@@ -2,9 +2,10 @@
 // retries (spec/jobs.md §3, §4).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { onQueue } from "../support/dev_client.ts";
+import { connectTo, onQueue } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { poll, sleep } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
 
 const HOUR_MS = 3_600_000;
 const jobs = (length: number) => Array.from({ length }, (_, data) => ({ data }));
@@ -68,4 +69,18 @@ testsOnOneBroker("job options", { durable: true }, {
     await (await queue.claim())[0]!.fail("down", { delayMs: HOUR_MS });
     assertEquals([await queue.drain({ retrying: false }), await queue.drain()], [2, 1]);
   }),
+});
+
+Deno.test("a worker warns if the queue's rate differs from its own", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (line: string) => warnings.push(line) };
+  await using client = await connectTo(broker, { logger });
+  const queue = client.queue("events");
+  await queue.configure({ rate: { max: 9, perMs: HOUR_MS } });
+  for (const [max, count] of [[9, 0], [100, 1]] as const) {
+    await using _ = queue.work(() => {}, { rate: { max, perMs: HOUR_MS } });
+    await (await queue.add(0)).result();
+    assertEquals(warnings.filter((line) => line.includes("rate: null")).length, count);
+  }
 });

@@ -17,6 +17,7 @@ import type {
   JobAck,
   JobAckMessage,
 } from "@felix/wire";
+import { DENO_FEATURE_PIPELINED_ADDS } from "@felix/wire/internal";
 import { objectPath } from "../../auth/object_path.ts";
 import { deliveryOf, GroupRefused } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
@@ -24,6 +25,7 @@ import { offers } from "../negotiation.ts";
 import { featureRefusal } from "../record_forms.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
+import { enforcedLimit } from "./header_attempts.ts";
 import { originOf, sharedOriginOf, spelledOut } from "./job_identity.ts";
 
 const MAX_CONSUMER_BYTES = 128;
@@ -65,6 +67,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     holder: { connection, member, worker: id, poll: request_id },
     reclaim: request.reclaim,
     maxAttempts: request.max_attempts,
+    limitOf: countsAttempts(request, call) ? undefined : enforcedLimit,
     worker,
     stopWaiting,
     gone,
@@ -100,6 +103,14 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     token: worker?.token,
     origin,
   } as GroupRecordsMessage;
+}
+
+/**
+ * Whether the consumer enforces the attempts in a job's header. A queue's workers do, native or
+ * BullMQ's, in every client that also pipelines its adds.
+ */
+function countsAttempts({ queue }: GroupPollMessage, { client }: JournalCall): boolean {
+  return queue === true && (client.privateFeatures & DENO_FEATURE_PIPELINED_ADDS) !== 0;
 }
 
 function rateOf(

@@ -107,6 +107,7 @@ export class Backend {
   close(): Promise<void> {
     return this.closing ??= (async () => {
       await this.disconnect();
+      await this.#claims.pollsEnded();
       await Promise.all(this.#outcomes.reports);
       await this.#queue.removals.flush();
       await Promise.all([...this.#others.values()].map((other) => other.close()));

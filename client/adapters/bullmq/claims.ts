@@ -2,9 +2,12 @@
 // a commit, so a poll claims for all free slots. Rule: a claim that BullMQ does not take at once is
 // given back without using an attempt.
 
+import { guarded } from "../../call/call_guard.ts";
 import type { FelixClaim } from "../../groups/claim.ts";
 import { whileGrowing } from "../../groups/worker/ack_batches.ts";
+import { POLLS_END_MS } from "../../groups/worker/worker.ts";
 import type { PollRate } from "../../groups/polls.ts";
+import { warnIfOverridden } from "../../jobs/queue_settings.ts";
 import type { JobJson, OwnerOpts } from "./bullmq_types.ts";
 import type { JobChanges } from "./job_changes.ts";
 import { felixId, headerOf, jsonOf, parentFailure, STALLED } from "./job_format.ts";
@@ -50,6 +53,8 @@ export class Claims {
   /** The slots that BullMQ was seen to fill, since it does not report a changed `concurrency`. */
   #slots = Infinity;
   #stop = new AbortController();
+  /** The polls and releases in flight, including the polls that only the broker still holds. */
+  readonly #pending = new Set<Promise<unknown>>();
 
   constructor(queue: SharedQueue, opts: OwnerOpts, changes: JobChanges) {
     this.#queue = queue;
@@ -88,7 +93,10 @@ export class Claims {
   async wait(waitMs: number): Promise<boolean> {
     const { signal } = this.#stop;
     try {
-      if (this.#ready.length === 0) this.#hold(await this.#poll(1, { waitMs, signal }));
+      if (this.#ready.length === 0) {
+        const polled = this.#poll(1, { waitMs, signal });
+        await this.#track(polled.then((claimed) => this.#hold(claimed)));
+      }
     } catch (error) {
       if (await this.#pause()) throw error;
     }
@@ -107,6 +115,23 @@ export class Claims {
     if (this.#stop.signal.aborted) this.#stop = new AbortController();
   }
 
+  /**
+   * Resolves once the broker has ended the polls of an interrupted worker, or after a short wait in
+   * an outage. Otherwise a process that exits now could be given the next job.
+   */
+  async pollsEnded(): Promise<void> {
+    await guarded("worker.close", {}, POLLS_END_MS, async (guard) => {
+      while (this.#pending.size > 0) await guard.wait(Promise.allSettled(this.#pending));
+    }).catch(() => {});
+  }
+
+  #track(work: Promise<unknown>): Promise<unknown> {
+    const forget = () => this.#pending.delete(work);
+    this.#pending.add(work);
+    work.then(forget, forget);
+    return work;
+  }
+
   readonly #ended = (): void => void this.#used--;
 
   #ask(): Promise<Claimed | undefined> {
@@ -114,7 +139,9 @@ export class Claims {
       const caller = { resolve, reject };
       this.#unserved.add(caller);
       // Wait as a batch of acks does, so that the poll follows this turn's and shares its commit.
-      if (this.#waiting.length === 0) void whileGrowing(this.#waiting).then(() => this.#serve());
+      if (this.#waiting.length === 0) {
+        void this.#track(whileGrowing(this.#waiting).then(() => this.#serve()));
+      }
       this.#waiting.push(caller);
     });
   }
@@ -148,7 +175,13 @@ export class Claims {
       claims = await this.#queue.recreating(async (link) => {
         const rate = limiter && await this.#rateOf(limiter);
         const worker = { id: this.#workerId, free, isQueue: true, rate };
-        return await link.group.pollAs(worker, options) as FelixClaim[];
+        try {
+          return await link.group.pollAs(worker, options) as FelixClaim[];
+        } catch (error) {
+          const abandoned = link.jobs.groups.polls.abandoned(worker.id);
+          if (abandoned !== null) void this.#track(abandoned);
+          throw error;
+        }
       });
       const claimed = await Promise.all(claims.map((claim) => this.#load(claim, visibilityMs)));
       this.#used += claimed.length;
@@ -170,10 +203,12 @@ export class Claims {
       // Redis starts one job in each window even for a `max` of 0.
       const rate = { rate_max: Math.max(1, whole(max)), rate_per_ms: whole(Math.abs(duration)) };
       if (!rate.rate_max || !rate.rate_per_ms) return undefined;
+      const { settings } = await queue.ask("deno.queue_describe", {});
       if (await queue.hasOptions("a limiter replaces the global rate limit, and stays")) {
+        const remedy = "call removeGlobalRateLimit() on the queue";
+        warnIfOverridden(await queue.link(), rate, settings, remedy);
         return rate;
       }
-      const { settings } = await queue.ask("deno.queue_describe", {});
       if (settings.rate_max !== rate.rate_max || settings.rate_per_ms !== rate.rate_per_ms) {
         await queue.ask("deno.queue_configure", { settings: rate });
       }
@@ -224,7 +259,10 @@ export class Claims {
   #hold(claimed: readonly Claimed[]): void {
     if (claimed.length === 0) return;
     this.#ready.push(...claimed);
-    if (this.#stop.signal.aborted) return void this.#giveBack();
+    if (this.#stop.signal.aborted) {
+      void this.#track(this.#giveBack());
+      return;
+    }
     this.#untaken ??= setTimeout(() => {
       this.#slots = this.#used - this.#ready.length;
       void this.#giveBack();

@@ -5,6 +5,7 @@ import { bullmqBackend } from "@felix/client/bullmq";
 import { UnsupportedError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { once } from "node:events";
+import { RawConnection } from "../../conformance/raw_client.ts";
 import { connectTo } from "../../support/dev_client.ts";
 import { freePortRange } from "../../support/free_ports.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
@@ -17,6 +18,7 @@ const QUEUES = [
   ...["shared", "attempts", "refused", "stalls", "order", "resumed", "outage", "hasty", "a_b"],
   ...["limit", "large", "many", "older", "line", "untaken", "bulk", "upsert", "kept", "ids"],
   ...[
+    ...["plain", "released", "raised", "closing"],
     "counted",
     "edited",
     "declared",
@@ -305,6 +307,59 @@ Deno.test("BullMQ on Felix", async (test) => {
     for (const job of held) await job.moveToCompleted(0, "token", false).then(() => sleep(2));
     const completed = await queue.getJobs(["completed"], 0, -1, true);
     assertEquals(completed.map(({ name }: Untyped) => name), ["b", "c", "late"]);
+  });
+
+  await step("a plain consumer gets a job once more than its attempts", async (open) => {
+    await open.queue("plain").add("send", {}, { attempts: 2 });
+    let runs = 0;
+    await using _ = client.group("plain", "workers").consume(() => {
+      runs++;
+      return "nack";
+    }, { retry: { baseMs: 1, maxMs: 1 } });
+    await poll(async () => runs > 3 || (await client.queue("plain").counts()).dead === 1);
+    assertEquals(runs, 3);
+  });
+
+  await step("a worker that ignores a job's header cannot try it without end", async (open) => {
+    await open.queue("released").add("send", {});
+    await using connection = await RawConnection.connect(broker);
+    const stream = await connection.stream();
+    const group = { tenant_id: "t1", namespace: "default", stream: "released", group: "workers" };
+    const request = { ...group, shard: 0, request_id: 1 };
+    const asWorker = { max_records: 1, wait_ms: 5000, worker: 1, queue: true };
+    for (const _ of [1, 2]) {
+      await stream.ask({ type: "group_poll", ...request, ...asWorker });
+      await stream.ask({ type: "group_nack", ...request, offset: 0 });
+    }
+    await poll(async () => (await client.queue("released").counts()).dead === 1);
+  });
+
+  await test.step("a worker warns if the global rate limit overrides its limiter", async () => {
+    const warnings: string[] = [];
+    const warn = (line: string) => warnings.push(line);
+    const logger = { debug() {}, info() {}, error() {}, warn };
+    await using logged = await connectTo(broker, { logger });
+    await logged.queue("raised").configure({ rate: { max: 2, perMs: 60_000 } });
+    for (const [max, count] of [[2, 0], [1000, 1]]) {
+      const opts = { connection: {}, limiter: { max, duration: 60_000 } };
+      const worker = new bullmq.Worker("raised", null, opts, bullmqBackend(logged));
+      await worker.getNextJob("token", { block: false });
+      await worker.close();
+      assertEquals(warnings.filter((line) => line.includes("removeGlobalRateLimit")).length, count);
+    }
+  });
+
+  await step("a closing worker waits until the broker has ended its poll", async (open) => {
+    const worker = open.worker("closing", () => {});
+    await once(worker, "drained");
+    // Lets the waiting poll reach the broker.
+    await sleep(500);
+    broker.signal("SIGSTOP");
+    const closed = worker.close();
+    const first = await Promise.race([closed.then(() => "closed"), sleep(400)]);
+    broker.signal("SIGCONT");
+    await closed;
+    assertEquals(first, undefined);
   });
 
   await step("a job that stalls twice fails, and both stalls are reported", async (open) => {

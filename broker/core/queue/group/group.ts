@@ -647,7 +647,7 @@ export class Group {
         if (claimed.exhausted.length > 0) await this.#writeDeadLetters(state, claimed.exhausted);
         const committed = state.commit();
         if (worker?.isDurable && claimed.claims.length > 0) state.expectClaims();
-        const records = await this.#read(state, claimed, request.maxBytes);
+        const records = await this.#read(state, claimed, request);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
         // Commit the attempt counts before a redelivery, so that a crash cannot lower a count that
         // a client has seen.
@@ -705,7 +705,7 @@ export class Group {
   async #read(
     state: GroupProgress,
     { claims }: Claimed,
-    maxBytes?: number,
+    { maxBytes, limitOf }: PollRequest,
   ): Promise<readonly GroupRecord[]> {
     if (claims.length === 0) return [];
     const { tracker } = state;
@@ -721,7 +721,7 @@ export class Group {
     return records.map(({ offset, attempts, payload, block }) => {
       if (attempts > 1) counters.redeliveries++;
       const limit = attemptsIn(block);
-      if (limit > 0) tracker.setLimit(offset, limit);
+      if (limit > 0) tracker.setLimit(offset, limitOf?.(limit, block) ?? limit);
       const skippedBefore = tracker.skippedBefore(offset);
       const held = tracker.held.get(offset);
       const isLast = attempts >= tracker.limitOf(offset);

@@ -28,6 +28,8 @@ export interface PollRequest {
   readonly reclaim: boolean;
   /** Raises the group's maximum delivery attempts to at least this number. */
   readonly maxAttempts?: number | undefined;
+  /** Replaces the attempt limit that is stored with a job, for this delivery. */
+  readonly limitOf?: ((storedLimit: number, block: Uint8Array) => number) | undefined;
   /** Set if the consumer is a job worker, which reports when it starts each job's handler. */
   readonly worker?: WorkerPoll | undefined;
   /** Fires when the poll should stop waiting and respond. It also fires whenever `gone` does. */
