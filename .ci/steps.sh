@@ -19,7 +19,7 @@ step conformance-tcp full main - env TEST_TRANSPORT=tcp deno task test --slow te
   "${codec[@]/#/--ignore=}" "${fixed_transport[@]/#/--ignore=}"
 step slow full main python deno task test --slow --clusters=none "${own_steps[@]/#/--ignore=}"
 step installed full main npm,postgres deno task test-installed
-step releases full main python deno task test-releases
+step releases full main npm,python,nats-server,redis-server deno task test-releases
 step recipes full main npm deno task test-recipes
 step openapi full main python,go deno task test-openapi
 step kafka-oracle full main javac,mvn deno task compare-kafka

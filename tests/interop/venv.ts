@@ -14,7 +14,7 @@ export class VirtualEnvironmentError extends Error {
 }
 
 /** The environment's folder, which may not exist yet. */
-function environmentFolder(): string {
+export function environmentFolder(): string {
   const overridden = Deno.env.get("FELIX_INTEROP_VENV");
   return overridden ?? new URL("../../.venv", import.meta.url).pathname;
 }

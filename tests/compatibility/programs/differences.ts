@@ -4,6 +4,8 @@
 /** A test of a release that today's code is right to fail. */
 export interface Difference {
   readonly release: string;
+  /** Default: `conformance`. */
+  readonly suite?: "interop";
   /** The end of the test's name. */
   readonly test: string;
   /** Set if the test still passes with the release's own client. */
@@ -34,5 +36,28 @@ export const DIFFERENCES: readonly Difference[] = [
     test,
     isInClient: true as const,
     why: "`onError` was called for a job that had completed. The worker now logs a warning.",
+  })),
+  {
+    release: "9c3673e",
+    suite: "interop",
+    test: "a refused call has no effect",
+    isInClient: true,
+    why: "It expects the refusal of a priority that the queue has not declared, which now works.",
+  },
+  {
+    release: "9c3673e",
+    suite: "interop",
+    test: "the comparison fails if priorities are inverted",
+    why: "It edits a line of the backend's source.",
+  },
+  ...[
+    "retrying, promoting and rescheduling",
+    "cleaning each tab, and emptying the queue",
+  ].map((test) => ({
+    release: "9c3673e",
+    suite: "interop" as const,
+    test,
+    isInClient: true as const,
+    why: "Promoting all jobs left out a scheduler's next job, which Redis promotes.",
   })),
 ];

@@ -1,8 +1,9 @@
-// `deno task test-releases`: runs the conformance tests, examples and generated handlers of the
-// last two releases, taken from git, against today's servers, with that release's client and with
-// today's. Rule: exactly the tests in `differences.ts` fail.
+// `deno task test-releases`: runs the conformance and interop tests, examples and generated
+// handlers of the last two releases, taken from git, against today's servers, with that release's
+// client and with today's, and type-checks them. Rule: exactly the tests in `differences.ts` fail.
 
 import { assert, assertEquals } from "@std/assert";
+import { environmentFolder } from "../../interop/venv.ts";
 import { run } from "../../support/install.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
@@ -15,17 +16,22 @@ const HANDLERS = "tests/simulation/cluster/scenarios/programs_test.ts";
 /** What is taken from the release. Its conformance tests run the examples of its guides. */
 const TAKEN = [
   ...["tests/conformance", "tests/support", "tests/vectors", "tests/simulation/cluster/programs"],
-  ...[HANDLERS, "examples", "docs", "README.md", "client/README.md"],
+  ...[HANDLERS, "tests/interop", "examples", "docs", "README.md", "client/README.md"],
 ];
 /** The examples that need only a broker. */
 const EXAMPLES = "examples/quickstart_*.ts examples/jobs.mjs";
+/** The interop tests that use our client. The others need to run with only one of the clients. */
+const ADAPTERS = ["tests/interop/bullmq", "tests/interop/socket_io"];
 
 /** Fills `tree` with today's files, and a release's programs in place of today's. */
 async function assemble(tree: string, release: string, hasOwnClient: boolean): Promise<void> {
   await run(
     ROOT,
-    `git ls-files -z --cached --others --exclude-standard -- . ':!tests/conformance' |
-       tar -c --null --ignore-failed-read -T - | tar -x -C '${tree}'`,
+    `git ls-files -z --cached --others --exclude-standard -- . ':!tests/conformance' \\
+       ':!tests/interop' ':!examples' |
+       tar -c --null --ignore-failed-read -T - | tar -x -C '${tree}'
+     mkdir -p .peers
+     ln -s "$PWD/.peers" '${tree}/.peers'`,
   );
   await unpack(release, hasOwnClient ? [...TAKEN, "'testing*'"] : TAKEN, tree);
   if (!hasOwnClient) return;
@@ -33,12 +39,12 @@ async function assemble(tree: string, release: string, hasOwnClient: boolean): P
   await installClient(release, `${tree}/release`, users);
 }
 
-/** Runs the tests at `path`; returns their output, and the names of those that fail. */
-async function failuresOf(tree: string, path: string) {
+/** Runs the tests at `paths`; returns their output, and the names of those that fail. */
+async function failuresOf(tree: string, paths: readonly string[]) {
   const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["test", "--no-check", "-A", "--parallel", path],
+    args: ["test", "--no-check", "-A", "--unstable-net", "--parallel", ...paths],
     cwd: tree,
-    env: { NO_COLOR: "1" },
+    env: { NO_COLOR: "1", FELIX_INTEROP_VENV: environmentFolder() },
   }).output();
   const output = new TextDecoder().decode(stdout);
   assert(/^(?:ok \| [1-9]|FAILED \| )/m.test(output), output + new TextDecoder().decode(stderr));
@@ -47,33 +53,42 @@ async function failuresOf(tree: string, path: string) {
   return { names, errors: /^ ERRORS $([^]*?)^ FAILURES $/m.exec(output)?.[1] ?? "" };
 }
 
+async function runExamples(tree: string): Promise<void> {
+  await using broker = await DevBroker.start({ durable: true, launcher: true });
+  const deno = `FELIX_DEV_FILE='${broker.state}/dev.json' '${Deno.execPath()}'`;
+  await run(tree, `for example in ${EXAMPLES}; do ${deno} run -A "$example"; done`);
+}
+
+async function checkTypes(tree: string): Promise<void> {
+  await run(tree, `'${Deno.execPath()}' check tests/conformance tests/interop examples`);
+}
+
 const released = await Deno.readTextFile(`${ROOT}tests/compatibility/released/releases.txt`);
 for (const release of released.trim().split("\n").slice(-2)) {
   for (const hasOwnClient of [true, false]) {
-    Deno.test(`${release} with ${hasOwnClient ? "its own" : "today's"} client`, async (context) => {
-      await using folder = await temporaryFolder();
-      const tree = folder.path;
-      await assemble(tree, release, hasOwnClient);
-
-      await context.step("examples", async () => {
-        await using broker = await DevBroker.start({ durable: true, launcher: true });
-        const deno = `FELIX_DEV_FILE='${broker.state}/dev.json' '${Deno.execPath()}'`;
-        await run(tree, `for example in ${EXAMPLES}; do ${deno} run -A "$example"; done`);
+    const test = (part: string, body: (tree: string) => Promise<void>): void => {
+      const client = hasOwnClient ? "its own" : "today's";
+      Deno.test(`${part} of ${release} with ${client} client`, async () => {
+        await using folder = await temporaryFolder();
+        await assemble(folder.path, release, hasOwnClient);
+        await body(folder.path);
       });
-
-      await context.step("generated handlers", async () => {
-        const { names, errors } = await failuresOf(tree, HANDLERS);
-        assertEquals(names, [], errors);
-      });
-
-      await context.step("conformance", async () => {
-        const { names, errors } = await failuresOf(tree, "tests/conformance");
+    };
+    const testSuite = (suite: string, paths: readonly string[]): void =>
+      test(suite, async (tree) => {
+        const { names, errors } = await failuresOf(tree, paths);
         const expected = DIFFERENCES
-          .filter((each) => each.release === release && !(each.isInClient && hasOwnClient))
-          .map(({ test }) => test);
-        const failed = names.map((name) => expected.find((test) => name.endsWith(test)) ?? name);
+          .filter((each) => each.release === release && (each.suite ?? "conformance") === suite)
+          .filter((each) => !(each.isInClient && hasOwnClient))
+          .map((each) => each.test);
+        const failed = names.map((name) => expected.find((end) => name.endsWith(end)) ?? name);
         assertEquals(failed.sort(), expected.sort(), errors);
       });
-    });
+
+    if (!hasOwnClient) test("types", checkTypes);
+    test("examples", runExamples);
+    testSuite("generated handlers", [HANDLERS]);
+    testSuite("conformance", ["tests/conformance"]);
+    testSuite("interop", hasOwnClient ? ["tests/interop"] : ADAPTERS);
   }
 }
