@@ -5,7 +5,7 @@
 
 import { CacheLog, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogCommitter, SegmentLog, WriteResult } from "@felix/storage";
-import { newerRelease } from "@felix/storage/internal";
+import { decodeChange, newerRelease } from "@felix/storage/internal";
 import { parseOwner } from "./history_format.ts";
 import { StoredJobs } from "./stored_jobs.ts";
 import { transientBytes } from "../../slab.ts";
@@ -18,6 +18,7 @@ import {
   encodeRetry,
   entryKey,
   LEGACY_EPOCHS,
+  NEWEST_VERSION,
   Version,
   VERSION_KEY,
 } from "./journal_format.ts";
@@ -119,7 +120,6 @@ export class GroupJournal {
     const state = journal.#state;
     const replay: Replay = (label, key, value, version) => {
       if (journal.jobs.replay(key, value, version) || state.apply(key, value)) return;
-      if (key === VERSION_KEY && value?.length === 1) throw newerRelease(label);
       const what = `${JSON.stringify(key)} is damaged or was written by a newer release`;
       throw new StorageError("corruption", `${label}: ${what}`);
     };
@@ -406,7 +406,11 @@ export class GroupJournal {
       ...this.#storage.environment,
       packed: { allocate: transientBytes },
     };
-    const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), committer);
+    const opening = CacheLog.open(log, environment, replay.bind(null, log.label), committer);
+    const cache = await opening.catch(async (error) => {
+      const isNewer = await hasLaterVersion(log).catch(() => false);
+      throw isNewer ? newerRelease(log.label) : error;
+    });
     this.#storage.opened?.(name, () => cache.projection.pause());
     return { log, cache };
   }
@@ -497,4 +501,19 @@ export class GroupJournal {
     await legacy?.cache.close();
     this.#legacy = null;
   }
+}
+
+/** Searches the whole log, because compaction may move the version after the entries it allows. */
+async function hasLaterVersion(log: SegmentLog): Promise<boolean> {
+  for (let offset = log.base; offset < log.tail;) {
+    const { records, next } = await log.read(offset);
+    for (const record of records) {
+      const change = decodeChange(record, log.label);
+      if (change?.op !== "put" || change.key !== VERSION_KEY) continue;
+      const [version = 0] = change.value;
+      if (version > NEWEST_VERSION) return true;
+    }
+    offset = Math.max(next, offset + 1);
+  }
+  return false;
 }

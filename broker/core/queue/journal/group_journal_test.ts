@@ -248,3 +248,12 @@ Deno.test("a journal of a later version is refused", async () => {
   const error = await assertRejects(() => world.restart(), StorageError, "newer release");
   assertEquals(error.code, "newer_release");
 });
+
+Deno.test("a later version is recognized after an entry that is not understood", async () => {
+  const world = await GroupWorld.open(1);
+  const newer = await CacheLog.open(world.journalLog, journalEnvironment());
+  await newer.put(`${VERSION_KEY}-unknown`, Uint8Array.of(1), null, 0);
+  await newer.put(VERSION_KEY, Uint8Array.of(6), null, 0);
+  const error = await assertRejects(() => world.restart(), StorageError);
+  assertEquals(error.code, "newer_release");
+});

@@ -17,6 +17,8 @@ export const Version = {
   records: 4,
   widePriorities: 5,
 } as const;
+/** The latest version that this release reads. */
+export const NEWEST_VERSION = Version.widePriorities;
 /** Number of offsets that one bitmap of finished records (`Page`) covers. */
 export const PAGE_OFFSETS = 1024;
 

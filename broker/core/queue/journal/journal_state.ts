@@ -10,6 +10,7 @@ import {
   decodePosition,
   decodeRetry,
   entryKey,
+  NEWEST_VERSION,
   PAGE_OFFSETS,
   pageOf,
   SEPARATOR,
@@ -69,7 +70,7 @@ export class JournalState {
   apply(key: string, value: Uint8Array | null): boolean {
     if (key === VERSION_KEY) {
       this.version = value?.length === 1 ? value[0]! : Infinity;
-      return this.version <= Version.widePriorities;
+      return this.version <= NEWEST_VERSION;
     }
     if (!key.startsWith(SEPARATOR)) return this.#applyPosition(key, value);
     const [, type, name, digits] = key.split(SEPARATOR);
