@@ -60,4 +60,20 @@ export const DIFFERENCES: readonly Difference[] = [
     isInClient: true as const,
     why: "Promoting all jobs left out a scheduler's next job, which Redis promotes.",
   })),
+  ...["9c3673e", "ff2336a"].flatMap((release) => [
+    {
+      release,
+      test: "invalid or excess steps fail the job with a typed error",
+      isInClient: true as const,
+      why: "Its example of an invalid result is a bigint, which a step may now return.",
+    },
+    ...[
+      "a refused add neither fails nor reorders the other adds of its request",
+      "delayed jobs over the memory limit are refused; metrics show pending jobs",
+    ].map((test) => ({
+      release,
+      test,
+      why: "It fills the job memory at 350 bytes for each delayed job, which now takes 150.",
+    })),
+  ]),
 ];
