@@ -50,6 +50,7 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "the comparison fails if priorities are inverted",
     why: "It edits a line of the backend's source.",
   },
+  // The NestJS application is always bundled with today's client.
   ...[
     "retrying, promoting and rescheduling",
     "cleaning each tab, and emptying the queue",
@@ -57,7 +58,6 @@ export const DIFFERENCES: readonly Difference[] = [
     release: "9c3673e",
     suite: "interop" as const,
     test,
-    isInClient: true as const,
     why: "Promoting all jobs left out a scheduler's next job, which Redis promotes.",
   })),
   ...["9c3673e", "ff2336a"].flatMap((release) => [
