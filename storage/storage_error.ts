@@ -65,6 +65,12 @@ export function newerRelease(what: string): StorageError {
   return new StorageError("newer_release", `${what} was written by a newer release; run that one`);
 }
 
+/** The error for a record whose checksum holds, but whose body has this `fault`. */
+export function invalidRecord(where: string, kind: string, fault: string): StorageError {
+  if (fault === "unknown_version") return newerRelease(where);
+  return new StorageError("corruption", `${where} is not a valid ${kind}: ${fault}`);
+}
+
 /** Whether `error` concerns one log's contents, so that opening the log again cannot help. */
 export function isUnreadable(error: unknown): boolean {
   if (!(error instanceof StorageError)) return false;

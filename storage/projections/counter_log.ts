@@ -8,7 +8,7 @@ import type { CounterRecord } from "../format/counter_record.ts";
 import { RECORD_HEADER_BYTES, RecordKind } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
-import { StorageError } from "../storage_error.ts";
+import { invalidRecord, StorageError } from "../storage_error.ts";
 import { ExpiryQueue } from "./cache/expiry_queue.ts";
 import type { Compactable, CompactionEnvironment, Spend } from "./compactor.ts";
 import { KeyAccount, type KeyMemory } from "./key_memory.ts";
@@ -274,8 +274,7 @@ export class CounterLog implements Compactable {
     if (kind === RecordKind.generationStart) return;
     const change = decodeCounterRecord(payload);
     if (typeof change === "string") {
-      const where = `${this.#log.label}: offset ${offset}`;
-      throw new StorageError("corruption", `${where} is not a valid counter record: ${change}`);
+      throw invalidRecord(`${this.#log.label}: offset ${offset}`, "counter record", change);
     }
     this.#take(change, offset, payload.length);
   }

@@ -4,6 +4,8 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { StorageError } from "../storage_error.ts";
 import { LogStore } from "../store.ts";
+import { CacheLog } from "./cache/cache_log.ts";
+import { ValueMemory } from "./cache/value_memory.ts";
 import { CounterLog } from "./counter_log.ts";
 import { Throttle } from "./throttle.ts";
 
@@ -152,4 +154,18 @@ Deno.test("expired and deleted counters free memory and disk; others keep their 
   assertEquals([counters.size, counters.get("k1", 999), counters.get("kept", 999)], [2, 2n, 5n]);
   assertEquals(counters.get("kept", 1000), null);
   await close();
+});
+
+Deno.test("a counter or cache record of a later version is not reported as damage", async () => {
+  const disk = new SimulatedDisk();
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
+  const log = await store.openLog("counters", KEY);
+  await log.append([{ payload: new Uint8Array(32).fill(9) }]);
+  const pace = new Throttle(0, () => 0, () => Promise.resolve());
+  const environment = { pace, onCompactionFailed() {}, nowMs: () => 1, values: new ValueMemory(0) };
+  for (const type of [CounterLog, CacheLog]) {
+    const error = await assertRejects(() => type.open(log, environment), StorageError);
+    assertEquals(error.code, "newer_release");
+  }
+  await store.close();
 });

@@ -203,6 +203,9 @@ async function caches({ tab, client }: Setting): Promise<void> {
   await tab.sees("two books", tab.row("user-12"));
   await tab.act("Delete", "felix cache del carts user-12", { within: tab.row("user-12") });
   assertEquals(await carts.get("user-12"), null);
+  const limit = { fields: { "Size limit in bytes": "400" } };
+  await tab.act("Limit size", "felix cache update carts --max-bytes 400", limit);
+  await tab.sees("400 B");
 
   await tab.go("caches");
   await tab.act("Delete", "felix cache delete carts --yes", { within: tab.row("carts") });

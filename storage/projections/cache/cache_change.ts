@@ -4,7 +4,7 @@ import { decodeCacheRecord } from "../../format/cache_record.ts";
 import type { CacheRecord } from "../../format/cache_record.ts";
 import { RecordKind } from "../../format/record.ts";
 import type { LogRecord } from "../../format/record.ts";
-import { StorageError } from "../../storage_error.ts";
+import { invalidRecord } from "../../storage_error.ts";
 
 /** Callback for each replayed change; `value` is `null` for a delete. */
 export type Replayed = (key: string, value: Uint8Array | null, version: number) => void;
@@ -14,6 +14,5 @@ export function decodeChange(record: LogRecord, label: string): CacheRecord | nu
   if (record.kind === RecordKind.generationStart) return null;
   const change = decodeCacheRecord(record.payload);
   if (typeof change !== "string") return change;
-  const at = `offset ${record.offset}`;
-  throw new StorageError("corruption", `${label}: ${at} is not a valid cache record: ${change}`);
+  throw invalidRecord(`${label}: offset ${record.offset}`, "cache record", change);
 }
