@@ -61,7 +61,7 @@ test("if `close` times out, pending reads fail and writes' outcomes are unknown"
   const client = await connectTo(broker);
   const publish = assertRejects(() => client.stream("orders").publish("x"), OutcomeUnknownError);
   const put = assertRejects(() => client.cache("sessions").put("k", "v"), OutcomeUnknownError);
-  const get = assertRejects(() => client.cache("sessions").get("k"));
+  const get = assertRejects(() => client.cache("sessions").get("other"));
   await until(() => seen === 3);
   await client.close({ drainMs: 30 });
   assertInstanceOf((await publish).cause, ClosedError);

@@ -6,6 +6,7 @@ import type { CertificateWatch, KeyPair, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import type { Listener, Transport } from "@felix/transport";
 import { StorageError, Throttle, ValueMemory } from "@felix/storage";
+import { isLeaseKey } from "@felix/wire/internal";
 import type { CacheEnvironment, KeyMemory, LogStore } from "@felix/storage";
 import { compactStreams } from "../catalog/compact_streams.ts";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
@@ -124,6 +125,7 @@ function cacheEnvironment(
     pace: throttle,
     nowMs: clock.nowMs,
     isClockTrusted: clock.isTrusted,
+    isUncounted: isLeaseKey,
     onCompactionFailed: (shard, error) => {
       const code = error instanceof StorageError ? error.code : "internal";
       log.error("compaction failed; will retry", { shard, code, error });

@@ -466,14 +466,22 @@ export class FelixCache implements VersionedCache {
 
   async stats(options: CallOptions = {}): Promise<CacheStats> {
     this.#core.hooks.optionNames.check("cache.stats", options, known.CALL);
-    return await statsOf(this.#context, this.#scope.route, await this.shards(options), options);
+    const shards = await this.#shardCount("cache.stats", options);
+    return await statsOf(this.#context, this.#scope.route, shards, options);
   }
 
   async shards(options: CallOptions = {}): Promise<number> {
     this.#core.hooks.optionNames.check("cache.shards", options, known.CALL);
-    const call = { operation: "cache.shards", resource: this.#scope.resource, options };
-    const ask = () => this.#queries.cacheShards(this.namespace, this.name);
-    return await withRetries(this.#core, call, ask);
+    return await this.#shardCount("cache.shards", options);
+  }
+
+  #shardCount(operation: string, options: CallOptions): Promise<number> {
+    const call = { operation, resource: this.#scope.resource, options };
+    return withRetries(
+      this.#core,
+      call,
+      () => this.#queries.cacheShards(this.namespace, this.name),
+    );
   }
 
   #lock(operation: string, name: string, options: LockOptions): LockRequest {

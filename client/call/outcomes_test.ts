@@ -53,6 +53,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "cache.getMany": ({ cache }, o) => cache.getMany(["k"], o),
     "cache.entry": ({ cache }, o) => cache.entry("k", o),
     "cache.keys": ({ cache }, o) => cache.keys(o),
+    "cache.stats": ({ cache }, o) => cache.stats(o),
     "cache.shards": ({ cache }, o) => cache.shards(o),
     "cache.watch": ({ cache }, o) => cache.watch({ key: "k", ...o }),
     "cache.mirror": ({ cache }, o) => cache.mirror({ prefix: "", ...o }),
@@ -72,6 +73,8 @@ const ROWS: Record<Effect, Record<string, Run>> = {
   repeatable: {
     "stream.publish at least once": ({ stream }, o) =>
       stream.publish("v", { ...o, delivery: "atLeastOnce" }),
+    "cache.touch": ({ cache }, o) => cache.touch("k", { ...o, ttlMs: 1 }),
+    "cache.clear": ({ cache }, o) => cache.clear(o),
     "cache.put with idempotentRetry": ({ cache }, o) =>
       cache.put("k", "v", { ...o, idempotentRetry: true }),
     "producer.publish": ({ producer }, o, value) => producer.publish(value, o),
@@ -120,7 +123,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
 /** Rows whose request asks for a shard count. */
 const LOOKUPS = ["stream.routing", "stream.ackDurability", "cache.shards"];
 /** Rows whose error in doubt keeps the class and code of its cause, also after a timeout. */
-const KEEPS_CLASS = /^(job\.|queue\.(?!add)|group\.(discard|redrive|seek if))/;
+const KEEPS_CLASS = /^(job\.|cache\.(touch|clear)|queue\.(?!add)|group\.(discard|redrive|seek if))/;
 
 /** Methods that send no request of their own: they are local, or made of the rows above. */
 const WITHOUT_REQUEST: Record<keyof Handles, string> = {

@@ -123,7 +123,7 @@ function combined(failures: readonly TransportError[]): TransportError {
   if (lacksQuic && isRejection(cause) && /certificate/i.test(cause.message)) return cause;
   const reasons = failures.map(({ code, message }) => {
     if (code !== "unsupported") return message;
-    return "a broker without a TCP listener needs QUIC: install @matrixai/quic";
+    return "if the broker is up but has no TCP listener, install @matrixai/quic for QUIC";
   });
   return new TransportError(cause.code, reasons.join("; "), 0, { cause });
 }

@@ -8,7 +8,7 @@ import type { CounterRecord } from "../format/counter_record.ts";
 import { RECORD_HEADER_BYTES, RecordKind } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
-import { invalidRecord, StorageError } from "../storage_error.ts";
+import { invalidRecord, type StorageError } from "../storage_error.ts";
 import { ExpiryQueue } from "./cache/expiry_queue.ts";
 import type { Compactable, CompactionEnvironment, Spend } from "./compactor.ts";
 import { KeyAccount, type KeyMemory } from "./key_memory.ts";

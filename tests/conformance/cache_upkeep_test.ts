@@ -99,7 +99,24 @@ for (const durable of [true, false]) {
       assertEquals([error.brokerCode, await limited.stats()], ["limit_exceeded", before]);
     });
 
+    await test.step("a put does not evict its own entry, though all others are used", async () => {
+      for (let at = 0; at < 12; at++) {
+        await limited.getMany((await limited.keys()).keys);
+        await limited.put(`large:${at}`, new Uint8Array(6000));
+        await withinLimit(limited);
+        assert(await limited.get(`large:${at}`) !== null, `put ${at}`);
+      }
+    });
+
     if (!durable) return;
+
+    await test.step("a getOrSet counts as one miss or one hit, and a lock as neither", async () => {
+      const roomy = cacheOf(client, "roomy");
+      for (const key of ["a", "b", "a"]) await roomy.getOrSet(key, () => key);
+      await roomy.withLock("job", () => {});
+      const { hits, misses } = await roomy.stats();
+      assertEquals([hits, misses], [1, 2]);
+    });
 
     await test.step("locks, loads and counters survive eviction and clear", async () => {
       await using lock = await limited.tryLock("job");

@@ -1,13 +1,15 @@
 // In an outage, every call of the client says why it has failed, and a timeout gives the time that
 // its caller has waited (spec/client.md §15).
 
-import type { CallOptions, FelixClient } from "@felix/client";
+import type { CallOptions, FelixClient, FullCacheHandle } from "@felix/client";
 import { assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
 const REQUEST_MS = 4000;
+
+const fullCache = (client: FelixClient) => client.cache("sessions") as FullCacheHandle;
 
 const CALLS: Record<string, (client: FelixClient, limit: CallOptions) => Promise<unknown>> = {
   publish: (client, limit) => client.stream("events").publish("a", limit),
@@ -27,6 +29,9 @@ const CALLS: Record<string, (client: FelixClient, limit: CallOptions) => Promise
   get: (client, limit) => client.cache("sessions").get("a", limit),
   put: (client, limit) => client.cache("sessions").put("a", "1", limit),
   putIf: (client, limit) => client.cache("sessions").putIf("a", "1", "absent", limit),
+  touch: (client, limit) => fullCache(client).touch("a", { ...limit, ttlMs: 1 }),
+  clear: (client, limit) => fullCache(client).clear({ ...limit, prefix: "c" }),
+  stats: (client, limit) => fullCache(client).stats(limit),
   keys: (client, limit) => client.cache("sessions").keys(limit),
   getOrSet: (client, limit) => client.cache("sessions").getOrSet("b", () => "1", limit),
   tryLock: (client, limit) => client.cache("sessions").tryLock("a", limit),
@@ -44,9 +49,11 @@ const CALLS: Record<string, (client: FelixClient, limit: CallOptions) => Promise
   queues: (client, limit) => client.queues(limit),
 };
 
-/** What is wrong with the error of a call that cannot reach a broker. */
-async function problemsOf(name: string, call: () => Promise<unknown>): Promise<string[]> {
-  const startedMs = performance.now();
+/**
+ * What is wrong with the error of a call that cannot reach a broker. Calls that are made together
+ * share their lookups, so they have one `startedMs`.
+ */
+async function problemsOf(name: string, startedMs: number, call: () => Promise<unknown>) {
   const message = await call().then(() => "it succeeded", (error) => error.message);
   const waitedMs = performance.now() - startedMs;
   const reportedMs = Number(/(?:longer than|within) (\d+) ms/.exec(message)?.[1] ?? waitedMs);
@@ -65,9 +72,10 @@ for (const isWarm of [false, true]) {
     }
     await broker.kill();
     await poll(() => client.status.state === "disconnected", { what: "the outage" });
+    const startedMs = performance.now();
     const problems = [{}, { timeoutMs: 300 }, { timeoutMs: 2 * REQUEST_MS }].flatMap((limit) =>
       Object.entries(CALLS).map(([name, call]) =>
-        problemsOf(`${name} ${JSON.stringify(limit)}`, () => call(client, limit))
+        problemsOf(`${name} ${JSON.stringify(limit)}`, startedMs, () => call(client, limit))
       )
     );
     assertEquals((await Promise.all(problems)).flat(), []);

@@ -111,6 +111,7 @@ async function caches(felix: Felix): Promise<void> {
   assertEquals(await done(felix, "cache ttl sessions alice"), "no expiry\n");
   await fails(felix, 5, "cache touch sessions nobody --ttl-ms 5");
   await fails(felix, 2, "cache clear sessions --prefix b");
+  await fails(felix, 2, "cache clear sessions --prefix= --yes");
   assertEquals(await done(felix, "cache clear sessions --prefix b --yes"), "deleted 1\n");
   await done(felix, "cache del sessions alice");
   const message = JSON.parse(await fails(felix, 5, "cache get sessions alice --json"));

@@ -595,6 +595,14 @@ export interface QueueListMessage extends AboutNamespace, WithRequestId {
   readonly after?: string;
 }
 
+/** A stream whose queues cannot be listed. */
+export interface UnreadableStream {
+  /** The stream's name. */
+  readonly stream: string;
+  /** The reason. */
+  readonly message: string;
+}
+
 /** The name of a queue. */
 export interface QueueEntry {
   /** Stream. */
@@ -612,7 +620,7 @@ export interface QueuePageMessage extends WithRequestId {
   /** Addresses of the other brokers that lead durable shards of the namespace. */
   readonly leaders: readonly string[];
   /** The streams with a shard whose queues cannot be read, each with the reason. */
-  readonly unreadable?: readonly { readonly stream: string; readonly message: string }[];
+  readonly unreadable?: readonly UnreadableStream[];
   /** The `after` value for the next request; absent on the last page. */
   readonly next?: string;
 }

@@ -129,7 +129,7 @@ export class CacheStore {
     } else row = this.#store(key, value, row);
     table.set(row, VERSION, version);
     this.#setExpiry(row, expiresAtMs);
-    this.#keepLimit();
+    this.#keepLimit(key);
   }
 
   /** Replaces a key's TTL as a put of the same value would; returns whether the key has a value. */
@@ -245,10 +245,14 @@ export class CacheStore {
     this.#forget(row);
   }
 
-  #keepLimit(): void {
-    if (this.#limit === null) return;
+  /** Evicts down to the limit. The key that was just `written` stays. */
+  #keepLimit(written?: string): void {
+    if (this.#limit === null || this.#bytes <= this.#limit.limit.maxBytes) return;
     const { limit, clock } = this.#limit;
-    const isEvictable = (row: number): boolean => !limit.isPinned(this.#table.keyAt(row));
+    const isEvictable = (row: number): boolean => {
+      const key = this.#table.keyAt(row);
+      return key !== written && !limit.isPinned(key);
+    };
     for (let left = EVICTIONS_AT_ONCE; left > 0 && this.#bytes > limit.maxBytes; left--) {
       const row = clock.choose(isEvictable, Infinity);
       if (row === -1) return;

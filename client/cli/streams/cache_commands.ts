@@ -68,6 +68,8 @@ async function printTtl(call: Call): Promise<void> {
 
 async function clear(call: Call): Promise<void> {
   const [cache] = call.args as [string];
+  // An unset shell variable must not clear the whole cache.
+  if (call.flags.text("prefix") === "") usageError("--prefix is empty: omit it to delete all");
   const prefix = call.flags.text("prefix") ?? "";
   call.confirm(`Delete all entries of ${cache}${prefix && ` whose keys begin with ${prefix}`}?`);
   await using client = await call.connect();

@@ -50,6 +50,8 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly nowMs: () => number;
   /** While this is false, compaction keeps the entries that seem to have expired. */
   readonly isClockTrusted?: () => boolean;
+  /** Whether reads of a key are left out of the hits and misses. */
+  readonly isUncounted?: (key: string) => boolean;
   /**
    * Set for a log with many keys whose values are rarely read. Such a log caches no values, uses a
    * compact index (`PackedEntries`), and encodes records into memory from `allocate`.
@@ -174,12 +176,16 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#table?.tracksUse(limit !== null);
   }
 
-  /** Counts a client's read of `key`, for the statistics and for eviction. */
+  /**
+   * Counts a client's read of `key`, for the statistics and for eviction. A key that is being
+   * loaded was counted as a miss already.
+   */
   countRead(key: string, isHit: boolean): void {
+    if (this.#environment.isUncounted?.(key)) return;
     if (isHit) {
       this.reads.hits++;
       this.#table?.markUsed(key);
-    } else this.reads.misses++;
+    } else if (!this.#misses.has(key)) this.reads.misses++;
   }
 
   /** The error for a new key while `refusesNewKeys` holds. */
@@ -474,6 +480,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#table?.hold(entry, value);
     if (!this.#evictor?.limit) return;
     if (this.size > keys && this.#account.isFull) this.#evictor.oweKey();
+    if (entry.version === entry.offset) this.#evictor.newest = entry.key;
     this.#evictor.run();
   }
 

@@ -40,6 +40,8 @@ export class Evictor {
   /** The number of entries that were evicted. */
   evicted = 0;
   limit: CacheLimit | null = null;
+  /** The key of the last put. It stays, because its writer may read it next. */
+  newest: string | null = null;
   readonly #cache: Evicting;
   readonly #entries: CacheEntries;
   #pending = 0;
@@ -62,11 +64,14 @@ export class Evictor {
     const { limit } = this;
     if (limit === null) return;
     while (this.#pending < MAX_PENDING && this.#isOver(limit)) {
-      const entry = this.#entries.chooseVictim(limit.isPinned, MAX_STEPS);
+      const entry = this.#entries.chooseVictim(this.#mustStay, MAX_STEPS);
       if (entry === null) return;
       this.#evict(entry);
     }
   }
+
+  readonly #mustStay = (key: string): boolean =>
+    (key === this.newest && this.#entries.size > 1) || this.limit!.isPinned(key);
 
   #isOver({ maxBytes }: CacheLimit): boolean {
     const { liveBytes } = this.#cache.projection.compactor;

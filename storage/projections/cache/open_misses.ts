@@ -30,6 +30,10 @@ export class OpenMisses {
     return version;
   }
 
+  has(key: string): boolean {
+    return this.#bytes > 0 && this.#misses.has(key);
+  }
+
   isOpen(key: string, version: number): boolean {
     return this.#misses.get(key)?.version === version;
   }
