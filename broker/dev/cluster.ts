@@ -80,7 +80,10 @@ async function startCluster(
       describe();
     },
   };
-  const running = await Promise.all(plans.map((plan) => keepBroker(plan, processes, watch)));
+  const heap = heapVariables(Deno.env.toObject());
+  const running = await Promise.all(
+    plans.map((plan) => keepBroker({ ...plan, env: { ...plan.env, ...heap } }, processes, watch)),
+  );
   for (const broker of running) brokers.set(broker.id, broker);
   const token = (await Deno.readTextFile(planes.tokenFile)).trim();
   const controlplanes = planes.members.map((member) => member.api);
@@ -191,7 +194,6 @@ export async function planBrokers(
       ...kafkaPort !== undefined &&
         kafkaSettings(portOf(kafkaPort, at), anonymous, Deno.env.toObject()),
       ...internal?.get(id),
-      ...heapVariables(Deno.env.toObject()),
     };
     return { id, args: brokerArguments(readable, [state]), env, file };
   });
