@@ -275,7 +275,11 @@ export class DurableGroups {
 function committerOf(replicated: Replicated, name: JournalLogName, log: SegmentLog): LogCommitter {
   const own = localCommitter(log);
   const current = (): LogCommitter => replicated.leader?.committer(name) ?? own;
-  return { commit: (staged) => current().commit(staged), secure: (next) => current().secure(next) };
+  return {
+    commit: (staged) => current().commit(staged),
+    secure: (next) => current().secure(next),
+    shipped: (offset) => current().shipped?.(offset),
+  };
 }
 
 /** Runs `work`, which may wait for followers, and gives up when the shard is no longer served. */

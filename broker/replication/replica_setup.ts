@@ -52,6 +52,8 @@ export interface ShardLeader {
   replicated?(name: ShardLogName): number;
   /** Resolves when a majority holds the records below `next`, whatever the consistency. */
   replicate(name: ShardLogName, next: number): Promise<void>;
+  /** Resolves when the responsive followers have the records below `offset`, or after a limit. */
+  shipped?(name: ShardLogName, offset: number): Promise<void>;
   /** Asks the replicas whether this broker still leads; resolves once a majority confirms it. */
   confirm(): Promise<void>;
   /**

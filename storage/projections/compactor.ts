@@ -194,6 +194,7 @@ export class Compactor {
       if (!isCopied) await target.copyBelow(cut, this.#spend);
       this.#copiedBelow = cut;
       await unlessAborted(writes.secure(), signal);
+      if (!log.volume?.status?.isLow) await unlessAborted(writes.shipped(cut), signal);
       await target.readersGone();
       await this.#trim(cut);
     } finally {

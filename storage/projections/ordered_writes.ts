@@ -27,6 +27,11 @@ export interface LogCommitter {
    * @throws {StorageError}
    */
   secure(next: number): Promise<void>;
+  /**
+   * Resolves when the followers that are keeping up have the records below `offset`, or after a
+   * few seconds. A follower that still needs a removed record must be rebuilt.
+   */
+  shipped?(offset: number): Promise<void> | undefined;
 }
 
 /** The committer of an unreplicated log. */
@@ -99,6 +104,11 @@ export class OrderedWrites {
   /** Resolves when the log's records would survive a crash or failover. @throws {StorageError} */
   secure(): Promise<void> {
     return this.#committer.secure(this.#log.tail);
+  }
+
+  /** See `LogCommitter.shipped`. */
+  async shipped(offset: number): Promise<void> {
+    await this.#committer.shipped?.(offset);
   }
 
   /** Resolves when all earlier writes have been applied or have failed. */

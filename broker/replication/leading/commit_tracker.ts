@@ -39,6 +39,7 @@ export function logCommitter(leader: ShardLeader, name: ShardLogName): LogCommit
     whenCommitted: (next, done) =>
       whenCommitted(leader, name, next, (error) => done(error && asStorageError(error))),
     secure: (next) => leader.replicate(name, next).catch(throwAsStorageError),
+    shipped: (offset) => leader.shipped?.(name, offset),
   };
 }
 

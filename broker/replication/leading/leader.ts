@@ -254,6 +254,10 @@ export class Leader implements ShardLeader {
     await waiters.wait(next);
   }
 
+  async shipped(name: ShardLogName, offset: number): Promise<void> {
+    await this.#logs.get(name)?.shipper.whenShipped(offset);
+  }
+
   confirm(): Promise<void> {
     return this.#rounds.confirm();
   }

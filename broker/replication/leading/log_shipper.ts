@@ -28,6 +28,8 @@ const ELSEWHERE_MS = 30_000;
 /** Back-off after a failed rebuild. */
 const REBUILD_MS = 5000;
 const MAX_REBUILD_MS = 300_000;
+/** How long compaction waits for a follower that lacks the records which it would remove. */
+const LAGGARD_MS = 5000;
 
 /** A broker that holds a replica. */
 export interface FollowerName {
@@ -123,6 +125,8 @@ export class LogShipper {
    * delete its records below `base` once it has reached `until`, and so has their rewritten copies.
    */
   #trimmed = { base: 0, until: 0 };
+  /** The calls of `whenShipped` that wait. */
+  readonly #trims = new Set<{ readonly offset: number; readonly end: () => void }>();
 
   /** Creates the shipper, which sends nothing until the first `wake`. */
   constructor(setup: ShipperSetup) {
@@ -218,6 +222,29 @@ export class LogShipper {
     return this.#followers;
   }
 
+  /**
+   * Resolves once no responsive follower needs a record below `offset`, or after `LAGGARD_MS`. If
+   * compaction did not wait for that, a distant follower would be rebuilt again and again.
+   */
+  whenShipped(offset: number): Promise<void> {
+    if (this.#ended || !this.#isNeededBelow(offset)) return Promise.resolve();
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel();
+        this.#trims.delete(trim);
+        resolve();
+      };
+      const [trim, cancel] = [{ offset, end }, this.#setup.later(LAGGARD_MS, end)];
+      this.#trims.add(trim);
+    });
+  }
+
+  #isNeededBelow(offset: number): boolean {
+    return this.#followers.some(({ cursor: { next, halted }, endRebuild, failures, isElsewhere }) =>
+      next < offset && failures === 0 && !isElsewhere && (halted === null || endRebuild !== null)
+    );
+  }
+
   /** Whether a follower holds every record of the leader's log. */
   isInSync(node: string): boolean {
     return this.holds(node, this.#setup.copy.log.tail);
@@ -296,6 +323,7 @@ export class LogShipper {
     this.#ended = true;
     if (log.onAppend === this.#onAppend) log.onAppend = null;
     this.#recent.dropBelow(Infinity);
+    for (const { end } of this.#trims) end();
     for (const follower of this.#followers) {
       follower.cancel?.();
       follower.endRebuild?.();
@@ -337,6 +365,7 @@ export class LogShipper {
       const wasKeepingUp = follower.isReached && follower.endRebuild === null;
       const continues = this.#applyAnswer(follower, request, answer);
       this.#dropShipped();
+      for (const { offset, end } of this.#trims) if (!this.#isNeededBelow(offset)) end();
       this.#setup.onAnswer(wasKeepingUp && follower.isReached && !this.#setup.isUrgent);
       if (continues && !this.#throttle(follower, request)) this.#ship(follower);
       else this.#rest(follower);

@@ -129,3 +129,34 @@ Deno.test("a failed rebuild is retried after 5 s, regardless of earlier retries"
   // Three failed sends, two waits for the slot, two failed rebuilds.
   assertEquals(delaysMs, [50, 100, 200, 50, 100, 5000, 10_000]);
 });
+
+Deno.test("compaction waits a limited time for a slow follower, not for a failed one", async () => {
+  const store = await simulatedStore();
+  const log = await store.openLog("caches", KEY);
+  await log.append([{ payload: new Uint8Array(10) }]);
+  const answers = new Map<string, (isStored: boolean) => void>();
+  const timers = new Map<number, () => void>();
+  const lead = new LogShipper({
+    ...PLAIN,
+    copy: new ReplicaLog(log),
+    followers: ["slow", "down"].map((node) => ({ node, isVoter: true })),
+    ask: (node) =>
+      new Promise((resolve) => {
+        answers.set(node, (isStored) => resolve(isStored ? { kind: "stored", durable: 1 } : null));
+      }),
+    later: (delayMs, run) => (timers.set(delayMs, run), () => {}),
+    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+  });
+  const ended: number[] = [];
+  const after = async (event: () => void): Promise<number[]> => {
+    event();
+    for (let turn = 0; turn < 500; turn++) await null;
+    return ended;
+  };
+  for (const offset of [1, 2]) void lead.whenShipped(offset).then(() => ended.push(offset));
+  assertEquals(await after(() => lead.wake()), []);
+  assertEquals(await after(() => answers.get("down")!(false)), []);
+  assertEquals(await after(() => answers.get("slow")!(true)), [1]);
+  assertEquals(await after(timers.get(5000)!), [1, 2]);
+  lead.end();
+});
