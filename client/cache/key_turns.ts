@@ -4,6 +4,9 @@
 
 import { Deque } from "../internal/deque.ts";
 
+/** The map of lanes is copied after at least this many deletions. */
+const RENEWAL_DELETIONS = 1024;
+
 /** With which calls on its key a call may be in flight: those of the same kind, unless `alone`. */
 export type TurnKind = "read" | "put" | "add" | "alone";
 
@@ -63,7 +66,8 @@ export interface TurnHost<Call> {
 /** The order of one client's calls on one cache. */
 export class KeyTurns<Call> {
   readonly #host: TurnHost<Call>;
-  readonly #lanes = new Map<string, Lane<Call>>();
+  #lanes = new Map<string, Lane<Call>>();
+  #deletions = 0;
   /** The barriers with a prefix, oldest first. */
   readonly #barriers = new Set<Barrier<Call>>();
 
@@ -110,7 +114,15 @@ export class KeyTurns<Call> {
     lane.isAdvancing = true;
     while (this.#step(lane));
     lane.isAdvancing = false;
-    if (lane.running === 0 && this.#lanes.get(lane.key) === lane) this.#lanes.delete(lane.key);
+    if (lane.running > 0) return;
+    // A map's outgrown tables keep their lanes until a full collection, and must not keep values.
+    lane.last = null;
+    if (this.#lanes.get(lane.key) !== lane) return;
+    this.#lanes.delete(lane.key);
+    // Deletions make a map reallocate its table, in the old generation once the map has aged.
+    if (++this.#deletions < RENEWAL_DELETIONS + 4 * this.#lanes.size) return;
+    this.#deletions = 0;
+    this.#lanes = new Map(this.#lanes);
   }
 
   /**
