@@ -55,7 +55,7 @@ export interface BrokerOptions extends ListenerOptions {
   readonly startKafka?: ((host: KafkaHost) => Promise<RunningKafka>) | undefined;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
-  /** Divides the broker's memory among its budgets anew; called every second. */
+  /** Recomputes the broker's memory budgets; called every second. */
   readonly balanceMemory?: () => void;
   /** The wall clock, and whether it is trusted to expire entries. Default: the system clock. */
   readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };

@@ -30,7 +30,7 @@ const BEGINNING = ((): Uint8Array => {
  * probed when its connection reaches the subscription limit.
  */
 const RETAINED_BYTES = 2;
-/** A quiet watch is told its position at most this often, once the log has grown by this much. */
+/** The minimum interval and log growth between two progress messages to an idle watch. */
 const PROGRESS = { everyMs: 5000, offsets: 256 };
 
 export interface WatchStreamOptions {

@@ -134,7 +134,7 @@ export class CacheEntries {
 
   /** The next entry to evict; see `EvictionClock.choose`. */
   chooseVictim(isPinned: (key: string) => boolean, maxSteps: number): CacheEntry | null {
-    // Rows that nobody has asked for since the start must become candidates too.
+    // Rows that have not been read since startup must become candidates too.
     this.loadRows(VICTIM_LOAD_ROWS);
     const table = this.#table;
     const row = this.#clock?.choose((row) => !isPinned(table.keyAt(row)), maxSteps) ?? -1;
