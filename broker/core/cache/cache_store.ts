@@ -61,7 +61,8 @@ export class CacheStore {
   readonly reads: { hits: number; misses: number } = { hits: 0, misses: 0 };
   /** The number of entries that were evicted, for the shard's limit or for the shared memory. */
   evicted = 0;
-  #limit: { readonly limit: CacheLimit; readonly clock: EvictionClock } | null = null;
+  #limit: CacheLimit | null = null;
+  #clock = new EvictionClock();
   readonly #memory: CacheMemory;
   readonly #table: KeyTable;
   /** The table row at which the next sweep for expired entries continues. */
@@ -83,7 +84,7 @@ export class CacheStore {
 
   /** Sets the size above which entries are evicted; `null` for none. */
   setLimit(limit: CacheLimit | null): void {
-    this.#limit = limit && { limit, clock: this.#limit?.clock ?? new EvictionClock(this.size) };
+    this.#limit = limit;
     this.#keepLimit();
   }
 
@@ -122,7 +123,7 @@ export class CacheStore {
     const table = this.#table;
     let row = table.find(key);
     const known = row === -1 ? null : table.valueAt(row);
-    if (row !== -1) this.#limit?.clock.used(row);
+    if (row !== -1) this.#clock.used(row);
     if (known?.length === value.length) {
       known.set(value);
       table.use(row);
@@ -153,7 +154,7 @@ export class CacheStore {
       return null;
     }
     this.reads.hits++;
-    this.#limit?.clock.used(row);
+    this.#clock.used(row);
     this.#table.use(row);
     return this.#table.valueAt(row);
   }
@@ -199,7 +200,7 @@ export class CacheStore {
 
   clear(): void {
     this.#table.clear();
-    this.#limit &&= { limit: this.#limit.limit, clock: new EvictionClock(0) };
+    this.#clock = new EvictionClock();
     this.#sweepRow = this.#expiring = this.#bytes = 0;
   }
 
@@ -211,15 +212,15 @@ export class CacheStore {
     // For a value that can never fit, `makeRoom` throws here, before the key's old value is
     // dropped.
     if (bytes > memory.budgetBytes) memory.makeRoom(bytes);
-    const limit = this.#limit?.limit;
-    if (limit !== undefined && bytes > limit.maxBytes && !limit.isPinned(key)) {
+    const limit = this.#limit;
+    if (limit !== null && bytes > limit.maxBytes && !limit.isPinned(key)) {
       throw new CacheLimitError(`an entry of ${bytes} bytes exceeds its shard's part of maxBytes`);
     }
     if (known !== -1) table.drop(known);
     memory.makeRoom(bytes);
     // Look up the key's row again, because an eviction may have moved it.
     const row = table.add(key);
-    if (known === -1) this.#limit?.clock.added();
+    if (known === -1) this.#clock.added();
     this.#bytes += bytes - table.get(row, COST);
     table.set(row, COST, bytes);
     table.hold(row, value.length > MAX_SLAB_VALUE_BYTES ? value.slice() : value, bytes);
@@ -247,14 +248,14 @@ export class CacheStore {
 
   /** Evicts down to the limit. The key that was just `written` stays. */
   #keepLimit(written?: string): void {
-    if (this.#limit === null || this.#bytes <= this.#limit.limit.maxBytes) return;
-    const { limit, clock } = this.#limit;
+    const limit = this.#limit;
+    if (limit === null || this.#bytes <= limit.maxBytes) return;
     const isEvictable = (row: number): boolean => {
       const key = this.#table.keyAt(row);
       return key !== written && !limit.isPinned(key);
     };
     for (let left = EVICTIONS_AT_ONCE; left > 0 && this.#bytes > limit.maxBytes; left--) {
-      const row = clock.choose(isEvictable, Infinity);
+      const row = this.#clock.choose(isEvictable, Infinity);
       if (row === -1) return;
       this.#memory.evicted++;
       this.#evict(row);
@@ -271,7 +272,7 @@ export class CacheStore {
     this.#bytes -= this.#table.get(row, COST);
     invariant(this.#bytes >= 0, "B11: an entry is counted out once");
     this.#table.remove(row);
-    this.#limit?.clock.removed(row);
+    this.#clock.removed(row);
   }
 
   #setExpiry(row: number, expiresAtMs: number): void {

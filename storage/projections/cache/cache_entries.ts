@@ -42,8 +42,8 @@ export class CacheEntries {
   #firstUnused = 0;
   /** No row that remains in the snapshot expires before this time. */
   #nextExpiryMs = 0;
-  /** The use counts of the table's rows; `null` unless `tracksUse`. */
-  #clock: EvictionClock | null = null;
+  /** The use counts of the table's rows. A cache without a limit counts too: it may get one. */
+  #clock = new EvictionClock();
 
   /** `values` is the shared memory budget for the entries' values. */
   constructor(values: ValueMemory) {
@@ -64,7 +64,7 @@ export class CacheEntries {
   /** Removes all entries, then starts from `snapshot` if one is given. */
   reset(snapshot: KeySnapshot | null = null): void {
     this.#table.clear();
-    this.#clock &&= new EvictionClock(0);
+    this.#clock = new EvictionClock();
     this.#blockExpiriesMs.length = 0;
     this.#unused = snapshot?.rows ?? 0;
     this.#unusedKeyBytes = snapshot?.keyBytes(0, snapshot.rows) ?? 0;
@@ -87,7 +87,7 @@ export class CacheEntries {
     const known = this.#find(entry.key);
     const row = known === -1 ? this.#add(entry.key) : known;
     // A put that compaction has copied keeps its version, and is no use of the key.
-    if (known !== -1 && entry.version === entry.offset) this.#clock?.used(row);
+    if (known !== -1 && entry.version === entry.offset) this.#clock.used(row);
     const replacedBytes = this.#table.get(row, BYTES);
     this.#table.drop(row);
     this.#write(row, entry);
@@ -99,7 +99,7 @@ export class CacheEntries {
     if (row === -1) return undefined;
     const entry = entryAt(this.#table, row, key);
     this.#table.remove(row);
-    this.#clock?.removed(row);
+    this.#clock.removed(row);
     if (row < this.#table.size) this.#boundExpiry(row);
     return entry;
   }
@@ -121,15 +121,10 @@ export class CacheEntries {
     return entry.value ?? this.#table.valueAt(row);
   }
 
-  /** Turns on or off the counting of uses that `chooseVictim` needs. */
-  tracksUse(isOn: boolean): void {
-    this.#clock = isOn ? this.#clock ?? new EvictionClock(this.#table.size) : null;
-  }
-
   /** Counts a read of `key`, which protects it from eviction for a while. */
   markUsed(key: string): void {
-    const row = this.#clock === null ? -1 : this.#table.find(key);
-    if (row !== -1) this.#clock!.used(row);
+    const row = this.#table.find(key);
+    if (row !== -1) this.#clock.used(row);
   }
 
   /** The next entry to evict; see `EvictionClock.choose`. */
@@ -137,14 +132,14 @@ export class CacheEntries {
     // Rows that have not been read since startup must become candidates too.
     this.loadRows(VICTIM_LOAD_ROWS);
     const table = this.#table;
-    const row = this.#clock?.choose((row) => !isPinned(table.keyAt(row)), maxSteps) ?? -1;
+    const row = this.#clock.choose((row) => !isPinned(table.keyAt(row)), maxSteps);
     return row === -1 ? null : entryAt(table, row);
   }
 
   /** Makes a chosen entry that was not evicted a candidate again. */
   spare(key: string): void {
     const row = this.#table.find(key);
-    if (row !== -1) this.#clock?.spare(row);
+    if (row !== -1) this.#clock.spare(row);
   }
 
   dropValues(): void {
@@ -235,7 +230,7 @@ export class CacheEntries {
 
   #add(key: string): number {
     const row = this.#table.add(key);
-    this.#clock?.added();
+    this.#clock.added();
     return row;
   }
 

@@ -173,7 +173,6 @@ export class CacheLog implements CacheIndex, Compactable {
    */
   setLimit(limit: CacheLimit | null): void {
     if (this.#evictor !== null) this.#evictor.limit = limit;
-    this.#table?.tracksUse(limit !== null);
   }
 
   /**

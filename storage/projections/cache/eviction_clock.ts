@@ -1,6 +1,6 @@
 // Chooses which rows of a `KeyTable` to evict (spec/semantics.md §6.2). A hand passes over the rows
-// and takes one that was not used since its last passes, so a scan of cold keys displaces no hot
-// one. Rule: a row is judged at most once in a lap, and not in the lap in which it was added. Pure.
+// and takes one that was not used since its last passes, so a hot key outlasts a scan of cold
+// ones. Rule: a row is judged at most once in a lap, and not in the lap that added it. Pure.
 
 /** A row's byte: how many more laps it survives, the parity of its last lap, and `CHOSEN`. */
 const USES = 0b0111;
@@ -10,16 +10,10 @@ const MIN_ROWS = 64;
 
 /** The use counts of a table's rows. The table reports each change of its rows. */
 export class EvictionClock {
-  #rows: Uint8Array;
-  #size: number;
+  #rows = new Uint8Array(0);
+  #size = 0;
   #hand = 0;
   #lap = 0;
-
-  /** Starts with `size` rows that count as unused. */
-  constructor(size: number) {
-    this.#rows = new Uint8Array(Math.max(size, MIN_ROWS)).fill(LAP);
-    this.#size = size;
-  }
 
   /** A row was appended. */
   added(): void {

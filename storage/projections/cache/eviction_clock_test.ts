@@ -6,7 +6,7 @@ import { EvictionClock } from "./eviction_clock.ts";
 
 /** A cache of `capacity` keys whose rows move as those of a `KeyTable` do. */
 function hitsOfClock(trace: readonly number[], capacity: number): number {
-  const clock = new EvictionClock(0);
+  const clock = new EvictionClock();
   const keys: number[] = [];
   const rows = new Map<number, number>();
   let hits = 0;
@@ -52,10 +52,21 @@ Deno.test("the clock has more hits than LRU on popular keys, with and without sc
   }
 });
 
+Deno.test("hot keys outlast a scan of several times the cache's size, but not for ever", () => {
+  const hot = Array.from({ length: 100 }, (_, key) => key);
+  const warming = Array.from({ length: 10 }, () => hot).flat();
+  const survivors = (scanned: number, readsOfEach: number) => {
+    const scan = Array.from({ length: scanned }, (_, at) => Array(1 + readsOfEach).fill(-1 - at));
+    const trace = [...warming, ...scan.flat()];
+    return hitsOfClock([...trace, ...hot], 1000) - hitsOfClock(trace, 1000);
+  };
+  assertEquals([survivors(5000, 0), survivors(3000, 1), survivors(20_000, 0)], [100, 100, 0]);
+});
+
 Deno.test("every evictable row is chosen once, and no other", () => {
   const rows = fc.array(fc.record({ uses: fc.nat(12), isPinned: fc.boolean() }), { size: "large" });
   fc.assert(fc.property(rows, (rows) => {
-    const clock = new EvictionClock(0);
+    const clock = new EvictionClock();
     for (const [row, { uses }] of rows.entries()) {
       clock.added();
       for (let use = 0; use < uses; use++) clock.used(row);
