@@ -57,6 +57,7 @@ export type {
 } from "./cache/counter_handle.ts";
 export type { Claim, ClaimControl, DeadLetter, RecordReference } from "./groups/claim_types.ts";
 export type {
+  BlockingRecord,
   GroupDescription,
   GroupHandle,
   GroupOptions,

@@ -25,6 +25,7 @@ export { isGroupName } from "./queue/journal/journal_format.ts";
 export { GroupJournal } from "./queue/journal/group_journal.ts";
 export { deliveryOf } from "./queue/shared/claim.ts";
 export { GroupRefused } from "./queue/shared/group_refused.ts";
+export type { Group } from "./queue/group/group.ts";
 export { ShardGroups } from "./queue/shard_groups.ts";
 export { HEADROOM_BYTES } from "./stream/envelope.ts";
 export type { Delivery, EncodeStats, Envelope, FrameShape } from "./stream/envelope.ts";

@@ -23,6 +23,10 @@ export function queueFamilies(groups: DurableGroups | null): Family[] {
     [...groups?.open() ?? []].filter(([shard]) => shard.active).flatMap(([{ stream }, shard]) =>
       shard.readQueues().map((reading) => ({ queue: labelOf(stream.definition), ...reading }))
     );
+  const blocked = () =>
+    [...groups?.open() ?? []].filter(([shard]) => shard.active).flatMap(([{ stream }, shard]) =>
+      shard.readBlocked().map((reading) => ({ queue: labelOf(stream.definition), ...reading }))
+    );
   const gauge = (name: string, help: string, read: () => Part[], combine = add): Family =>
     samples(name, help, () => combineParts(read(), combine), "gauge");
   return [
@@ -41,6 +45,17 @@ export function queueFamilies(groups: DurableGroups | null): Family[] {
         readings().map(({ queue, group, oldestWaitingMs }) => (
           { queue, group, value: oldestWaitingMs / 1000 }
         )),
+      Math.max,
+    ),
+    gauge(
+      "felix_group_blocked_subjects",
+      "Subjects of an ordered group that a failed record holds back",
+      () => blocked().map(({ queue, group, subjects }) => ({ queue, group, value: subjects })),
+    ),
+    gauge(
+      "felix_group_blocked_attempts",
+      "The most deliveries of a failed record that holds back a subject of an ordered group",
+      () => blocked().map(({ queue, group, attempts }) => ({ queue, group, value: attempts })),
       Math.max,
     ),
     gauge(

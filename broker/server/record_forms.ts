@@ -22,6 +22,7 @@ export const RECORD_FORMS = [
   "deno_job_terms",
   "deno_job_options",
   "deno_counter_expiry",
+  "deno_group_settings",
 ] as const;
 
 export type RecordForm = typeof RECORD_FORMS[number];
@@ -53,7 +54,9 @@ export function featureRefusal(context: FormContext, form: RecordForm | undefine
   if (!writes(context, form)) return notEnabled(context, form);
   if (form === "deno_job_options") return featureRefusal(context, "deno_job_terms");
   if (form === "deno_job_terms") return featureRefusal(context, "deno_job_records");
-  if (form === "deno_job_records") return featureRefusal(context, "deno_jobs");
+  if (form === "deno_job_records" || form === "deno_group_settings") {
+    return featureRefusal(context, "deno_jobs");
+  }
   return form === "deno_jobs" ? featureRefusal(context, "record_headers") : null;
 }
 

@@ -6,6 +6,7 @@ import { clearKeys, listKeys, reportUsage, touchKey } from "./caches/cache_shard
 import * as claims from "./queues/claim_requests.ts";
 import * as finished from "./queues/finished_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
+import { joinGroup, settingsBytes, updateGroup } from "./queues/group_settings.ts";
 import { waitBytes, waitForJobs } from "./queues/job_wait.ts";
 import { listKafkaEnds, listKafkaGroups } from "./queues/kafka_groups.ts";
 import { listQueues } from "./queues/list_queues.ts";
@@ -43,6 +44,7 @@ const RUN_STEPS = { ...CONSUME, feature: "deno_job_records" } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
 const REPLACE_STEPS = { feature: "deno_job_terms", bytes: LIST.bytes } as const;
 const REMOVE_JOBS = { ...CHANGE_JOB, feature: "deno_job_records", bytes: LIST.bytes } as const;
+const GROUP_SETTINGS = { feature: "deno_group_settings", bytes: settingsBytes } as const;
 const AWAIT = { waits: true, servesOwner: true } as const;
 const ADD = {
   ...PRODUCE,
@@ -91,6 +93,8 @@ export const REQUESTS: RequestTable = {
   group_seek: { ...MANAGE, handle: manageGroup },
   group_delete: { ...MANAGE, createsNoGroup: true, handle: manageGroup },
   group_configure: { owner: "handler", feature: "deno_jobs", handle: configureGroup },
+  "deno.group_join": { ...CONSUME, ...GROUP_SETTINGS, handle: joinGroup },
+  "deno.group_update": { ...MANAGE, ...GROUP_SETTINGS, handle: updateGroup },
 
   "deno.job_add": ADD,
   "deno.job_add_strict": { ...ADD, feature: "deno_job_terms" },

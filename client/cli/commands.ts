@@ -21,6 +21,7 @@ import { CONSOLE_COMMAND } from "./console_command.ts";
 import { CONTEXT_COMMANDS } from "./context_commands.ts";
 import { GROUP_CLAIM_COMMANDS } from "./queues/group_claims.ts";
 import { GROUP_POSITION_COMMANDS } from "./queues/group_positions.ts";
+import { GROUP_SETTING_COMMANDS } from "./queues/group_settings.ts";
 import { GROUP_STATE_COMMANDS } from "./queues/group_state.ts";
 import { INSPECT_COMMAND } from "./inspect_command.ts";
 import { JOB_COMMANDS } from "./queues/job_commands.ts";
@@ -62,6 +63,7 @@ const CONNECTED: readonly Command[] = [
   PUSH_COMMAND,
   ...GROUP_STATE_COMMANDS,
   ...GROUP_POSITION_COMMANDS,
+  ...GROUP_SETTING_COMMANDS,
   ...GROUP_CLAIM_COMMANDS,
   ...KAFKA_GROUP_COMMANDS,
   ...CACHE_COMMANDS,

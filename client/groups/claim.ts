@@ -41,6 +41,7 @@ export interface ClaimParts {
 interface Polled {
   readonly logId?: string | undefined;
   readonly isLimited?: boolean | undefined;
+  readonly isOrdered?: boolean | undefined;
   readonly token?: number | undefined;
   readonly origin?: string | undefined;
   readonly sentAtMs?: number;
@@ -108,6 +109,14 @@ export class FelixClaim implements HeldClaim {
     return this.#poll.isLimited ?? false;
   }
 
+  get isOrdered(): boolean {
+    return this.#poll.isOrdered ?? false;
+  }
+
+  get isLast(): boolean {
+    return this.#record.is_last ?? false;
+  }
+
   get token(): number | undefined {
     return this.#poll.token;
   }
@@ -140,6 +149,11 @@ export class FelixClaim implements HeldClaim {
 
   get recordKey(): Uint8Array | undefined {
     return this.#record.block && decodeRecordBlock(this.#record.block).key;
+  }
+
+  get subject(): string | undefined {
+    const key = this.recordKey;
+    return key && fromUtf8(key);
   }
 
   get headers(): HeldClaim["headers"] {

@@ -67,6 +67,10 @@ export interface HeldClaim extends Claim {
    * prefetch.
    */
   readonly isLimited?: boolean;
+  /** Whether the group delivers each subject's records in order. */
+  readonly isOrdered?: boolean;
+  /** Whether the record has no delivery after this one. */
+  readonly isLast?: boolean;
   /** Fencing token of the claim, if the broker supports workers (spec/jobs.md §4). */
   readonly token?: number | undefined;
   /**
@@ -107,6 +111,8 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   readonly isNull?: boolean | undefined;
   /** The key stored with the record. */
   readonly recordKey: Bytes | undefined;
+  /** The record's subject, which is its `recordKey` as text. */
+  readonly subject?: string | undefined;
   /** The record's headers, in order. */
   readonly headers: readonly (readonly [name: string, value: Bytes])[];
   /** The last header of this name, as text. */

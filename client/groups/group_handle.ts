@@ -1,7 +1,7 @@
 // The application's handle to a consumer group. It validates arguments before any request is built.
 // A group exists once per shard; the handle presents them as one (spec/client.md §11.1).
 
-import type { Message } from "@felix/wire";
+import type { GroupDelivery, GroupInfoMessage, Message } from "@felix/wire";
 import { requireText } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
@@ -18,20 +18,29 @@ import type { Claim, ClaimControl, DeadLetter, HeldClaim, RecordReference } from
 import { askGroup } from "./group_requests.ts";
 import type { GroupRequest } from "./group_requests.ts";
 import type { GroupScope } from "./group_scope.ts";
+import {
+  areSettingsGone,
+  joinGroup,
+  needsStoring,
+  settingsIn,
+  updateGroup,
+} from "./group_settings.ts";
 import type {
   GroupDescription,
   GroupHandle,
   GroupOptions,
   GroupPosition,
+  GroupShard,
   PollOptions,
 } from "./group_types.ts";
 import type { Groups } from "./groups.ts";
-import type { PollRequest } from "./polls.ts";
+import type { PollAnswer, PollRequest } from "./polls.ts";
 import type { PollRate } from "./polls.ts";
 import { deadOffsets, readDeadLetters } from "./read_dead_letters.ts";
 import type { Delivery } from "./settle_request.ts";
+import { RecordRunner } from "./worker/record_runner.ts";
 import { RemovalWatch } from "./worker/removal_watch.ts";
-import { ClaimWorker, type WorkerHandler } from "./worker/worker.ts";
+import { ClaimWorker, type FailureListener, type WorkerHandler } from "./worker/worker.ts";
 import type { WorkerJob } from "./worker/worker_job.ts";
 import { checkNumber, resolveWorker } from "./worker/worker_options.ts";
 import type { WorkerSettings } from "./worker/worker_options.ts";
@@ -72,6 +81,16 @@ export interface WorkerGate {
   readonly stop: () => void;
 }
 
+/** The optional parts of a worker. */
+export interface WorkerParts {
+  readonly gate?: WorkerGate | undefined;
+  /** Fetches the rate limit that the worker's polls of each shard carry. */
+  readonly ratesOf?:
+    | ((shardCount: number, signal: AbortSignal) => Promise<readonly PollRate[]>)
+    | undefined;
+  readonly failed?: FailureListener;
+}
+
 export class FelixGroup implements GroupHandle {
   readonly stream: string;
   readonly name: string;
@@ -82,6 +101,10 @@ export class FelixGroup implements GroupHandle {
   readonly #consumer: string | undefined;
   readonly #visibilityMs: number;
   readonly #afterDiscard: GroupHandle["discard"] | undefined;
+  /** The settings that this member requires of the group. */
+  readonly #settings: GroupDelivery | null;
+  /** Whether the group is known to have `#settings`. */
+  #hasJoined: boolean;
   #turn = 0;
 
   /** A handle for one group. `afterDiscard` completes a discard. @throws {InvalidArgumentError} */
@@ -108,6 +131,8 @@ export class FelixGroup implements GroupHandle {
     this.#shards = shards === "all"
       ? shards
       : checkNumber(shards, "shards", 0, { least: 0, whole: true }, "group");
+    this.#settings = settingsIn(options);
+    this.#hasJoined = this.#settings === null;
     this.#consumer = consumer;
     const bytes = consumer === undefined
       ? 1
@@ -143,6 +168,7 @@ export class FelixGroup implements GroupHandle {
       const message = "reclaim needs a group with a consumer";
       throw new InvalidArgumentError({ message, operation });
     }
+    if (!this.#hasJoined) await this.#join(options);
     // No await here, so that the poll is sent in one write with the acks of this tick.
     if (this.#shards === "all") refreshRouting(this.#groups, this.#scope.route);
     const shards = this.#knownShards() ?? await this.#allShards(options);
@@ -216,6 +242,7 @@ export class FelixGroup implements GroupHandle {
     options: CallOptions & { readonly ifNew?: boolean } = {},
   ): Promise<GroupPosition[]> {
     this.#claims.optionNames.check("group.seek", options, known.SEEK);
+    await this.#join(options);
     const { ifNew = false } = options;
     const shards = typeof to === "object" ? Object.keys(to).map(Number) : undefined;
     const positions = await this.#askAll(
@@ -244,17 +271,21 @@ export class FelixGroup implements GroupHandle {
   async describe(options: CallOptions = {}): Promise<GroupDescription> {
     this.#claims.optionNames.check("group.describe", options, known.CALL);
     const states = await this.#askAll(DESCRIBE, options);
+    const { ordered, subjects = [] } = states[0]?.answer.settings ?? {};
     return {
-      shards: states.map(({ shard, answer }) => ({
-        shard,
-        committed: answer.committed ?? null,
-        tail: answer.tail,
-        lag: answer.tail - (answer.committed ?? 0n) - (answer.finished ?? 0n),
-        inFlight: Number(answer.in_flight),
-        owed: Number(answer.owed),
-        deadLetters: Number(answer.dead_letters),
-      })),
+      shards: states.map(({ shard, answer }) => shardOf(shard, answer)),
+      ...ordered && { ordered },
+      ...subjects.length > 0 && { subjects },
     };
+  }
+
+  /** Changes the group's settings in every shard, for `felix group update`. */
+  async update(settings: GroupDelivery, options: CallOptions = {}): Promise<void> {
+    this.#groups.checkOpen("group.update");
+    const { context } = this.#groups;
+    const shards = await this.#allShards(options);
+    const updated = shards.map((at) => updateGroup(context, this.#scope, at, settings, options));
+    await allWrites("group.update", updated);
   }
 
   async delete(options: CallOptions = {}): Promise<boolean> {
@@ -274,15 +305,10 @@ export class FelixGroup implements GroupHandle {
       const message = "the handler must be a function";
       throw new InvalidArgumentError({ message, operation: "group.consume" });
     }
-    // Pass the handler a plain context object instead of the internal job. The getter creates the
-    // abort signal only on demand.
-    const run: WorkerHandler = (claim, job) =>
-      handler(claim, {
-        get signal() {
-          return job.signal;
-        },
-      });
-    return this.startWorker("group.consume", run, options, false);
+    const { core } = this.#groups.context;
+    const runner = new RecordRunner(core, this.#scope, handler, options.onError !== undefined);
+    const { run, failed } = runner;
+    return this.startWorker("group.consume", run, options, false, { failed });
   }
 
   /**
@@ -293,8 +319,7 @@ export class FelixGroup implements GroupHandle {
     handler: WorkerHandler,
     options: GroupWorkerOptions,
     isQueue: boolean,
-    gate?: WorkerGate,
-    ratesOf?: (shardCount: number, signal: AbortSignal) => Promise<readonly PollRate[]>,
+    { gate, ratesOf, failed }: WorkerParts = {},
   ): GroupWorker {
     this.#claims.optionNames.check(operation, options, known.CONSUME);
     this.#groups.checkOpen(operation);
@@ -318,6 +343,7 @@ export class FelixGroup implements GroupHandle {
           const { ensure } = this.#scope.creation ?? this.#scope.route;
           if (ensure !== null) await ensure();
           shards = await this.#allShards({ signal, policy: ONCE });
+          await this.#join({ signal });
           if (ratesOf !== undefined) rates = await ratesOf(shards.length, signal);
           return shards;
         },
@@ -327,6 +353,7 @@ export class FelixGroup implements GroupHandle {
           return this.#refuseIfResharded(shards.length, operation) ??
             removals.poll(order.shard, poll);
         },
+        failed,
         isDistant: (shard) => this.#groups.polls.isDistant(this.#scope, shard),
         overQuota: ({ message }) =>
           this.#groups.context.core.hooks.warn(`the worker of ${this.name} waits: ${message}`),
@@ -386,12 +413,36 @@ export class FelixGroup implements GroupHandle {
   ): Promise<HeldClaim[]> {
     const { shard, visibilityMs } = request;
     const lifeMs = visibilityMs === 0 ? this.#visibilityMs : visibilityMs;
-    const asked = Object.assign(request, { scope: this.#scope, consumer: this.#consumer, lifeMs });
-    const answer = await this.#groups.polls.poll(asked, options);
-    const { records, claimedAtMs, logId, isLimited, token, origin, sentAtMs } = answer;
-    const polled = { logId, isLimited, token, origin, sentAtMs };
+    const asked = Object.assign(request, {
+      scope: this.#scope,
+      consumer: this.#consumer,
+      lifeMs,
+      isJoined: needsStoring(this.#settings),
+    });
+    let answer: PollAnswer;
+    try {
+      answer = await this.#groups.polls.poll(asked, options);
+    } catch (error) {
+      if (!areSettingsGone(error)) throw error;
+      await this.#join(options);
+      answer = await this.#groups.polls.poll(asked, options);
+    }
+    const { records, claimedAtMs, logId, isLimited, isOrdered, token, origin, sentAtMs } = answer;
+    const polled = { logId, isLimited, isOrdered, token, origin, sentAtMs };
     const lapsesMs = answer.lapsesMs ?? claimedAtMs + lifeMs;
     return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, polled));
+  }
+
+  /** Makes sure that all shards have this member's settings, also those that it does not read. */
+  async #join(options: CallOptions): Promise<void> {
+    if (this.#settings === null) return;
+    this.#groups.checkOpen("group.join");
+    const { context, queries } = this.#groups;
+    const { route } = this.#scope;
+    await route.ensure?.();
+    await askRouting({ core: context.core, queries }, route, options);
+    await joinGroup(context, this.#scope, route.shardCount ?? 1, this.#settings, options);
+    this.#hasJoined = true;
   }
 
   #knownShards(): number[] | null {
@@ -447,4 +498,18 @@ export class FelixGroup implements GroupHandle {
       if (!wasDoneBefore(error, "invalid_request")) throw error;
     }
   }
+}
+
+function shardOf(shard: number, info: GroupInfoMessage): GroupShard {
+  const { blocked, blocking = [] } = info;
+  return {
+    shard,
+    committed: info.committed ?? null,
+    tail: info.tail,
+    lag: info.tail - (info.committed ?? 0n) - (info.finished ?? 0n),
+    inFlight: Number(info.in_flight),
+    owed: Number(info.owed),
+    deadLetters: Number(info.dead_letters),
+    ...blocked !== undefined && { blocked, blocking: blocking.map((each) => ({ shard, ...each })) },
+  };
 }

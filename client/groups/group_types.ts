@@ -6,8 +6,19 @@ import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
 import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
 
-/** Selects the shards of a group, and names this member. */
+/**
+ * Selects the shards of a group, names this member, and states the group's settings. A new group
+ * stores `ordered` and `subjects` for all its members. If an existing group has other values, the
+ * first `consume`, `poll` or `seek` fails; an omitted setting accepts any value.
+ */
 export interface StreamGroupOptions {
+  /**
+   * Delivers the records of one subject one at a time and in order, and likewise a shard's records
+   * without a subject. A failing record is retried without end, unless attempts are limited.
+   */
+  readonly ordered?: boolean | undefined;
+  /** Subject filters, such as `orders.eu.>`. The group receives only the records that match one. */
+  readonly subjects?: readonly string[] | undefined;
   /** One shard, or `all` (the default). */
   readonly shards?: "all" | number;
   /** Name of this member, 1 to 128 bytes; needed for `reclaim`. */
@@ -56,6 +67,18 @@ export interface GroupShard {
   readonly owed: number;
   /** Dead-lettered records. */
   readonly deadLetters: number;
+  /** Set by `describe` if failed records hold back subjects of an ordered group: how many do. */
+  readonly blocked?: number;
+  /** Up to ten of those records, most attempts first. */
+  readonly blocking?: readonly BlockingRecord[];
+}
+
+/** A failed record of an ordered group. The later records of its subject wait for it. */
+export interface BlockingRecord extends RecordReference {
+  /** Deliveries so far. */
+  readonly attempts: number;
+  /** The record's subject, if it has one. */
+  readonly subject?: string;
 }
 
 /** One shard of one of a stream's groups. */
@@ -76,6 +99,10 @@ export interface StreamGroupShard extends GroupShard {
 export interface GroupDescription {
   /** The group's state in each shard, ordered by shard number. */
   readonly shards: readonly GroupShard[];
+  /** Set if the group is ordered. */
+  readonly ordered?: true;
+  /** The group's subject filters, if it has any. */
+  readonly subjects?: readonly string[];
 }
 
 /** A consumer group on a stream. */

@@ -88,6 +88,8 @@ export const GROUP = {
   shards: true,
   consumer: true,
   assumedVisibilityMs: true,
+  ordered: "boolean",
+  subjects: true,
 } as const;
 export const CLAIM = { ...CALL, max: true, waitMs: true, visibilityMs: true } as const;
 export const FAIL = { ...CALL, retry: "boolean", delayMs: true } as const;

@@ -28,7 +28,8 @@ import { inParts } from "../call/timed_out.ts";
 import { claimJobs, FelixJobClaim } from "./job_claims.ts";
 import { FelixJob } from "./job_handle.ts";
 import { listJobs } from "./job_list.ts";
-import { isTraced, startAddSpan } from "./job_spans.ts";
+import { isTraced } from "../groups/worker/message_spans.ts";
+import { startAddSpan } from "./job_spans.ts";
 import { work } from "./job_worker.ts";
 import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
@@ -384,7 +385,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 
   #add(operation: string, jobs: readonly NewJob<Input>[], options: CallOptions) {
-    if (!isTraced(this.#link)) return this.#send(operation, jobs, options);
+    if (!isTraced(this.#link.core.settings)) return this.#send(operation, jobs, options);
     const isSingle = operation !== "queue.addMany";
     const span = startAddSpan(this.#link, isSingle ? undefined : jobs.length);
     const adding = span.run(() => this.#send(operation, jobs, options));

@@ -14,7 +14,8 @@ import { backgroundTimeout } from "../runtime/runtime.ts";
 import { encode, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import { isSpent, type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
-import { isTraced, startRunSpan } from "./job_spans.ts";
+import { isTraced } from "../groups/worker/message_spans.ts";
+import { startRunSpan } from "./job_spans.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type * as types from "./queue_types.ts";
 import { lineOf, type ProgressEntry, progressOf } from "./step_format.ts";
@@ -227,7 +228,7 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
   ): Promise<Ending> {
     return new Promise<Ending>((resolve) => {
       const link = this.#link;
-      const span = isTraced(link) ? startRunSpan(link, this, this.#claim.shard) : undefined;
+      const span = isTraced(link.core.settings) ? startRunSpan(link, this, this.#claim) : undefined;
       let timedOut: TimeoutError | undefined;
       let excusedMs = 0;
       const onTimeout = (): void => {

@@ -48,6 +48,7 @@ const FROM_THE_START = [
   "deno_job_terms",
   "deno_job_options",
   "deno_counter_expiry",
+  "deno_group_settings",
   "deno_http_log_ids",
   "deno_shared_fsync",
   KAFKA_FEATURE,

@@ -91,12 +91,14 @@ import type {
   GroupExtendedMessage,
   GroupExtendMessage,
   GroupInfoMessage,
+  GroupJoinMessage,
   GroupNackMessage,
   GroupPollMessage,
   GroupPositionMessage,
   GroupRecordsMessage,
   GroupRedriveMessage,
   GroupSeekMessage,
+  GroupUpdateMessage,
   ShardInspectInfoMessage,
   ShardInspectMessage,
   SubscriptionsListInfoMessage,
@@ -251,6 +253,8 @@ export type Message =
   | GroupSeekMessage
   | GroupDescribeMessage
   | GroupDeleteMessage
+  | GroupJoinMessage
+  | GroupUpdateMessage
   | GroupRecordsMessage
   | GroupExtendedMessage
   | GroupDeadLetterListMessage

@@ -12,6 +12,24 @@ import type {
   SubscriptionInfo,
 } from "./message_values.ts";
 
+/** Which records a group receives, and in what order (spec/semantics.md §8.13). */
+export interface GroupDelivery {
+  /** Whether the records of one subject are delivered one at a time, in order. */
+  readonly ordered?: boolean;
+  /** Subject filters; an empty list selects every record. */
+  readonly subjects?: readonly string[];
+}
+
+/** A failed record of an ordered group, which holds back the later records of its subject. */
+export interface BlockingRecord {
+  /** Log offset of the record. */
+  readonly offset: bigint;
+  /** Deliveries of the record so far. */
+  readonly attempts: number;
+  /** The record's subject, cut to 256 bytes. */
+  readonly subject?: string;
+}
+
 /** Claims records for a consumer group member. */
 export interface GroupPollMessage extends AboutGroup, WithRequestId {
   /** Message type. */
@@ -49,6 +67,8 @@ export interface GroupPollMessage extends AboutGroup, WithRequestId {
   readonly rate_max?: number;
   /** The window of `rate_max`. */
   readonly rate_per_ms?: number;
+  /** Refuses the poll if the group no longer has the settings entry of a `deno.group_join`. */
+  readonly joined?: boolean;
 }
 
 /** Acknowledges a record as processed. */
@@ -181,6 +201,24 @@ export interface GroupDeleteMessage extends AboutGroup, WithRequestId {
   readonly type: "group_delete";
 }
 
+/** Gives settings to a new group, and is refused if an existing group has others. */
+export interface GroupJoinMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.group_join";
+  /** The settings that the member requires; an absent one may have any value. */
+  readonly settings: GroupDelivery;
+  /** Only checks the settings, and stores nothing. */
+  readonly dry_run?: boolean;
+}
+
+/** Changes a group's settings. */
+export interface GroupUpdateMessage extends AboutGroup, WithRequestId {
+  /** Message type. */
+  readonly type: "deno.group_update";
+  /** The settings to change. */
+  readonly settings: GroupDelivery;
+}
+
 /** The records that a `group_poll` claimed. */
 export interface GroupRecordsMessage extends WithRequestId {
   /** Message type. */
@@ -199,6 +237,8 @@ export interface GroupRecordsMessage extends WithRequestId {
   readonly token?: number;
   /** With `tell_jobs`: the `origin` of all the records, which then do not repeat it. */
   readonly origin?: string;
+  /** With `tell_jobs`: the group is ordered. */
+  readonly ordered?: boolean;
 }
 
 /** The response to `group_extend`. */
@@ -249,6 +289,12 @@ export interface GroupInfoMessage extends WithRequestId {
   readonly finished?: bigint;
   /** Whether claims survive a failover (`durable`) or not (`leader`, the default). */
   readonly claims?: "leader" | "durable";
+  /** With `with_finished`: the group's settings, if it is ordered or filtered. */
+  readonly settings?: GroupDelivery;
+  /** With `settings`: the number of subjects that a failed record holds back; absent: 0. */
+  readonly blocked?: number;
+  /** Up to ten of those records, most attempts first. */
+  readonly blocking?: readonly BlockingRecord[];
 }
 
 /** The response to `group_delete`. */

@@ -302,6 +302,17 @@ export const GROUP_LIMITS: JsonShape = object(
   optional("max_backoff_ms", U32),
 );
 
+export const GROUP_DELIVERY: JsonShape = object(
+  optional("ordered", BOOL),
+  optional("subjects", list(TEXT)),
+);
+
+export const BLOCKING_RECORD: JsonShape = object(
+  required("offset", U64),
+  required("attempts", U32),
+  optional("subject", TEXT),
+);
+
 export const QUEUE_ENTRY: JsonShape = object(required("stream", TEXT), required("group", TEXT));
 
 export const UNREADABLE_STREAM: JsonShape = object(

@@ -17,7 +17,9 @@ import {
 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import {
+  BLOCKING_RECORD,
   DEAD_LETTER_RECORD,
+  GROUP_DELIVERY,
   GROUP_RECORD,
   KIND,
   SHARD_VIEW,
@@ -51,6 +53,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("queue", BOOL),
     optional("rate_max", U32),
     optional("rate_per_ms", U32),
+    optional("joined", BOOL),
   ),
   message(
     "group_ack",
@@ -178,6 +181,27 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
   ),
   message(
+    "deno.group_join",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("stream", TEXT),
+    required("shard", U32),
+    required("group", TEXT),
+    required("request_id", U64),
+    required("settings", GROUP_DELIVERY),
+    optional("dry_run", BOOL),
+  ),
+  message(
+    "deno.group_update",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("stream", TEXT),
+    required("shard", U32),
+    required("group", TEXT),
+    required("request_id", U64),
+    required("settings", GROUP_DELIVERY),
+  ),
+  message(
     "group_records",
     required("records", list(GROUP_RECORD)),
     required("request_id", U64),
@@ -187,6 +211,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("renewed_ms", U64),
     optional("token", U32),
     optional("origin", TEXT),
+    optional("ordered", BOOL),
   ),
   message("group_extended", required("visible_ms", U64), required("request_id", U64)),
   message(
@@ -212,6 +237,9 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     optional("finished", U64),
     optional("claims", word("leader", "durable")),
+    optional("settings", GROUP_DELIVERY),
+    optional("blocked", U32),
+    optional("blocking", list(BLOCKING_RECORD)),
   ),
   message("group_deleted", required("existed", BOOL), required("request_id", U64)),
   message(

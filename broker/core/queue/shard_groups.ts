@@ -13,6 +13,7 @@ import { JobQueries } from "./jobs/job_queries.ts";
 import { ShardJobs } from "./jobs/shard_jobs.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 import type { GroupEnvironment } from "./shared/group_environment.ts";
+import { GroupConfigs } from "./group_configs.ts";
 import { Group } from "./group/group.ts";
 import type { GroupRecord, GroupShard } from "./shared/group_types.ts";
 import type { GroupJournal } from "./journal/group_journal.ts";
@@ -32,6 +33,8 @@ const MAX_GROUPS = 4096;
 const MAX_EVICTION_CHECKS = 16;
 /** Maximum queues per shard that get metrics; equal to the limit on groups with settings. */
 const MAX_MEASURED = 256;
+/** How long one round of `tidy` scans for the filters of each group. */
+const PASS_OVER_MS = 250;
 
 export interface QueueReading {
   readonly group: string;
@@ -61,11 +64,13 @@ export class ShardGroups {
   readonly queries: JobQueries;
   readonly actions: JobActions;
   readonly finished: FinishedJobs;
+  readonly configs: GroupConfigs;
   readonly #on: GroupShard;
   /** The groups in memory by name, least recently used first. */
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
+  #isPassingOver = false;
   /** By queue. Paused queues are left out. */
   #oldest = new Map<string, OldestWaiting>();
 
@@ -82,6 +87,7 @@ export class ShardGroups {
     this.queries = new JobQueries(on, this.jobs.ledger, expire);
     this.finished = new FinishedJobs(on);
     this.actions = new JobActions(on, this.jobs, this.queries, this.finished);
+    this.configs = new GroupConfigs(on.journal, this.jobs);
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {
       for (const group of on.waiting) group.appended();
@@ -162,8 +168,8 @@ export class ShardGroups {
 
   /** Names of the groups with settings, stored state or claims. Groups with settings come first. */
   names(): Set<string> {
-    const { groups, jobs: { settings } } = this.#on.journal;
-    const names = new Set([...settings.keys(), ...groups.keys()]);
+    const { groups, jobs: { settings, delivery } } = this.#on.journal;
+    const names = new Set([...settings.keys(), ...delivery.keys(), ...groups.keys()]);
     for (const [name, { group }] of this.#slots) if (group.inFlight > 0) names.add(name);
     return names;
   }
@@ -180,6 +186,15 @@ export class ShardGroups {
       counts: { ...this.group(group).refreshJobs().counts(), delayed: this.delayedCount(group) },
       oldestWaitingMs: this.#waitedMs(group),
     }));
+  }
+
+  /** For metrics: each ordered group's blocked subjects, and the most attempts among them. */
+  readBlocked(): { group: string; subjects: number; attempts: number }[] {
+    const ordered = [...this.#on.journal.jobs.delivery].filter(([, { ordered }]) => ordered);
+    return ordered.map(([group]) => {
+      const records = this.group(group).blockingRecords();
+      return { group, subjects: records.length, attempts: records[0]?.attempts ?? 0 };
+    });
   }
 
   /** Number of the delayed jobs that a group sees: timers, and its jobs in a restart's delay. */
@@ -215,7 +230,8 @@ export class ShardGroups {
   async delete(name: string): Promise<boolean> {
     // Delete the group before its settings, or it could briefly deliver jobs without its limits.
     const existed = await this.group(name).delete();
-    return await this.jobs.forget(name) || existed;
+    const wasConfigured = await this.configs.forget(name);
+    return await this.jobs.forget(name) || wasConfigured || existed;
   }
 
   /**
@@ -242,6 +258,7 @@ export class ShardGroups {
       bytes += group.laneBytes;
     }
     memory.measured("delivery", bytes);
+    if (!this.#isPassingOver) void this.#passOverOthers();
   }
 
   /** Ends every waiting poll with an empty result. */
@@ -257,6 +274,18 @@ export class ShardGroups {
     this.#on.watchers.end();
     for (const { group } of this.#slots.values()) group.close();
     await this.#on.journal.close();
+  }
+
+  /** Applies the filters of the groups that no member polls. Never rejects. */
+  async #passOverOthers(): Promise<void> {
+    const { shard, journal } = this.#on;
+    this.#isPassingOver = true;
+    for (const [name, { subjects }] of journal.jobs.delivery) {
+      if (subjects.length === 0 || !shard.active) continue;
+      // The group's next poll meets the same failure, and reports it.
+      await this.group(name).passOverOthers(PASS_OVER_MS).catch(() => {});
+    }
+    this.#isPassingOver = false;
   }
 
   /** Discards the dead jobs that are older than their group's `dead_retention_ms`. */

@@ -67,6 +67,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     holder: { connection, member, worker: id, poll: request_id },
     reclaim: request.reclaim,
     maxAttempts: request.max_attempts,
+    needsSettings: request.joined,
     limitOf: countsAttempts(request, call) ? undefined : enforcedLimit,
     worker,
     stopWaiting,
@@ -102,6 +103,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     limited: request.tell_jobs ? group.policy.isLimited || rate !== undefined : undefined,
     token: worker?.token,
     origin,
+    ordered: request.tell_jobs && group.policy.delivery.ordered ? true : undefined,
   } as GroupRecordsMessage;
 }
 

@@ -15,10 +15,13 @@ import { confirmed } from "../confirmed.ts";
 import { namesOf, notServed } from "../redirect.ts";
 import { forbidden, notInCatalog, REFUSAL } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
+import { describeSettings } from "./group_settings.ts";
 import { retainedGroup } from "./job_requests.ts";
 
 /** Maximum offsets in a page of dead letters. */
 const PAGE = 10_000;
+/** How long a description may take to leave the records that no filter matches out of the lag. */
+const PASS_OVER_MS = 250;
 
 /** An administrative group request, as opposed to one that claims, acks or nacks records. */
 export type ManageRequest =
@@ -65,6 +68,8 @@ export async function manageGroup(request: ManageRequest, call: JournalCall): Re
       return { type: "group_position", offset: BigInt(offset), moved, request_id };
     }
     case "group_describe": {
+      await group.passOverOthers(PASS_OVER_MS);
+      const settings = request.with_finished && await describeSettings(group);
       const { committed, tail, inFlight, owed, deadLetters, finishedAhead } = group.describe();
       return {
         type: "group_info",
@@ -75,6 +80,7 @@ export async function manageGroup(request: ManageRequest, call: JournalCall): Re
         dead_letters: BigInt(deadLetters),
         ...(request.with_finished ? { finished: BigInt(finishedAhead) } : {}),
         ...group.policy.isDurable && { claims: "durable" },
+        ...settings,
         request_id,
       };
     }

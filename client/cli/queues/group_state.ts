@@ -2,8 +2,9 @@
 // ages and attempt counts need a protocol extension that not every broker has; `show` works without
 // it.
 
+import type { FelixClient } from "../../client_types.ts";
 import { NotFoundError, UnsupportedError } from "../../errors/classes.ts";
-import type { GroupShard, StreamGroupShard } from "../../groups/group_types.ts";
+import type { GroupDescription, GroupShard, StreamGroupShard } from "../../groups/group_types.ts";
 import { SHARD, shardsOf } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
@@ -81,25 +82,57 @@ async function list(call: Call): Promise<void> {
   );
 }
 
-async function describe(call: Call): Promise<void> {
-  const [stream, name] = call.args as [string, string];
-  await using client = await call.connect();
-  // Call `describe` before listing the groups: it gives the clearer error if the stream does not
-  // exist or a permission is missing.
-  const { shards } = await client.group(stream, name, shardsOf(call.flags)).describe();
+/**
+ * Resolves to a group's entries in its stream's list; `null` if the broker has no such list.
+ * @throws {NotFoundError}
+ */
+export async function checkExists(
+  client: FelixClient,
+  stream: string,
+  name: string,
+): Promise<StreamGroupShard[] | null> {
   const listed = await client.stream(stream).groups().catch((error: unknown) => {
     if (error instanceof UnsupportedError) return null;
     throw error;
   });
   const own = listed?.filter(({ group }) => group === name) ?? null;
-  if (own?.length === 0) {
-    const message = `there is no group ${name} on ${stream}`;
-    throw new NotFoundError({ message, operation: "group.describe" });
-  }
+  if (own?.length !== 0) return own;
+  const message = `there is no group ${name} on ${stream}`;
+  throw new NotFoundError({ message, operation: "group.describe" });
+}
+
+async function describe(call: Call): Promise<void> {
+  const [stream, name] = call.args as [string, string];
+  await using client = await call.connect();
+  // Call `describe` before listing the groups: it gives the clearer error if the stream does not
+  // exist or a permission is missing.
+  const { shards, ...settings } = await client.group(stream, name, shardsOf(call.flags)).describe();
+  const own = await checkExists(client, stream, name);
   const states = shards.map((state): ShardState => {
     return { ...own?.find(({ shard }) => shard === state.shard), ...state };
   });
-  call.print({ group: name, shards: states.map(objectOf) }, table(HEAD, states.map(rowOf)));
+  const blocked = shards.reduce((sum, shard) => sum + (shard.blocked ?? 0), 0);
+  const blocking = shards.flatMap((shard) => shard.blocking ?? []);
+  let text = table(HEAD, states.map(rowOf));
+  if (settings.ordered || settings.subjects) text += `\n${name} is ${settingsText(settings)}\n`;
+  if (blocked > 0) {
+    const rows = blocking.map(({ shard, offset, attempts, subject }) => [
+      `${shard}:${offset}`,
+      `${attempts}`,
+      subject === undefined ? "-" : JSON.stringify(subject),
+    ]);
+    text += `\n${table(["FAILED_RECORD", "ATTEMPTS", "SUBJECT"], rows)}\n` +
+      `Failed records hold back later ones in ${blocked} of its subjects. To skip one, run\n` +
+      `felix group dead-letters create ${stream} ${name} ${rows[0]![0]}\n`;
+  }
+  const failed = blocked > 0 && { blocked, blocking };
+  call.print({ group: name, ...settings, shards: states.map(objectOf), ...failed }, text);
+}
+
+/** Completes the sentence "The group is". */
+export function settingsText({ ordered, subjects }: Omit<GroupDescription, "shards">): string {
+  const records = subjects?.join(" ") ?? "all records";
+  return `${ordered ? "ordered" : "not ordered"}, and receives ${records}`;
 }
 
 export const GROUP_STATE_COMMANDS: readonly Command[] = [
@@ -115,7 +148,7 @@ export const GROUP_STATE_COMMANDS: readonly Command[] = [
     name: "group show",
     aliases: ["group describe"],
     takes: "STREAM GROUP",
-    summary: "show a group's position and lag, by shard",
+    summary: "show a group's position and lag by shard, its settings and its failing records",
     flags: SHARD,
     examples: ["group show events billing"],
     run: describe,

@@ -14,6 +14,7 @@ import type { WorkerSettings } from "./worker_options.ts";
 import { WorkerPlan } from "./worker_plan.ts";
 import type { PollOrder } from "./worker_plan.ts";
 import type { GroupWorker, GroupWorkerOptions, Verdict, WorkerStats } from "./worker_types.ts";
+import type { Settlement } from "./worker_verdict.ts";
 import { isVerdict, RunOutcome, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 
 /** Interval of the checks for extensions, expiries and polls that are due. */
@@ -30,6 +31,9 @@ const RELEASED = new RunOutcome({ kind: "release" });
 
 /** A `ClaimHandler` that may also return a `RunOutcome`. */
 export type WorkerHandler = (claim: Claim, context: WorkerJob) => unknown;
+
+/** Receives a handler's error as text, and how its record is settled. */
+export type FailureListener = (claim: HeldClaim, reason: string, settlement: Settlement) => void;
 
 /** Where a worker's records come from. */
 export interface WorkerSource {
@@ -50,6 +54,8 @@ export interface WorkerSource {
   isDistant?(shard: number): boolean;
   /** Called, at most once, when the worker receives no records because of the tenant's quota. */
   overQuota?(error: OverloadedError): void;
+  /** Called when a handler has thrown, unless it was aborted. */
+  readonly failed?: FailureListener | undefined;
   /** Resolves once the broker has ended the polls that were aborted; `null` if there are none. */
   abandonedPolls?(): Promise<unknown> | null;
   ended(worker: GroupWorker): void;
@@ -322,7 +328,9 @@ export class ClaimWorker implements GroupWorker {
         ? this.#outcomeOf(result, claim)
         : ACKED;
     } catch (error) {
-      outcome = this.#outcomeOf(await this.#classify(error, claim), claim, describeError(error));
+      const failure = describeError(error);
+      outcome = this.#outcomeOf(await this.#classify(error, claim), claim, failure);
+      if (!job.isAborted) this.#source.failed?.(claim, failure.reason, outcome.settlement);
     }
     if (outcome.settlement.kind === "park") return outcome;
     this.#counts[outcome.hasFailed ? "failed" : "handled"]++;
@@ -333,9 +341,11 @@ export class ClaimWorker implements GroupWorker {
     return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASED : null;
   }
 
-  #outcomeOf(verdict: Verdict, { attempts }: Claim, failure?: ErrorText): RunOutcome {
-    const [{ retry }, random] = [this.#settings, this.#source.random()];
-    const settlement = settlementOf(verdict, retry, attempts, random, failure);
+  #outcomeOf(verdict: Verdict, claim: HeldClaim, failure?: ErrorText): RunOutcome {
+    const { retry, orderedRetry = retry } = this.#settings;
+    const backoff = claim.isOrdered ? orderedRetry : retry;
+    const random = this.#source.random();
+    const settlement = settlementOf(verdict, backoff, claim.attempts, random, failure);
     return new RunOutcome(settlement, failure !== undefined);
   }
 

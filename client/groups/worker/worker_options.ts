@@ -16,6 +16,8 @@ export interface WorkerSettings {
   readonly heartbeat: boolean;
   readonly drainMs: number;
   readonly retry: ResolvedRetry;
+  /** Replaces `retry` in an ordered group, where later records wait for the back-off too. */
+  readonly orderedRetry?: ResolvedRetry;
 }
 
 /** Validates a numeric option, or returns `fallback`. @throws {InvalidArgumentError} */
@@ -40,6 +42,11 @@ export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
   const concurrency = checkNumber(options.concurrency, "concurrency", 8, count);
   const { retry = {} } = options;
   const baseMs = checkNumber(retry.baseMs, "retry.baseMs", 1000, time);
+  const resolved = {
+    baseMs,
+    maxMs: checkNumber(retry.maxMs, "retry.maxMs", Math.max(baseMs, 300_000), time),
+    maxAttempts: checkNumber(retry.maxAttempts, "retry.maxAttempts", Infinity, count),
+  };
   return {
     concurrency,
     prefetch: options.prefetch === undefined
@@ -50,12 +57,7 @@ export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
     visibilityMs: checkNumber(options.visibilityMs, "visibilityMs", 0, { ...time, least: 1 }),
     heartbeat: options.heartbeat ?? true,
     drainMs: checkNumber(options.drainMs, "drainMs", 25_000, { least: 0 }),
-    retry: {
-      baseMs,
-      maxMs: checkNumber(retry.maxMs, "retry.maxMs", Math.max(baseMs, 300_000), time),
-      maxAttempts: retry.maxAttempts === undefined
-        ? Infinity
-        : checkNumber(retry.maxAttempts, "retry.maxAttempts", Infinity, count),
-    },
+    retry: resolved,
+    orderedRetry: { ...resolved, maxMs: retry.maxMs ?? Math.max(baseMs, 30_000) },
   };
 }

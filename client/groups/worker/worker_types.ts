@@ -26,11 +26,14 @@ export type ClaimHandler = (
 export interface WorkerRetry {
   /** Upper bound of the first random delay, in milliseconds; doubles each time. Default 1000. */
   readonly baseMs?: number;
-  /** Maximum delay in milliseconds; default 300 000, or `baseMs` if that is more. */
+  /**
+   * Maximum delay in milliseconds; default 300 000, or 30 000 in an ordered group, or `baseMs` if
+   * that is more.
+   */
   readonly maxMs?: number;
   /**
-   * Deliveries after which a failed record becomes a dead letter; default the broker's. A higher
-   * value raises the limit of the whole group, except on brokers of 0.1.0.
+   * Deliveries after which a failed record becomes a dead letter; default the broker's, and no
+   * limit in an ordered group. In any other group, a higher value raises the whole group's limit.
    */
   readonly maxAttempts?: number;
 }
@@ -56,7 +59,10 @@ export interface GroupWorkerOptions {
   readonly heartbeat?: boolean;
   /** Backoff and attempt limit for failed records. */
   readonly retry?: WorkerRetry;
-  /** Called when a handler throws; may return a verdict for the record. */
+  /**
+   * Called when a handler throws; may return a verdict for the record. Without it, the worker
+   * prints a warning for each record that becomes a dead letter.
+   */
   readonly onError?: (error: unknown, claim: Claim) => Verdict | void | Promise<Verdict | void>;
   /** Stops the worker. */
   readonly signal?: AbortSignal;

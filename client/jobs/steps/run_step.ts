@@ -11,7 +11,8 @@ import { backgroundTimeout } from "../../runtime/runtime.ts";
 import { refuse, whole } from "../job_content.ts";
 import { checkBackoff } from "../job_meta.ts";
 import { backoffDelay, DEFAULT_BACKOFF } from "../job_outcomes.ts";
-import { isTraced, startStepSpan } from "../job_spans.ts";
+import { isTraced } from "../../groups/worker/message_spans.ts";
+import { startStepSpan } from "../job_spans.ts";
 import type { StepContext, StepOptions } from "../queue_types.ts";
 import type { Call } from "./call_order.ts";
 import type { Caller, HandlerRun } from "./handler_run.ts";
@@ -163,7 +164,7 @@ async function runFunction(
   timeoutMs: number | undefined,
 ) {
   const { name, options = run.worker.steps, job } = step;
-  const span = isTraced(run.worker.link) ? startStepSpan(name, attempt) : undefined;
+  const span = isTraced(run.worker.link.core.settings) ? startStepSpan(name, attempt) : undefined;
   // Pass no argument without options: the function may have an optional parameter of its own.
   if (options === undefined && !needsContext(step.run)) {
     const outcome = await run.runFunction(call, step.run as () => unknown, span);

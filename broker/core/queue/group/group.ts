@@ -4,17 +4,18 @@
 // Rule: a request is answered only after its effect is committed.
 
 import { TrimmedError } from "@felix/storage";
-import { attemptsIn } from "../journal/job_stamp.ts";
+import { attemptsIn, keyIn } from "../journal/job_stamp.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
 import { GroupProgress, type ProgressHost, TIMED_OUT, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
-import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
+import { invalid, notHandedOut, removed, settingsGone, stale } from "../shared/group_refused.ts";
 import type { GroupTracker, Parking } from "./group_tracker.ts";
 import { wasLost } from "./job_state.ts";
 import type { Claim, Claimed, Delivery } from "../shared/claim.ts";
 import type {
+  BlockingRecord,
   GroupRecord,
   GroupShard,
   GroupStart,
@@ -28,6 +29,7 @@ import { type ClaimedRecord, readClaims } from "../shared/read_claims.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { scanLanes } from "./scan_lanes.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
+import { blockAt } from "../shared/record_pages.ts";
 import { CAPS } from "../shared/job_caps.ts";
 
 /** Maximum records in one response (spec/semantics.md §8.12). */
@@ -40,6 +42,8 @@ export const REPORTED_MS = 3 * RESERVE_MS;
 export const RESUMED_MS = 5000;
 /** How long a job that seems to have expired is held back while the wall clock is not trusted. */
 const UNTRUSTED_MS = 1000;
+/** A poll that has searched this long for a match may be answered; the next one continues. */
+const SEARCH_MS = 1000;
 
 /** The part of `JobActions` that an ack or a poll leads to. */
 export interface GroupActions {
@@ -144,6 +148,11 @@ export class Group {
   get idle(): boolean {
     if (this.#on.journal.jobs.settings.has(this.name)) return false;
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
+  }
+
+  /** Whether the group has a position, or has delivered a record. */
+  get hasStarted(): boolean {
+    return this.#on.journal.groups.has(this.name) || (this.#state?.tracker.used ?? false);
   }
 
   /** The key prefix under which the journal stores the steps of this group's jobs. */
@@ -430,7 +439,7 @@ export class Group {
     const { shard: { base, tail }, journal } = this.#on;
     const cursor = journal.cursor(this.name);
     const tracker = this.#state?.tracker;
-    if (ifNew && (journal.groups.has(this.name) || tracker?.used)) {
+    if (ifNew && this.hasStarted) {
       return { offset: tracker?.committed ?? cursor ?? 0, moved: false };
     }
     const offset = start === "earliest" ? base : start === "latest" ? tail : start.offset;
@@ -465,18 +474,52 @@ export class Group {
     };
   }
 
+  /** The failed records of an ordered group, most attempts first; none in any other group. */
+  blockingRecords(): BlockingRecord[] {
+    if (!this.policy.delivery.ordered) return [];
+    const failing = this.#current().tracker.failing();
+    return failing.map(([offset, attempts]) => ({ offset, attempts })).toArray()
+      .sort((one, other) => other.attempts - one.attempts || one.offset - other.offset);
+  }
+
+  /** A record's subject; `null` if it has none or is gone. @throws {StorageError} */
+  async subjectOf(offset: number): Promise<Uint8Array | null> {
+    const { pages } = this.#on;
+    return pages.has(offset) ? keyIn(blockAt(await pages.at(offset), offset)) : null;
+  }
+
+  /**
+   * Finishes records that the group's filters do not match, for about `maxMs`, so that they count
+   * neither as lag nor for retention while no member polls. A new group is left where it is.
+   * @throws {StorageError}
+   */
+  async passOverOthers(maxMs: number): Promise<void> {
+    if (this.policy.delivery.subjects.length === 0 || !this.hasStarted) return;
+    const { shard, environment: { nowMs } } = this.#on;
+    // A shard's handover waits for its logs to stop growing.
+    const mayWrite = (): boolean => shard.active && shard.log!.moveHoldMs === null;
+    const endMs = nowMs() + maxMs;
+    await this.#operate(async () => {
+      const state = this.#current();
+      const { filter } = this.policy;
+      while (filter?.mayReadAhead && mayWrite() && nowMs() < endMs) await filter.read();
+      if (mayWrite()) await state.commit();
+    });
+  }
+
   /** Deletes all state of the group; returns whether it had any. */
   async delete(): Promise<boolean> {
     const used = this.#state?.tracker.used ?? false;
     const { journal } = this.#on;
-    if (used || journal.groups.has(this.name)) this.#workers.removeAll();
+    const hasSettings = journal.jobs.delivery.has(this.name);
+    if (this.hasStarted || hasSettings) this.#workers.removeAll();
     const existed = await this.#beginAt({ ...journal.nextEpochs(null), cursor: null }, async () => {
       const existed = await journal.forget(this.name);
       await journal.fsynced();
       return existed;
     });
     // An idle worker learns of the deletion with its next poll.
-    if (existed || used) this.endWaits();
+    if (existed || used || hasSettings) this.endWaits();
     return existed || used;
   }
 
@@ -544,7 +587,13 @@ export class Group {
 
   #hasWork(worker?: WorkerPoll): boolean {
     const { tracker } = this.#current();
-    return this.policy.allowance(worker?.rate) > 0 && tracker.hasWork(this.#on.shard.tail);
+    if (this.policy.allowance(worker?.rate) <= 0) return false;
+    return tracker.hasWork(this.#end) || (this.policy.filter?.isNeeded ?? false);
+  }
+
+  /** The offset below which the group knows which records it must deliver. */
+  get #end(): number {
+    return Math.min(this.#on.shard.tail, this.policy.filter?.position ?? Infinity);
   }
 
   async #operate<Result>(operation: () => Promise<Result>): Promise<Result> {
@@ -608,10 +657,15 @@ export class Group {
     const { shard, log, environment: { counters, nowMs } } = this.#on;
     const { policy } = this;
     const { worker } = request;
+    let searchEndMs: number | undefined;
     while (!request.gone.aborted) {
       if (worker !== undefined && !this.#workers.admit(worker.id)) {
         this.#waiting.changed();
         throw removed(this.name);
+      }
+      if (request.needsSettings && !this.#on.journal.jobs.delivery.has(this.name)) {
+        this.#waiting.changed();
+        throw settingsGone(this.name);
       }
       const state = this.#current();
       const { tracker } = state;
@@ -621,8 +675,16 @@ export class Group {
       if (state.hasFailedOutcomes) await state.commit();
       const { base } = shard;
       if (base > this.#trimmedTo || tracker.reachesBelow(base)) await this.#trim(state);
-      if (tracker.lanes?.needsScan(shard.tail) && this.#hasWork()) {
-        await (this.#scanning ??= scanLanes(this.#on, tracker, tracker.lanes).finally(() => {
+      const { filter } = policy;
+      if (filter?.isNeeded && request.maxRecords > 0 && this.#hasWork(worker)) {
+        searchEndMs ??= nowMs() + SEARCH_MS;
+        if (nowMs() >= searchEndMs) break;
+        await filter.read();
+        continue;
+      }
+      const { lanes } = tracker;
+      if (lanes?.needsScan(this.#end) && this.#hasWork()) {
+        await (this.#scanning ??= scanLanes(this.#on, tracker, lanes, this.#end).finally(() => {
           this.#scanning = null;
         }));
         if (state !== this.#current() || shard.base > base) continue;
@@ -631,7 +693,7 @@ export class Group {
       const isShared = shard.log?.isShared ?? false;
       const claimed = tracker.claim({
         nowMs: nowMs(),
-        tail: shard.tail,
+        tail: this.#end,
         max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance(worker?.rate)),
         // Claim without a timeout for now; the real one starts just before the response. A claim
         // that expired before the client got it would waste an attempt.
@@ -645,8 +707,10 @@ export class Group {
       const spent = policy.spend(claimed.claims.length, worker?.rate);
       try {
         if (claimed.exhausted.length > 0) await this.#writeDeadLetters(state, claimed.exhausted);
-        const committed = state.commit();
-        if (worker?.isDurable && claimed.claims.length > 0) state.expectClaims();
+        // What the filters have passed over needs no write of its own after every append.
+        const committed = filter !== null && claimed.claims.length === 0 ? null : state.commit();
+        const storesClaims = worker?.isDurable || policy.delivery.ordered;
+        if (storesClaims && claimed.claims.length > 0) state.expectClaims();
         const records = await this.#read(state, claimed, request);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
         // Commit the attempt counts before a redelivery, so that a crash cannot lower a count that
@@ -655,8 +719,8 @@ export class Group {
         if (records.length === 0) {
           // Try again if the claimed offsets held only internal records, or if the scan of the log
           // may find more jobs.
-          const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 &&
-            this.#hasWork(worker);
+          const mayFindMore = (tracker.lanes !== null || filter !== null) &&
+            request.maxRecords > 0 && this.#hasWork(worker);
           if (claimed.claims.length > 0 || mayFindMore) continue;
           return records;
         }
@@ -705,7 +769,7 @@ export class Group {
   async #read(
     state: GroupProgress,
     { claims }: Claimed,
-    { maxBytes, limitOf }: PollRequest,
+    { maxBytes, limitOf, maxAttempts }: PollRequest,
   ): Promise<readonly GroupRecord[]> {
     if (claims.length === 0) return [];
     const { tracker } = state;
@@ -718,10 +782,13 @@ export class Group {
     if (empty.length > 0) await state.commit();
     counters.claims += records.length;
     const letters = this.#letters;
+    // An ordered group has no limit that a poll could raise, so the poll's own applies.
+    const pollLimit = this.policy.delivery.ordered ? maxAttempts : undefined;
     return records.map(({ offset, attempts, payload, block }) => {
       if (attempts > 1) counters.redeliveries++;
       const limit = attemptsIn(block);
       if (limit > 0) tracker.setLimit(offset, limitOf?.(limit, block) ?? limit);
+      else if (pollLimit) tracker.setLimit(offset, pollLimit);
       const skippedBefore = tracker.skippedBefore(offset);
       const held = tracker.held.get(offset);
       const isLast = attempts >= tracker.limitOf(offset);
@@ -741,9 +808,18 @@ export class Group {
     });
   }
 
-  /** Ends the claim on a job that has expired or is not due yet; returns whether it did. */
+  /**
+   * Ends the claim on a record that the filters exclude, or on a job that has expired or is not due
+   * yet; returns whether it did.
+   */
   #withholds(state: GroupProgress, record: ClaimedRecord): boolean {
     const { offset, attempts, block } = record;
+    // The scan does not see a record that was queued or delivered before the filters changed.
+    if (this.policy.filter?.matches(block) === false && !this.#letters.has(offset)) {
+      if (state.tracker.stateOf(offset) === "claimed") state.tracker.finish(offset);
+      void state.commit();
+      return true;
+    }
     // A restart's delay holds even if a crash has lost its parking, or a value has woken the job.
     const delayMs = state.restartDelayMs(offset);
     if (delayMs > 0 && state.tracker.stateOf(offset) === "claimed") {
@@ -817,7 +893,15 @@ export class Group {
       this.#letters.runs(0, base).flatMap((run) => gapsBetween(spared(...run), ...run)),
     );
     const open = OffsetSet.of(tracker.unfinishedRuns(0, base).flatMap((run) => spared(...run)));
-    counters.trimmed += tracker.trim(base, open.members(0));
+    const hadStarted = this.hasStarted;
+    const trimmed = tracker.trim(base, open.members(0));
+    counters.trimmed += trimmed;
+    if (trimmed > 0 && hadStarted && this.policy.delivery.ordered) {
+      this.#on.environment.warn(
+        `${this.#on.log.label}: retention removed ${trimmed} records below offset ${base} before ` +
+          `the ordered group ${this.name} had finished them`,
+      );
+    }
     do {
       const batch = lost.members(0).take(CAPS.deletes).toArray();
       lost.deleteBelow((batch.at(-1) ?? 0) + 1);

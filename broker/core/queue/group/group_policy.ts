@@ -1,4 +1,5 @@
-// Applies one group's queue settings, such as pause, concurrency and rate limits (spec/jobs.md §4).
+// Applies one group's queue settings, such as pause, concurrency and rate limits (spec/jobs.md §4),
+// and its order and subject filters (spec/semantics.md §8.13).
 
 import { encodeJson, hasDurableClaims, hasLimits, PREFIX } from "../journal/job_format.ts";
 import type { QueueSettings } from "../journal/job_format.ts";
@@ -6,6 +7,8 @@ import type { GroupTracker } from "./group_tracker.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { type Rate, type RateBucket, RateWindow } from "../journal/rate_window.ts";
 import { SEPARATOR } from "../journal/journal_format.ts";
+import { DEFAULT_DELIVERY, type DeliverySettings } from "../journal/delivery_settings.ts";
+import { FilterScan } from "./filter_scan.ts";
 import { KeyRate } from "./key_rate.ts";
 
 const DEFAULTS: QueueSettings = {};
@@ -20,6 +23,8 @@ const MAX_HOLD_MS = 2 ** 32 - 1;
 
 /** Decides from its settings how many jobs a group may deliver on one shard. */
 export class GroupPolicy {
+  /** The scan for the group's subject filters, as of the last `applyTo`; `null` without any. */
+  filter: FilterScan | null = null;
   readonly #name: string;
   readonly #on: GroupShard;
   #ownRate: Rate | undefined;
@@ -31,9 +36,13 @@ export class GroupPolicy {
   /** A counter that keeps journal keys of per-key rate entries unique within a millisecond. */
   #entries = 0;
   /** The inputs of the last `applyTo` call, which lets it return early if nothing has changed. */
-  #applied:
-    | { tracker: GroupTracker; settings: QueueSettings; isRanked: boolean; needsKeys: boolean }
-    | null = null;
+  #applied: {
+    tracker: GroupTracker;
+    settings: QueueSettings;
+    delivery: DeliverySettings;
+    isRanked: boolean;
+    needsKeys: boolean;
+  } | null = null;
 
   constructor(name: string, on: GroupShard) {
     this.#name = name;
@@ -44,13 +53,18 @@ export class GroupPolicy {
     return this.#on.journal.jobs.settings.get(this.#name) ?? DEFAULTS;
   }
 
+  get delivery(): DeliverySettings {
+    const { delivery } = this.#on.journal.jobs;
+    return delivery.size === 0 ? DEFAULT_DELIVERY : delivery.get(this.#name) ?? DEFAULT_DELIVERY;
+  }
+
   get isConfigured(): boolean {
     return this.settings !== DEFAULTS;
   }
 
-  /** Whether claims are journaled. */
+  /** Whether claims are journaled. Otherwise a new leader could break a limit or the order. */
   get isDurable(): boolean {
-    return hasDurableClaims(this.settings);
+    return hasDurableClaims(this.settings) || this.delivery.ordered;
   }
 
   /** Whether the group has priorities or delivery limits, which prefetching could violate. */
@@ -73,19 +87,26 @@ export class GroupPolicy {
 
   /** Updates the tracker and the rate limiters to match the current settings. */
   applyTo(tracker: GroupTracker): void {
-    const { settings } = this;
+    const { settings, delivery } = this;
     const isRanked = this.#isRanked;
     const last = this.#applied;
     const { needsKeys } = tracker;
-    const isCurrent = last?.tracker === tracker && last.settings === settings &&
-      last.isRanked === isRanked && last.needsKeys === needsKeys;
+    const hasSameFilter = last?.tracker === tracker && last.delivery === delivery;
+    const isCurrent = hasSameFilter && last.settings === settings && last.isRanked === isRanked &&
+      last.needsKeys === needsKeys;
     if (isCurrent) return;
-    this.#applied = { tracker, settings, isRanked, needsKeys };
-    const { attempts, concurrency = Infinity, key_concurrency, rate_max, rate_per_ms } = settings;
+    this.#applied = { tracker, settings, delivery, isRanked, needsKeys };
+    const { ordered: isOrdered, subjects } = delivery;
+    if (!hasSameFilter) {
+      this.filter?.stop();
+      this.filter = subjects.length === 0 ? null : new FilterScan(this.#on, tracker, subjects);
+    }
+    const { concurrency = Infinity, rate_max, rate_per_ms } = settings;
+    const attempts = settings.attempts ?? (isOrdered ? Infinity : undefined);
     const keyRate = this.#keyRate = this.#keyRateFor(settings);
-    const perKey = key_concurrency ??
+    const perKey = (isOrdered ? 1 : settings.key_concurrency) ??
       (needsKeys || keyRate !== null ? NO_KEY_LIMIT : isRanked ? Infinity : null);
-    tracker.setRules({ attempts, concurrency, perKey, keyRate });
+    tracker.setRules({ attempts, concurrency, perKey, keyRate, isOrdered });
     this.#ownRate = rate_max === undefined ? undefined : { max: rate_max, perMs: rate_per_ms! };
     this.#windowFor();
   }

@@ -496,6 +496,12 @@ export class GroupProgress implements TrackerObserver {
     this.#dirtyRetries.add(offset);
   }
 
+  passed(from: number, to: number): void {
+    this.#finished.add(from, to);
+    this.#dirtyFinished.add(from, to);
+    this.byPriority = null;
+  }
+
   trimmed(base: number): void {
     const { tracker } = this;
     for (const offset of this.#retried.keys()) {

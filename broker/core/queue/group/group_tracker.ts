@@ -9,7 +9,7 @@ import { Lanes } from "./priority_lanes.ts";
 import { HeldIndex } from "./held_index.ts";
 import { LostJobs } from "./lost_jobs.ts";
 import { Redeliveries } from "./redeliveries.ts";
-import { OffsetSet } from "../journal/offset_set.ts";
+import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
 import { isListed, isPrefetched, ParkedJob, wasLost } from "./job_state.ts";
 import type {
@@ -65,6 +65,8 @@ export interface TrackerObserver {
    * journal may still be unfinished.
    */
   trimmed(base: number): void;
+  /** Called after the records in [from, to) were finished, because no filter matches them. */
+  passed?(from: number, to: number): void;
   /** Whether the memory allows further records to be started, each of which may fail. */
   hasRoom?(): boolean;
   /** Whether the memory allows a failed job to wait behind the backlog for its next attempt. */
@@ -82,6 +84,8 @@ export interface TrackerRules {
    */
   readonly perKey: number | null;
   readonly keyRate?: KeyRate | null;
+  /** See `Lanes.isOrdered`. */
+  readonly isOrdered?: boolean;
 }
 
 /** Tracks the cursor, claims and pending redeliveries of one group on one shard. */
@@ -100,6 +104,8 @@ export class GroupTracker {
   /** Records below this offset may have been delivered before a restart or a change of leader. */
   readonly #inheritedBelow: number;
   readonly #held = new Map<number, Held>();
+  /** No offset in `#held` has ever reached this one. */
+  #heldBelow = 0;
   /** The ready offsets that await redelivery. */
   readonly #owed = new OffsetSet();
   /** The offsets of `#owed` in their order of delivery, unless the group has lanes. */
@@ -212,6 +218,15 @@ export class GroupTracker {
     return highest;
   }
 
+  /** The unfinished records of which a delivery has failed, each with its deliveries so far. */
+  *failing(): Generator<[offset: number, attempts: number]> {
+    for (const [offset, { state, attempts }] of this.#held) {
+      const failed = state === "claimed" ? attempts - 1 : attempts;
+      if (failed > 0 && state !== "buried") yield [offset, attempts];
+    }
+    yield* this.#attempts;
+  }
+
   /** When the oldest current claim was made; `null`: there is none. */
   get oldestClaimMs(): number | null {
     let oldest: number | null = null;
@@ -244,6 +259,11 @@ export class GroupTracker {
     return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
   }
 
+  /** Whether a poll finds nothing below `end`, but could deliver a record beyond it. */
+  needsRecords(end: number): boolean {
+    return this.#freeSlots > 0 && this.#takesNew && !this.#lanes?.isFull && !this.hasWork(end);
+  }
+
   /**
    * The queues that order jobs by key and priority; `null` if the group delivers in offset order.
    * The caller must fill them from the log before calling `claim`.
@@ -257,13 +277,16 @@ export class GroupTracker {
     const before = this.#rules;
     this.#rules = rules;
     if (rules.attempts !== before.attempts) this.#nextSpentMs = this.#nextLapseMs;
-    if (rules.perKey === before.perKey && rules.keyRate === before.keyRate) return;
+    const hasSameLanes = rules.perKey === before.perKey && rules.keyRate === before.keyRate &&
+      !rules.isOrdered === !before.isOrdered;
+    if (hasSameLanes) return;
     this.#highWater = this.committed;
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
     if (lanes !== null) {
       lanes.blocking = this.#blocking;
       lanes.resumed = this.#resumed;
       lanes.keyRate = rules.keyRate ?? null;
+      lanes.isOrdered = rules.isOrdered ?? false;
     }
     for (const offset of this.#held.keys()) lanes?.held(offset);
     // The log scan refills the new queues only from this offset on. Records below it that await
@@ -672,6 +695,30 @@ export class GroupTracker {
     this.#skippedBefore.set(offset + 1, before + 1);
   }
 
+  /** Finishes the records in [from, to), except those that are held or await redelivery. */
+  passOver(from: number, to: number): void {
+    from = Math.max(from, this.committed);
+    if (from >= to) return;
+    let runs: [from: number, to: number][] = [[from, to]];
+    if (from < this.#heldBelow || !this.#owed.empty) {
+      const delivered = OffsetSet.of(this.#owed.runs(from, to));
+      for (const offset of this.#heldIn(from, to)) delivered.add(offset);
+      runs = gapsBetween(delivered.runs(), from, to);
+    }
+    for (const run of runs) this.#finished.add(...run);
+    this.#advance();
+    for (const run of runs) this.#observer?.passed?.(...run);
+  }
+
+  /** The held offsets in [from, to). It examines the range or all held ones, whichever is fewer. */
+  *#heldIn(from: number, to: number): Generator<number> {
+    if (to - from > this.#held.size) {
+      yield* this.#held.keys().filter((offset) => offset >= from && offset < to);
+      return;
+    }
+    for (let offset = from; offset < to; offset++) if (this.#held.has(offset)) yield offset;
+  }
+
   /**
    * Marks the records below `base` as finished, because retention has removed them. The offsets in
    * `spared` are exempt, since they can still be read. Returns how many records were lost
@@ -864,7 +911,7 @@ export class GroupTracker {
     this.#become(offset, event, next);
   }
 
-  /** Changes the state of one record. Only `trim` finishes records without it, by the range. */
+  /** Changes the state of one record. Only `trim` and `passOver` finish ranges without it. */
   #become(offset: number, event: Transition, next: TrackedJob, forMs = 0): void {
     const before = this.#held.get(offset);
     const from = before?.state ?? this.#unheldStateOf(offset);
@@ -928,6 +975,7 @@ export class GroupTracker {
   #hold(offset: number, held: Held): void {
     const { size } = this.#held;
     invariant(this.#held.set(offset, held).size > size, "B14: a record is in one state");
+    this.#heldBelow = Math.max(this.#heldBelow, offset + 1);
     if (isBusy(held)) this.busy.add(offset);
     if (isPrefetched(held)) this.#prefetched++;
     else if (held.state === "parked") this.timed.add(offset, held);

@@ -84,6 +84,8 @@ export class Lanes {
   /** Offsets of jobs that resume after parking. `GroupTracker` updates it. */
   resumed: ReadonlySet<number> = new Set();
   keyRate: KeyRate | null = null;
+  /** Whether priorities are ignored, and the records without a key share the limit of one key. */
+  isOrdered = false;
   readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
   readonly #held = new Map<number, HeldJob>();
@@ -130,6 +132,7 @@ export class Lanes {
 
   /** Returns the id of the queue (lane) for a job with this key and priority. */
   idOf(key: Uint8Array | null, priority: number): number {
+    if (this.isOrdered && !key?.length) return 0;
     if (key !== null && this.perKey !== Infinity) return hashOf(key);
     return priority < 0 ? 2 * priority : -1 - 2 * priority;
   }

@@ -22,26 +22,30 @@ const MAX_READS = 256;
  */
 const BULK_CHECK = 1000;
 
-/** Reads more of the log into the group's job queues. One call at a time. @throws {StorageError} */
+/**
+ * Reads more of the log below `tail` into the group's job queues. One call at a time.
+ * @throws {StorageError}
+ */
 export async function scanLanes(
   on: GroupShard,
   tracker: GroupTracker,
   lanes: Lanes,
+  tail: number,
 ): Promise<void> {
   const { shard, pages, journal } = on;
-  lanes.hasPriorities = () => journal.jobs.hasPriorities;
+  lanes.hasPriorities = () => journal.jobs.hasPriorities && !lanes.isOrdered;
   const place = (page: RecordPage, offset: number): void => {
     const state = tracker.stateOf(offset);
     if (state === "finished") return lanes.finished(offset);
     const block = blockAt(page, offset);
-    lanes.place(offset, keyIn(block), priorityIn(block), state !== "ready");
+    const priority = lanes.isOrdered ? 0 : priorityIn(block);
+    lanes.place(offset, keyIn(block), priority, state !== "ready");
   };
   try {
     for (const offset of [...lanes.unplaced].sort((one, other) => one - other)) {
       if (!pages.has(offset)) lanes.finished(offset);
       else place(await pages.at(offset), offset);
     }
-    const { tail } = shard;
     const maxReads = lanes.hasPriorities() ? Infinity : MAX_READS;
     for (let reads = 0; reads < maxReads && lanes.scanned < tail && !lanes.isFull;) {
       if (lanes.scanned < shard.base) lanes.ahead.trim(shard.base);

@@ -231,13 +231,18 @@ export class GroupJournal {
     return false;
   }
 
+  /** Makes the next write convert a journal that has the legacy format. */
+  leaveLegacy(): void {
+    this.#hasLeftLegacy = true;
+  }
+
   /**
    * Upgrades the journal to a format that stores jobs: version 4 if all brokers support it,
    * otherwise version 3.
    * @throws {StorageError}
    */
   async enableJobs(): Promise<void> {
-    this.#hasLeftLegacy = true;
+    this.leaveLegacy();
     const version = this.supportsNewest ? Version.records : Version.jobs;
     if (this.#state.version < version) await this.write(VERSION_KEY, Uint8Array.of(version));
   }

@@ -11,6 +11,7 @@ export const PREFIX = {
   producer: `${SEPARATOR}producer${SEPARATOR}`,
   schedule: `${SEPARATOR}schedule${SEPARATOR}`,
   settings: `${SEPARATOR}settings${SEPARATOR}`,
+  delivery: `${SEPARATOR}group${SEPARATOR}`,
   rate: `${SEPARATOR}rate${SEPARATOR}`,
   outcome: `${SEPARATOR}outcome${SEPARATOR}`,
   history: `${SEPARATOR}history${SEPARATOR}`,

@@ -5,6 +5,7 @@ import { keyHash } from "@felix/storage";
 import { SortedRows } from "../../sorted_rows.ts";
 import { SEPARATOR } from "./journal_format.ts";
 import type { StoredRate } from "./rate_window.ts";
+import { decodeDelivery, type DeliverySettings } from "./delivery_settings.ts";
 import { HistoryIndex } from "./history_index.ts";
 import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
@@ -24,6 +25,8 @@ export class StoredJobs {
   expiredBelow = 0;
   /** Queue settings by group name. */
   readonly settings = new Map<string, QueueSettings>();
+  /** The settings of the groups that are or were ordered or filtered, by group name. */
+  readonly delivery = new Map<string, DeliverySettings>();
   readonly rates = new Map<string, StoredRate>();
   /** Journal keys of the job outcomes that are stored in the older, version 3 format. */
   readonly outcomes = new Set<string>();
@@ -97,6 +100,10 @@ export class StoredJobs {
       setJson(this.rates, key.slice(PREFIX.rate.length), value);
     } else if (key.startsWith(PREFIX.settings)) {
       setJson(this.settings, key.slice(PREFIX.settings.length), value);
+    } else if (key.startsWith(PREFIX.delivery)) {
+      const group = key.slice(PREFIX.delivery.length);
+      if (value === null) this.delivery.delete(group);
+      else this.delivery.set(group, decodeDelivery(value));
     } else if (key === CHECKPOINT_KEY && value !== null) {
       const { priorities, expired } = this.checkpoint = decodeJson<Checkpoint>(value);
       this.hasPriorities ||= priorities;

@@ -39,3 +39,9 @@ export function removed(group: string): GroupRefused {
   const message = `the group ${group} was deleted while this worker was running`;
   return new GroupRefused("invalid_request", "fatal", message, "group_removed");
 }
+
+/** The error for a member that relies on the group's settings, which a deletion has removed. */
+export function settingsGone(group: string): GroupRefused {
+  const message = `the group ${group} no longer has its settings: it was deleted`;
+  return new GroupRefused("invalid_request", "fatal", message, "group_settings_gone");
+}

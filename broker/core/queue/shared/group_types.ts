@@ -28,6 +28,8 @@ export interface PollRequest {
   readonly reclaim: boolean;
   /** Raises the group's maximum delivery attempts to at least this number. */
   readonly maxAttempts?: number | undefined;
+  /** Whether the poll must fail unless the group has stored delivery settings. */
+  readonly needsSettings?: boolean | undefined;
   /** Replaces the attempt limit that is stored with a job, for this delivery. */
   readonly limitOf?: ((storedLimit: number, block: Uint8Array) => number) | undefined;
   /** Set if the consumer is a job worker, which reports when it starts each job's handler. */
@@ -103,6 +105,13 @@ export interface GroupView {
   /** The highest delivery count of an unfinished record. */
   readonly highestAttempts: number;
   readonly waiting: number;
+}
+
+/** A record of an ordered group that has failed, and holds back the later ones of its subject. */
+export interface BlockingRecord {
+  readonly offset: number;
+  /** Its deliveries so far. */
+  readonly attempts: number;
 }
 
 /** The state of a job (spec/jobs.md §1). */

@@ -25,6 +25,14 @@ const MOVED_BLOCK = 64;
 const NEAR_RECORDS = 1024;
 /** Maximum size of a cached page. */
 const MAX_CACHED_BYTES = 512 * 1024;
+/** Payload bytes per read of the records that match a group's filters. */
+const MATCHING_BYTES = 256 * 1024;
+
+/** The records that match filters, from where the search began up to `next`. */
+export interface Matching {
+  readonly offsets: readonly number[];
+  readonly next: number;
+}
 
 /** Consecutive records, from a recent append, the log or the journal. */
 export type RecordPage =
@@ -52,6 +60,8 @@ export class RecordPages {
   readonly #journal: GroupJournal;
   /** Cached pages, most recently used first. */
   #pages: RecordPage[] = [];
+  /** The records that the latest searches have read from the log, by offset; newest first. */
+  #matched: ReadonlyMap<number, LogRecord>[] = [];
   /** The most recently started disk read, while it is in flight. */
   #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
 
@@ -74,7 +84,41 @@ export class RecordPages {
     if (known > 0) return this.#keep(this.#pages.splice(known, 1)[0]!);
     if (this.#journal.jobs.moved.has(offset)) return this.#readMoved(offset);
     const recent = this.#shard.recent(offset);
-    return recent === null ? this.#readOnce(offset) : this.#keep(recent);
+    if (recent !== null) return this.#keep(recent);
+    return this.#matchedAt(offset) ?? this.#readOnce(offset);
+  }
+
+  /**
+   * Searches one page of the committed records in [from, until) for those that `matches` accepts.
+   * It must accept none that the filters `subjects` do not match.
+   * @throws {StorageError}
+   */
+  async matching(
+    from: number,
+    until: number,
+    subjects: readonly string[],
+    matches: (block: Uint8Array) => boolean,
+  ): Promise<Matching> {
+    const recent = this.#shard.recent(from);
+    if (recent !== null) {
+      const next = Math.min(until, recent.first + recent.payloads.length);
+      const offsets: number[] = [];
+      for (let offset = from; offset < next; offset++) {
+        if (matches(blockAt(recent, offset))) offsets.push(offset);
+      }
+      return { offsets, next };
+    }
+    const limits = { until, subjects, maxBytes: MATCHING_BYTES };
+    const { records, next } = await this.#log.read(from, limits);
+    if (next <= from) throw this.#unreadable(from);
+    const found = new Map<number, LogRecord>();
+    for (const record of records) {
+      if (matches(blockOf(record))) found.set(record.offset, record);
+    }
+    if (found.size > 0 && bytesOf(records) <= MAX_CACHED_BYTES) {
+      this.#matched = [found, ...this.#matched.slice(0, MAX_PAGES - 1)];
+    }
+    return { offsets: [...found.keys()], next };
   }
 
   /** The publisher and time of the committed record at `offset`. @throws {StorageError} */
@@ -86,6 +130,16 @@ export class RecordPages {
 
   dropCache(): void {
     this.#pages = [];
+    this.#matched = [];
+  }
+
+  /** A page of only the record at `offset`, if a search has just read that record. */
+  #matchedAt(offset: number): RecordPage | null {
+    for (const found of this.#matched) {
+      const record = found.get(offset);
+      if (record !== undefined) return this.#pageOf(offset, [record]);
+    }
+    return null;
   }
 
   /** Coalesces reads, since concurrent polls tend to reach the end of a page together. */
@@ -119,15 +173,17 @@ export class RecordPages {
 
   async #read(first: number, limits: ReadLimits): Promise<RecordPage> {
     const { records } = await this.#log.read(first, limits);
-    if (records.length === 0) {
-      throw new StorageError("io", `${this.#log.label}: no record can be read at offset ${first}`);
-    }
+    if (records.length === 0) throw this.#unreadable(first);
+    return this.#keep(this.#pageOf(first, records));
+  }
+
+  #pageOf(first: number, records: readonly LogRecord[]): RecordPage {
     const payloads = records.map((record) => eventOf(record, this.#log.label));
-    const bytes = records.reduce(
-      (sum, { payload, extension }) => sum + payload.length + (extension?.length ?? 0),
-      0,
-    );
-    return this.#keep({ first, bytes, payloads, stored: records });
+    return { first, bytes: bytesOf(records), payloads, stored: records };
+  }
+
+  #unreadable(offset: number): StorageError {
+    return new StorageError("io", `${this.#log.label}: no record can be read at offset ${offset}`);
   }
 
   /** Reads a moved job, with its neighbours if they are small. */
@@ -154,6 +210,12 @@ export class RecordPages {
     if (this.#pages.length > MAX_PAGES) this.#pages.pop();
     return page;
   }
+}
+
+function bytesOf(records: readonly LogRecord[]): number {
+  let bytes = 0;
+  for (const { payload, extension } of records) bytes += payload.length + (extension?.length ?? 0);
+  return bytes;
 }
 
 function holds({ first, payloads }: RecordPage, offset: number): boolean {

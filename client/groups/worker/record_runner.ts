@@ -1,0 +1,78 @@
+// Runs the handler of `consume` in its record's trace, and reports its failures (spec/client.md
+// §11.2). `JobRunner` does the same for a queue.
+
+import type { ClientCore } from "../../connection/client_core.ts";
+import type { Claim, HeldClaim } from "../claim_types.ts";
+import type { GroupScope } from "../group_scope.ts";
+import { FailureLog } from "./failure_log.ts";
+import { isTraced, startProcessSpan } from "./message_spans.ts";
+import type { WorkerJob } from "./worker_job.ts";
+import type { ClaimHandler } from "./worker_types.ts";
+import type { Settlement } from "./worker_verdict.ts";
+
+/** From this attempt on, a failure in an ordered group is reported as holding back its subject. */
+const BLOCKING_ATTEMPTS = 3;
+
+export class RecordRunner {
+  readonly #core: ClientCore;
+  readonly #scope: GroupScope;
+  readonly #handler: ClaimHandler;
+  readonly #hasOnError: boolean;
+  readonly #log: FailureLog;
+
+  constructor(core: ClientCore, scope: GroupScope, handler: ClaimHandler, hasOnError: boolean) {
+    this.#core = core;
+    this.#scope = scope;
+    this.#handler = handler;
+    this.#hasOnError = hasOnError;
+    this.#log = new FailureLog(core.hooks);
+  }
+
+  /** Calls the handler, and returns what it returns. */
+  readonly run = (claim: Claim, job: WorkerJob): unknown => {
+    const handler = this.#handler;
+    // The getter creates the abort signal only on demand.
+    const context = {
+      get signal() {
+        return job.signal;
+      },
+    };
+    const { settings } = this.#core;
+    if (!settings.tracing) return handler(claim, context);
+    const call = () => handler(claim, context);
+    return isTraced(settings) ? this.#runInSpan(claim, call) : claim.traced(call);
+  };
+
+  /** Reports that the handler has thrown, and how its record is settled. */
+  readonly failed = (claim: HeldClaim, reason: string, { kind }: Settlement): void => {
+    const { route: { name: stream, namespace }, group } = this.#scope;
+    const { attempts, subject } = claim;
+    const id = `${claim.shard}:${claim.offset}`;
+    const named = subject === undefined ? {} : { subject };
+    this.#log.failed("record", { stream, group, id, ...named, attempts, reason });
+    const about = subject === undefined ? "" : ` (${JSON.stringify(subject)})`;
+    const what = `record ${id}${about} of ${stream} in group ${group}`;
+    if (kind === "deadLetter" || (kind === "nack" && claim.isLast)) {
+      if (!this.#hasOnError) this.#log.died(what, attempts, reason);
+    } else if (kind === "nack" && claim.isOrdered && attempts >= BLOCKING_ATTEMPTS) {
+      const where = namespace === "default" ? "" : ` --namespace ${namespace}`;
+      const command = `\`felix group dead-letters create ${stream} ${group} ${id}${where}\``;
+      this.#log.blocks(what, attempts, reason, command);
+    }
+  };
+
+  async #runInSpan(claim: Claim, call: () => unknown): Promise<unknown> {
+    const span = startProcessSpan(this.#scope, claim, {
+      "messaging.message.id": `${claim.shard}:${claim.offset}`,
+      "felix.record.attempt": claim.attempts,
+    });
+    try {
+      return await span.run(call);
+    } catch (error) {
+      span.fail(error);
+      throw error;
+    } finally {
+      span.end();
+    }
+  }
+}
