@@ -12,7 +12,7 @@ import { blockMatcher } from "./subject_readers.ts";
 /** Payload bytes of one page; a single record may be larger. */
 export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
 
-/** A backward read covers this many offsets with its first log read, and ends after so many. */
+/** A backward read covers at most this many offsets at first, and ends after so many log reads. */
 const FIRST_SPAN = 256;
 const MAX_BACKWARD_READS = 16;
 
@@ -31,6 +31,8 @@ export interface PageRequest {
   readonly subjects?: readonly string[] | undefined;
   /** Whether to read backwards from `end`, down to `from` or the oldest record. */
   readonly isNewest?: boolean | undefined;
+  /** Whether a backward read has taken long enough, so that it ends as soon as it has advanced. */
+  readonly isOverdue?: () => boolean;
 }
 
 export interface ReadRecord extends RecordOrigin {
@@ -115,8 +117,11 @@ async function readNewest(shard: StreamShard, request: PageRequest, until: numbe
   const oldest = () => Math.max(request.from, shard.base);
   const pageTo = (next: number) =>
     ({ kind: "page", records: records.reverse(), next, isEnd: next <= oldest() }) as const;
-  let [next, span, bytes] = [until, FIRST_SPAN, 0];
-  for (let reads = 0; next > oldest() && (reads < MAX_BACKWARD_READS || next === until); reads++) {
+  let next = until;
+  let span = Math.min(FIRST_SPAN, request.maxRecords);
+  let bytes = 0;
+  for (let reads = 0; next > oldest(); reads++) {
+    if (next < until && (reads >= MAX_BACKWARD_READS || request.isOverdue?.())) break;
     const from = Math.max(oldest(), next - span);
     const all = { ...request, from, maxRecords: Infinity, maxBytes: MAX_PAGE_BYTES };
     const page = await read(shard, all, next).catch((error) => {

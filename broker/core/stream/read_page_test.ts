@@ -1,7 +1,7 @@
 // Pages and positions by time (spec/semantics.md §4.8, §4.9): their bounds, offsets without events,
 // and that only committed records are read.
 
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
 import { subscribed } from "../testing/core_fixture.ts";
 import { durableWorld } from "../testing/durable_fixture.ts";
@@ -101,4 +101,14 @@ Deno.test("a lookup by time finds the first record appended at or after that tim
   for (clock.micros = 100; clock.micros < 400; clock.micros++) await publish("x".repeat(200));
   for (const at of [100, 250, 399]) assertEquals(await offsetForTime(shard, at), at - 95);
   assertEquals(await offsetForTime((await durableWorld()).shard, 0), null, "an empty shard");
+});
+
+Deno.test("a backward read of a few records does not read many more", async () => {
+  const world = await durableWorld(new SimulatedDisk(), 1 << 24);
+  await world.publish(...Array(300).fill("x".repeat(8000)));
+  let readBytes = 0;
+  world.disk.beforeRead = (_path, _position, length) => readBytes += length;
+  const page = await readPage(world.shard, { ...ALL, maxRecords: 20, isNewest: true });
+  assertEquals(page.kind === "page" && [page.records.length, page.next], [20, 280]);
+  assert(readBytes > 0 && readBytes < 2 * 20 * 8000, `${readBytes} bytes`);
 });

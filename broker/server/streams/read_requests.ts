@@ -21,6 +21,9 @@ import type { LogCall, Reply } from "../request_types.ts";
 
 export type ReadRequest = StreamReadMessage | OffsetForTimeMessage | StateGetMessage;
 
+/** A backward read answers after this long, so that its client sees the progress of a search. */
+const SEARCH_MS = 1000;
+
 /** The most payload bytes in the response. */
 export function readBytes(request: ReadRequest): number {
   if (request.type === "state_get") return MAX_PAGE_BYTES;
@@ -32,7 +35,8 @@ export function readBytes(request: ReadRequest): number {
  * @throws {StorageError} @throws {CommitUnknownError} another broker may lead the shard by now
  */
 export function answerRead(request: ReadRequest, { context, shard, client }: LogCall): Reply {
-  const start = () => read(shard, request, client);
+  const dueMs = context.nowMs() + SEARCH_MS;
+  const start = () => read(shard, request, client, () => context.nowMs() >= dueMs);
   const isScan = "subjects" in request || "newest" in request;
   return confirmed(shard, isScan ? context.scans.run(start) : start());
 }
@@ -41,6 +45,7 @@ async function read(
   shard: StreamShard,
   request: ReadRequest,
   client: ClientInfo,
+  isOverdue: () => boolean,
 ): Promise<Message> {
   const { request_id } = request;
   if (request.type === "state_get") {
@@ -74,6 +79,7 @@ async function read(
     withBlocks: request.with_blocks ?? false,
     subjects,
     isNewest: newest,
+    isOverdue,
   });
   if (result.kind !== "page") return cursorError(result, shard, client);
   return {
