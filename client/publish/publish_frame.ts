@@ -15,6 +15,9 @@ const JSON_AROUND_BYTES = 256;
 /** Maximum length of one byte of a name after JSON escaping. */
 const ESCAPE_BYTES = 6;
 
+/** The `detail.reason` with which the client refuses to send a frame above `maxFrameBytes`. */
+export const FRAME_TOO_LARGE = "frame_too_large";
+
 type Scope = StreamScope<unknown, unknown>;
 
 export interface FrameContent {

@@ -1,7 +1,12 @@
 // Publishes records with mixed routing keys (spec/client.md §5.7). Each key gets its own frame, so
-// the broker routes every record correctly even if the client's shard count is stale.
+// the broker routes every record correctly even if the client's shard count is stale. Records that
+// exceed one frame go in parts, and what is written of a key is always a prefix of its records.
 
+import { FelixError } from "../errors/felix_error.ts";
 import { routingKey } from "../internal/bytes.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import type { BytesLike } from "../types.ts";
+import { FRAME_TOO_LARGE } from "./publish_frame.ts";
 import { resultOfRecord } from "./publish_options.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import { hasFields, headerPairs } from "./record_blocks.ts";
@@ -10,7 +15,7 @@ import type { KeyedRecord } from "./record_blocks.ts";
 /** Settings of `publishMany`. */
 export type PublishManyOptions = Omit<PublishOptions, "key" | "shard" | "expectedOffset" | "logId">;
 
-/** Sends all frames concurrently with `send`; returns one result per record, in order. */
+/** Sends the records of all keys concurrently with `send`; returns one result per record. */
 export async function publishMany(
   records: readonly KeyedRecord[],
   options: PublishManyOptions,
@@ -26,13 +31,49 @@ export async function publishMany(
     if (!frames.has(name)) frames.set(name, { key, places: [] });
     frames.get(name)!.places.push(place);
   }
-  const results = new Array<Promise<PublishResult>>(records.length);
-  for (const { key, places } of frames.values()) {
-    const batch = places.map((place) => records[place]!);
-    const sent = send(batch, key === null ? shared : { ...shared, key });
-    for (const [index, place] of places.entries()) {
-      results[place] = sent.then((result) => resultOfRecord(result, index));
+  const results = new Array<PromiseSettledResult<PublishResult>>(records.length);
+  const resendable = records.map(withReusableHeaders);
+  const startedMs = monotonicMs();
+
+  /** Sends the records at `places`, in halves if they exceed a frame. Throws the first failure. */
+  async function sendInOrder(places: readonly number[], keyed: PublishOptions): Promise<void> {
+    try {
+      const result = await send(places.map((place) => resendable[place]!), keyed);
+      for (const [index, place] of places.entries()) {
+        results[place] = { status: "fulfilled", value: resultOfRecord(result, index) };
+      }
+    } catch (error) {
+      if (places.length === 1 || !isFrameTooLarge(error)) throw error;
+      const middle = Math.ceil(places.length / 2);
+      await sendInOrder(places.slice(0, middle), { ...keyed, ...timeLeft(options, startedMs) });
+      await sendInOrder(places.slice(middle), { ...keyed, ...timeLeft(options, startedMs) });
     }
   }
-  return await Promise.allSettled(results);
+
+  await Promise.all([...frames.values()].map(async ({ key, places }) => {
+    try {
+      await sendInOrder(places, key === null ? shared : { ...shared, key });
+    } catch (reason) {
+      for (const place of places) results[place] ??= { status: "rejected", reason };
+    }
+  }));
+  return results;
+}
+
+/** Copies headers that are given as an iterator, which a second attempt would find used up. */
+function withReusableHeaders(record: KeyedRecord): KeyedRecord {
+  if (!hasFields(record)) return record;
+  const headers = record.headers as Partial<IterableIterator<[string, BytesLike]>> | undefined;
+  if (typeof headers?.next !== "function") return record;
+  return { ...record, headers: headerPairs(record.headers, "publishMany") };
+}
+
+function isFrameTooLarge(error: unknown): boolean {
+  return error instanceof FelixError && error.detail?.reason === FRAME_TOO_LARGE;
+}
+
+/** What is left of the call's own timeout, if it has one. */
+function timeLeft({ timeoutMs }: PublishManyOptions, startedMs: number): { timeoutMs?: number } {
+  if (timeoutMs === undefined) return {};
+  return { timeoutMs: Math.max(1, startedMs + timeoutMs - monotonicMs()) };
 }

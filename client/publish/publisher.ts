@@ -20,7 +20,7 @@ import { BrokerWriters } from "./broker_writers.ts";
 import { PublishWork } from "./publish_call.ts";
 import type { PublishCall, PublishRequest, PublishScope } from "./publish_call.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
-import { shedTrace } from "./publish_frame.ts";
+import { FRAME_TOO_LARGE, shedTrace } from "./publish_frame.ts";
 import { PublishLane } from "./publish_lane.ts";
 import type { LaneHost } from "./publish_lane.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
@@ -356,11 +356,13 @@ export class Publisher implements LaneHost, WriterHost {
     });
   }
 
-  #tooLarge({ operation, frameBytes }: PublishWork): InvalidArgumentError {
+  #tooLarge({ operation, frameBytes, key }: PublishWork): InvalidArgumentError {
+    const isKeyTooLong = (key?.length ?? 0) > 0xffff;
     return new InvalidArgumentError({
       message: `a frame of ${frameBytes} bytes is over the limit of ` +
         `${this.#core.settings.maxFrameBytes}, or its key is over 65535`,
       operation,
+      detail: isKeyTooLong ? undefined : { reason: FRAME_TOO_LARGE },
     });
   }
 }

@@ -53,6 +53,7 @@ import "./permissions_test.ts";
 import "./preauth_test.ts";
 import "./publish_answers_test.ts";
 import "./publish_if_test.ts";
+import "./publish_many_test.ts";
 import "./publish_test.ts";
 import "./publish_width_test.ts";
 import "./queue_operation_test.ts";
