@@ -6,10 +6,14 @@ import { requireText } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import * as known from "../internal/known_options.ts";
+import { isDate } from "../internal/realm.ts";
 import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Answered } from "../routing/ask_shard.ts";
+import { warnOfSharedOffset } from "../routing/implied_shard.ts";
+import { requireTime } from "../routing/shard_choice.ts";
 import { askRouting, refreshRouting } from "../routing/stream_routing.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import { nearestOffset, startAt } from "../stream/time_offsets.ts";
 import type { CallOptions, StartPosition } from "../types.ts";
 import { AckBatches } from "./worker/ack_batches.ts";
 import { FelixClaim, wasDoneBefore } from "./claim.ts";
@@ -212,11 +216,12 @@ export class FelixGroup implements GroupHandle {
   }
 
   async seek(
-    to: StartPosition | Readonly<Record<number, StartPosition>>,
+    target: StartPosition | Date | Readonly<Record<number, StartPosition>>,
     options: CallOptions & { readonly ifNew?: boolean } = {},
   ): Promise<GroupPosition[]> {
     this.#claims.optionNames.check("group.seek", options, known.SEEK);
     const { ifNew = false } = options;
+    const to = isDate(target) ? await this.#offsetsAt(target, options) : target;
     const shards = typeof to === "object" ? Object.keys(to).map(Number) : undefined;
     const positions = await this.#askAll(
       {
@@ -238,7 +243,29 @@ export class FelixGroup implements GroupHandle {
       options,
       shards,
     );
+    const { route } = this.#scope;
+    warnOfSharedOffset(this.#groups.context.core, route, "group.seek", to, positions.length);
     return positions.map(({ shard, answer: { offset, moved } }) => ({ shard, offset, moved }));
+  }
+
+  /** The offset of `time` in each of the group's shards. */
+  async #offsetsAt(time: Date, options: CallOptions): Promise<Record<number, bigint>> {
+    const operation = "group.seek";
+    requireTime(time, operation);
+    this.#groups.checkOpen(operation);
+    const { context } = this.#groups;
+    const { route } = this.#scope;
+    const entries = (await this.#allShards(options)).map(async (shard) => {
+      const call = { ...options, shard };
+      // A group cannot seek to a subscriber's end, which may follow a new leader's start record.
+      // Its own tail precedes the log if a trim has removed every record.
+      const fetchEnd = async (): Promise<bigint> => {
+        const [state] = await this.#askAll({ ...DESCRIBE, operation }, options, [shard]);
+        return await nearestOffset(context, route, state!.answer.tail, call, operation);
+      };
+      return [shard, await startAt(context, route, time, call, operation, fetchEnd)];
+    });
+    return Object.fromEntries(await Promise.all(entries));
   }
 
   async describe(options: CallOptions = {}): Promise<GroupDescription> {

@@ -122,10 +122,12 @@ export interface GroupHandle {
   redrive(record: RecordReference, options?: CallOptions): Promise<void>;
   /**
    * Moves the group's position in all or some shards, and invalidates the claims in those shards.
-   * With `ifNew`, it moves only where the group has no position yet.
+   * With `ifNew`, it moves only where the group has no position yet. A `Date` moves each shard to
+   * its first record that was appended then or later, or else to its end; it also needs the
+   * permission to read the stream.
    */
   seek(
-    to: StartPosition | Readonly<Record<number, StartPosition>>,
+    to: StartPosition | Date | Readonly<Record<number, StartPosition>>,
     options?: CallOptions & { readonly ifNew?: boolean },
   ): Promise<GroupPosition[]>;
   /** Fetches the group's position, lag and counts for each shard. */

@@ -12,7 +12,7 @@ import { conditionError } from "./publish_if.ts";
 
 /** Settings of `StreamHandle.trim`. */
 export interface TrimOptions extends CallOptions {
-  /** The shard to trim; default 0. */
+  /** The shard to trim; default 0, with a warning if there are several. */
   readonly shard?: number;
   /** The shard's next offset; if it differs, nothing is trimmed. */
   readonly expectedOffset: Offset;

@@ -1,4 +1,4 @@
-// Selects a shard by routing key or by number, and validates offsets.
+// Selects a shard by routing key or by number, and validates offsets and times.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { BytesLike, Offset } from "../types.ts";
@@ -26,4 +26,11 @@ export function requireOffset(value: Offset, what: string, operation: string): O
   if (typeof value === "bigint" && value >= 0n && value < 2n ** 64n) return value;
   const message = `${what} must be an offset (a bigint from 0), not ${value}`;
   throw new InvalidArgumentError({ message, operation });
+}
+
+/** The Unix milliseconds of a time from 1970 on. @throws {InvalidArgumentError} */
+export function requireTime(time: Date, operation: string): number {
+  const ms = time.getTime();
+  if (ms >= 0) return ms;
+  throw new InvalidArgumentError({ message: `no such time: ${time}`, operation });
 }

@@ -23,12 +23,14 @@ import { blocksOf, payloadOf, routingKeyOf } from "../publish/record_blocks.ts";
 import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
 import { trim } from "../publish/trim.ts";
 import type { TrimOptions, TrimResult } from "../publish/trim.ts";
-import { offsetAt, readPage, startOfNewest } from "./stream_page.ts";
+import { readPage, startOfNewest } from "./stream_page.ts";
 import type { ReadOptions, StreamPage } from "./stream_page.ts";
+import { offsetAt } from "./time_offsets.ts";
 import type { Producers } from "../publish/idempotent_producer.ts";
 import type { IdempotentProducer, ProducerOptions } from "../publish/producer_types.ts";
 import type { Publisher } from "../publish/publisher.ts";
 import type { PublishScope } from "../publish/publish_call.ts";
+import { onImpliedShard } from "../routing/implied_shard.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Routes } from "../routing/routes.ts";
 import { namedShard } from "../routing/shard_choice.ts";
@@ -75,7 +77,10 @@ export interface StreamHandle {
    * @throws {CursorError} `from` is no longer, or not yet, in the log
    */
   read(options?: ReadOptions): Promise<StreamPage>;
-  /** Offset of the first record that was appended at `time` or later; `null`: none yet. */
+  /**
+   * Offset of the first record that was appended to `shard`, by default 0, at `time` or later;
+   * `null`: none yet. To read all shards from a time, pass it to `subscribe` as `start`.
+   */
   offsetAt(
     time: Date,
     options?: CallOptions & { readonly shard?: number },
@@ -85,6 +90,10 @@ export interface StreamHandle {
   /**
    * Publishes records with individual routing keys. Records with the same key stay in order and
    * succeed or fail together. Returns one result per record, as `Promise.allSettled` does.
+   *
+   * If the records of one key exceed `maxFrameBytes`, they are sent in parts, each after the
+   * previous one has succeeded. The records after a failed part are not sent, and get its error.
+   * Await the call before you publish records that must follow these.
    */
   publishMany(
     records: readonly KeyedRecord[],
@@ -221,12 +230,20 @@ export class FelixStream implements StreamHandle {
 
   async state(name: string, options: StateOptions = {}): Promise<StateValue> {
     this.#parts.core.hooks.optionNames.check("state", options, known.STATE);
-    return await readState(this.#parts, this.#scope.route, name, options);
+    const { route } = this.#scope;
+    const { key, shard } = options;
+    const call = readState(this.#parts, route, name, options);
+    if ((key ?? shard) !== undefined) return await call;
+    return await onImpliedShard(this.#parts, route, "state", call);
   }
 
   async trim(before: Offset, options: TrimOptions): Promise<TrimResult> {
     this.#parts.core.hooks.optionNames.check("trim", options, known.TRIM);
-    return await trim(this.#parts, this.#scope.route, before, options);
+    const { route } = this.#scope;
+    const call = trim(this.#parts, route, before, options);
+    // JavaScript callers may omit the options, which `trim` refuses.
+    if (!options || options.shard !== undefined) return await call;
+    return await onImpliedShard(this.#parts, route, "trim", call);
   }
 
   async ackDurability(options: CallOptions = {}): Promise<AckDurability> {
@@ -236,7 +253,11 @@ export class FelixStream implements StreamHandle {
 
   async read(options: ReadOptions = {}): Promise<StreamPage> {
     this.#parts.core.hooks.optionNames.check("read", options, known.READ);
-    return await readPage(this.#parts, this.#scope.route, options);
+    const { route } = this.#scope;
+    const { shard, last, subjects } = options;
+    const call = readPage(this.#parts, route, options);
+    if ((shard ?? last ?? subjects) !== undefined) return await call;
+    return await onImpliedShard(this.#parts, route, "read", call);
   }
 
   async offsetAt(
@@ -244,7 +265,11 @@ export class FelixStream implements StreamHandle {
     options: CallOptions & { readonly shard?: number } = {},
   ): Promise<Offset | null> {
     this.#parts.core.hooks.optionNames.check("offsetAt", options, known.AT_SHARD);
-    return await offsetAt(this.#parts, this.#scope.route, time, options);
+    const { route } = this.#scope;
+    const { shard } = options;
+    const call = offsetAt(this.#parts, route, time, options);
+    if (shard !== undefined) return await call;
+    return await onImpliedShard(this.#parts, route, "offsetAt", call);
   }
 
   async producer(options: ProducerOptions = {}): Promise<IdempotentProducer> {
@@ -264,11 +289,15 @@ export class FelixStream implements StreamHandle {
 
   async subscribe(options: SubscribeOptions = {}): Promise<Subscription> {
     this.#parts.core.hooks.optionNames.check("subscribe", options, known.SUBSCRIBE);
-    const [{ route }, { last, shard }] = [this.#scope, options];
+    const { route } = this.#scope;
+    const { last, shard, start, end } = options;
     const starts = last === undefined
       ? undefined
       : await startOfNewest(this.#parts, route, options, shard === undefined ? shard : [shard]);
-    return await this.#parts.subscriptions.open(route, options, undefined, "", starts);
+    const call = this.#parts.subscriptions.open(route, options, undefined, "", starts);
+    const hasOffset = typeof start === "bigint" || end !== undefined;
+    if (shard !== undefined || !hasOffset) return await call;
+    return await onImpliedShard(this.#parts, route, "subscribe", call);
   }
 
   async subscribeSharded(options: ShardedSubscribeOptions = {}): Promise<ShardedSubscription> {
@@ -283,7 +312,7 @@ export class FelixStream implements StreamHandle {
       : await startOfNewest(this.#parts, route, options, wanted);
     const open = (one: SubscribeOptions, onMoved: MoveListener, logId: string) =>
       subscriptions.open(route, one, onMoved, logId, { order });
-    const context = { core, stream: route.name, open, routing, order };
+    const context = { core, route, open, routing, order };
     return await openSharded(context, checkpoint ? { ...options, resume: checkpoint } : options);
   }
 

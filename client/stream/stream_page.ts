@@ -1,5 +1,4 @@
-// Paged reads of a stream and offset lookup by time. Neither holds anything open; use a
-// subscription to follow new records.
+// Paged reads of a stream. They hold nothing open; use a subscription to follow new records.
 
 import type { StreamRecord as WireRecord, StreamRecordsMessage } from "@felix/wire";
 import { inParts } from "../call/timed_out.ts";
@@ -24,8 +23,9 @@ type ReadContext = LeaderContext & { readonly queries: Queries };
 /** Options of `StreamHandle.read`. */
 export interface ReadOptions extends CallOptions {
   /**
-   * The shard to read; default 0. With `last`, all shards. Otherwise, with `subjects`, the shard
-   * that they all select, and the read is refused if another shard has or may have a match.
+   * The shard to read; default 0, with a warning if there are several. With `last`, all shards.
+   * Otherwise, with `subjects`, the shard that they all select, and the read is refused if another
+   * shard has or may have a match.
    */
   readonly shard?: number;
   /**
@@ -35,7 +35,8 @@ export interface ReadOptions extends CallOptions {
   readonly subjects?: readonly string[] | undefined;
   /**
    * Reads the newest records, this many or with `Infinity` all, oldest first. Shards are merged by
-   * append time. Excludes `from` and `maxRecords`.
+   * append time. Excludes `from` and `maxRecords`. Without `timeoutMs`, the search continues for as
+   * long as the brokers make progress.
    */
   readonly last?: number | undefined;
   /** First offset to read; default: the oldest record. */
@@ -121,20 +122,24 @@ export async function readPage(
     return await inParts(() => readNewest(context, route, options, leftMs));
   }
   if (subjects === undefined) return await readFirst(context, route, options);
-  const spareMs = leftMs() / 2;
+  const untilMs = monotonicMs() + leftMs() / 2;
   return await inParts(async () => {
     const shard = options.shard ??
       await shardOfFilters(context, route, subjects, callOf(options), leftMs);
     return {
-      ...await scan(context, route, { ...options, subjects, shard }, leftMs, spareMs),
+      ...await scan(context, route, { ...options, subjects, shard }, leftMs, untilMs),
       shard,
     };
   });
 }
 
-/** Returns a function that tells how much of the call's timeout is left. */
+/**
+ * Returns a function that gives the timeout of the call's next request. Every response advances a
+ * search, so only the call's own `timeoutMs` limits the requests together.
+ */
 function timeLeft(context: LeaderContext, { timeoutMs }: CallOptions): () => number {
-  const endMs = monotonicMs() + (timeoutMs ?? context.core.settings.requestTimeoutMs);
+  if (timeoutMs === undefined) return () => context.core.settings.requestTimeoutMs;
+  const endMs = monotonicMs() + timeoutMs;
   return () => Math.max(1, endMs - monotonicMs());
 }
 
@@ -144,16 +149,16 @@ function refuse(message: string, { resource }: Route): never {
   throw new InvalidArgumentError({ message, operation: "read", resource });
 }
 
-/** Reads until a record matches, the log ends, or less than `spareMs` are left. */
+/** Reads until a record matches, the log ends, or the monotonic clock passes `untilMs`. */
 async function scan(
   context: LeaderContext,
   route: Route,
   options: ReadOptions,
   leftMs: () => number,
-  spareMs = 0,
+  untilMs = Infinity,
 ): Promise<StreamPage> {
   let page = await readFirst(context, route, { ...options, timeoutMs: leftMs() });
-  while (page.records.length === 0 && !page.isEnd && leftMs() >= spareMs) {
+  while (page.records.length === 0 && !page.isEnd && monotonicMs() <= untilMs) {
     const rest = { ...options, logId: page.logId, timeoutMs: leftMs() };
     page = await readFrom(context, route, page.next, rest);
   }
@@ -389,24 +394,4 @@ function recordOf(
     ...kafka,
     ...(publisher === undefined ? {} : { publisher }),
   });
-}
-
-/** The first record that was appended at `time` or later; `null`: there is none yet. */
-export async function offsetAt(
-  context: LeaderContext,
-  route: Route,
-  time: Date,
-  options: CallOptions & { readonly shard?: number },
-): Promise<Offset | null> {
-  const operation = "offsetAt";
-  const ms = time.getTime();
-  if (!(ms >= 0)) throw new InvalidArgumentError({ message: `no such time: ${time}`, operation });
-  const { answer } = await askShard(context, route, namedShard(options, operation), {
-    operation,
-    feature: "recordTimes",
-    answers: ["offset_value"],
-    effect: "read",
-    message: (fields) => ({ type: "offset_for_time", ...fields, at_micros: BigInt(ms) * 1000n }),
-  }, options);
-  return answer.offset ?? null;
 }

@@ -7,7 +7,9 @@ import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ClientCore } from "../connection/client_core.ts";
 import { asFelixError } from "../connection/retrier.ts";
 import { backoffDelayMs } from "../call/retry_policy.ts";
-import type { CallOptions, Offset, StartPosition, StreamRouting } from "../types.ts";
+import { warnOfSharedOffset } from "../routing/implied_shard.ts";
+import type { Route } from "../routing/route.ts";
+import type { CallOptions, Offset, StreamRouting } from "../types.ts";
 import type { FelixEvent } from "./event.ts";
 import type { MoveListener } from "./event_feed.ts";
 import { isOtherLog } from "./feed_failures.ts";
@@ -26,7 +28,7 @@ import { isMap } from "../internal/realm.ts";
 
 export interface ShardedContext {
   readonly core: ClientCore;
-  readonly stream: string;
+  readonly route: Route;
   readonly order: HistoryOrder;
   open(options: SubscribeOptions, onMoved: MoveListener, logId: string): Promise<EventSubscription>;
   routing(): Promise<StreamRouting>;
@@ -90,7 +92,7 @@ export async function openSharded(
     throw new InvalidArgumentError({
       message: wrong === undefined
         ? "shards must not be empty"
-        : `${context.stream} has no shard ${wrong}; its shards are 0 to ${shards - 1}`,
+        : `${context.route.name} has no shard ${wrong}; its shards are 0 to ${shards - 1}`,
       operation: "subscribeSharded",
     });
   }
@@ -98,6 +100,8 @@ export async function openSharded(
   if (typeof start === "bigint" && start > 0n) {
     checkOneShard(subjects, wanted.length, "subscribeSharded");
   }
+  const unresumed = wanted.filter((shard) => resumeFrom(options.resume, shard) === undefined);
+  warnOfSharedOffset(context.core, context.route, "subscribeSharded", start, unresumed.length);
   const merged = new MergedSubscription(context, options, wanted);
   await merged.open();
   return merged;
@@ -196,7 +200,7 @@ class MergedSubscription implements ShardedSubscription {
       const { logId } = shard.subscription ?? shard;
       if (logId !== "") (logIds ??= {})[shard.number] = logId;
     }
-    return { v: 1, stream: this.#context.stream, next, ...logIds && { logIds } };
+    return { v: 1, stream: this.#context.route.name, next, ...logIds && { logIds } };
   }
 
   async close(): Promise<void> {
@@ -223,7 +227,7 @@ class MergedSubscription implements ShardedSubscription {
     }
   }
 
-  async #openShard(shard: Shard, start: StartPosition | undefined): Promise<void> {
+  async #openShard(shard: Shard, start: SubscribeOptions["start"]): Promise<void> {
     const { shards: _shards, resume: _resume, start: _start, ...shared } = this.#options;
     const onMoved: MoveListener = (move) => {
       this.#news.push({ type: "shardMoved", shard: shard.number, ...move });

@@ -2,7 +2,8 @@
 // request is sent.
 
 import { InvalidArgumentError } from "../errors/classes.ts";
-import { requireOffset } from "../routing/shard_choice.ts";
+import { isDate } from "../internal/realm.ts";
+import { requireOffset, requireTime } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import { checkedFilters } from "./subjects.ts";
 
@@ -11,8 +12,11 @@ export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 
 /** Settings of `StreamHandle.subscribe`. */
 export interface SubscribeOptions extends CallOptions {
-  /** Where to start; default `latest`, or `earliest` if `end` is set. */
-  readonly start?: StartPosition;
+  /**
+   * Where to start; default `latest`, or `earliest` if `end` is set. With a `Date`, each shard of a
+   * durable stream starts at its first record that was appended then or later, or else at its end.
+   */
+  readonly start?: StartPosition | Date;
   /**
    * Starts with the newest records, this many over all shards and merged by append time, and
    * continues with new ones. Durable streams only; excludes `start` and `end`.
@@ -21,8 +25,8 @@ export interface SubscribeOptions extends CallOptions {
   /** End offset, exclusive: the subscription ends there. Durable streams only. */
   readonly end?: Offset;
   /**
-   * Shard to read; default all. If `start` or `end` is an offset the default is 0, and `subjects`
-   * on a stream with several shards need this option.
+   * Shard to read; default all. If `start` or `end` is an offset the default is 0; on a stream
+   * with several shards the client then warns, or refuses the call if it has `subjects`.
    */
   readonly shard?: number;
   /**
@@ -58,6 +62,8 @@ export interface SubscribeOptions extends CallOptions {
 /** Validated subscribe options with defaults applied. */
 export interface ResolvedSubscribe {
   readonly start: StartPosition;
+  /** The time to start at, which replaces `start` once each shard's offset is known. */
+  readonly since?: Date;
   readonly end: Offset | undefined;
   /** The shard to read; `null` = all shards. */
   readonly shard: number | null;
@@ -109,18 +115,20 @@ export function resolveSubscribe(
 ): ResolvedSubscribe {
   const { end } = options;
   if (end !== undefined) requireOffset(end, "end", "subscribe");
-  const start = options.start ?? (end === undefined ? "latest" : "earliest");
+  const given = options.start ?? (end === undefined ? "latest" : "earliest");
+  const start = isDate(given) ? "earliest" : given;
   if (
     typeof start === "bigint"
       ? start < 0n || start >= 2n ** 64n
       : start !== "latest" && start !== "earliest"
   ) {
-    refuse(`start must be "latest", "earliest" or an offset such as 0n, not ${start}`);
+    refuse(`start must be "latest", "earliest", a Date or an offset such as 0n, not ${start}`);
   }
   const buffer = { ...defaults.buffer, ...options.buffer };
   const capacity = options.queueCapacity;
   return {
     start,
+    ...isDate(given) && { since: new Date(requireTime(given, "subscribe")) },
     end,
     shard: options.shard === undefined && typeof start !== "bigint" && end === undefined
       ? null

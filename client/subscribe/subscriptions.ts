@@ -8,13 +8,14 @@ import { ValueSlab } from "../internal/value_slab.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
+import { startAt } from "../stream/time_offsets.ts";
 import { EventFeed } from "./event_feed.ts";
 import type { MoveListener } from "./event_feed.ts";
 import { EventSource } from "./event_source.ts";
 import type { HistoryStart } from "./history_order.ts";
 import { checkOneShard } from "./subjects.ts";
 import { optionsOfShards, resolveSubscribe } from "./subscribe_options.ts";
-import type { SubscribeOptions } from "./subscribe_options.ts";
+import type { ShardOptions, SubscribeOptions } from "./subscribe_options.ts";
 import { EventSubscription } from "./subscription.ts";
 
 export class Subscriptions {
@@ -55,7 +56,9 @@ export class Subscriptions {
         checkOneShard(subjects, (await this.#allShards(route, guard)).length, "subscribe");
       }
       const shards = shard === null ? await this.#allShards(route, guard) : [shard];
-      const feeds = optionsOfShards(resolved, shards).map((one) => {
+      let parts = optionsOfShards(resolved, shards);
+      if (resolved.since) parts = await this.#startingAt(resolved.since, route, parts, guard);
+      const feeds = parts.map((one) => {
         if (checkpoint) one = { ...one, start: BigInt(checkpoint.next[one.shard] ?? 0) };
         const feed = new EventFeed(this.#context, route, one, this.#slab, (ended) => {
           this.#feeds.delete(ended);
@@ -73,6 +76,21 @@ export class Subscriptions {
 
   close(): void {
     for (const feed of [...this.#feeds]) feed.close();
+  }
+
+  /** Gives each shard the offset of `time` as its start. */
+  #startingAt(
+    time: Date,
+    route: Route,
+    parts: readonly ShardOptions[],
+    guard: CallGuard,
+  ): Promise<ShardOptions[]> {
+    guard.isRead = true;
+    const timeoutMs = guard.deadlineMs - guard.startedMs;
+    return guard.wait(Promise.all(parts.map(async (part) => {
+      const call = { shard: part.shard, signal: guard.signal, timeoutMs };
+      return { ...part, start: await startAt(this.#context, route, time, call, "subscribe") };
+    })));
   }
 
   /** Starts reading each shard of a subscription; if one fails to start, closes the others. */

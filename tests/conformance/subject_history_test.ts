@@ -5,6 +5,8 @@ import type { FelixEvent, StoredRecord, StreamHandle } from "@felix/client";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
 import { connectTo } from "../support/dev_client.ts";
+import { Path } from "../support/memory_broker.ts";
+import { testInMemory } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 
 /** Matches every reader, and ends each shard's records in a comparison. */
@@ -230,4 +232,22 @@ Deno.test("the newest records are found far back, within limits, and after a tri
   assertEquals(reader.checkpoint().next, { 0: "4" });
   const { logId } = await stream.read({ last: 1 });
   assertEquals(await codeOf(stream.read({ last: 1, logId: `9${logId}` })), "not_found");
+});
+
+testInMemory("only the call's own timeout ends a search that makes progress", async () => {
+  await using broker = await start([1]);
+  await using near = await connectTo(broker);
+  for (let at = 0; at < 8; at++) {
+    await near.stream("s0").publish(new Uint8Array(2.5e6), { subject: "a" });
+  }
+  const transport = broker.transportOver(new Path(200));
+  await using client = await connectTo(broker, { transport, requestTimeoutMs: 1500 });
+  const stream = client.stream("s0");
+  const options = { subjects: ["a"], last: 8 };
+  const startedMs = performance.now();
+  assertEquals((await stream.read(options)).records.length, 8);
+  assert(performance.now() - startedMs > 1500);
+  await using subscription = await stream.subscribe(options);
+  assertEquals(subscription.startOffset, 0n);
+  assertEquals(await codeOf(stream.read({ ...options, timeoutMs: 1500 })), "timeout");
 });

@@ -30,6 +30,7 @@ import "./frames_test.ts";
 import "./get_or_set_test.ts";
 import "./groups_test.ts";
 import "./idempotent_test.ts";
+import "./implied_shard_test.ts";
 import "./inspect_test.ts";
 import "./job_control_test.ts";
 import "./job_cost_test.ts";
