@@ -170,16 +170,20 @@ const read = route({
           ),
         logId: z.string().optional().describe("Names the log that the offsets belong to."),
         position: z.string().optional().describe("With `last`: `from` for the events that follow."),
+        warning: z.string().optional()
+          .describe("Present if the stream has several shards, and only shard 0 was implied."),
       }).meta({ title: "RecordPage" }),
     ],
   },
   async handle({ felix, params, query, namesLogs, signal }) {
     const { shard, from, logId, subject, last, limit, encoding } = query;
     const stream = felix.stream(params["stream"]!);
+    const isImplied = (shard ?? last ?? subject) === undefined;
+    const warning = isImplied ? impliedShardWarning(stream) : undefined;
     const { records, shard: read = shard ?? 0, checkpoint, ...rest } = await stream.read({
       ...{ logId, maxBytes: PAGE_BYTES },
       ...last ? { last, signal: signal() } : { maxRecords: limit },
-      ...shard !== undefined && { shard },
+      ...(shard !== undefined || isImplied) && { shard: shard ?? 0 },
       ...from !== undefined && { from: BigInt(from) },
       ...subject && { subjects: subject, signal: signal() },
     });
@@ -188,9 +192,18 @@ const read = route({
       ...rest,
       ...checkpoint &&
         { position: eventIdOf(checkpoint, Object.keys(checkpoint.next).length, namesLogs) },
+      warning: await warning,
     });
   },
 });
+
+/** What a page of shard 0 leaves out, if anything. Never rejects: the read reports failures. */
+async function impliedShardWarning(stream: StreamHandle): Promise<string | undefined> {
+  const routing = await stream.routing().catch(() => null);
+  if (routing === null || routing.shards === 1) return undefined;
+  return `${stream.name} has ${routing.shards} shards, and this page is of shard 0 only: ` +
+    "give shard to page through each, or read all shards with last or /events";
+}
 
 /** The routes for publishing and reading records; server-sent events are separate. */
 export const STREAM_ROUTES: readonly Route[] = [publish, read];

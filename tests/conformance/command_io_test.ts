@@ -43,6 +43,15 @@ async function streams(felix: Felix, task: Felix): Promise<void> {
   await fails(task, 5, "pub nowhere hello");
   assertMatch(await done(task, "--version"), /^felix \d+\.\d+\.\d+\n$/);
   await fails(felix, 2, "sub wide --from 3");
+  await done(felix, "stream commit wide paid --put a=1");
+  const state = await felix("stream state wide a");
+  assertEquals([state.code, state.out], [0, "1\n"]);
+  assertMatch(state.err, /^warning: wide has \d shards, and only shard 0 is read: .*--key.*\n$/);
+  await done(felix, "stream state wide a --shard 0");
+  for (const line of ["group create wide views --from 1", "group seek wide views 1 --yes"]) {
+    assertMatch((await felix(line)).err, /^warning: wide has \d shards; .*--shard\n/);
+    await done(felix, `${line} --shard 0`);
+  }
 }
 
 async function groups(felix: Felix): Promise<void> {

@@ -24,6 +24,14 @@ Deno.test("streams and caches can be read and written over HTTP", async (test) =
     assertEquals(codeOf(await api("GET streams/events/records?from=9")), "409 cursor_in_future");
   });
 
+  await test.step("a page that implies shard 0 of several has a warning", async () => {
+    const warningOf = async (path: string) => (await api(`GET streams/${path}`)).json.warning;
+    assertMatch(await warningOf("wide/records"), /^wide has \d shards.* shard 0 only: give shard/);
+    for (const path of ["events/records", "wide/records?shard=0", "wide/records?last=1"]) {
+      assertEquals(await warningOf(path), undefined, path);
+    }
+  });
+
   await test.step("one invalid header refuses the whole array", async () => {
     const before = (await api("GET streams/events/records")).json.next;
     const records = [{ text: "a", key: "a" }, { text: "b", key: "b", headers: { "": "x" } }];

@@ -18,12 +18,27 @@ function printPositions(call: Call, positions: readonly GroupPosition[]): void {
   call.print({ positions }, table(["SHARD", "OFFSET", "MOVED"], rows));
 }
 
+/** `to` for each shard. Warns if one offset is applied to several shards. */
+async function positionsOf(
+  call: Call,
+  client: FelixClient,
+  stream: string,
+  to: StartPosition,
+): Promise<StartPosition | Record<number, StartPosition>> {
+  if (typeof to !== "bigint" || to === 0n || call.flags.has("shard")) return to;
+  const { shards } = await client.stream(stream).routing();
+  const advice = "each has its own offsets, but all move to this one: give --shard";
+  if (shards > 1) call.host.err(`warning: ${stream} has ${shards} shards; ${advice}\n`);
+  return Object.fromEntries(Array.from({ length: shards }, (_, shard) => [shard, to]));
+}
+
 async function create(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
   const from = readPosition(call.flags.text("from") ?? "earliest");
   await using client = await call.connect();
   const group = client.group(stream, name, shardsOf(call.flags));
-  printPositions(call, await group.seek(from, { ifNew: true }));
+  const positions = await positionsOf(call, client, stream, from);
+  printPositions(call, await group.seek(positions, { ifNew: true }));
 }
 
 async function isBackward(group: GroupHandle, to: StartPosition): Promise<boolean> {
@@ -39,10 +54,11 @@ async function seek(call: Call): Promise<void> {
   const to = readPosition(position);
   await using client = await call.connect();
   const group = client.group(stream, name, shardsOf(call.flags));
+  const positions = await positionsOf(call, client, stream, to);
   if (!call.flags.has("yes") && await isBackward(group, to)) {
     call.confirm(`Redeliver records that ${name} has already acknowledged?`);
   }
-  printPositions(call, await group.seek(to));
+  printPositions(call, await group.seek(positions));
 }
 
 /** Refuses a group that has active consumers. @throws {InvalidArgumentError} */

@@ -28,9 +28,16 @@ async function commit(call: Call): Promise<void> {
 
 async function state(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
-  const options = shardChoiceOf(call.flags);
+  let options = shardChoiceOf(call.flags);
   await using client = await call.connect();
-  const { value, version, asOf } = await client.stream(stream).state(name, options);
+  const handle = client.stream(stream);
+  if (options.key === undefined && options.shard === undefined) {
+    const { shards } = await handle.routing();
+    const advice = "only shard 0 is read: give the --key or --shard of the commit";
+    if (shards > 1) call.host.err(`warning: ${stream} has ${shards} shards, and ${advice}\n`);
+    options = { shard: 0 };
+  }
+  const { value, version, asOf } = await handle.state(name, options);
   if (value === null) {
     throw new NotFoundError({ message: `${stream} has no value ${name}`, operation: "state" });
   }
