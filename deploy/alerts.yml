@@ -187,6 +187,16 @@ groups:
           description: >-
             Run `felix job list QUEUE --state dead` and `job show`, then `job retry` or `job
             cancel`.
+      - alert: FelixGroupBlocked
+        expr: max by (cluster, namespace, queue, group) (felix_group_blocked_attempts) >= 10
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A record of {{ $labels.queue }} keeps failing, and holds back its subject in the
+            ordered group {{ $labels.group }}.
+          description: >-
+            Run `felix group show STREAM GROUP`. Fix the handler, or dead-letter the record.
       - alert: FelixQueueWithoutRetention
         expr: sum by (cluster, namespace, queue) (felix_queue_unlimited_bytes) > 1073741824
         for: 15m

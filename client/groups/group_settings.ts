@@ -1,4 +1,4 @@
-// The order and subject filters that a member requires of its group (spec/client.md §11.4). Rule:
+// The order and subject filters that a member requires of its group (spec/client.md §11.3). Rule:
 // they are stored in no shard unless every shard accepts them.
 
 import type { GroupDelivery } from "@felix/wire";
@@ -36,7 +36,7 @@ export function areSettingsGone(error: unknown): boolean {
 
 /**
  * Gives `settings` to a new group, or checks that an existing group has them.
- * @throws {InvalidArgumentError} the group has other settings
+ * @throws {FelixError} `invalid_request`: the group has other settings
  * @throws {UnsupportedError} a broker cannot enforce them
  */
 export async function joinGroup(

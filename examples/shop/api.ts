@@ -1,4 +1,4 @@
-// The shop's HTTP routes. They read the cache and the stream, and leave all work to the queue.
+// The shop's HTTP routes. They read the caches and the stream, and leave all work to the queue.
 
 // deno-lint-ignore-file no-console -- the service logs to its output
 
@@ -15,7 +15,7 @@ const REPEAT_MS = 86_400_000;
 const LIMIT = { timeoutMs: 5000 };
 const Approval = z.object({ approved: z.boolean() });
 
-export function apiOf({ products, events, checkout }: Shop): Hono {
+export function apiOf({ products, events, stages, checkout }: Shop): Hono {
   const app = new Hono();
 
   app.get("/products/:sku", async (c) => {
@@ -45,7 +45,8 @@ export function apiOf({ products, events, checkout }: Shop): Hono {
     const job = await checkout.job(id).info(LIMIT);
     if (job === null) return c.text("no such order", 404);
     const { records } = await events.read({ ...LIMIT, subjects: [`orders.${id}`], last: 10 });
-    return c.json({ state: job.state, history: records.map((record) => record.text()) });
+    const stage = await stages.getText(`orders.${id}`, LIMIT);
+    return c.json({ state: job.state, stage, history: records.map((record) => record.text()) });
   });
 
   app.post("/orders/:id/approval", async (c) => {

@@ -1,4 +1,4 @@
-// What the API and the worker share: the shop's data, and its cache, stream and queue.
+// What the API and the worker share: the shop's data, and its caches, stream and queue.
 
 import type { FelixClient } from "@felix/client";
 import { z } from "zod";
@@ -33,6 +33,8 @@ export function openShop(client: FelixClient) {
   return {
     products: client.cache("products", { create: { maxBytes: 50_000_000 } }),
     events: client.stream("order-events", { create: true }),
+    /** Stands for a table of the shop's database. It has no size limit, so nothing is evicted. */
+    stages: client.cache("order-stages", { create: true }),
     checkout: client.queue<Order, Outcome>("checkout", {
       create: { retentionMs: 30 * DAY },
       schema: Order,

@@ -5,6 +5,7 @@ import { assertEquals } from "@std/assert";
 import { apiOf } from "./api.ts";
 import { type Charge, checkoutWith } from "./checkout.ts";
 import { openShop } from "./shop.ts";
+import { trackStages } from "./stages.ts";
 
 const sofa = { id: "order-1", sku: "sofa", quantity: 1 };
 const events = { publish: () => Promise.resolve({ offset: 0n }) };
@@ -44,6 +45,15 @@ Deno.test("an order that is posted twice is charged once", async () => {
     duplicate: true,
   });
   assertEquals(charged, [8400]);
+
+  await using _view = trackStages(shop);
+  while (await shop.stages.getText("orders.order-2") !== "shipped") {
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  }
   const order = await api.request("/orders/order-2");
-  assertEquals(await order.json(), { state: "completed", history: ["charged", "shipped"] });
+  assertEquals(await order.json(), {
+    state: "completed",
+    stage: "shipped",
+    history: ["charged", "shipped"],
+  });
 });

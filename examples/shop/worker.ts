@@ -6,6 +6,7 @@ import { connect } from "@felix/client";
 import { type Charge, checkoutWith } from "./checkout.ts";
 import { openShop } from "./shop.ts";
 import { shutdownRequested } from "./shutdown.ts";
+import { trackStages } from "./stages.ts";
 
 /** Stands for the payment provider's API. */
 const charge: Charge = (cents, { key }) => {
@@ -15,12 +16,13 @@ const charge: Charge = (cents, { key }) => {
 
 await using client = await connect({ clientName: "shop-worker" });
 const shutdown = shutdownRequested();
-const { checkout, events } = openShop(client);
-const worker = checkout.work(checkoutWith(events, charge), {
+const shop = openShop(client);
+const view = trackStages(shop);
+const worker = shop.checkout.work(checkoutWith(shop.events, charge), {
   steps: { attempts: 5, timeoutMs: 10_000 },
   onError: (error, job) => console.error(`order ${job.id} has failed:`, error),
 });
 
-await Promise.race([shutdown, worker.done]);
-await worker.stop();
+await Promise.race([shutdown, worker.done, view.done]);
+await Promise.all([worker.stop(), view.stop()]);
 console.log("the worker has stopped");

@@ -86,7 +86,7 @@ Deno.test("the shop runs against a development broker, and an order is one trace
   assertEquals(await whileRunning(shell, [traced!], () => order(shell, port)), ONE_ORDER);
   const { traceId } = spans.find(({ name }) => name.includes("charge"))!;
   const names = spans.filter((span) => span.traceId === traceId).map(({ name }) => name).join();
-  for (const part of ["POST", "checkout", "look up", "announce shipped"]) {
+  for (const part of ["POST", "checkout", "look up", "announce shipped", "process order-events"]) {
     assert(names.includes(part), `${part} is not among ${names}`);
   }
 });

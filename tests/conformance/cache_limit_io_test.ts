@@ -37,4 +37,10 @@ Deno.test("a limit is set at creation, and changed only by an update", async () 
   await fill();
   const { entries, maxBytes } = await cache.stats();
   assertEquals([entries, maxBytes], [100, null]);
+
+  const hot = ["0", "1", "2", "50", "98"];
+  for (let round = 0; round < 7; round++) await cache.getMany(hot);
+  await done(felix, "cache update pages --max-bytes 10000");
+  await poll(async () => (await shown()).bytes <= 10_000, { what: "the evictions of a new limit" });
+  for (const key of hot) assertEquals((await cache.get(key))?.length, 1000, `${key} was in use`);
 });

@@ -88,6 +88,30 @@ async function groups(felix: Felix): Promise<void> {
   await done(felix, "group rm events billing --yes");
   await fails(felix, 5, "group rm events billing --yes");
   await fails(felix, 5, "group ls nowhere");
+  await groupSettings(felix);
+}
+
+async function groupSettings(felix: Felix): Promise<void> {
+  await fails(felix, 5, "group update events views --ordered");
+  await done(felix, "group create events views --ordered");
+  assertEquals(await done(felix, "group poll events views --max 9"), "0:0:1\thello\n");
+  await done(felix, "group nack events views 0:0:1 --delay-ms 600000");
+  assertMatch(
+    await done(felix, "group show events views"),
+    /is ordered, and receives all records\n[^]*\n0:0 +1 +-\n[^]* create events views 0:0\n$/,
+  );
+  await done(felix, "group dead-letters create events views 0:0");
+  assertEquals(await done(felix, "group poll events views --max 9"), "0:1:1\tone\n");
+  await fails(felix, 2, "group update events views");
+  assertEquals(
+    await done(felix, "group update events views --unordered --subject b --subject a.*"),
+    "views is not ordered, and receives a.* b\n",
+  );
+  assertEquals(
+    JSON.parse(await done(felix, "group update events views --all-records --json")),
+    { group: "views", ordered: false, subjects: null },
+  );
+  await done(felix, "group rm events views --yes");
 }
 
 /** Checks that `felix` counts a worker that is waiting in a poll as active. */

@@ -154,6 +154,20 @@ tests:
       - eval_time: 11m
         alertname: FelixJobsDead
         exp_alerts: []
+  - name: a record that keeps failing in an ordered group alerts until it is finished
+    interval: 1m
+    input_series:
+      - series: felix_group_blocked_attempts{instance="a",queue="q",group="g"}
+        values: 0 10+2x8 0x3
+      - series: felix_group_blocked_attempts{instance="a",queue="q",group="retrying"}
+        values: 2x13
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: FelixGroupBlocked
+        exp_alerts: [{ exp_labels: { severity: warning, queue: q, group: g } }]
+      - eval_time: 11m
+        alertname: FelixGroupBlocked
+        exp_alerts: []
   - name: Kafka lag joins coordinator and leader, and alerts only without commits
     interval: 1m
     input_series:

@@ -10,6 +10,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import { table } from "../output/text.ts";
+import { GROUP_SETTINGS, groupSettingsOf } from "./group_settings.ts";
 
 function printPositions(call: Call, positions: readonly GroupPosition[]): void {
   const rows = positions.map(({ shard, offset, moved }) =>
@@ -36,7 +37,8 @@ async function create(call: Call): Promise<void> {
   const [stream, name] = call.args as [string, string];
   const from = readPosition(call.flags.text("from") ?? "earliest");
   await using client = await call.connect();
-  const group = client.group(stream, name, shardsOf(call.flags));
+  const options = { ...shardsOf(call.flags), ...groupSettingsOf(call.flags) };
+  const group = client.group(stream, name, options);
   const positions = await positionsOf(call, client, stream, from);
   printPositions(call, await group.seek(positions, { ifNew: true }));
 }
@@ -108,8 +110,12 @@ export const GROUP_POSITION_COMMANDS: readonly Command[] = [
     name: "group create",
     takes: "STREAM GROUP",
     summary: "create a group at a position; an existing group keeps its position",
-    flags: { ...FROM, ...SHARD },
-    examples: ["group create events billing", "group create events audit --from latest"],
+    flags: { ...FROM, ...SHARD, ...GROUP_SETTINGS },
+    examples: [
+      "group create events billing",
+      "group create events audit --from latest",
+      "group create events views --ordered --subject 'orders.>'",
+    ],
     run: create,
   },
   {
