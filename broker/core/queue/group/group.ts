@@ -213,7 +213,10 @@ export class Group {
     if (state.needsOutcome(offset, isOpen, result !== undefined)) {
       state.completed(offset, attempts ?? (held?.attempts || 1), held, result);
     }
-    return this.#finish(state, offset, isOpen);
+    const committed = this.#finish(state, offset, isOpen);
+    // A waiting poll now claims the subject's next record.
+    if (this.#waiting.size > 0 && this.policy.delivery.ordered) state.expectClaims();
+    return committed;
   }
 
   /** How much is left of the delay of a job's restart, also if it was cancelled; else 0. */

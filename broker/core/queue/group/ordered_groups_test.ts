@@ -244,3 +244,16 @@ groupTest("the broker warns when retention overtakes an ordered group", 4, async
   assertEquals(await world.poll(1), "4#1+4");
   assert(world.warnings[0]!.includes("removed 4 records below offset 4 before the ordered group"));
 });
+
+groupTest("an ack shares its fsync with the claim of the record behind it", 3, async (world) => {
+  await join(world, ORDERED);
+  await world.poll(1);
+  await world.group().ack({ offset: 0 });
+  await world.poll(1);
+  const next = world.poll(1, { waitMs: 1000 });
+  await world.time.pass(1);
+  let fsyncs = 0;
+  world.disk.beforeSync = () => Promise.resolve(void fsyncs++);
+  await world.group().ack({ offset: 1 });
+  assertEquals([await next, fsyncs], ["2#1", 1]);
+});
