@@ -12,6 +12,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["bullmq", "bullmq.ts"],
   ["chat", "chat/main.ts"],
   ["subjects", "subjects/main.ts"],
+  ["views", "subjects/views.ts"],
   ["compaction", "compaction.ts"],
   ["console", "console.ts"],
   ["event-sources", "http/event_sources.ts"],

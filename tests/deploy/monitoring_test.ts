@@ -86,6 +86,7 @@ Deno.test("alerts and dashboard query only metrics that a cluster reports", asyn
       client.stream("events").publish("later", { delayMs: 600_000 }).then(() => true)
     );
     await client.queue("events").add("now");
+    await client.group("events", "views", { ordered: true }).seek("earliest");
     const brokers = dev.kafka!.split(",");
     await commitAnywhere(brokers, "billing", "events", 0);
     // A compact stream exports its size from 1 MiB on.

@@ -1,5 +1,5 @@
 // Subject filters select the same records as in a real nats-server (spec/semantics.md §4.10): live,
-// in a replay and in pages, for generated subjects and filters.
+// in a replay, in pages and in a group, for generated subjects and filters.
 
 import type { FelixClient, Subscription } from "@felix/client";
 import { assert, assertEquals } from "@std/assert";
@@ -10,6 +10,7 @@ import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { print } from "../support/print.ts";
 import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const [FILTERS, SUBJECTS] = [200, 1500];
 /** Matches `LAST`, so that every reader knows when it has seen all records. */
@@ -116,4 +117,64 @@ testWith("nats-server", "filters match the same subjects as in NATS", async () =
     read.push(expected[at]! && await pages(client, filter));
   }
   check("pages", read);
+});
+
+/** For each filter, the indexes of the subjects that a durable consumer of JetStream receives. */
+async function askJetStream(filters: string[], subjects: string[]): Promise<number[][]> {
+  await using folder = await temporaryFolder("felix-nats-");
+  const [port] = await freePorts(1);
+  const args = ["-a", "127.0.0.1", "-p", `${port}`, "-js", "-sd", folder.path];
+  await using _server = new Deno.Command(locate("nats-server")!, { args, stderr: "null" }).spawn();
+  using socket = await poll(() => Deno.connect({ hostname: "127.0.0.1", port: port! }));
+  const send = (line: string) => socket.write(new TextEncoder().encode(`${line}\r\n`));
+  const buffer = new Uint8Array(65_536);
+  const ask = async (subject: string, body: unknown, end = /}\r\n/) => {
+    const json = JSON.stringify(body);
+    await send(`PUB ${subject} reply ${new TextEncoder().encode(json).length}\r\n${json}`);
+    let text = "";
+    while (!end.test(text)) {
+      text += new TextDecoder().decode(buffer.subarray(0, (await socket.read(buffer))!));
+    }
+    assert(!text.includes('"error"'), text);
+    return text;
+  };
+  await socket.read(buffer);
+  await send('CONNECT {"verbose":false,"headers":true}\r\nSUB reply 1');
+  await ask("$JS.API.STREAM.CREATE.events", { name: "events", subjects: ["root.>"] });
+  for (const [at, subject] of subjects.entries()) await ask(subject, at);
+  const received: number[][] = [];
+  for (const [at, filter_subject] of filters.entries()) {
+    const config = { durable_name: `c${at}`, ack_policy: "explicit", filter_subject };
+    await ask(`$JS.API.CONSUMER.DURABLE.CREATE.events.c${at}`, { stream_name: "events", config });
+    const all = { batch: subjects.length + 1, no_wait: true };
+    const text = await ask(`$JS.API.CONSUMER.MSG.NEXT.events.c${at}`, all, /NATS\/1.0 40/);
+    received.push([...text.matchAll(/^MSG .*\r\n(\d+)/gm)].map(([, index]) => Number(index)));
+  }
+  return received;
+}
+
+testWith("nats-server", "a filtered group receives what a durable consumer does", async () => {
+  const seed = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1e6);
+  const valid = (texts: string[]) =>
+    texts.map((text) => `root.${text}`).filter((text) => !/\.(\.|$|>\.)/.test(text));
+  const filters = valid(sample(14, 80, seed));
+  const subjects = valid(sample(0, 600, seed + 1));
+  const expected = await askJetStream(filters, subjects);
+  print(`seed ${seed}: ${filters.length} consumers receive ${expected.flat().length} records`);
+  assert(expected.flat().length > subjects.length);
+
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker, { transport: "tcp" });
+  const stream = client.stream("events");
+  await stream.publishBatch(subjects.map((recordKey, at) => ({ payload: `${at}`, recordKey })));
+  for (const [at, filter] of filters.entries()) {
+    const group = stream.group(`c${at}`, { subjects: [filter] });
+    const received: number[] = [];
+    do {
+      const claims = await group.poll({ maxRecords: 100, waitMs: 0 });
+      received.push(...claims.map((claim) => Number(claim.text())));
+      await group.ackAll(claims);
+    } while ((await group.describe()).shards[0]!.lag > 0);
+    assertEquals(received, expected[at], filter);
+  }
 });

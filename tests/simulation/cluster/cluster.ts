@@ -33,6 +33,8 @@ export const CONTESTED = "contested";
 export const POSTPONED = "postponed";
 /** The stream whose records have subjects (`FilteredReaders`). */
 export const TAGGED = "tagged";
+/** The stream with ordered and filtered groups (`GroupViews`). */
+export const VIEWED = "viewed";
 /**
  * The retention size limit: two minimum-size segments. With a smaller limit, retention could remove
  * the newest records.
@@ -112,6 +114,7 @@ export class SimulatedCluster {
     await this.createStream(LIMITED, { retention });
     await this.createStream(WORKED, { shards: SHARDS });
     await this.createStream(FLOWS, { shards: SHARDS });
+    await this.createStream(VIEWED, { shards: SHARDS });
     await this.createCache(CACHE);
     await this.createCache(EVICTING, { max_bytes: EVICTING_BYTES });
   }

@@ -17,6 +17,7 @@ import { KafkaWorkload } from "../kafka/kafka_workload.ts";
 import { ContestedJobs } from "./contested_jobs.ts";
 import { FilteredReaders } from "./filtered_readers.ts";
 import { FlowJobs } from "./flow_jobs.ts";
+import { GroupViews } from "./group_views.ts";
 import type { JobWorkers } from "./job_workers.ts";
 import { LimitedJobs } from "./limited_jobs.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
@@ -50,6 +51,7 @@ export class Workload {
   #watched: Map<string, string | null> | null = new Map();
   #jobs: readonly { readonly problems: readonly string[]; finish(): Promise<void> }[] = [];
   #filtered!: FilteredReaders;
+  #views!: GroupViews;
   #workers: JobWorkers | null = null;
   #values = 0;
   #isRunning = true;
@@ -81,6 +83,10 @@ export class Workload {
     this.#filtered = new FilteredReaders(this.#cluster, observer.client);
     await this.#filtered.start();
     this.#repeat(800, () => this.#filtered.step());
+    this.#views = new GroupViews(this.#cluster, observer.client);
+    await this.#views.start();
+    this.#repeat(800, () => this.#views.publish());
+    this.#repeat(4000, () => sleep(3000).then(() => this.#views.replaceMember()));
     for (let index = 0; index < WRITERS; index++) {
       const writer = await this.#connect(`writer${index}`);
       const producers = new Producers(writer);
@@ -147,7 +153,8 @@ export class Workload {
     this.#workers?.close();
     await this.kafka?.finish();
     await this.#filtered.finish();
-    const parts = [...this.#jobs, this.#filtered];
+    await this.#views.finish();
+    const parts = [...this.#jobs, this.#filtered, this.#views];
     this.signsOfLoss.push(...parts.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 
