@@ -16,6 +16,7 @@ function connectedPair(): { ours: QmuxSession; theirs: Session } {
   const flush = () => queueMicrotask(() => toTheirs.push(ours.takeOutput()));
   const windows = { connectionWindowBytes: 400_000 };
   const ours: QmuxSession = new QmuxSession("server", windows, {
+    nowMs: () => performance.now(),
     onEstablished: flush,
     onOutput: flush,
     onEnd: flush,

@@ -25,6 +25,7 @@ class End {
 
   constructor(role: "client" | "server", options: CommonOptions = {}, later?: (() => void)[]) {
     this.session = new QmuxSession(role, options, {
+      nowMs: () => 0,
       onEstablished: () => {},
       onOutput: () => this.hasOutput = true,
       onEnd: (info) => this.ended = info,
@@ -146,7 +147,7 @@ Deno.test("qmux: a flood of pings, resets and stops does not grow the output", (
   for (let ping = 0x4000; ping < 0x4400; ping++) {
     server.feed(PING + ping.toString(16), "05 00 00", "04 00 00 00");
   }
-  assertEquals(server.frames().map(({ kind }) => kind), ["parameters", "reset", "pong"]);
+  assertEquals(server.frames().map(({ kind }) => kind), ["parameters", "reset", "pong", "ping"]);
 });
 
 Deno.test("qmux: a small write overtakes a bulk write (T11)", async () => {

@@ -68,6 +68,7 @@ export class TcpConnection implements Connection {
     this.#socket = socket;
     this.#framing = framing;
     const session: QmuxSession = this.#session = new QmuxSession(role, options, {
+      nowMs: () => performance.now(),
       onEstablished: () => {
         this.#ticker = setInterval(() => session.tick(), session.tickMs);
         handshake.onEstablished(this);

@@ -42,6 +42,7 @@ export class BrowserConnection implements Connection {
     this.closed = new Promise((resolve) => resolveClosed = resolve);
     this.#socket = socket;
     const session: QmuxSession = this.#session = new QmuxSession("client", options, {
+      nowMs: () => performance.now(),
       onEstablished: () => {
         this.#ticker = setInterval(() => session.tick(), session.tickMs);
         onEstablished(this);

@@ -1,0 +1,93 @@
+// The limit on bytes in flight, with a sender that always has data, on a model of a link.
+
+import { assert, assertEquals, assertLess } from "@std/assert";
+import fc from "fast-check";
+import { FlightLimit } from "./flight_limit.ts";
+
+const FRAME_BYTES = 16_000;
+
+class Sender {
+  readonly limit = new FlightLimit();
+  readonly #answers: { sequence: bigint; atMs: number }[] = [];
+  #nowMs = 0;
+  #freeMs = 0;
+  #sentBytes = 0;
+  #sequence = 0n;
+
+  constructor(public bytesPerMs: number, public roundTripMs: number) {
+    this.#ping();
+    this.#awaitAnswer();
+  }
+
+  /** Returns the longest wait in the link's queue, and the share of its rate that was used. */
+  run(durationMs: number) {
+    const startMs = this.#nowMs;
+    const startBytes = this.#sentBytes;
+    let queueMs = 0;
+    while (this.#nowMs < startMs + durationMs) {
+      while (this.#sentBytes < this.limit.sendLimit) {
+        const bytes = Math.min(FRAME_BYTES, this.limit.sendLimit - this.#sentBytes);
+        this.#sentBytes += bytes;
+        this.#freeMs = Math.max(this.#freeMs, this.#nowMs) + bytes / this.bytesPerMs;
+        if (this.limit.needsPing(this.#sentBytes)) this.#ping();
+      }
+      queueMs = Math.max(queueMs, this.#freeMs - this.#nowMs);
+      this.#awaitAnswer();
+    }
+    const share = (this.#sentBytes - startBytes) / (this.#nowMs - startMs) / this.bytesPerMs;
+    return { queueMs, share };
+  }
+
+  #ping() {
+    const atMs = Math.max(this.#freeMs, this.#nowMs) + this.roundTripMs;
+    this.#answers.push({ sequence: ++this.#sequence, atMs });
+    this.limit.pinged(this.#sequence, this.#sentBytes, this.#nowMs);
+  }
+
+  #awaitAnswer() {
+    const answer = this.#answers.shift();
+    assert(answer !== undefined, "a blocked sender awaits an answer");
+    this.#nowMs = Math.max(this.#nowMs, answer.atMs);
+    this.limit.answered(answer.sequence, this.#nowMs);
+    if (this.limit.needsPing(this.#sentBytes)) this.#ping();
+  }
+}
+
+/** From 2 Mbit/s to 1 Gbit/s. */
+const RATE = fc.integer({ min: 0, max: 90 }).map((step) => 250 * 2 ** (step / 10));
+const ROUND_TRIP = fc.integer({ min: 3, max: 400 });
+
+Deno.test("flight limit: fills any link within three round trips, with a short queue", () => {
+  fc.assert(fc.property(RATE, ROUND_TRIP, (bytesPerMs, roundTripMs) => {
+    const sender = new Sender(bytesPerMs, roundTripMs);
+    assertLess(sender.run(3 * roundTripMs + 300).queueMs, roundTripMs + 550);
+    const { queueMs, share } = sender.run(10_000);
+    assertLess(queueMs, roundTripMs + 300);
+    assertLess(0.9, share);
+  }));
+});
+
+Deno.test("flight limit: follows a link whose rate changes", () => {
+  fc.assert(fc.property(RATE, RATE, ROUND_TRIP, (before, after, roundTripMs) => {
+    const sender = new Sender(before, roundTripMs);
+    sender.run(3000);
+    sender.bytesPerMs = after;
+    sender.run(10_000 + 2000 * before / after);
+    const { queueMs, share } = sender.run(10_000);
+    assertLess(queueMs, 400);
+    assertLess(0.9, share);
+  }));
+});
+
+Deno.test("flight limit: does not starve when something else delays every answer", () => {
+  const sender = new Sender(1250, 20);
+  sender.run(3000);
+  sender.roundTripMs = 600;
+  sender.run(15_000);
+  assertLess(0.8, sender.run(10_000).share);
+});
+
+Deno.test("flight limit: a peer on the local network gets a whole window at once", () => {
+  assertEquals(new Sender(1, 0.3).limit.sendLimit, 2 * 1024 * 1024);
+  assertEquals(new Sender(1, 20).limit.sendLimit, 128 * 1024);
+});
