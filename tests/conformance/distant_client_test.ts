@@ -108,7 +108,7 @@ test("a stalled subscription delays no request", async ({ near, far }) => {
   }
   await sleep(3000);
   const streams = client.connections().map(({ role, streams }) => [role, streams]);
-  assertEquals(streams, [["event", 1], ["publish", 0], ["event", 0]]);
+  assertEquals(streams, [["event", 1], ["publish", 0]]);
   for (const ask of [() => queue.add(1), () => stream.state("a"), () => stream.publish("a")]) {
     await ask();
     await within<unknown>(ask(), "a request", 300);
