@@ -11,11 +11,13 @@ import {
   endFrame,
 } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
+import { RAW_PUT, RAW_PUT_HEAD_BYTES, rawValueOf } from "@felix/wire/internal";
 
 const encoder = new TextEncoder();
 const ID_MEMBER = encoder.encode(',"request_id":');
 const VERSION_MEMBER = encoder.encode(',"version":');
 const VALUE_MEMBER = encoder.encode(',"value":');
+const EMPTY_VALUE = encoder.encode(',"value":""');
 const TTL_NULL = encoder.encode(',"ttl_ms":null}');
 const RAW_END = encoder.encode(',"raw":true}');
 const OK_PREFIX = encoder.encode('{"type":"cache_ok","request_id":');
@@ -81,6 +83,7 @@ export class QuickCache {
 
   /** Parses a request into `into`. Returns `false` if the request must go through the codec. */
   read(payload: Uint8Array, into: QuickRequest): boolean {
+    if (payload[0] === RAW_PUT) return this.#readRawPut(payload, into);
     // Byte 15 is the first letter of the operation, as in `{"type":"cache_get"`.
     const letter = payload[15];
     const operation = letter === 0x67 ? "get" : letter === 0x70 ? "put" : "delete";
@@ -95,6 +98,21 @@ export class QuickCache {
     into.acceptsRaw = operation === "get" && rest === RAW_END.length &&
       matches(payload, into.idEnd, RAW_END);
     return into.acceptsRaw || rest === 1 && payload[into.idEnd] === CLOSE;
+  }
+
+  #readRawPut(payload: Uint8Array, into: QuickRequest): boolean {
+    const value = rawValueOf(payload);
+    if (value === null) return false;
+    const prefix = this.#prefixes.put;
+    const start = RAW_PUT_HEAD_BYTES + value.length;
+    into.operation = "put";
+    into.value = value;
+    into.keyStart = start + prefix.length;
+    if (!matches(payload, start, prefix) || !readKey(payload, into)) return false;
+    if (!matches(payload, into.keyEnd + 1, EMPTY_VALUE)) return false;
+    if (!readId(payload, into.keyEnd + 1 + EMPTY_VALUE.length, into)) return false;
+    return into.idEnd + TTL_NULL.length === payload.length &&
+      matches(payload, into.idEnd, TTL_NULL);
   }
 
   requestId(payload: Uint8Array, { idStart, idEnd }: QuickRequest): bigint {

@@ -1,10 +1,11 @@
 // The fast path must be equivalent to the codec: every request that it accepts decodes the same way
 // with the codec, and every response has the same bytes.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
-import { ByteWriter, decodeMessage, encodeMessage } from "@felix/wire";
+import { ByteWriter, decodeMessage, encodeMessage, WireError } from "@felix/wire";
 import type { CacheDeleteMessage, CacheGetMessage, CachePutMessage, Message } from "@felix/wire";
+import { decodeRawPut, encodeWithRawValue } from "@felix/wire/internal";
 import { QuickCache, QuickRequest } from "./cache_fast_path.ts";
 
 const TENANT = "t1";
@@ -12,9 +13,9 @@ const NAMESPACE = "default";
 const CACHE = "sessions";
 const scope = { tenant_id: TENANT, namespace: NAMESPACE, cache: CACHE };
 
-function payloadOf(message: Message): Uint8Array {
+function payloadOf(message: Message, encode = encodeMessage): Uint8Array {
   const out = new ByteWriter();
-  encodeMessage(message, out);
+  encode(message, out);
   return out.written().subarray(12);
 }
 
@@ -131,4 +132,42 @@ Deno.test("the cache fast path leaves other caches and unusual requests to the f
     { type: "cache_put", ...scope, key: "k", value: new Uint8Array(1), request_id: 1n, ttl_ms: 1n },
   ];
   for (const other of others) assertEquals(quick.read(payloadOf(other), into), false);
+});
+
+Deno.test("a raw put means what its JSON does, and a damaged one is never misread", () => {
+  const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
+  const into = new QuickRequest();
+  const puts = request.filter(({ type }) => type === "cache_put");
+  let read = 0;
+  fc.assert(
+    fc.property(puts, fc.nat(), fc.nat(255), (message, at, byte) => {
+      const whole = payloadOf(message, encodeWithRawValue);
+      assertEquals(decodeRawPut(whole), decodeMessage(payloadOf(message)));
+      const cut = whole.slice(0, at % whole.length);
+      assertThrows(() => decodeRawPut(cut), WireError);
+      for (const payload of [whole, cut, whole.with(at % whole.length, byte)]) {
+        if (!quick.read(payload, into)) continue;
+        read++;
+        const { key, value } = into;
+        const request_id = quick.requestId(payload, into);
+        const put = { type: "cache_put", ...scope, key, value, request_id, ttl_ms: null };
+        assertEquals<unknown>(decodeRawPut(payload), put);
+      }
+    }),
+    { numRuns: 2000 },
+  );
+  assert(read > 50, `the usual puts are read in place, not ${read}`);
+});
+
+Deno.test("a raw value is refused before any request but a put without a value", () => {
+  const put = { ...scope, key: "k", value: Uint8Array.of(1), request_id: 1n };
+  const conditional = { type: "cache_put_if", ...put, condition: "absent" } as const;
+  assertEquals(
+    decodeRawPut(payloadOf(conditional, encodeWithRawValue)),
+    decodeMessage(payloadOf(conditional)),
+  );
+  for (const other of [conditional, { type: "cache_get", ...scope, key: "k" } as const]) {
+    const payload = Uint8Array.of(3, 0, 0, 0, 1, 7, ...payloadOf(other));
+    assertThrows(() => decodeRawPut(payload), WireError);
+  }
 });
