@@ -4,6 +4,7 @@
 import { CallGuard } from "../call/call_guard.ts";
 import { clientClosed } from "../errors/broker_failure.ts";
 import type { ClientCore } from "../connection/client_core.ts";
+import type { StartTimeout } from "../internal/shared_timer.ts";
 import type { CallOptions } from "../types.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { idOf, Lock, type LockCache, pollDelayMs } from "./lock.ts";
@@ -57,13 +58,15 @@ interface Callers {
 /** The locks that one client holds or waits for. */
 export class Locks {
   readonly #core: ClientCore;
+  readonly #startTimeout: StartTimeout;
   readonly #callers = new Map<string, Callers>();
   readonly #waiting = new Set<CallGuard>();
   readonly #held = new Set<Lock>();
   /** The puts and releases in flight. */
   readonly #pending = new Set<Promise<void>>();
 
-  constructor(core: ClientCore) {
+  constructor(core: ClientCore, startTimeout: StartTimeout) {
+    this.#startTimeout = startTimeout;
     this.#core = core;
   }
 
@@ -186,7 +189,8 @@ export class Locks {
   ): Promise<Lock | null> {
     for (;; reservation = null) {
       guard.check();
-      const lock = new Lock(request.cache, request.key, request.leaseMs, request.operation);
+      const { cache, key, leaseMs, operation } = request;
+      const lock = new Lock(cache, key, leaseMs, operation, this.#startTimeout);
       // The put is not cancelled with the call, because the release must come after it.
       const taking = lock.acquire(reservation);
       const settled = this.#track(taking);

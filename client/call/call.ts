@@ -6,6 +6,7 @@ import { OutcomeUnknownError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import { microtask } from "../internal/microtask.ts";
 import { isError } from "../internal/realm.ts";
+import type { StartTimeout } from "../internal/shared_timer.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
 import { watchCall } from "./call_guard.ts";
@@ -66,6 +67,7 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
     nowMs: number,
     settled: (call: Call<Work, Answer>, answer: Answer | undefined) => void,
     client?: StatusSource,
+    start?: StartTimeout,
   ) {
     this.work = work;
     this.#client = client;
@@ -78,7 +80,7 @@ export class Call<Work extends CallWork = CallWork, Answer = unknown> implements
     });
     this.#stopWatching = options.signal === undefined && options.timeoutMs === undefined
       ? null
-      : watchCall(options, (reason) => this.cancel(reason), () => this.expire(Infinity));
+      : watchCall(options, (reason) => this.cancel(reason), () => this.expire(Infinity), start);
   }
 
   /** When the call times out, on the monotonic clock. */

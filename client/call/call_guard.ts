@@ -5,6 +5,7 @@
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import type { StartTimeout } from "../internal/shared_timer.ts";
 import { startTimeout } from "../internal/timeout.ts";
 import type { CallOptions } from "../types.ts";
 import { type StatusSource, timedOut } from "./timed_out.ts";
@@ -26,12 +27,13 @@ export function watchCall(
   options: CallOptions,
   cancel: (reason: unknown) => void,
   expire: () => void,
+  start: StartTimeout = startTimeout,
 ): (() => void) | null {
   const { signal, timeoutMs } = options;
   if (signal === undefined && timeoutMs === undefined) return null;
   const onAbort = (): void => cancel(signal?.reason);
   signal?.addEventListener("abort", onAbort, { once: true });
-  const stopTimer = timeoutMs === undefined ? undefined : startTimeout(expire, timeoutMs);
+  const stopTimer = timeoutMs === undefined ? undefined : start(expire, timeoutMs);
   return () => {
     signal?.removeEventListener("abort", onAbort);
     stopTimer?.();
