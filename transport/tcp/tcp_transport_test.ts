@@ -5,8 +5,17 @@ import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { createCertificateAuthority } from "../certificates.ts";
 import { certificates } from "../testing/certificates.ts";
-import { acceptOne, failureOf, listen, pause, readAll, withPair } from "../testing/pair.ts";
+import {
+  acceptOne,
+  connect,
+  failureOf,
+  listen,
+  pause,
+  readAll,
+  withPair,
+} from "../testing/pair.ts";
 import { tcpTransport } from "./tcp_transport.ts";
 
 const ALPNProtocols = ["qmux-02.felix/1"];
@@ -88,4 +97,21 @@ Deno.test("tcp: a refused dial leaves nothing in memory", async () => {
   }
   // The runtime may still refer to its latest socket.
   assertEquals(held() <= 1, true, `${held()} dials are still in memory`);
+});
+
+Deno.test("tcp: the built-in roots are tried once the given CA has failed, and from then on", async () => {
+  const listener = await listen(tcpTransport);
+  let dials = 0;
+  const serving = (async () => {
+    for (let incoming; (incoming = await listener.accept()) !== null; dials++) {
+      incoming.accept().catch(() => {});
+    }
+  })();
+  const caCerts = [(await createCertificateAuthority("another")).cert];
+  for (const total of [2, 3]) {
+    const { code } = await failureOf(connect(tcpTransport, listener.port, { caCerts }));
+    assertEquals([code, dials], ["handshake_failed", total]);
+  }
+  await listener.close();
+  await serving;
 });
