@@ -77,9 +77,10 @@ export async function measureRow(
   const turns = new Turns(loaded, stop);
   await turns.run(1, async ({ contender, load }) => {
     await load.ask({ op: "prepare", cell, target: await contender.target() });
+  });
+  await turns.run(warmUps, async ({ contender, load }) => {
     // Warm up only the JavaScript load generators: Go needs no warm-up, and Kafka's does its own.
-    const isJavaScript = typeof contender.load === "string";
-    for (let round = 0; isJavaScript && round < warmUps; round++) await load.ask({ op: "run" });
+    if (typeof contender.load === "string") await load.ask({ op: "run" });
   });
   const roundsOf = await turns.run(trials, measureOnce);
   await turns.run(1, ({ load }) => load.ask({ op: "finish" }));

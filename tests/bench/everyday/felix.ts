@@ -47,6 +47,7 @@ export async function startFelix(
 export async function startOtherFelix(
   resources: AsyncDisposableStack,
   servers: number,
+  name: string,
   root: string,
 ): Promise<System> {
   const flags = ["--quiet", "--no-check", "--unstable-net", "-A", "--config=deno.json"];
@@ -55,7 +56,7 @@ export async function startOtherFelix(
   await child.answer();
   // The servers may need longer to stop than the child is given.
   resources.defer(async () => void await child.ask({}));
-  return ["Beside", async (row) => {
+  return [name, async (row) => {
     await child.ask({ row });
     return {
       call: nothing,

@@ -3,6 +3,7 @@
 // Every row has one Redis with fsync and without TLS. One broker is also compared with Redis with
 // TLS, and three servers with Valkey and JetStream on three. "Bare" does the same writes and fsyncs
 // with `node:tls` alone, one file a queue. `FELIX_DURABLE_FSYNC_MODE` is passed on to the brokers.
+// "Control" is this checkout again, so its distance from 1.00 is the noise of a row.
 
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
 import { Kvm } from "@nats-io/kv";
@@ -18,6 +19,8 @@ import { startFelix, startOtherFelix } from "./felix.ts";
 import { oneRedis, replicatedValkey } from "./redis.ts";
 import { DATA, jobLoad, nothing, queueNames, rateOf, ROWS, VALUE } from "./rows.ts";
 import type { Load, Row, System } from "./rows.ts";
+
+const ROOT = `${import.meta.dirname}/../../..`;
 
 async function nats(resources: AsyncDisposableStack): Promise<System[]> {
   const program = findProgram("nats-server");
@@ -84,9 +87,13 @@ async function measure(row: Row, systems: readonly System[], rounds: number, rou
     if (load === null) continue;
     loads.push(load);
     names.push(name);
-    // Warm up. Three brokers on few cores need this long for JIT compilation.
-    const isFelix = name === "Felix" || name === "Beside";
-    await rateOf(load, row.callers, (isFelix ? 3 * row.servers : 1) * roundMs);
+  }
+  // The warm-up takes turns too. Three brokers on few cores need this long for JIT compilation.
+  for (let left = 3 * row.servers; left > 0; left--) {
+    for (const [at, load] of loads.entries()) {
+      const isFelix = ["Felix", "Control", "Beside"].includes(names[at]!);
+      if (isFelix || left === 1) await rateOf(load, row.callers, roundMs);
+    }
   }
   const rates = loads.map((): number[] => []);
   for (let round = 0; round < rounds; round++) {
@@ -118,7 +125,8 @@ for (const servers of [1, 3]) {
   const ours = await startFelix(resources, servers);
   const systems = [
     ours,
-    ...beside === undefined ? [] : [await startOtherFelix(resources, servers, beside)],
+    await startOtherFelix(resources, servers, "Control", ROOT),
+    ...beside === undefined ? [] : [await startOtherFelix(resources, servers, "Beside", beside)],
     ...await oneRedis(resources, false),
     ...servers === 1
       ? await oneRedis(resources, true)
