@@ -51,6 +51,7 @@ import "./locks_test.ts";
 import "./negotiation_test.ts";
 import "./one_way_test.ts";
 import "./ordered_groups_test.ts";
+import "./permission_table_test.ts";
 import "./permissions_test.ts";
 import "./preauth_test.ts";
 import "./publish_answers_test.ts";
