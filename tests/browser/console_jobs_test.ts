@@ -78,6 +78,7 @@ async function jobPage({ tab, client }: Setting): Promise<void> {
     return active === "0" && parked === "1";
   }, "a parked job that is not counted as active");
   await tab.go("queues/reports");
+  await tab.sees("a/b", tab.row("monthly"));
   await tab.enter("Job ID", "missing");
   await tab.sees("No such job");
   await tab.go("queues/reports");

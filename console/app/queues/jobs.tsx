@@ -99,7 +99,7 @@ export function Jobs({ queue, state, added, onChange }: {
       (job) => time(job.dueAt),
     ], actions],
     retrying: [error, attempts, due, actions],
-    dead: [error, attempts, actions],
+    dead: [error, attempts, ["Died", (job) => time(job.finishedAt)], actions],
     completed: [["Result", payload("result"), "wide"], finished],
     cancelled: [finished],
   };

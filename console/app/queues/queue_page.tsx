@@ -47,6 +47,11 @@ function labels(
   );
 }
 
+/** The first tab that has unfinished or dead jobs. */
+function openingTab(counts: JobCounts | undefined): string | undefined {
+  return Object.keys(STATES).find((state) => counts?.[state as keyof JobCounts]);
+}
+
 /** The page of one queue. `tab` is a job state or the name of another view. */
 export function QueuePage(
   { name, group, tab = "" }: { name: string; group: string; tab: string | undefined },
@@ -65,7 +70,11 @@ export function QueuePage(
   // The first count reads the history, so the page does not wait for it.
   const completed = useQuery(() => countCompleted(queue), [], REFRESH_MS, (jobs) => jobs === null);
   const [added, setAdded] = useState(0);
-  const current = Object.hasOwn(TABS, tab) ? tab : "waiting";
+  // It is chosen once, so that the tab does not change while the user reads it.
+  const opening = useMemo(() => openingTab(state.data?.counts), [state.data === undefined]);
+  const current = Object.hasOwn(TABS, tab)
+    ? tab
+    : opening ?? (completed.data ? "completed" : "waiting");
   const isPaused = state.data?.paused;
   const [label, verb] = isPaused ? ["Resume", "resume"] as const : ["Pause", "pause"] as const;
   return (
