@@ -32,9 +32,12 @@ Deno.test("durations are shown in their two largest units", () => {
 });
 
 async function batches(...pieces: string[]): Promise<string[][]> {
-  const read = lineBatches((async function* () {
-    for (const piece of pieces) yield await Promise.resolve(bytes(piece));
-  })());
+  const read = lineBatches(
+    (async function* () {
+      for (const piece of pieces) yield await Promise.resolve(bytes(piece));
+    })(),
+    true,
+  );
   const decoder = new TextDecoder();
   const all = await Array.fromAsync(read);
   return all.map((batch) => batch.map((record) => decoder.decode(record)));
@@ -47,6 +50,12 @@ Deno.test("input lines that arrive together form one batch", async () => {
   const long = Array.from({ length: 17 }, () => "x".repeat(2 ** 20));
   await assertRejects(() => batches(...long), InvalidArgumentError, "too long");
   assertEquals((await batches("x\n".repeat(2500))).map(({ length }) => length), [1000, 1000, 500]);
+});
+
+Deno.test("CR ends the lines of a text only if it has no LF", async () => {
+  assertEquals((await batches("a\rb", "\r\rc")).flat(), ["a", "b", "", "c"]);
+  assertEquals((await batches("a\rb\n", "c\rd")).flat(), ["a\rb", "c\rd"]);
+  assertEquals(await Array.fromAsync(lineBatches([bytes("a\rb")])), [[bytes("a\rb")]]);
 });
 
 Deno.test("repeating a record yields batches that are limited in count and bytes", () => {

@@ -10,6 +10,7 @@ const BATCH_RECORDS = 1000;
 /** Maximum line length, which is the maximum frame size. */
 const LINE_BYTES = 16 * 1024 * 1024;
 const LINE_BREAK = 10;
+const CARRIAGE_RETURN = 13;
 
 /**
  * Converts text as editors save it to UTF-8 with `\n`: a byte order mark selects the encoding, as
@@ -45,12 +46,15 @@ export async function* asText(
 }
 
 /**
- * Splits input into lines, without line breaks. Lines that arrive together form one batch.
+ * Splits input into lines, without line breaks. Lines that arrive together form one batch. If
+ * `isText` and the input has no LF at all, its lines end with CR.
  * @throws {InvalidArgumentError} a line is longer than any record can be
  */
 export async function* lineBatches(
-  pieces: AsyncIterable<Uint8Array>,
+  pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  isText = false,
 ): AsyncGenerator<Uint8Array[]> {
+  let mayEndWithReturns = isText;
   let begun: Uint8Array[] = [];
   let begunBytes = 0;
   for await (const piece of pieces) {
@@ -58,6 +62,7 @@ export async function* lineBatches(
     let from = 0;
     for (let end = piece.indexOf(LINE_BREAK); end >= 0; end = piece.indexOf(LINE_BREAK, from)) {
       lines.push(joinBytes(...begun, piece.subarray(from, end)));
+      mayEndWithReturns = false;
       begun = [];
       begunBytes = 0;
       from = end + 1;
@@ -70,7 +75,10 @@ export async function* lineBatches(
     if (begunBytes > LINE_BYTES) usageError("a line of the input is too long for a record");
     if (lines.length > 0) yield lines;
   }
-  if (begun.length > 0) yield [joinBytes(...begun)];
+  const rest = joinBytes(...begun);
+  if (mayEndWithReturns) {
+    yield* lineBatches([rest.map((byte) => byte === CARRIAGE_RETURN ? LINE_BREAK : byte)]);
+  } else if (rest.length > 0) yield [rest];
 }
 
 /** Reads the whole input. */

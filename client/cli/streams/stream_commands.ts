@@ -34,7 +34,8 @@ function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
   if (data === undefined && !isWhole) {
     if (times !== undefined) usageError("--count needs DATA or --whole");
     const input = host.read(file);
-    return lineBatches(flags.has("raw") ? input : asText(input, ", or add --raw"));
+    if (flags.has("raw")) return lineBatches(input);
+    return lineBatches(asText(input, ", or add --raw"), true);
   }
   return (async function* () {
     const one = data === undefined ? await whole(host.read(file)) : new TextEncoder().encode(data);
