@@ -1,16 +1,12 @@
 // The Socket.IO adapter of one namespace. Its class extends the one that the application passes,
-// so that the client needs no dependency. Rule: every server delivers events in the log's order.
+// so that the client needs no dependency. This part knows the other servers, and asks them.
 
 import { guarded } from "../../call/call_guard.ts";
+import { withDelivery } from "./delivery.ts";
 import { type Hub, WHOLE_SERVER } from "./hub.ts";
 import { type Message, OPERATION } from "./log.ts";
-import { inOrder, type Socket, Turn } from "./order.ts";
-import { BROADCAST, EVENT, isReplayed } from "./replay.ts";
-import type { Recovering } from "./sessions.ts";
-import type { Ack, ClusterAdapter, Session, Target } from "./types.ts";
+import type { Ack, ClusterAdapter, Target } from "./types.ts";
 
-/** Socket.IO's numbers for messages between servers. */
-const [JOIN, LEAVE, DISCONNECT] = [4, 5, 6];
 /** Socket.IO's default for requests between servers. */
 const REQUEST_TIMEOUT_MS = 5000;
 
@@ -19,9 +15,8 @@ export function adapterClass(
   Base: new (namespace: object, options: object) => ClusterAdapter,
   hub: Hub,
 ): new (namespace: object) => object {
-  const { log, turns, sessions, report } = hub;
-  return class FelixAdapter extends Base {
-    readonly recoveries: Recovering["recoveries"] = new Map();
+  const { log } = hub;
+  return class FelixAdapter extends withDelivery(Base, hub) {
     /** The adapter of this server's main namespace, which knows the other servers. */
     readonly #root: FelixAdapter;
     /** Pending while other servers may still be unknown. */
@@ -49,46 +44,9 @@ export function adapterClass(
       return Promise.resolve("");
     }
 
-    override apply(target: Target, visit: (socket: Socket) => void): void {
-      if (target.sockets === undefined) super.apply(target, visit);
-      else for (const socket of target.sockets) visit(socket);
-    }
-
-    /** Chooses this server's recipients now, and sends them the event when it is read back. */
-    override broadcast(packet: object, target: Target): undefined {
-      if (target.flags?.local) return this.#send(packet, this.#inOrder(target));
-      const sent = this.#message(BROADCAST, target, { packet });
-      const turn = new Turn((name, rooms) => name === sent.nsp && isReplayed(sent, rooms));
-      const isQueued = hub.publish(sent, ({ data }, cursor) => {
-        turn.send = () => {
-          if (turn.sockets.length === 0) return;
-          const own = { ...data!.packet, data: [...data!.packet!.data] };
-          this.addOffsetIfNecessary(own, target, cursor);
-          this.#send(own, { ...locally(target), sockets: turn.sockets });
-        };
-        turns.advance();
-      });
-      if (!isQueued) return;
-      super.apply(target, (socket) => turn.add(socket));
-      turns.push(turn);
-      turns.advance();
-    }
-
     override broadcastWithAck(packet: object, target: Target, ...callbacks: unknown[]): void {
-      super.broadcastWithAck(packet, this.#inOrder(target), ...callbacks);
+      super.broadcastWithAck(packet, target, ...callbacks);
       this.#isLocalCall = target.flags?.local === true;
-    }
-
-    override addSockets(target: Target, rooms: string[]): void {
-      super.addSockets(this.#share(JOIN, target, { rooms }), rooms);
-    }
-
-    override delSockets(target: Target, rooms: string[]): void {
-      super.delSockets(this.#share(LEAVE, target, { rooms }), rooms);
-    }
-
-    override disconnectSockets(target: Target, close: boolean): void {
-      super.disconnectSockets(this.#share(DISCONNECT, target, { close }), close);
     }
 
     /** Socket.IO asks right after a broadcast with acks, and awaits that many servers. */
@@ -128,57 +86,10 @@ export function adapterClass(
       if (hasClosed || (!isKnown && log.provesDown(silentMs))) super.removeNode(uid);
     }
 
-    persistSession(session: Session): void {
-      sessions?.persist(this.nsp, session);
-    }
-
-    restoreSession(pid: string, cursor: string): Promise<object | null> {
-      return sessions?.restore(this, pid, cursor) ?? Promise.resolve(null);
-    }
-
-    /** A socket joins the room of its id at the moment at which it becomes connected. */
-    override addAll(id: string, rooms: Set<string>): void {
-      super.addAll(id, rooms);
-      hub.announceServers();
-      const [recovery, socket] = [this.recoveries.get(id), this.nsp.sockets.get(id)];
-      if (recovery === undefined || socket === undefined) return;
-      this.recoveries.delete(id);
-      if (recovery.events === null) return socket.conn.close();
-      const to = { rooms: new Set([id]), except: new Set<string>(), flags: { local: true } };
-      for (const data of recovery.events) this.broadcast({ type: EVENT, data }, to);
-      for (const turn of turns) if (turn.isFor(this.nsp.name, recovery.rooms)) turn.add(socket);
-    }
-
-    override delAll(id: string): void {
-      super.delAll(id);
-      this.recoveries.delete(id);
-    }
-
     override async close(): Promise<void> {
       if (!hub.remove(this)) return;
       super.close();
       await hub.drain(this, this.#root === this);
-    }
-
-    #send(packet: object, target: Target): undefined {
-      super.broadcast(packet, target)?.catch(report);
-    }
-
-    #message(type: number, { rooms, except, flags }: Target, data: object): Message {
-      const opts = { rooms: [...rooms], except: [...except], flags: flags as object };
-      return { uid: this.uid, nsp: this.nsp.name, type, data: { ...data, opts } };
-    }
-
-    /** Passes a call on to the other servers. Returns its target for this one, which acts now. */
-    #share(type: number, target: Target, data: object): Target {
-      if (!target.flags?.local) hub.publish(this.#message(type, target, data));
-      return locally(target);
-    }
-
-    #inOrder(target: Target): Target {
-      const sockets: Socket[] = [];
-      super.apply(target, (socket) => sockets.push(inOrder(socket)));
-      return { ...target, sockets };
     }
 
     #meet(timeoutMs?: number): Promise<void> {
@@ -197,8 +108,4 @@ export function adapterClass(
       }
     }
   };
-}
-
-function locally(target: Target): Target {
-  return { ...target, flags: { ...target.flags, local: true } };
 }
