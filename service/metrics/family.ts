@@ -1,5 +1,5 @@
-// Prometheus metric families, built from plain numbers at scrape time. They match prom-client's
-// data shape, so that it can render the text.
+// Prometheus metric families, built from plain numbers at scrape time. They have the data shape of
+// `@prometheus-io/client`, which renders the text.
 
 import type { Histogram } from "./histogram.ts";
 

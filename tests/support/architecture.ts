@@ -37,7 +37,10 @@ export const PACKAGE_RULES: Readonly<Record<string, PackageRule>> = {
   },
   storage: { workspace: [], external: ["node:"] },
   raft: { workspace: ["storage"], external: ["node:", "@std/"] },
-  service: { workspace: [], external: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
+  service: {
+    workspace: [],
+    external: ["node:", "@logtape/logtape", "@prometheus-io/client", "yaml"],
+  },
   broker: {
     workspace: ["wire", "transport", "storage", "service", "console", "gateway", "kafka"],
     external: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
