@@ -103,7 +103,7 @@ export interface FelixClient extends AsyncDisposable {
    * Lists the job queues of a namespace that the token may consume from, sorted by name and group.
    * A queue is listed once it has had a job, a worker or a setting. `timeoutMs` applies to each
    * request. A queue whose journal is damaged or from a newer release is left out, with a warning.
-   * @throws {UnsupportedError} a broker is older than 0.3.0
+   * @throws {UnsupportedError} a broker does not support it
    */
   queues(options?: CallOptions & { readonly namespace?: string }): Promise<QueueSummary[]>;
   /**

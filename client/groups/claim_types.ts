@@ -125,7 +125,7 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   readonly time?: Date | undefined;
   /** Number of offsets directly before this one that hold no record for the group. */
   readonly skippedBefore: bigint;
-  /** When the claim expires, as granted by the broker; an estimate with older brokers. */
+  /** When the claim expires, as granted by the broker; an estimate if it reports none. */
   readonly deadline: Date;
   /** Whether the record was acked, nacked or dead-lettered. */
   readonly settled: boolean;

@@ -109,7 +109,7 @@ export interface JobFields<Name extends JobName = string> {
   readonly attemptTimeoutMs?: number | undefined;
   /**
    * The job is cancelled instead of started or retried once it has been due for this many
-   * milliseconds, unless it has stored a step. Needs brokers of 0.5.0.
+   * milliseconds, unless it has stored a step.
    *
    * An expired job is still counted until a worker or `info()` reaches it.
    */
@@ -250,8 +250,7 @@ export interface JobOptions<Name extends JobName = string> extends JobFields<Nam
    */
   readonly replace?: boolean | undefined;
   /**
-   * With `replace`: names this add, so that repeating it within `dedupeMs` adds nothing. Needs
-   * brokers of 0.5.0.
+   * With `replace`: names this add, so that repeating it within `dedupeMs` adds nothing.
    */
   readonly idempotencyKey?: string | undefined;
 }
@@ -366,7 +365,7 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   promote(options?: CallOptions): Promise<boolean>;
   /**
    * Retries a dead job with its attempts reset; resolves to whether the job was dead. The job
-   * forgets the calls and values named in `rerun`, which needs brokers of 0.5.0.
+   * forgets the calls and values named in `rerun`.
    *
    * @example
    * ```ts
@@ -576,7 +575,7 @@ export interface WorkflowJob<Data = unknown> extends HandlerJob<Data> {
   /**
    * Ends the handler, and starts the job afresh with `data` (at most 1 MiB) under the same id. Only
    * values that no `waitFor` has taken stay, and those named in `keep`. Await it: it never
-   * resolves. Needs 0.5.0 brokers.
+   * resolves.
    *
    * @example
    * ```ts

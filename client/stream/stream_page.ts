@@ -74,9 +74,7 @@ export interface StoredRecord {
   readonly publisher?: string;
   /** The record key as text, which filters match. */
   readonly subject?: string | undefined;
-  /**
-   * The key stored with the record. Brokers before 0.3.0 return neither keys nor headers in pages.
-   */
+  /** The key stored with the record. */
   readonly recordKey: Bytes | undefined;
   /** The record's headers in order, in a form that `publish` accepts; a name may repeat. */
   readonly headers: readonly (readonly [name: string, value: Bytes])[];
@@ -101,7 +99,7 @@ export interface StreamPage {
    * `last`, whether nothing was left out because of `maxBytes`.
    */
   readonly isEnd?: boolean;
-  /** Names the log that the offsets belong to; absent from brokers up to 0.3.0. */
+  /** Names the log that the offsets belong to, if the broker reports it. */
   readonly logId?: string;
   /** Only with `last`: where the page ends in each shard, as `resume` of `subscribeSharded`. */
   readonly checkpoint?: StreamCheckpoint;

@@ -117,7 +117,7 @@ Deno.test("the guide's recovery steps fix copied data, damaged logs and lost bro
   const { shell } = machines;
   await found(machines);
   const dataOf = (id: number) => `machines/${id}/prod/node-${id}/data`;
-  const [mark] = await commandsOf("Restore copied data directories");
+  const [mark] = await commandsOf("Restore copied data directories", "docs/backup.md");
   const putBack = (id: number, what: string) =>
     shell.type(
       `rm -rf ${dataOf(id)}/${what}; cp -a copy-${id}/${what} ${dataOf(id)}

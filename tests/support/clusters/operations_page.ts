@@ -13,8 +13,8 @@ import { shellBlocks } from "./shell_page.ts";
 export const LONG_WAIT = { everyMs: 300, deadlineMs: 120_000 };
 
 /** The shell blocks of one section of the page, with loopback addresses. */
-export async function commandsOf(heading: string): Promise<string[]> {
-  const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
+export async function commandsOf(heading: string, path = "docs/operations.md"): Promise<string[]> {
+  const page = await Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
   const section = page.slice(2).split("\n## ").find((text) => text.startsWith(`${heading}\n`))!;
   return shellBlocks(section.replaceAll("10.0.0.", "127.0.0.")).map(({ code }) => code);
 }
