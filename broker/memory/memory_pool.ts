@@ -2,8 +2,8 @@
 // evicted, so each may take what the other leaves, and caches shrink to make room for both.
 // A budget that the operator has set never changes, but what it holds counts against the others.
 
-/** Resident bytes for each byte in the heap, which also holds garbage between collections. */
-const HEAP_WEIGHT = 1.5;
+/** Resident bytes for each byte of jobs, which leave much garbage between collections. */
+const JOB_WEIGHT = 1.5;
 /** The part of its default that a cache keeps when jobs and keys have taken everything else. */
 const CACHE_FLOOR = 1 / 4;
 /** The part of the pool, or of the heap, that one kind keeps however much the others hold. */
@@ -76,18 +76,17 @@ export class MemoryPool {
     const heapAdvice = isHeapCapped ? MORE_HEAP : MORE_MEMORY;
     const sharedBytes = this.#fixedCaches.reduce((left, { bytes }) => left - bytes, poolBytes);
     const roomBytes = sharedBytes - CACHE_FLOOR * this.#maxCacheBytes;
-    const jobBytes = HEAP_WEIGHT * jobs.budget.usedBytes;
-    const counterGarbageBytes = (HEAP_WEIGHT - 1) * counters.usedBytes;
-    const keyBytes = keys.budget.usedBytes + counterGarbageBytes;
+    const jobBytes = JOB_WEIGHT * jobs.budget.usedBytes;
+    const keyBytes = keys.budget.usedBytes;
 
     if (!jobs.isFixed) {
-      const inPool = leftOf(poolBytes, (roomBytes - keyBytes) / HEAP_WEIGHT);
+      const inPool = leftOf(poolBytes, (roomBytes - keyBytes) / JOB_WEIGHT);
       const inHeap = leftOf(this.#heapBytes, this.#heapBytes - counters.usedBytes);
       jobs.budget.budgetBytes = Math.min(inPool, inHeap, this.#maxJobBytes);
       jobs.budget.advice = jobs.budget.budgetBytes === inPool ? MORE_MEMORY : heapAdvice;
     }
     if (!keys.isFixed) {
-      const inPool = leftOf(poolBytes, roomBytes - jobBytes - counterGarbageBytes);
+      const inPool = leftOf(poolBytes, roomBytes - jobBytes);
       keys.budget.budgetBytes = Math.min(inPool, this.#maxKeyBytes);
       keys.budget.advice = MORE_MEMORY;
     }

@@ -35,7 +35,7 @@ Deno.test("jobs and keys may each take what the other leaves, and get it back", 
   keys.usedBytes = 300;
   assertEquals(balanced(), [800, 900, 400]);
   counters.usedBytes = 300;
-  assertEquals(balanced(), [700, 750, 400]);
+  assertEquals(balanced(), [800, 900, 400], "counters are charged once, among the keys");
   jobs.usedBytes = keys.usedBytes = counters.usedBytes = 0;
   assertEquals(balanced(), [1000, 1500, 400]);
   assertMatch(jobs.advice + keys.advice, /FELIX_MEMORY_BYTES.*FELIX_MEMORY_BYTES/);
