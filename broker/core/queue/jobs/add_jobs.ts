@@ -82,167 +82,247 @@ export function addJobs(
   supersede: Supersede,
   add: AddRequest,
 ): Promise<AddedJob[]> {
-  const { producer, sequence, jobs } = add;
-  const { journal, environment: { wallMs, jobs: { counters } } } = on;
-  const { entries } = journal.jobs;
-  const producerKey = PREFIX.producer + producer;
-  // `join` makes a flat string; a concatenation would keep both its parts in memory.
-  const keys = jobs.map(({ id }) => id === null ? producerKey : [PREFIX.id, id].join(""));
-  const request = jobs.some(({ id }) => id !== null) ? hashOf(add) : 0;
+  const addition = new Addition(on, ledger, add);
+  return ledger.locks.run(addition.lockedKeys(), () => addition.run(supersede));
+}
 
-  /**
-   * If this request is a retry, the offsets at which its jobs without an id were already appended.
-   */
-  const plainOffsets = (): number[] => {
-    const entry = entries.get(producerKey);
-    if (entry?.type !== "producer" || entry.sequence < sequence) return [];
-    if (entry.sequence > sequence) throw invalid("the producer has sent a newer request");
-    const offsets: number[] = [];
-    for (const [from, to] of entry.runs) for (let at = from; at < to; at++) offsets.push(at);
-    return offsets;
-  };
+/** One request, from its decisions to its response. */
+class Addition {
+  readonly #on: GroupShard;
+  readonly #ledger: JobLedger;
+  readonly #add: AddRequest;
+  readonly #producerKey: string;
+  /** The journal key of each job: that of its id, or else the producer's. */
+  readonly #keys: readonly string[];
+  readonly #hash: number;
+  /** The stored timers of the request's ids, by key. */
+  #stored: ReadonlyMap<string, Uint8Array> | null = null;
+  /** The jobs that an earlier request has added with their nonce, by index. */
+  readonly #earlier = new Map<number, AddedJob>();
+  readonly #appends: StampedJob[] = [];
+  readonly #timers = new Map<string, Timer>();
+  readonly #seen = new Set<string>();
+  /** The keys of the conditional replacements so far. */
+  readonly #conditional = new Set<string>();
+  /** The offsets of the jobs that may be replaced in the delay of a restart, by key. */
+  readonly #restarts = new Map<string, number>();
+  readonly #replaced: ArchivedId[] = [];
+  /** For each id that is already in use, the hash of the request that first added it, by key. */
+  readonly #owners = new Map<string, number>();
+  #newBytes = 0;
 
-  const locked = [producerKey, ...keys];
-  for (const { schedule } of jobs) if (schedule) locked.push(PREFIX.schedule + schedule);
+  constructor(on: GroupShard, ledger: JobLedger, add: AddRequest) {
+    const producerKey = PREFIX.producer + add.producer;
+    this.#on = on;
+    this.#ledger = ledger;
+    this.#add = add;
+    this.#producerKey = producerKey;
+    // `join` makes a flat string; a concatenation would keep both its parts in memory.
+    this.#keys = add.jobs.map(({ id }) => id === null ? producerKey : [PREFIX.id, id].join(""));
+    this.#hash = add.jobs.some(({ id }) => id !== null) ? hashOf(add) : 0;
+  }
 
-  return ledger.locks.run(locked, async () => {
+  /** The keys that must be locked during `run`. */
+  lockedKeys(): string[] {
+    const locked = [this.#producerKey, ...this.#keys];
+    for (const { schedule } of this.#add.jobs) {
+      if (schedule) locked.push(PREFIX.schedule + schedule);
+    }
+    return locked;
+  }
+
+  /** Awaits only the steps that the request needs, because most need none but their write. */
+  async run(supersede: Supersede): Promise<AddedJob[]> {
+    const { journal, log, environment } = this.#on;
+    const ledger = this.#ledger;
+    const timers = this.#timers;
     if (ledger.appender.failure !== null) throw ledger.appender.failure;
-    const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
-    const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
-    /** The jobs of this request that an earlier one has added with their nonce, by index. */
-    const earlier = new Map<number, AddedJob>();
-    for (let at = 0; at < jobs.length; at++) {
-      const { id, nonce, dedupeMs } = jobs[at]!;
-      if (nonce === undefined) continue;
-      const value = values?.get(keys[at]!);
-      const newest = value ? decodeTimer(value) : entries.get(keys[at]!) as IdEntry | undefined;
-      const found = newest?.request === nonce
-        ? newest
-        : await ledger.archive.find(id!, nonce, wallMs() - dedupeMs);
-      if (found === undefined) continue;
-      const isPlaced = "type" in found && found.type === "placed";
-      const place = isPlaced ? { offset: found.offset } : { offset: null, request: nonce };
-      earlier.set(at, { ...place, isDuplicate: true });
-    }
-    const nowMs = wallMs();
-    const addedMs = journal.stores("added_times") ? Math.floor(nowMs) : undefined;
-    const appends: StampedJob[] = [];
-    const timers = new Map<string, Timer>();
-    const seen = new Set<string>();
-    /** The keys of the conditional replacements so far. */
-    const conditional = new Set<string>();
-    /** The offsets of the jobs that may be replaced in the delay of a restart, by key. */
-    const restarts = new Map<string, number>();
-    const replaced: ArchivedId[] = [];
-    /**
-     * For each job id in this request that is already in use, the hash of the request that first
-     * added it.
-     */
-    const requests = new Map<string, number>();
-    let present = plainOffsets().length;
-    let newBytes = 0;
+    const delayed = this.#keys.filter((key) => key !== this.#producerKey && ledger.hasTimer(key));
+    if (delayed.length > 0) this.#stored = await journal.cache.valuesOf(delayed);
+    const hasNonces = this.#add.jobs.some(({ nonce }) => nonce !== undefined);
+    if (hasNonces) await this.#findEarlier();
 
-    const duplicates = jobs.map((body, at): boolean => {
-      const { id, dueMs, dedupeMs, priority, attempts, schedule } = body;
-      const key = keys[at]!;
-      const append = (kind: number, name: string, request: number, timeMs: number): void => {
-        const stamp = { kind, name, priority, attempts, request, timeMs, link: 0, schedule };
-        appends.push({ key, body, stamp });
-      };
-      if (id === null) {
-        const timeMs = schedule === undefined ? 0 : Math.floor(nowMs);
-        if (present-- <= 0) append(StampKind.producer, producer, sequence, timeMs);
-        return false;
-      }
-      if (earlier.has(at)) return true;
-      if (seen.has(key) && !(body.replace && timers.has(key))) return true;
-      const [entry, value] = [entries.get(key), values?.get(key)];
-      const owner = value === undefined ? entry : decodeTimer(value);
-      const isRepeated = owner !== undefined && "request" in owner && owner.request === request;
-      if (body.ifRevision !== undefined) {
-        // Only an id's first job can match, so that a repeated request knows which job it added.
-        const isFirst = !seen.has(key) && !conditional.has(key);
-        conditional.add(key);
-        const matches = value !== undefined && revisionOf(owner as Timer) === body.ifRevision;
-        if (!isFirst || !(matches || isRepeated)) return true;
-      }
-      const isTaken = value !== undefined ||
-        entry?.type === "placed" && (nowMs < entry.takenUntilMs || journal.isOpen(entry.offset));
-      if (!isRepeated && isTaken && !body.replace) {
-        requests.set(key, (owner as Timer | IdEntry).request);
-        return true;
-      }
-      seen.add(key);
-      if (isRepeated) return false;
-      const own = timers.get(key);
-      if (own !== undefined && own.request !== request) replaced.push(cancelled(id, own));
-      else if (value !== undefined) replaced.push(cancelled(id, owner as Timer));
-      // A cancel has freed its job's id, and passes nothing on.
-      const mayRestart = body.replace && entry?.type === "placed" &&
-        (entry.takenUntilMs > 0 || journal.isOpen(entry.offset));
-      if (mayRestart && journal.jobs.steps.delays.size > 0) restarts.set(key, entry.offset);
-      if (owner === undefined) newBytes += dueMs === null ? CHARGES.entry : CHARGES.timer;
-      if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
-      else {
-        const timer = { dueMs, request: body.nonce ?? request, dedupeMs, addedMs, body };
-        const before = own ?? (value && owner as Timer);
-        timers.set(key, before ? withValues(timer, earlyValuesIn(before.body.block)) : timer);
-      }
-      return false;
-    });
+    const duplicates = this.#decide(environment.wallMs());
+    this.#admit();
 
-    // Check free disk space here, because delayed jobs go to the journal, whose writes skip that
-    // check.
-    if (timers.size > 0) {
-      on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
-    }
-    const areChildren = newBytes > 0 && jobs.every(({ id }) => id?.startsWith(CHILD_ID_PREFIX));
-    if (areChildren) on.memory.admitToFinish(newBytes, SHARES.children);
-    else {
-      on.memory.admit(newBytes);
-      if (!entries.has(producerKey)) on.memory.admit(CHARGES.entry, SHARES.plainJobs);
-      if (appends.length > 0 && plainOffsets().length === 0) on.memory.admitPlainJobs();
-    }
-    if (restarts.size > 0) {
-      // Cancel first, so that no crash leaves two jobs under one id.
-      await allEnded(
-        [...restarts].map(([key, offset]) =>
-          supersede(offset, (sent) => timers.set(key, withValues(timers.get(key)!, sent)))
-        ),
-      );
-    }
+    // Cancel first, so that no crash leaves two jobs under one id.
+    if (this.#restarts.size > 0) await this.#cancelRestarts(supersede);
     const archiving = timers.size > 0 ? ledger.archiveIds(timers.keys()) : null;
     if (archiving !== null) await archiving;
-    if (replaced.length > 0 && jobs.some(({ nonce }) => nonce !== undefined)) {
+    if (this.#replaced.length > 0 && hasNonces) {
       // Only the archive recognizes a repeat of a replaced job, so it must be committed first.
-      for (const id of replaced.splice(0)) ledger.archive.add(id);
-      await ledger.archive.flush(wallMs());
+      for (const id of this.#replaced.splice(0)) ledger.archive.add(id);
+      await ledger.archive.flush(environment.wallMs());
     }
-    const writes: Promise<void>[] = [];
-    timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
-    if (appends.length > 0) writes.push(ledger.appender.append(appends, add.source));
+    const written = this.#write();
     try {
-      await (writes.length === 1 ? writes[0] : allEnded(writes));
+      await written;
     } catch (error) {
       // A refusal would claim that nothing was written, but the delayed jobs may have been.
       const isPartial = error instanceof NotReadyError && timers.size > 0;
       throw isPartial ? new CommitUnknownError("quorum_timeout") : error;
     }
-    for (const id of replaced) ledger.archive.add(id);
-    if (on.log.isSynced && timers.size + delayed.length > 0) await journal.durableAsPublish();
-    counters.added += appends.length + timers.size;
+    for (const id of this.#replaced) ledger.archive.add(id);
+    if (log.isSynced && timers.size + delayed.length > 0) await journal.durableAsPublish();
+    return this.#respond(duplicates);
+  }
 
-    const offsets = plainOffsets().reverse();
-    return duplicates.map((isDuplicate, at) => {
-      if (isDuplicate) counters.duplicates++;
-      if (keys[at] === producerKey) return { offset: offsets.pop()!, isDuplicate };
-      if (earlier.has(at)) return earlier.get(at)!;
-      const entry = entries.get(keys[at]!);
-      if (entry?.type === "placed") return { offset: entry.offset, isDuplicate };
-      const nonce = requests.get(keys[at]!) ?? timers.get(keys[at]!)?.request ?? request;
-      return { offset: null, isDuplicate, request: nonce };
+  /** The offsets at which the request's jobs without an id have been appended so far. */
+  #plainOffsets(): number[] {
+    const { sequence } = this.#add;
+    const entry = this.#on.journal.jobs.entries.get(this.#producerKey);
+    if (entry?.type !== "producer" || entry.sequence < sequence) return [];
+    if (entry.sequence > sequence) throw invalid("the producer has sent a newer request");
+    const offsets: number[] = [];
+    for (const [from, to] of entry.runs) for (let at = from; at < to; at++) offsets.push(at);
+    return offsets;
+  }
+
+  async #findEarlier(): Promise<void> {
+    const { journal: { jobs: { entries } }, environment } = this.#on;
+    for (const [at, { id, nonce, dedupeMs }] of this.#add.jobs.entries()) {
+      if (nonce === undefined) continue;
+      const key = this.#keys[at]!;
+      const value = this.#stored?.get(key);
+      const newest = value ? decodeTimer(value) : entries.get(key) as IdEntry | undefined;
+      const found = newest?.request === nonce
+        ? newest
+        : await this.#ledger.archive.find(id!, nonce, environment.wallMs() - dedupeMs);
+      if (found === undefined) continue;
+      const isPlaced = "type" in found && found.type === "placed";
+      const place = isPlaced ? { offset: found.offset } : { offset: null, request: nonce };
+      this.#earlier.set(at, { ...place, isDuplicate: true });
+    }
+  }
+
+  /** Plans the writes, and returns for each job whether it is a duplicate. */
+  #decide(nowMs: number): boolean[] {
+    const { producer, sequence, jobs } = this.#add;
+    let present = this.#plainOffsets().length;
+    return jobs.map((body, at) => {
+      const key = this.#keys[at]!;
+      if (body.id !== null) {
+        return this.#earlier.has(at) || this.#decideId(key, body.id, body, nowMs);
+      }
+      const timeMs = body.schedule === undefined ? 0 : Math.floor(nowMs);
+      if (present-- <= 0) this.#append(key, body, StampKind.producer, producer, sequence, timeMs);
+      return false;
     });
-  });
+  }
+
+  /** Plans the write of a job with an id, and returns whether the job is a duplicate. */
+  #decideId(key: string, id: string, body: NewJob, nowMs: number): boolean {
+    const { journal } = this.#on;
+    const { dueMs, dedupeMs } = body;
+    const hash = this.#hash;
+    const own = this.#timers.get(key);
+    if (this.#seen.has(key) && !(body.replace && own !== undefined)) return true;
+    const entry = journal.jobs.entries.get(key);
+    const value = this.#stored?.get(key);
+    const stored = value && decodeTimer(value);
+    const owner = stored ?? entry;
+    const isRepeated = owner !== undefined && "request" in owner && owner.request === hash;
+    if (body.ifRevision !== undefined) {
+      // Only an id's first job can match, so that a repeated request knows which job it added.
+      const isFirst = !this.#seen.has(key) && !this.#conditional.has(key);
+      this.#conditional.add(key);
+      const matches = stored !== undefined && revisionOf(stored) === body.ifRevision;
+      if (!isFirst || !(matches || isRepeated)) return true;
+    }
+    const isTaken = stored !== undefined ||
+      (entry?.type === "placed" && (nowMs < entry.takenUntilMs || journal.isOpen(entry.offset)));
+    if (!isRepeated && isTaken && !body.replace) {
+      this.#owners.set(key, (owner as Timer | IdEntry).request);
+      return true;
+    }
+    this.#seen.add(key);
+    if (isRepeated) return false;
+
+    if (own !== undefined && own.request !== hash) this.#replaced.push(cancelled(id, own));
+    else if (stored !== undefined) this.#replaced.push(cancelled(id, stored));
+    // A cancel has freed its job's id, and passes nothing on.
+    const mayRestart = body.replace && entry?.type === "placed" &&
+      (entry.takenUntilMs > 0 || journal.isOpen(entry.offset));
+    if (mayRestart && journal.jobs.steps.delays.size > 0) this.#restarts.set(key, entry.offset);
+    if (owner === undefined) this.#newBytes += dueMs === null ? CHARGES.entry : CHARGES.timer;
+    if (dueMs === null) {
+      this.#append(key, body, StampKind.id, id, hash, nowMs + dedupeMs);
+      return false;
+    }
+    const addedMs = journal.stores("added_times") ? Math.floor(nowMs) : undefined;
+    const timer = { dueMs, request: body.nonce ?? hash, dedupeMs, addedMs, body };
+    const before = own ?? stored;
+    this.#timers.set(key, before ? withValues(timer, earlyValuesIn(before.body.block)) : timer);
+    return false;
+  }
+
+  #append(
+    key: string,
+    body: NewJob,
+    kind: number,
+    name: string,
+    request: number,
+    timeMs: number,
+  ): void {
+    const { priority, attempts, schedule } = body;
+    const stamp = { kind, name, priority, attempts, request, timeMs, link: 0, schedule };
+    this.#appends.push({ key, body, stamp });
+  }
+
+  /** Refuses the request unless its writes fit on the disk and in memory. */
+  #admit(): void {
+    const { journal, log, memory } = this.#on;
+    const { jobs } = this.#add;
+    // Delayed jobs go to the journal, whose writes do not check the free space.
+    if (this.#timers.size > 0) {
+      log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
+    }
+    if (this.#newBytes > 0 && jobs.every(({ id }) => id?.startsWith(CHILD_ID_PREFIX))) {
+      memory.admitToFinish(this.#newBytes, SHARES.children);
+      return;
+    }
+    memory.admit(this.#newBytes);
+    if (!journal.jobs.entries.has(this.#producerKey)) memory.admit(CHARGES.entry, SHARES.plainJobs);
+    if (this.#appends.length > 0 && this.#plainOffsets().length === 0) memory.admitPlainJobs();
+  }
+
+  #cancelRestarts(supersede: Supersede): Promise<unknown> {
+    const timers = this.#timers;
+    return allEnded(
+      [...this.#restarts].map(([key, offset]) =>
+        supersede(offset, (sent) => timers.set(key, withValues(timers.get(key)!, sent)))
+      ),
+    );
+  }
+
+  #write(): Promise<unknown> {
+    const ledger = this.#ledger;
+    const writes: Promise<void>[] = [];
+    for (const [key, timer] of this.#timers) {
+      writes.push(ledger.putTimer(key, timer, this.#stored?.has(key) ?? false));
+    }
+    if (this.#appends.length > 0) {
+      writes.push(ledger.appender.append(this.#appends, this.#add.source));
+    }
+    return writes.length === 1 ? writes[0]! : allEnded(writes);
+  }
+
+  #respond(duplicates: readonly boolean[]): AddedJob[] {
+    const { journal, environment: { jobs: { counters } } } = this.#on;
+    counters.added += this.#appends.length + this.#timers.size;
+    const offsets = this.#plainOffsets().reverse();
+    return duplicates.map((isDuplicate, at) => {
+      const key = this.#keys[at]!;
+      if (isDuplicate) counters.duplicates++;
+      if (key === this.#producerKey) return { offset: offsets.pop()!, isDuplicate };
+      const earlier = this.#earlier.get(at);
+      if (earlier !== undefined) return earlier;
+      const entry = journal.jobs.entries.get(key);
+      if (entry?.type === "placed") return { offset: entry.offset, isDuplicate };
+      const request = this.#owners.get(key) ?? this.#timers.get(key)?.request ?? this.#hash;
+      return { offset: null, isDuplicate, request };
+    });
+  }
 }
 
 /** A delayed job with `values` in place of those that it had. @throws {GroupRefused} */
