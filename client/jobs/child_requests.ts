@@ -7,7 +7,6 @@ import { NOT_FOUND_RETRY_MS } from "../call/retry_policy.ts";
 import { AuthError, NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { RecordReference } from "../groups/claim_types.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
-import { askShard } from "../routing/ask_shard.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 import { JSON_CODEC } from "./job_content.ts";
@@ -156,23 +155,23 @@ export async function cancelOrphans(
 /** Cancels the children of a discarded dead letter, if it was a job that has any. */
 export async function cancelChildrenOfDiscarded(
   jobs: Jobs,
-  { route, group }: GroupScope,
+  scope: GroupScope,
   { shard, offset }: RecordReference,
   options: CallOptions,
 ): Promise<void> {
-  const body = { group, offset, wait_ms: 0, with_steps: true };
-  const page = await askShard(jobs.groups.context, route, shard, {
-    operation: "group.discard",
-    // The broker may have no jobs. Ask only one that can answer a request that it does not know.
-    feature: "unsupported",
-    answers: ["deno.job_page"],
-    effect: "read",
-    message: (fields) => ({ type: "deno.job_get", ...fields, ...body }),
-  }, options).catch((error) => {
-    if (!(error instanceof UnsupportedError || error instanceof AuthError)) throw error;
-  });
-  const job = page?.answer.jobs[0];
-  if (job?.state === "cancelled") await cancelOrphans(jobs, route, [job.steps ?? []], options);
+  const link = new QueueLink(jobs, scope, JSON_CODEC);
+  const body = { offset, wait_ms: 0, with_steps: true };
+  // The broker may have no jobs. Ask only one that can answer a request that it does not know.
+  const partOf = { operation: "group.discard", feature: "unsupported" } as const;
+  const page = await link.ask(shard, "deno.job_get", body, { ...options, partOf }).catch(
+    (error) => {
+      if (!(error instanceof UnsupportedError || error instanceof AuthError)) throw error;
+    },
+  );
+  const job = page?.jobs[0];
+  if (job?.state === "cancelled") {
+    await cancelOrphans(jobs, scope.route, [job.steps ?? []], options);
+  }
 }
 
 /**

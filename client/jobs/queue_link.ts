@@ -1,13 +1,20 @@
-// Sends a queue's infrequent requests to the leaders of its shards. All are safe to retry.
+// Sends a queue's requests to the leaders of its shards. All are safe to retry. Adds, polls and
+// acks have faster paths of their own.
 
 import type { Message, ScheduleEntry } from "@felix/wire";
 import { allWrites } from "../call/call.ts";
 import { guardedRequest, outlast } from "../call/call_guard.ts";
 import { NotFoundError, TimeoutError } from "../errors/classes.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
-import type { GroupScope } from "../groups/group_scope.ts";
+import { groupFields, type GroupScope } from "../groups/group_scope.ts";
 import type { RecordReference } from "../groups/claim_types.ts";
-import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_shard.ts";
+import { type Delivery, logField } from "../groups/settle_request.ts";
+import {
+  askShard,
+  type ShardAnswer,
+  type ShardFields,
+  type ShardRequest,
+} from "../routing/ask_shard.ts";
 import type { CallOptions } from "../types.ts";
 import type { Jobs } from "./jobs.ts";
 import type { JobCodec } from "./queue_types.ts";
@@ -16,20 +23,24 @@ import { isPassing } from "../groups/worker/worker_plan.ts";
 
 const RETRY_MS = 250;
 
-/** Each request's response and effect. */
-const ANSWERS = {
+/** Each request's response and effect, and whether it may share the stream of the queue's acks. */
+const REQUESTS = {
   "deno.job_cancel": ["deno.job_changed", "repeatable"],
   "deno.job_cancel_many": ["deno.jobs_cancelled", "repeatable"],
   "deno.job_finished": ["deno.job_offsets", "read"],
   "deno.job_prune": ["deno.job_offsets", "repeatable"],
   "deno.job_remove": ["deno.job_offsets", "repeatable"],
   "deno.job_retry": ["deno.job_offsets", "repeatable"],
-  "deno.job_get": ["deno.job_page", "read"],
+  "deno.job_get": ["deno.job_page", "read", "pipelined"],
   "deno.job_promote": ["deno.job_changed", "repeatable"],
   "deno.queue_drain": ["deno.queue_drained", "repeatable"],
   "deno.job_hold": ["deno.job_changed", "repeatable"],
   "deno.job_rerun": ["deno.job_changed", "repeatable"],
-  "deno.job_save": ["deno.job_saved", "repeatable"],
+  "deno.job_park": ["cache_ok", "repeatable", "pipelined"],
+  "deno.job_report": ["deno.job_reported", "repeatable", "pipelined"],
+  "deno.job_restart": ["cache_ok", "repeatable", "pipelined"],
+  "deno.job_save": ["deno.job_saved", "repeatable", "pipelined"],
+  "deno.job_time_out": ["deno.job_sent", "repeatable", "pipelined"],
   "deno.job_send": ["deno.job_sent", "repeatable"],
   "deno.job_wake": ["deno.job_changed", "repeatable"],
   "deno.queue_events": ["deno.queue_event_page", "read"],
@@ -47,8 +58,12 @@ const ANSWERS = {
   "deno.schedule_list": ["deno.schedule_page", "read"],
 } as const;
 
-type Type = keyof typeof ANSWERS;
-type Body<T extends Type> = Omit<
+type Type = keyof typeof REQUESTS;
+export type Pipelined = {
+  [T in Type]: "pipelined" extends typeof REQUESTS[T][number] ? T : never;
+}[Type];
+export type Answer<T extends Type> = ShardAnswer<typeof REQUESTS[T][0]>;
+export type Body<T extends Type> = Omit<
   Extract<Message, { type: T }>,
   keyof ShardFields | "type" | "group"
 >;
@@ -56,6 +71,8 @@ type Body<T extends Type> = Omit<
 interface AskOptions<T extends Type> extends CallOptions {
   /** See `ShardRequest`. */
   readonly ifInDoubt?: Partial<Body<T>>;
+  /** For a request that is part of another call: its name, and what the broker must support. */
+  readonly partOf?: Pick<ShardRequest<T>, "operation" | "feature">;
 }
 
 /** State shared by a queue handle and its job handles. */
@@ -95,21 +112,41 @@ export class QueueLink implements WaitLink {
     body: Body<T>,
     options: AskOptions<T>,
     stopWaiting?: AbortSignal,
-  ): Promise<ShardAnswer<typeof ANSWERS[T][0]>> {
+  ): Promise<Answer<T>> {
     const { jobs: { groups }, scope: { route, group } } = this;
-    const operation = operationOf(type);
+    const operation = options.partOf?.operation ?? operationOf(type);
     groups.checkOpen(operation);
     const { answer } = await askShard(groups.context, route, shard, {
       operation,
-      feature: "consumerGroup",
-      answers: [ANSWERS[type][0] as typeof ANSWERS[T][0]],
-      effect: ANSWERS[type][1],
+      feature: options.partOf?.feature ?? "consumerGroup",
+      answers: [REQUESTS[type][0] as typeof REQUESTS[T][0]],
+      effect: REQUESTS[type][1],
       stopWaiting,
       ifInDoubt: options.ifInDoubt,
       waitMs: (body as { wait_ms?: number }).wait_ms,
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;
+  }
+
+  /** Sends a frequent request on the stream that carries the shard's acks. It must not wait. */
+  pipeline<T extends Pipelined>(
+    shard: number,
+    type: T,
+    body: Body<T>,
+    options: CallOptions = {},
+    operation: string = operationOf(type),
+  ): Promise<Answer<T>> {
+    const { jobs, scope } = this;
+    return jobs.groups.settles.settle({
+      operation,
+      scope,
+      shard,
+      feature: "consumerGroup",
+      answer: REQUESTS[type][0],
+      message: (request_id) =>
+        ({ type, ...groupFields(scope, shard), request_id, ...body }) as Message,
+    }, options) as Promise<Answer<T>>;
   }
 
   /** The schedules of a shard, or only the one with `name`. */
@@ -134,7 +171,7 @@ export class QueueLink implements WaitLink {
   }
 
   /** Runs `call`. If the queue was deleted after its handle created it, creates it again. */
-  recreating<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+  recreating<Result>(call: () => Promise<Result>): Promise<Result> {
     const { route, creation } = this.scope;
     return creation === undefined ? call() : call().catch(async (error) => {
       if (!(error instanceof NotFoundError)) throw error;
@@ -149,7 +186,7 @@ export class QueueLink implements WaitLink {
     type: T,
     body: Body<T>,
     options: AskOptions<T> = {},
-  ): Promise<ShardAnswer<typeof ANSWERS[T][0]>> {
+  ): Promise<Answer<T>> {
     return this.ask(0, type, body, options);
   }
 
@@ -158,13 +195,20 @@ export class QueueLink implements WaitLink {
     type: T,
     body: Body<T>,
     options: CallOptions,
-  ): Promise<ShardAnswer<typeof ANSWERS[T][0]>[]> {
+  ): Promise<Answer<T>[]> {
     const shards = await this.shards(options);
     const asked = shards.map((shard) => this.ask(shard, type, body, options));
-    return await (ANSWERS[type][1] === "read"
+    return await (REQUESTS[type][1] === "read"
       ? Promise.all(asked)
       : allWrites(operationOf(type), asked));
   }
+}
+
+/** The members by which a request names a worker's claim. */
+export function claimFields(
+  { offset, attempts, token, logId }: Delivery,
+): Pick<Body<"deno.job_park">, "offset" | "attempts" | "token" | "log_id"> {
+  return { offset, attempts, token: token!, ...logField(logId) };
 }
 
 /** A request's name in errors and hooks. */

@@ -59,6 +59,8 @@ export class Backend {
   readonly #open: (name: string, opts: object) => Backend;
   readonly #unused: () => Promise<void>;
   readonly #errorListeners = new Set<Listener>();
+  /** A worker that pauses or closes only stops polling until its running jobs have ended. */
+  readonly #closed = new AbortController();
   #erredMs = 0;
 
   /** `unused` is called when the queue's last backend closes. */
@@ -78,7 +80,14 @@ export class Backend {
     this.#claims = new Claims(queue, opts, this.#changes);
     this.#flows = new Flows(queue, (name, prefix) => this.forQueue(name, prefix).#queue);
     this.#adds = new Adds(queue, this.#flows.freeId);
-    this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#flows, this.#failed);
+    this.#outcomes = new Outcomes(
+      queue,
+      this.#claims,
+      this.#changes,
+      this.#flows,
+      this.#failed,
+      this.#closed.signal,
+    );
     this.#lists = new Lists(queue);
     this.#schedulers = new Schedulers(queue);
     this.#events = readsEvents ? new Events(queue) : null;
@@ -93,7 +102,7 @@ export class Backend {
 
   /** Repeats a call through an outage, as Redis's client would hold it, until the owner closes. */
   readonly #outlast = <Result>(call: () => Promise<Result>): Promise<Result> =>
-    outlast(null, call, (error) => this.#claims.stopping.aborted ? null : pauseAfter(error));
+    outlast(null, call, (error) => this.#closed.signal.aborted ? null : pauseAfter(error));
 
   // Lifecycle and names.
 
@@ -116,6 +125,7 @@ export class Backend {
   }
 
   disconnect(): Promise<void> {
+    this.#closed.abort();
     this.#events?.stop();
     return this.#claims.interrupt();
   }

@@ -149,8 +149,12 @@ export class JobChanges {
   }
 
   /** Changes the progress entry of a claimed job at once. */
-  write(held: Pick<Held, "claim" | "notes">, change: Change): Promise<Notes> {
-    return this.#write(recordOf(held.claim), held, change, this.#outlast);
+  write(
+    held: Pick<Held, "claim" | "notes">,
+    change: Change,
+    outlast: Outlast = this.#outlast,
+  ): Promise<Notes> {
+    return this.#write(recordOf(held.claim), held, change, outlast);
   }
 
   /** Applies `change` to the entry in `seen`, or to a newer one that another process has stored. */
@@ -171,10 +175,14 @@ export class JobChanges {
         "job.report",
       );
       const { progress_version = 0n } = seen.notes;
-      const body = { ...referenceOf(job), progress, progress_version, ...apart };
-      const answer = await outlast(() =>
-        this.#queue.send("deno.job_report", "deno.job_reported", body)
-      );
+      const body = {
+        ...referenceOf(job),
+        offset: job.offset!,
+        progress,
+        progress_version,
+        ...apart,
+      };
+      const answer = await outlast(() => this.#queue.pipeline("deno.job_report", body));
       seen.notes = answer.stored ? { ...answer, progress } : answer;
       if (answer.stored) return notes;
     }

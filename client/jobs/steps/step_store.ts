@@ -6,13 +6,17 @@ import { JOB_LIMITS } from "@felix/wire";
 import type { JobParkMessage, JobSavedMessage, JobSaveMessage } from "@felix/wire";
 import { FelixError } from "../../errors/felix_error.ts";
 import { StaleClaimError } from "../../errors/classes.ts";
-import type { FelixClaim } from "../../groups/claim.ts";
 import type { HeldClaim } from "../../groups/claim_types.ts";
-import { groupFields } from "../../groups/group_scope.ts";
-import { logField } from "../../groups/settle_request.ts";
 import type { WorkerJob } from "../../groups/worker/worker_job.ts";
 import { monotonicMs } from "../../runtime/runtime.ts";
-import { pauseAfter, type QueueLink } from "../queue_link.ts";
+import {
+  type Answer,
+  type Body,
+  claimFields,
+  pauseAfter,
+  type Pipelined,
+  type QueueLink,
+} from "../queue_link.ts";
 import { tooOld } from "../queue_settings.ts";
 import { decodeProgress, decodeSteps, encodeProgress, encodeStep } from "../step_format.ts";
 import { childrenIn, identityOf, type ProgressEntry, type StepEntry } from "../step_format.ts";
@@ -283,11 +287,7 @@ export class StepStore {
   async timeOut(name: string): Promise<void> {
     await this.retrying(() => {
       const { claim } = this.#job;
-      return this.#link.jobs.groups.settles.settle({
-        ...this.#request(claim),
-        answer: "deno.job_sent",
-        message: (id) => ({ type: "deno.job_time_out", ...this.#fields(claim, id), name }),
-      });
+      return this.#pipeline(claim, "deno.job_time_out", { ...claimFields(claim), name });
     });
     await this.reload();
   }
@@ -301,11 +301,7 @@ export class StepStore {
     // A job without any delay would keep its place, so `retryAfter(0)` would starve the others.
     const minMs = how.wakes === undefined ? 1 : 0;
     const delay_ms = BigInt(Math.max(minMs, Math.ceil(untilMs - this.nowMs)));
-    return this.#link.jobs.groups.settles.settle({
-      ...this.#request(claim),
-      answer: "cache_ok",
-      message: (id) => ({ type: "deno.job_park", ...this.#fields(claim, id), delay_ms, ...how }),
-    });
+    return this.#pipeline(claim, "deno.job_park", { ...claimFields(claim), delay_ms, ...how });
   }
 
   /** Starts the job afresh; the values of the `awaited` waits stay. Needs `mayRestart`. */
@@ -318,11 +314,7 @@ export class StepStore {
     // Under a new claim, another worker may have gone on. A replay decides whether to restart.
     if (claim !== this.#loaded?.by) return claim.release();
     const body = { data, awaited, delay_ms: BigInt(delayMs) };
-    return this.#link.jobs.groups.settles.settle({
-      ...this.#request(claim),
-      answer: "cache_ok",
-      message: (id) => ({ type: "deno.job_restart", ...this.#fields(claim, id), ...body }),
-    });
+    return this.#pipeline(claim, "deno.job_restart", { ...claimFields(claim), ...body });
   }
 
   /**
@@ -409,11 +401,7 @@ export class StepStore {
   }
 
   async #ask(claim: HeldClaim, body: SaveBody): Promise<JobSavedMessage> {
-    const saved = await this.#link.jobs.groups.settles.settle({
-      ...this.#request(claim),
-      answer: "deno.job_saved",
-      message: (id) => ({ type: "deno.job_save", ...this.#fields(claim, id), ...body }),
-    }) as JobSavedMessage;
+    const saved = await this.#pipeline(claim, "deno.job_save", { ...claimFields(claim), ...body });
     this.#clockOffsetMs = Number(saved.now_ms) - monotonicMs();
     this.isRenewed ||= saved.renewed ?? false;
     return saved;
@@ -436,14 +424,7 @@ export class StepStore {
     else this.#weights.delete(name);
   }
 
-  #request({ shard }: HeldClaim) {
-    const { scope } = this.#link;
-    return { operation: OPERATION, scope, shard, feature: "consumerGroup" } as const;
-  }
-
-  #fields(claim: HeldClaim, request_id: bigint) {
-    const { shard, offset, attempts, token, logId } = claim as FelixClaim;
-    const delivery = { offset, attempts, token: token!, ...logField(logId) };
-    return { ...groupFields(this.#link.scope, shard), request_id, ...delivery };
+  #pipeline<T extends Pipelined>({ shard }: HeldClaim, type: T, body: Body<T>): Promise<Answer<T>> {
+    return this.#link.pipeline(shard, type, body, {}, OPERATION);
   }
 }
