@@ -21,6 +21,7 @@ export const RECORD_FORMS = [
   "deno_job_records",
   "deno_job_terms",
   "deno_job_options",
+  "deno_key_slots",
   "deno_counter_expiry",
   "deno_group_settings",
 ] as const;

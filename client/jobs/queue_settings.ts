@@ -125,6 +125,9 @@ export async function configure(
         if (asked[name] && !settings[name]) throw tooOld("a queue's retention", OPERATION);
       }
       if (asked.key_rate_max && !settings.key_rate_max) throw tooOld("keyRate", OPERATION);
+      if (asked.key_slots === "running" && !settings.key_slots) {
+        throw tooOld("keySlots", OPERATION, "brokers of 0.7.0 or later");
+      }
       if (asked.backoff_ms && !settings.backoff_ms) throw tooOld("backoff", OPERATION);
       return settings;
     }),
@@ -141,6 +144,7 @@ export function limitsOf(
   const {
     concurrency,
     keyConcurrency,
+    keySlots,
     rate,
     keyRate,
     backoff,
@@ -155,10 +159,18 @@ export function limitsOf(
   } = settings;
   // Reject unknown settings, so that a misspelled limit is not mistaken for an enforced one.
   for (const name in rest) {
-    refuse(`unknown setting ${name}${didYouMean(name, Object.keys(settingsOf([{}])))}`, OPERATION);
+    refuse(
+      `unknown setting ${name}${
+        didYouMean(name, Object.keys(settingsOf([{ key_slots: "running" }])))
+      }`,
+      OPERATION,
+    );
   }
   if (![undefined, "leader", "durable"].includes(claims)) {
     refuse('claims must be "leader" or "durable"', OPERATION);
+  }
+  if (!["started", "running"].includes(keySlots ?? "started")) {
+    refuse('keySlots must be "started" or "running"', OPERATION);
   }
   const count = (value: number | null, name: string, max = 2 ** 32 - 1): number =>
     value === null ? 0 : whole(value, name, 1, max, OPERATION);
@@ -181,6 +193,7 @@ export function limitsOf(
     ...attempts !== undefined && { attempts: count(attempts, "attempts", 0xffff) },
     ...concurrency !== undefined && { concurrency: share(concurrency, "concurrency") },
     ...keyConcurrency !== undefined && { key_concurrency: count(keyConcurrency, "keyConcurrency") },
+    ...keySlots !== undefined && { key_slots: keySlots ?? "started" },
     ...resultTtlMs !== undefined && { result_ttl_ms: count(resultTtlMs, "resultTtlMs") },
     ...retentionMs !== undefined && { retention_ms: time(retentionMs, "retentionMs") },
     ...deadRetentionMs !== undefined &&
@@ -203,13 +216,14 @@ export function limitsOf(
 /** Merges the settings of all shards into the queue's settings. */
 export function settingsOf(shards: readonly GroupLimits[]): QueueSettings {
   const { key_concurrency, rate_per_ms: perMs, attempts, result_ttl_ms, claims } = shards[0]!;
-  const { key_rate_max, key_rate_per_ms, backoff_ms, max_backoff_ms } = shards[0]!;
+  const { key_slots, key_rate_max, key_rate_per_ms, backoff_ms, max_backoff_ms } = shards[0]!;
   const total = (name: "concurrency" | "rate_max"): number | null =>
     shards.reduce((sum, limits) => sum + (limits[name] ?? NaN), 0) || null;
   const [concurrency, max] = [total("concurrency"), total("rate_max")];
   return {
     concurrency,
     keyConcurrency: key_concurrency ?? null,
+    ...key_slots && { keySlots: key_slots },
     rate: max === null ? null : { max, perMs: perMs! },
     keyRate: key_rate_max === undefined ? null : { max: key_rate_max, perMs: key_rate_per_ms! },
     backoff: backoff_ms === undefined ? null : { baseMs: backoff_ms, maxMs: max_backoff_ms! },

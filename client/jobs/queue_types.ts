@@ -778,6 +778,11 @@ export interface QueueSettings extends QueueRetention {
   readonly concurrency: number | null;
   /** Maximum started, unfinished jobs per key. With 1, the jobs of a key run in order. */
   readonly keyConcurrency: number | null;
+  /**
+   * Which jobs count against `keyConcurrency`: all `started` ones (the default, reported as absent),
+   * or only `running` ones. With `running`, later jobs of a key overtake its parked and retrying jobs.
+   */
+  readonly keySlots?: "started" | "running" | null;
   /** Maximum deliveries within any `perMs` milliseconds. The limit is divided among the shards. */
   readonly rate: { readonly max: number; readonly perMs: number } | null;
   /** Maximum deliveries per key within any `perMs` milliseconds. */

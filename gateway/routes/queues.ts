@@ -17,6 +17,9 @@ const RATE = z.strictObject({ max: z.int().min(1), perMs: z.int().min(1) }).meta
 const LIMITS = {
   concurrency: LIMIT.describe("Maximum active jobs."),
   keyConcurrency: LIMIT.describe("Maximum started jobs of one key; with 1 they run in order."),
+  keySlots: z.enum(["started", "running"]).meta({ title: "KeySlots" }).optional().describe(
+    "With `running`, parked and retrying jobs do not count against `keyConcurrency`.",
+  ),
   rate: RATE.optional(),
   keyRate: RATE.optional(),
   backoff: BACKOFF.optional(),

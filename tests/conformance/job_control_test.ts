@@ -145,6 +145,8 @@ testsOnOneBroker("job control", { durable: true }, {
     await Promise.all([0, 1, 4].map((at) => jobs[at]!.result(SOON)));
     assertEquals([runs.sort().join(""), (await queue.counts()).waiting], ["aab", 2]);
     await queue.configure({ keyRate: null });
+    assertEquals((await queue.configure({ keySlots: "running" })).keySlots, "running");
+    assertEquals((await queue.configure({ keySlots: null })).keySlots, undefined);
     await jobs[3]!.result(SOON);
   }),
 

@@ -220,6 +220,8 @@ export interface GroupLimits {
   readonly concurrency?: number;
   /** Maximum started, unfinished jobs per key. */
   readonly key_concurrency?: number;
+  /** Which jobs count against `key_concurrency`. `running` needs `deno_key_slots`. */
+  readonly key_slots?: "started" | "running";
   /** Maximum deliveries within `rate_per_ms`. */
   readonly rate_max?: number;
   /** Length in milliseconds of the window that `rate_max` applies to. */

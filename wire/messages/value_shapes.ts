@@ -291,6 +291,7 @@ export const GROUP_LIMITS: JsonShape = object(
   optional("attempts", U16),
   optional("concurrency", U32),
   optional("key_concurrency", U32),
+  optional("key_slots", word("started", "running")),
   optional("rate_max", U32),
   optional("rate_per_ms", U32),
   optional("result_ttl_ms", U32),

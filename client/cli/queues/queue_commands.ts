@@ -64,6 +64,7 @@ async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> 
     paused,
     concurrency,
     key_concurrency: keyConcurrency,
+    ...settings.keySlots && { key_slots: settings.keySlots },
     rate: rate && `${rate.max}/${rate.perMs}`,
     key_rate: keyRate && `${keyRate.max}/${keyRate.perMs}`,
     attempts,
@@ -94,6 +95,7 @@ function changeOf(flags: FlagValues): Partial<QueueSettings> {
       usageError("--backoff takes BASE or BASE/MAX in milliseconds, or 0");
     change.backoff = base ? { baseMs: Number(base), ...max && { maxMs: Number(max) } } : null;
   }
+  if (flags.has("key-slots")) change.keySlots = flags.text("key-slots") as "started" | "running";
   const [claims, keep] = [flags.text("claims"), flags.text("keep")];
   if (claims !== undefined) change.claims = claims as QueueSettings["claims"];
   if (keep !== undefined && keep !== "true" && keep !== "false") {
@@ -205,6 +207,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     flags: {
       concurrency: { takes: "N", summary: "maximum active jobs, across all workers" },
       "key-concurrency": { takes: "N", summary: "started jobs per key; 1 keeps a key in order" },
+      "key-slots": { takes: "MODE", summary: "started, or running to count only those per key" },
       rate: { takes: "MAX/MS", summary: "rate limit: at most MAX deliveries per MS milliseconds" },
       "key-rate": { takes: "MAX/MS", summary: "rate limit of each key" },
       attempts: JOB_FLAGS["attempts"]!,

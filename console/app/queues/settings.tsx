@@ -40,6 +40,11 @@ const SETTINGS: Readonly<
 > = {
   concurrency: ["Concurrency", COUNT, "Active jobs across all workers. Default: no limit."],
   keyConcurrency: ["Concurrency per key", COUNT, "With 1, the jobs of a key run in order."],
+  keySlots: [
+    "Slots of a key",
+    ["started", "running"],
+    "Which jobs count against the limit of their key.",
+  ],
   rate: ["Rate limit", RATE, "Deliveries across all workers. Default: no limit."],
   keyRate: ["Rate limit per key", RATE, "Deliveries of each key. Default: no limit."],
   attempts: ["Attempts", COUNT, "Deliveries before a job is dead. Default: the broker's, 5."],
@@ -69,7 +74,14 @@ function textOf(value: QueueSettings[Name]): string {
 export function Settings({ queue }: { queue: Queue }): JSX.Element {
   // The settings are not refreshed periodically, so that an open edit dialog compares its fields
   // with the values that it started from.
-  const query = useQuery(async () => (await queue.handle()).settings(), [], null);
+  const query = useQuery(
+    async (): Promise<QueueSettings> => ({
+      keySlots: "started",
+      ...await (await queue.handle()).settings(),
+    }),
+    [],
+    null,
+  );
   const shown = (name: Name) => {
     const [text, [, format]] = [textOf(query.data![name]), SETTINGS[name]];
     if (text === "") return <span class="muted">default</span>;

@@ -106,7 +106,8 @@ export class GroupPolicy {
     const keyRate = this.#keyRate = this.#keyRateFor(settings);
     const perKey = (isOrdered ? 1 : settings.key_concurrency) ??
       (needsKeys || keyRate !== null ? NO_KEY_LIMIT : isRanked ? Infinity : null);
-    tracker.setRules({ attempts, concurrency, perKey, keyRate, isOrdered });
+    const countsOnlyRunning = settings.key_slots === "running" && !isOrdered;
+    tracker.setRules({ attempts, concurrency, perKey, keyRate, isOrdered, countsOnlyRunning });
     this.#ownRate = rate_max === undefined ? undefined : { max: rate_max, perMs: rate_per_ms! };
     this.#windowFor();
   }

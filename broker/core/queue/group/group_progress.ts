@@ -7,7 +7,7 @@ import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_
 import type { HistoryOwner } from "../journal/job_history.ts";
 import { expiryIn } from "../journal/job_terms.ts";
 import type { Claim } from "../shared/claim.ts";
-import { CHARGES } from "../shared/job_memory.ts";
+import { CHARGES, SHARES } from "../shared/job_memory.ts";
 import { ClaimBatches } from "./claim_batches.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
 import { reportedStateOf, wasLost } from "./job_state.ts";
@@ -188,6 +188,13 @@ export class GroupProgress implements TrackerObserver {
   /** While the job memory is full, only a group whose failed jobs keep growing is held back. */
   hasRoom(): boolean {
     const { memory, journal } = this.#on;
+    if (!journal.stores("progress")) {
+      // A legacy journal has no retry entries, so nothing else counts the delayed records.
+      const delayedBytes = this.tracker.timed.delayed.size * CHARGES.retry;
+      if (delayedBytes > memory.slackBytes && !memory.fits(delayedBytes, SHARES.plainJobs)) {
+        return false;
+      }
+    }
     if (!memory.isFull) {
       this.#failedBytesAtFull = null;
       return true;

@@ -9,6 +9,7 @@ import { Lanes } from "./priority_lanes.ts";
 import { HeldIndex } from "./held_index.ts";
 import { LostJobs } from "./lost_jobs.ts";
 import { Redeliveries } from "./redeliveries.ts";
+import { isResumedTurn } from "./resumed_turns.ts";
 import { gapsBetween, OffsetSet } from "../journal/offset_set.ts";
 import type { KeyRate } from "./key_rate.ts";
 import { isListed, isPrefetched, ParkedJob, wasLost } from "./job_state.ts";
@@ -43,9 +44,6 @@ const FINISHED = { state: "finished" } as const;
 const MAX_RECLAIMS = 1024;
 /** The interval between scans for expired claims grows by 1 ms per this many records in flight. */
 const HELD_PER_MS = 1000;
-
-/** With this many delayed records in memory, no new records are delivered. */
-export const MAX_DELAYED = 100_000;
 
 /** Receives every change of the tracker's state. */
 export interface TrackerObserver {
@@ -86,6 +84,8 @@ export interface TrackerRules {
   readonly keyRate?: KeyRate | null;
   /** See `Lanes.isOrdered`. */
   readonly isOrdered?: boolean;
+  /** Whether parked and delayed jobs hold no slot of their key. */
+  readonly countsOnlyRunning?: boolean;
 }
 
 /** Tracks the cursor, claims and pending redeliveries of one group on one shard. */
@@ -110,6 +110,8 @@ export class GroupTracker {
   readonly #owed = new OffsetSet();
   /** The offsets of `#owed` in their order of delivery, unless the group has lanes. */
   readonly #redeliveries = new Redeliveries();
+  /** See `isResumedTurn`. */
+  #resumedStreak = 0;
   /**
    * The log, once a queue's worker has polled. From then on, a job whose back-off ends goes after
    * the records below the log's tail. In a plain consumer group it goes first.
@@ -254,6 +256,7 @@ export class GroupTracker {
     if (this.#freeSlots <= 0) return false;
     if (this.#lost.next !== undefined) return true;
     if (this.#lanes === null) {
+      if (this.#redeliveries.resumed !== undefined) return true;
       return this.#nextOwed !== undefined || (this.#highWater < tail && this.#takesNew);
     }
     return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
@@ -278,7 +281,8 @@ export class GroupTracker {
     this.#rules = rules;
     if (rules.attempts !== before.attempts) this.#nextSpentMs = this.#nextLapseMs;
     const hasSameLanes = rules.perKey === before.perKey && rules.keyRate === before.keyRate &&
-      !rules.isOrdered === !before.isOrdered;
+      !rules.isOrdered === !before.isOrdered &&
+      !rules.countsOnlyRunning === !before.countsOnlyRunning;
     if (hasSameLanes) return;
     this.#highWater = this.committed;
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
@@ -287,6 +291,8 @@ export class GroupTracker {
       lanes.resumed = this.#resumed;
       lanes.keyRate = rules.keyRate ?? null;
       lanes.isOrdered = rules.isOrdered ?? false;
+      lanes.isScarce = this.#isScarce;
+      if (rules.countsOnlyRunning) lanes.isResting = this.#isResting;
     }
     for (const offset of this.#held.keys()) lanes?.held(offset);
     // The log scan refills the new queues only from this offset on. Records below it that await
@@ -428,7 +434,7 @@ export class GroupTracker {
   }
 
   get #takesNew(): boolean {
-    return this.#delayed < MAX_DELAYED && this.#observer?.hasRoom?.() !== false;
+    return this.#observer?.hasRoom?.() !== false;
   }
 
   /** Raises the maximum number of delivery attempts per record to at least `maxAttempts`. */
@@ -554,6 +560,15 @@ export class GroupTracker {
       this.#highWater = Math.max(this.#highWater, (offset ?? -1) + 1);
       return offset;
     }
+    const { resumed } = this.#redeliveries;
+    if (resumed !== undefined && isResumedTurn(this.#resumedStreak++, this.#isScarce())) {
+      return resumed;
+    }
+    this.#resumedStreak = 0;
+    return this.#nextUnresumed(tail) ?? resumed;
+  }
+
+  #nextUnresumed(tail: number): number | undefined {
     while (this.#highWater < tail && this.#takesNew) {
       const offset = this.#finished.gapFrom(this.#highWater);
       const again = this.#redeliveries.before(offset);
@@ -570,6 +585,11 @@ export class GroupTracker {
     if (offset === undefined || this.#delayed === 0 || this.#attempts.has(offset)) return offset;
     return offset >= this.committed || this.#takesNew ? offset : undefined;
   }
+
+  readonly #isScarce = (): boolean => this.#observer?.mayPostpone?.() === false;
+
+  readonly #isResting = (offset: number): boolean =>
+    this.timed.delayed.has(offset) || this.timed.parked.has(offset);
 
   readonly #isReady = (offset: number): boolean => this.stateOf(offset) === "ready";
 
@@ -935,7 +955,9 @@ export class GroupTracker {
       const yields = event === "due" && from === "delayed" && this.#mayYield(next.attempts);
       const tail = yields ? this.retriesAfter?.tail : undefined;
       this.#owed.add(offset);
-      this.#redeliveries.add(offset, this.#lanes === null ? tail : undefined);
+      if (this.#lanes !== null) this.#redeliveries.add(offset);
+      else if (this.#resumed.has(offset)) this.#redeliveries.addResumed(offset);
+      else this.#redeliveries.add(offset, tail);
       this.#lanes?.owed(offset, tail);
       if (next.attempts > 0) this.#attempts.set(offset, next.attempts);
     } else if (next.state === "finished") {
@@ -955,8 +977,7 @@ export class GroupTracker {
    * its retries would otherwise all be in memory at once.
    */
   #mayYield(attempts: number): boolean {
-    return attempts === 0 ||
-      (this.#attempts.size < MAX_DELAYED && this.#observer?.mayPostpone?.() !== false);
+    return attempts === 0 || !this.#isScarce();
   }
 
   /** Moves the deadline of a claim, which stays the same object. */

@@ -3,28 +3,33 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { CoreError } from "../../core_error.ts";
-import { GroupTracker, MAX_DELAYED } from "./group_tracker.ts";
+import { GroupTracker } from "./group_tracker.ts";
 
 const DELAY_MS = 1000;
+const MANY = 100_000;
 
-Deno.test("a group with too many delayed records gets no new ones until those are due", () => {
-  const tail = MAX_DELAYED + 10;
-  const settings = { maxAttempts: 5, maxInFlight: MAX_DELAYED };
-  const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
+Deno.test("only a lack of memory keeps a group with many delayed records from new ones", () => {
+  const tail = MANY + 10;
+  const settings = { maxAttempts: 5, maxInFlight: MANY };
+  let hasRoom = true;
+  const observer = { changed() {}, trimmed() {}, hasRoom: () => hasRoom };
+  const start = { committed: 0, inheritedBelow: 0, owed: [] };
+  const tracker = new GroupTracker({ ...start, ...settings }, observer);
   const holder = { connection: 1, member: null };
   const claim = (max: number, nowMs = 0) => {
     const request = { nowMs, tail, max, visibilityMs: 100, holder, reclaim: false };
     const { claims, capped } = tracker.claim(request);
     return { offsets: claims.map(({ offset }) => offset), capped };
   };
-  const { offsets } = claim(MAX_DELAYED);
+  const { offsets } = claim(MANY);
   for (const offset of offsets) tracker.release({ offset, attempts: 1 }, DELAY_MS, 0);
+  hasRoom = false;
   assertEquals([tracker.hasWork(tail), claim(2)], [false, { offsets: [], capped: true }]);
-  tracker.finish(7);
-  assertEquals([tracker.hasWork(tail), claim(1).offsets], [true, [MAX_DELAYED]]);
-  tracker.release({ offset: MAX_DELAYED, attempts: 1 }, 0, 0);
-  tracker.release({ offset: 8 }, DELAY_MS, 0);
-  assertEquals(claim(1).offsets, [MAX_DELAYED], "what was handed out before goes on");
+  hasRoom = true;
+  assertEquals([tracker.hasWork(tail), claim(1).offsets], [true, [MANY]]);
+  tracker.release({ offset: MANY, attempts: 1 }, 0, 0);
+  hasRoom = false;
+  assertEquals(claim(1).offsets, [MANY], "what was handed out before goes on");
   assertEquals(claim(2, 2 * DELAY_MS).offsets, [0, 1]);
 });
 
@@ -46,11 +51,11 @@ Deno.test("sleeping jobs do not count as in flight, and a woken job is runnable 
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });
   const holder = { connection: 1, member: null };
   const request = { nowMs: 0, tail: Infinity, max: 1, visibilityMs: 100, holder, reclaim: false };
-  for (let offset = 0; offset <= MAX_DELAYED; offset++) {
+  for (let offset = 0; offset <= MANY; offset++) {
     assertEquals(tracker.claim({ ...request, token: 1 }).claims[0]?.offset, offset);
     tracker.park({ offset, attempts: 1 }, { delayMs: DELAY_MS, wakes: 1 }, 0);
   }
-  assertEquals(tracker.firstUnparked, MAX_DELAYED + 1);
+  assertEquals(tracker.firstUnparked, MANY + 1);
   tracker.wake(7, 1);
   assertEquals(tracker.firstUnparked, 7);
 });

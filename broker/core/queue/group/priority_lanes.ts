@@ -1,16 +1,17 @@
 // Chooses the next job for a group that has priorities or per-key limits (spec/jobs.md §4). Waiting
 // jobs are held in queues called lanes: one per key, and one per priority for jobs without a key. A
 // lane delivers its lowest offset first. Among the lanes that can deliver, those of the highest
-// priority are served round-robin, except that a lane whose next job resumes after parking does not
-// wait for its turn. Lanes are rebuilt from the log and do no I/O.
+// priority are served round-robin. Jobs that resume after parking take turns with the others, both
+// within a lane and among lanes. Lanes are rebuilt from the log and do no I/O.
 
 import { CHARGES } from "../shared/job_memory.ts";
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
 import type { KeyRate } from "./key_rate.ts";
+import { isResumedTurn } from "./resumed_turns.ts";
 import { isWide, NARROW_PRIORITIES as PRIORITIES } from "../journal/job_priority.ts";
 
-/** The two queues of lanes of each priority. Lanes whose next job resumes go first. */
+/** The two queues of lanes of each priority, by the kind of a lane's next job. */
 const Turn = { resuming: 1, ordinary: 2 } as const;
 
 /** Limits on the memory that one group's job queues (lanes) may use. */
@@ -38,22 +39,35 @@ interface Lane {
    */
   readonly waiting: number[];
   /**
-   * Only in a lane without a key: the jobs whose back-off has ended, in that order. Each goes after
-   * the jobs in `waiting` whose offset is below its `tail`.
+   * Unless the lane keeps its key in order: the jobs whose back-off has ended, in that order. Each
+   * goes after the jobs in `waiting` whose offset is below its `tail`.
    */
-  readonly yielding: Ring<{ readonly job: number; readonly tail: number }> | null;
-  /** Number of this lane's jobs that are claimed or in back-off. */
+  yielding: Ring<{ readonly job: number; readonly tail: number }> | null;
+  /** The jobs that have resumed after parking, in that order. */
+  resumed: Ring<number> | null;
+  /** See `isResumedTurn`. */
+  streak: number;
+  /** Number of this lane's jobs that are claimed, parked or in back-off. */
   held: number;
+  /** Number of the held jobs that take no slot. */
+  resting: number;
   /** Number of delayed jobs that block delivery of the key's other jobs. */
   blocked: number;
   /** The `Turn` flags of the queues that the lane is in. It can be in one of each kind. */
   turns: number;
 }
 
+/** The lanes of one priority that can deliver a job. */
+interface ReadyLanes extends Readonly<Record<keyof typeof Turn, Ring<Lane>>> {
+  /** See `isResumedTurn`. */
+  streak: number;
+}
+
 interface HeldJob {
   readonly lane: Lane;
   readonly job: number;
   blocks: boolean;
+  rests: boolean;
 }
 
 /**
@@ -86,11 +100,15 @@ export class Lanes {
   keyRate: KeyRate | null = null;
   /** Whether priorities are ignored, and the records without a key share the limit of one key. */
   isOrdered = false;
+  /** Whether a job is parked or in back-off; `null` if such jobs keep their slots. */
+  isResting: ((offset: number) => boolean) | null = null;
+  /** Whether the job memory is scarce. */
+  isScarce = (): boolean => false;
   readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
   readonly #held = new Map<number, HeldJob>();
-  /** The lanes that can deliver a job, by rank: the order of priorities, and then of `Turn`. */
-  readonly #ready = new Map<number, Ring<Lane>>();
+  /** The lanes that can deliver a job, by rank, which is the negated priority. */
+  readonly #ready = new Map<number, ReadyLanes>();
   /** The ranks that have a ready lane, as a min-heap. */
   readonly #ranks: number[] = [];
   #wideLanes = 0;
@@ -157,8 +175,10 @@ export class Lanes {
     while (this.unplaced.size === 0 && this.hasReady) {
       const lane = this.#nextLane();
       // The lane's other turn may have taken its last job.
-      if (nextOf(lane) === undefined || !this.#hasCapacity(lane)) continue;
-      const job = hasYielded(lane) ? lane.yielding!.shift()!.job : popLowest(lane.waiting);
+      if (isEmpty(lane) || !this.#hasCapacity(lane)) continue;
+      const resumes = this.#resumesNext(lane);
+      lane.streak = resumes && this.#startable(lane) !== undefined ? lane.streak + 1 : 0;
+      const job = resumes ? lane.resumed!.shift()! : shiftUnresumed(lane);
       this.#waiting--;
       const offset = Math.floor(job / PRIORITIES);
       this.ahead.taken(offset);
@@ -177,11 +197,7 @@ export class Lanes {
   held(offset: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) this.unplaced.add(offset);
-    else if (held.blocks !== this.blocking.has(offset)) {
-      held.blocks = !held.blocks;
-      held.lane.blocked += held.blocks ? 1 : -1;
-      this.#update(held.lane);
-    }
+    else if (this.#recount(offset, held)) this.#update(held.lane);
   }
 
   /** Reports that a key's rate limit allows deliveries again. */
@@ -195,7 +211,8 @@ export class Lanes {
     const held = this.#held.get(offset);
     if (held === undefined) return void this.unplaced.add(offset);
     this.#release(offset, held);
-    this.#enqueue(held.lane, held.job, tail);
+    const keepsOrder = held.lane.id >= 0 && (this.isResting === null || held.blocks);
+    this.#enqueue(held.lane, held.job, keepsOrder ? undefined : tail);
   }
 
   finished(offset: number): void {
@@ -209,10 +226,16 @@ export class Lanes {
   /** Removes the first of the ready lanes. */
   #nextLane(): Lane {
     const rank = this.#ranks[0]!;
-    const ring = this.#ready.get(rank)!;
-    const lane = ring.shift()!;
-    lane.turns &= rank & 1 ? ~Turn.ordinary : ~Turn.resuming;
-    if (ring.length === 0) {
+    const ready = this.#ready.get(rank)!;
+    const { resuming, ordinary } = ready;
+    const isContested = resuming.length > 0 && ordinary.length > 0;
+    const resumes = isContested
+      ? isResumedTurn(ready.streak, this.isScarce())
+      : resuming.length > 0;
+    ready.streak = isContested && resumes ? ready.streak + 1 : 0;
+    const lane = (resumes ? resuming : ordinary).shift()!;
+    lane.turns &= resumes ? ~Turn.resuming : ~Turn.ordinary;
+    if (resuming.length + ordinary.length === 0) {
       popLowest(this.#ranks);
       if (lane.base !== 0) this.#ready.delete(rank);
     }
@@ -222,9 +245,19 @@ export class Lanes {
   #laneOf(id: number, priority: number): Lane {
     let lane = this.#lanes.get(id);
     if (lane === undefined) {
-      const yielding: Lane["yielding"] = id < 0 ? new Ring() : null;
       const base = isWide(priority) ? priority : 0;
-      lane = { id, base, waiting: [], yielding, held: 0, blocked: 0, turns: 0 };
+      lane = {
+        id,
+        base,
+        waiting: [],
+        yielding: null,
+        resumed: null,
+        streak: 0,
+        held: 0,
+        resting: 0,
+        blocked: 0,
+        turns: 0,
+      };
       this.#lanes.set(id, lane);
       if (base !== 0) {
         this.#wideLanes++;
@@ -235,45 +268,78 @@ export class Lanes {
   }
 
   #hold(lane: Lane, offset: number, job: number): void {
-    const blocks = this.blocking.has(offset);
-    this.#held.set(offset, { lane, job, blocks });
+    const held = { lane, job, blocks: false, rests: false };
+    this.#held.set(offset, held);
     lane.held++;
-    if (blocks) lane.blocked++;
+    this.#recount(offset, held);
   }
 
-  #release(offset: number, { lane, blocks }: HeldJob): void {
+  /** Updates how a held job counts in its lane; returns whether that has changed. */
+  #recount(offset: number, held: HeldJob): boolean {
+    const blocks = this.blocking.has(offset);
+    const rests = this.isResting?.(offset) ?? false;
+    if (blocks === held.blocks && rests === held.rests) return false;
+    held.lane.blocked += Number(blocks) - Number(held.blocks);
+    held.lane.resting += Number(rests) - Number(held.rests);
+    held.blocks = blocks;
+    held.rests = rests;
+    return true;
+  }
+
+  #release(offset: number, { lane, blocks, rests }: HeldJob): void {
     this.#held.delete(offset);
     lane.held--;
     if (blocks) lane.blocked--;
+    if (rests) lane.resting--;
   }
 
   #enqueue(lane: Lane, job: number, tail?: number): void {
-    if (tail === undefined || lane.yielding === null) push(lane.waiting, job);
-    else lane.yielding.push({ job, tail });
+    if (this.resumed.has(Math.floor(job / PRIORITIES))) (lane.resumed ??= new Ring()).push(job);
+    else if (tail === undefined) push(lane.waiting, job);
+    else (lane.yielding ??= new Ring()).push({ job, tail });
     this.#waiting++;
     this.#update(lane);
   }
 
-  #hasCapacity({ id, held, blocked }: Lane): boolean {
-    return id < 0 || (held < this.perKey && blocked === 0 && !this.keyRate?.isSpent(id));
+  #hasCapacity({ id, held, resting, blocked }: Lane): boolean {
+    return id < 0 || (held - resting < this.perKey && blocked === 0 && !this.keyRate?.isSpent(id));
+  }
+
+  /** A lane's next job that has not resumed, unless its resumed jobs hold all free slots. */
+  #startable(lane: Lane): number | undefined {
+    const keepsSlots = lane.id >= 0 && this.isResting === null;
+    if (keepsSlots && lane.held + (lane.resumed?.length ?? 0) >= this.perKey) return undefined;
+    return nextUnresumed(lane);
+  }
+
+  #resumesNext(lane: Lane): boolean {
+    const resumed = lane.resumed?.front;
+    if (resumed === undefined) return false;
+    const other = this.#startable(lane);
+    if (other === undefined) return true;
+    const lead = resumed % PRIORITIES - other % PRIORITIES;
+    return lead === 0 ? isResumedTurn(lane.streak, this.isScarce()) : lead > 0;
   }
 
   #update(lane: Lane): void {
-    const first = nextOf(lane);
+    const resumes = this.#resumesNext(lane);
+    const first = resumes ? lane.resumed?.front : nextUnresumed(lane);
     if (first === undefined && lane.held === 0) {
       this.#lanes.delete(lane.id);
       if (lane.base !== 0) this.#wideLanes--;
     }
     if (first === undefined) return;
-    const resumes = this.resumed.has(Math.floor(first / PRIORITIES));
     const turn = resumes ? Turn.resuming : Turn.ordinary;
     if (lane.turns & turn || !this.#hasCapacity(lane)) return;
     lane.turns |= turn;
-    const rank = (resumes ? 0 : 1) - 2 * (lane.base + first % PRIORITIES);
-    let ring = this.#ready.get(rank);
-    if (ring === undefined) this.#ready.set(rank, ring = new Ring());
-    if (ring.length === 0) push(this.#ranks, rank);
-    ring.push(lane);
+    const rank = 0 - lane.base - first % PRIORITIES;
+    let ready = this.#ready.get(rank);
+    if (ready === undefined) {
+      ready = { resuming: new Ring(), ordinary: new Ring(), streak: 0 };
+      this.#ready.set(rank, ready);
+    }
+    if (ready.resuming.length + ready.ordinary.length === 0) push(this.#ranks, rank);
+    (resumes ? ready.resuming : ready.ordinary).push(lane);
   }
 }
 
@@ -283,7 +349,15 @@ function hasYielded({ yielding, waiting }: Lane): boolean {
   return front !== undefined && front.tail * PRIORITIES <= (waiting[0] ?? Infinity);
 }
 
-function nextOf(lane: Lane): number | undefined {
+function isEmpty(lane: Lane): boolean {
+  return (lane.resumed?.front ?? nextUnresumed(lane)) === undefined;
+}
+
+function shiftUnresumed(lane: Lane): number {
+  return hasYielded(lane) ? lane.yielding!.shift()!.job : popLowest(lane.waiting);
+}
+
+function nextUnresumed(lane: Lane): number | undefined {
   return hasYielded(lane) ? lane.yielding!.front!.job : lane.waiting[0];
 }
 

@@ -326,7 +326,9 @@ export class ShardJobs {
           ? { ...implied, ...change, ...all.get(group) }
           : { ...all.get(group), ...implied, ...change },
       );
-      const settings: QueueSettings = Object.fromEntries(merged.filter(([, value]) => value !== 0));
+      const settings: QueueSettings = Object.fromEntries(
+        merged.filter(([, value]) => value !== 0 && value !== "started"),
+      );
       if ((settings.rate_max === undefined) !== (settings.rate_per_ms === undefined)) {
         throw invalid("a rate needs both rate_max and rate_per_ms");
       }

@@ -122,6 +122,8 @@ export interface QueueSettings {
   readonly attempts?: number;
   readonly concurrency?: number;
   readonly key_concurrency?: number;
+  /** Only `running` is stored, which needs `deno_key_slots`. */
+  readonly key_slots?: "started" | "running";
   readonly rate_max?: number;
   readonly rate_per_ms?: number;
   readonly result_ttl_ms?: number;

@@ -1,6 +1,7 @@
 // Reads the records of one shard for its groups. Recently published records come from memory. Older
 // ones are read a page at a time, and the page is cached for later polls. A job that retention has
-// removed from the stream is read from its copy in the journal.
+// removed from the stream is read from its copy in the journal. A record far from all recent reads
+// is read alone, since a queue with many priorities would use nothing else of its page.
 
 import { StorageError } from "@felix/storage";
 import type { LogRecord, ReadLimits, SegmentLog } from "@felix/storage";
@@ -25,6 +26,10 @@ const MOVED_BLOCK = 64;
 const NEAR_RECORDS = 1024;
 /** Maximum size of a cached page. */
 const MAX_CACHED_BYTES = 512 * 1024;
+/** A read within `records` of one of the last `reads` reads counts as sequential. */
+const SEQUENTIAL = { records: 32, reads: 8 };
+/** Limits on the cached records that were read alone. Each holds on to a read buffer. */
+const SINGLES = { count: 128, bytes: 8 * 1024 };
 /** Payload bytes per read of the records that match a group's filters. */
 const MATCHING_BYTES = 256 * 1024;
 
@@ -62,6 +67,10 @@ export class RecordPages {
   #pages: RecordPage[] = [];
   /** The records that the latest searches have read from the log, by offset; newest first. */
   #matched: ReadonlyMap<number, LogRecord>[] = [];
+  /** The small records that were read alone, oldest first. */
+  readonly #singles = new Map<number, RecordPage>();
+  /** The offset ranges of the latest reads of the log, oldest first. */
+  readonly #recentReads: { readonly first: number; readonly end: number }[] = [];
   /** The most recently started disk read, while it is in flight. */
   #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
 
@@ -85,7 +94,7 @@ export class RecordPages {
     if (this.#journal.jobs.moved.has(offset)) return this.#readMoved(offset);
     const recent = this.#shard.recent(offset);
     if (recent !== null) return this.#keep(recent);
-    return this.#matchedAt(offset) ?? this.#readOnce(offset);
+    return this.#singles.get(offset) ?? this.#matchedAt(offset) ?? this.#readOnce(offset);
   }
 
   /**
@@ -131,6 +140,7 @@ export class RecordPages {
   dropCache(): void {
     this.#pages = [];
     this.#matched = [];
+    this.#singles.clear();
   }
 
   /** A page of only the record at `offset`, if a search has just read that record. */
@@ -159,6 +169,7 @@ export class RecordPages {
 
   /** Reads on from `offset`; or, for a reader that goes backwards, the page that ends there. */
   async #readAround(offset: number): Promise<RecordPage> {
+    if (this.#isScattered(offset)) return await this.#readAlone(offset);
     const later = this.#pages[0];
     const span = later ? Math.floor(PAGE_BYTES * later.payloads.length / (later.bytes + 1)) : 0;
     const first = Math.max(this.#shard.base, offset + 1 - Math.min(span, NEAR_RECORDS));
@@ -166,15 +177,35 @@ export class RecordPages {
       // An error may concern the earlier records, and those may be larger than the later ones.
       const limits = { until: offset + 1, maxBytes: 2 * PAGE_BYTES };
       const page = await this.#read(first, limits).catch(() => null);
-      if (page !== null && holds(page, offset)) return page;
+      if (page !== null && holds(page, offset)) return this.#keep(page);
     }
-    return await this.#read(offset, { maxBytes: PAGE_BYTES });
+    return this.#keep(await this.#read(offset, { maxBytes: PAGE_BYTES }));
+  }
+
+  #isScattered(offset: number): boolean {
+    const { records, reads } = SEQUENTIAL;
+    return this.#recentReads.length === reads &&
+      this.#recentReads.every(({ first, end }) =>
+        offset < first - records || offset >= end + records
+      );
+  }
+
+  async #readAlone(offset: number): Promise<RecordPage> {
+    const page = await this.#read(offset, { until: offset + 1, maxBytes: 1 });
+    if (page.bytes > SINGLES.bytes) return this.#keep(page);
+    this.#singles.set(offset, page);
+    if (this.#singles.size > SINGLES.count) {
+      this.#singles.delete(this.#singles.keys().next().value!);
+    }
+    return page;
   }
 
   async #read(first: number, limits: ReadLimits): Promise<RecordPage> {
     const { records } = await this.#log.read(first, limits);
     if (records.length === 0) throw this.#unreadable(first);
-    return this.#keep(this.#pageOf(first, records));
+    this.#recentReads.push({ first, end: first + records.length });
+    if (this.#recentReads.length > SEQUENTIAL.reads) this.#recentReads.shift();
+    return this.#pageOf(first, records);
   }
 
   #pageOf(first: number, records: readonly LogRecord[]): RecordPage {

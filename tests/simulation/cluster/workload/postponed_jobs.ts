@@ -1,5 +1,6 @@
-// Checks that retries are fair (spec/jobs.md §4): while a worker runs, every waiting job of the
+// Checks that turns are fair (spec/jobs.md §4): while a worker runs, every waiting job of the
 // highest priority starts, although older jobs postpone themselves so often that one is always due.
+// They do so with `retryAfter` or in loops of `step` and `sleep`, with and without keys.
 
 import type { FelixClient, QueueHandle } from "@felix/client";
 import { CALL_MS } from "../../../cluster/campaign/ground.ts";
@@ -17,22 +18,35 @@ export class PostponedJobs {
   /** With a priority, the broker orders the jobs in lanes. */
   readonly #options: { priority: number; attempts: number };
   readonly #unstarted = new Set<string>();
+  readonly #loops: boolean;
+  readonly #keys: readonly [postponing?: string, running?: string];
   #worker!: { stop(): Promise<unknown> };
   #count = 0;
 
   constructor({ scheduler: { random } }: SimulatedCluster, client: FelixClient) {
     this.#queue = client.queue(POSTPONED);
     this.#options = { priority: random.pick([0, 3]), attempts: 1000 };
+    this.#loops = random.chance(0.5);
+    this.#keys = random.pick([[], [], ["big", "small"], ["big", "big"]] as const);
   }
 
   async start(): Promise<void> {
+    const [key] = this.#keys;
+    if (key !== undefined) {
+      const settings = { keyConcurrency: 2, keySlots: "running" } as const;
+      await eventually("no limit per key", () => this.#queue.configure(settings).then(() => null));
+    }
     const jobs = Array.from(
       { length: POSTPONING.jobs },
-      (_, at) => ({ data: "postpones" as const, id: `postpones-${at}`, ...this.#options }),
+      (_, at) => ({ data: "postpones" as const, id: `postpones-${at}`, key, ...this.#options }),
     );
     await eventually("no postponing jobs", () => this.#queue.addMany(jobs, CALL).then(() => null));
     this.#worker = this.#queue.work(async (job) => {
       if (job.data === "runs") return void this.#unstarted.delete(job.id);
+      for (let turn = 0; this.#loops; turn++) {
+        await job.step(`run ${turn}`, () => sleep(POSTPONING.runMs));
+        await job.sleep(`rest ${turn}`, POSTPONING.delayMs);
+      }
       await sleep(POSTPONING.runMs);
       await job.retryAfter(POSTPONING.delayMs);
     }, { concurrency: 1, visibilityMs: 6000, onError() {} });
@@ -41,7 +55,9 @@ export class PostponedJobs {
   async add(): Promise<void> {
     const id = `runs-${this.#count++}`;
     this.#unstarted.add(id);
-    await this.#queue.add("runs", { ...CALL, ...this.#options, id }).catch(ignoreFailedCall);
+    await this.#queue.add("runs", { ...CALL, ...this.#options, id, key: this.#keys[1] }).catch(
+      ignoreFailedCall,
+    );
   }
 
   async finish(): Promise<void> {
