@@ -22,6 +22,7 @@ export const RECORD_FORMS = [
   "deno_job_terms",
   "deno_job_options",
   "deno_key_slots",
+  "deno_schedule_runs",
   "deno_counter_expiry",
   "deno_group_settings",
 ] as const;

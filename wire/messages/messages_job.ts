@@ -125,6 +125,10 @@ export interface JobEntry {
   readonly nonce?: number;
   /** Whether `id` has since been reused by a newer job. */
   readonly superseded?: boolean;
+  /** Of a schedule's job: the Unix time of its tick. */
+  readonly tick_ms?: bigint;
+  /** Whether the id `felix.tick.TICK.SCHEDULE` finds this job. */
+  readonly has_tick_id?: boolean;
   /** For a child, from `deno.job_get` without a wait: for how much longer its id is taken. */
   readonly held_ms?: bigint;
   /** Unix time at which the job was added. */
@@ -511,6 +515,8 @@ export interface QueueInfoMessage extends WithRequestId {
   readonly by_priority?: readonly bigint[];
   /** The fleet feature `deno_job_options` is enabled, so no broker ignores its members. */
   readonly has_options?: boolean;
+  /** Whether one write decides a `deno.schedule_upsert` and its run. */
+  readonly stores_runs?: boolean;
   /** The deliveries that count against the rate of the group or of its polls; absent: 0. */
   readonly rate_used?: number;
   /** With `rate_used`: the time until the oldest of those deliveries stops counting. */

@@ -245,6 +245,8 @@ export const JOB_ENTRY: JsonShape = object(
   optional("reason", TEXT),
   optional("nonce", U32),
   optional("superseded", BOOL),
+  optional("tick_ms", U64),
+  optional("has_tick_id", BOOL),
   optional("held_ms", U64),
   optional("added_ms", U64),
   optional("started_ms", U64),

@@ -201,6 +201,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("parked", U64),
     optional("by_priority", list(U64)),
     optional("has_options", BOOL),
+    optional("stores_runs", BOOL),
     optional("rate_used", U32),
     optional("rate_left_ms", U32),
     optional("throttled_ms", U32),

@@ -10,6 +10,7 @@ import { JobActions } from "./actions/job_actions.ts";
 import type { QueueSettings } from "./journal/job_format.ts";
 import { JobHistory } from "./journal/job_history.ts";
 import { JobQueries } from "./jobs/job_queries.ts";
+import { ScheduleUpserts } from "./jobs/schedule_upserts.ts";
 import { ShardJobs } from "./jobs/shard_jobs.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 import type { GroupEnvironment } from "./shared/group_environment.ts";
@@ -63,6 +64,7 @@ export class ShardGroups {
   readonly jobs: ShardJobs;
   readonly queries: JobQueries;
   readonly actions: JobActions;
+  readonly upserts: ScheduleUpserts;
   readonly finished: FinishedJobs;
   readonly configs: GroupConfigs;
   readonly #on: GroupShard;
@@ -81,12 +83,17 @@ export class ShardGroups {
     this.jobs = new ShardJobs(on, {
       groupOf: (name) => this.group(name),
       supersede: (offset, take) => this.actions.supersede(offset, take),
-      onUpkeep: () => this.#expireDead().then(() => this.#findOldest()),
+      onUpkeep: async () => {
+        await this.#expireDead();
+        await this.#findOldest();
+        await this.upserts.completeAll();
+      },
     });
     const expire = (group: Group, offset: number) => this.actions.expire(group, offset);
     this.queries = new JobQueries(on, this.jobs.ledger, expire);
     this.finished = new FinishedJobs(on);
     this.actions = new JobActions(on, this.jobs, this.queries, this.finished);
+    this.upserts = new ScheduleUpserts(on, this.jobs, (jobs) => this.actions.cancelUnstarted(jobs));
     this.configs = new GroupConfigs(on.journal, this.jobs);
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {

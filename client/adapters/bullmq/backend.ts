@@ -7,7 +7,7 @@ import { refuse } from "../../jobs/job_content.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
 import { Adds, discard, type JobToAdd, type OnAdded } from "./adds.ts";
-import { rangeOf, unsupported } from "./bullmq_types.ts";
+import { ErrorCode, jobError, rangeOf, unsupported } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
 import { Events } from "./events.ts";
@@ -30,6 +30,17 @@ const ERROR_MS = 1000;
 const INFO = "redis_version:Felix, whose console has the statistics\nused_memory_peak:0\n" +
   "uptime_in_seconds:0";
 
+/** The names of a queue's keys in Redis. They are not enumerable, so a queue can still be logged. */
+const NO_KEYS: object = Object.defineProperties(
+  {},
+  Object.fromEntries(
+    ("active wait waiting-children paused id delayed prioritized stalled-check completed failed " +
+      "stalled repeat limiter meta events pc marker de").split(" ").map((
+        name,
+      ) => [name, { get: noKeys }]),
+  ),
+);
+
 type Listener = (...values: unknown[]) => void;
 type Job = { readonly id: string };
 interface MoveOpts {
@@ -40,7 +51,7 @@ interface MoveOpts {
 
 export class Backend {
   readonly minimumBlockTimeout = 0.001;
-  readonly keys = {};
+  readonly keys = NO_KEYS;
   readonly client = { info: answer(() => INFO) };
   readonly qualifiedName: string;
   closing: Promise<void> | undefined;
@@ -421,6 +432,9 @@ export class Backend {
 
   async remove(id: string, withChildren = true): Promise<number> {
     const entry = await this.#queue.existing(id);
+    if (await this.#schedulers.isNext(id, entry)) {
+      throw jobError(ErrorCode.scheduled, id, "removeJob");
+    }
     if (headerOf(entry?.block).flow) return Number(await this.#flows.remove(entry!, withChildren));
     return Number(entry === undefined || await discard(this.#queue, entry));
   }
@@ -636,4 +650,8 @@ function noSecondRun(): never {
 
 function noFreedKey(): never {
   unsupported("removing a deduplication key", "remove its job, or give it a `ttl`");
+}
+
+function noKeys(): never {
+  unsupported("queue.keys", "there is no Redis behind the queue, so use its methods");
 }

@@ -11,6 +11,8 @@ export interface JobOpts {
   readonly backoff?: unknown;
   readonly delay?: number;
   readonly timestamp?: number;
+  /** Of a scheduler's job: the Unix time of its tick. */
+  readonly prevMillis?: number;
   readonly priority?: number;
   readonly lifo?: boolean;
   readonly jobId?: string;
@@ -84,6 +86,7 @@ export const ErrorCode = {
   notInState: -3,
   pendingChildren: -4,
   otherLock: -6,
+  scheduled: -8,
   failedChildren: -9,
 } as const;
 
@@ -91,6 +94,8 @@ export const ErrorCode = {
 export function jobError(code: number, id: string, command: string, state = "active"): Error {
   const message = code === ErrorCode.otherLock
     ? `Lock mismatch for job ${id}. Cmd ${command} from ${state}`
+    : code === ErrorCode.scheduled
+    ? `Job ${id} belongs to a job scheduler and cannot be removed directly. ${command}`
     : code === ErrorCode.notInState
     ? `Job ${id} is not in the ${state} state. ${command}`
     : `Missing ${code === ErrorCode.noJob ? "key" : "lock"} for job ${id}. ${command}`;

@@ -105,9 +105,21 @@ export function headerOf(block: Uint8Array | undefined): Header & { readonly isN
   return { name: parseMeta(textOf(META_HEADER)).name ?? "", opts: {}, isNative: true };
 }
 
+/** BullMQ's id of the job that a scheduler adds at `tickMs`. */
+export function repeatId(scheduler: string, tickMs: number | bigint): string {
+  return `repeat:${scheduler}:${tickMs}`;
+}
+
+/** The parts of a `repeatId`; `null` for any other id. */
+export function tickOf(id: string): { scheduler: string; tickMs: number } | null {
+  const [, scheduler, digits] = /^repeat:(.+):(\d{1,15})$/s.exec(id) ?? [];
+  return scheduler === undefined ? null : { scheduler, tickMs: Number(digits) };
+}
+
 /** BullMQ's id of a job. One whose Felix id names a newer job is known by its position. */
 export function idOf(entry: Entry, header: Header = headerOf(entry.block)): string {
-  const { id, offset, origin, superseded } = entry;
+  const { id, offset, origin, superseded, has_tick_id, tick_ms } = entry;
+  if (has_tick_id && tick_ms && header.scheduler) return repeatId(header.scheduler, tick_ms);
   const own = header.id ?? (id?.startsWith(DEDUPLICATED) ? undefined : id);
   if (offset === undefined) return own ?? id!;
   return own === undefined || superseded ? positionId(0, offset, origin) : own;
@@ -218,7 +230,12 @@ export function parentKeyOf({ parent }: JobOpts): string | undefined {
 /** A job for BullMQ. */
 export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): JobJson {
   const { state, errors = [], attempts = 0, result, started_ms, finished_ms } = entry;
-  const { name, opts, scheduler, timestamp = Number(entry.added_ms ?? Date.now()) } = header;
+  const {
+    name,
+    opts,
+    scheduler,
+    timestamp = Number(entry.tick_ms ?? entry.added_ms ?? Date.now()),
+  } = header;
   const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesOf(entry.progress);
   const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
   const [last, isDead] = [failures.at(-1), state === "dead"];
@@ -231,11 +248,12 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   // Retrying a dead job resets its delivery count.
   const hasFailed = attempts > Number(isRunning || isDone) || state === "cancelled" && !isDone;
   const stacks = failures.map(({ stack }) => stack).filter((stack) => stack !== "");
+  const id = idOf(entry, header);
   return {
-    id: idOf(entry, header),
+    id,
     name,
     data: typeof data === "string" ? data : storedData(entry, header),
-    opts,
+    opts: scheduler === undefined ? opts : { ...opts, jobId: id, prevMillis: timestamp, delay: 0 },
     timestamp,
     delay: state === "delayed" || state === "retrying" ? delayOf(entry, header, last) : 0,
     priority: opts.priority ?? 0,

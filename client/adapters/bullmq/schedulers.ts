@@ -3,6 +3,7 @@
 import {
   cronProblem,
   JOB_LIMITS,
+  type JobEntry,
   jobProblem,
   type ScheduleEntry,
   type ScheduleRule,
@@ -12,8 +13,8 @@ import { refuse } from "../../jobs/job_content.ts";
 import { JOB_OPTIONS } from "../../jobs/queue_settings.ts";
 import { jobContent } from "./adds.ts";
 import { type JobOpts, rangeOf, unsupported } from "./bullmq_types.ts";
-import { felixId, headerOf, idOf } from "./job_format.ts";
-import { mapBounded, type SharedQueue } from "./shared_queue.ts";
+import { felixId, headerOf, idOf, repeatId, tickOf } from "./job_format.ts";
+import { mapBounded, referenceOf, type SharedQueue } from "./shared_queue.ts";
 
 const OPERATION = "queue.schedule";
 const MAX_INDEX = 2 ** 31;
@@ -81,8 +82,10 @@ export class Schedulers {
     const body = { name: schedule, job, cancel_waiting: before !== undefined && !isKept };
     // Of several processes that create one scheduler at a time, only the first runs its job.
     const run = isSame ? !isKept && "cancelled" : startsNow && (before ? "always" : "new");
-    // A broker may have crashed before the run, but after the write that its condition looks at.
-    const ifInDoubt = run && startsNow ? { run: "always", cancel_waiting: true } as const : {};
+    // An older broker may crash before the run, but after the write that its condition looks at.
+    const ifInDoubt = run && startsNow && !queue.storesRuns
+      ? { run: "always", cancel_waiting: true } as const
+      : {};
     const stored = hasOptions
       ? queue.ask("deno.schedule_upsert", {
         ...body,
@@ -95,20 +98,33 @@ export class Schedulers {
       const reason = error.message.replace(/^.*not served: /, "");
       return unsupported(`this schedule (${reason})`, "see the native queues' cron patterns");
     });
-    if (added !== undefined) return [idOf(added, header), 0];
+    if (added !== undefined) {
+      return [idOf(await queue.entry(referenceOf(added)) ?? added, header), 0];
+    }
     if (!hasOptions && (run === "always" || run === "new" && !found)) {
       const jobs = [{ job: { ...job, schedule }, to: 0 }];
       const [placed] = await link.jobs.add(link.scope, jobs, OPERATION, queue.call);
       return [idOf(placed!.receipt, header), 0];
     }
     const { nextMs = 0 } = await this.get(id) ?? {};
-    return [`repeat:${id}:${nextMs}`, Math.max(0, nextMs - Date.now())];
+    return [repeatId(id, nextMs), Math.max(0, nextMs - Date.now())];
   }
 
   /** Runs a scheduler's next job now; resolves to whether `jobId` names such a job. */
   async promote(jobId: string): Promise<boolean> {
-    const [, id, nextMs] = /^repeat:(.+):(\d{1,15})$/s.exec(jobId) ?? [];
-    return id !== undefined && await this.#promote(await felixId(id), Number(nextMs));
+    const tick = tickOf(jobId);
+    return tick !== null && await this.#promote(await felixId(tick.scheduler), tick.tickMs);
+  }
+
+  /** Whether a job is the next one of its scheduler. It has an `entry` once its tick has come. */
+  async isNext(jobId: string, entry: JobEntry | undefined): Promise<boolean> {
+    if (entry === undefined) {
+      const tick = tickOf(jobId);
+      return tick !== null && (await this.get(tick.scheduler))?.nextMs === tick.tickMs;
+    }
+    const { scheduler } = headerOf(entry.block);
+    if (scheduler === undefined || entry.state !== "waiting" || entry.errors?.length) return false;
+    return (await this.get(scheduler))?.entry.waiting === true;
   }
 
   async promoteAll(): Promise<void> {

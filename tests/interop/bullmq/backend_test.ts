@@ -291,6 +291,7 @@ Deno.test("BullMQ on Felix", async (test) => {
       UnsupportedError,
     );
     assertEquals([await queue.count(), await queue.getJobSchedulersCount()], [0, 0]);
+    assertThrows(() => queue.keys.wait, UnsupportedError, "queue.keys");
     assertThrows(() => bullmqBackend(client, { create: {} as never }), Error, "retentionMs");
   });
 

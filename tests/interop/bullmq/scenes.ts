@@ -139,6 +139,30 @@ async function promotedSchedulers(stage: Stage, random: Random): Promise<unknown
   return seen;
 }
 
+/** A scheduler's job knows its tick, keeps the id that the upsert returned, and is not removed. */
+async function timedSchedulers(stage: Stage, random: Random): Promise<unknown> {
+  const { queue } = stage;
+  const repeat = random.pick([{ every: HOUR_MS }, {
+    pattern: "* * * * * *",
+    startDate: Date.now() + 8000,
+  }]);
+  const { id } = await queue.upsertJobScheduler("a:b", repeat);
+  const tickMs = Number(id.split(":").at(-1));
+  const refusal = await queue.remove(id).catch(({ code }: Untyped) => code);
+  const ran: Untyped[] = [];
+  stage.worker((job) => ran.push(job));
+  await until(async () => await queue.getJobState(id) === "completed");
+  await queue.removeJobScheduler("a:b");
+  const isOnTick = ({ opts, timestamp }: Untyped) =>
+    opts.prevMillis === tickMs && Math.abs(timestamp + opts.delay - tickMs) < 1000;
+  const jobs = [ran[0], await queue.getJob(id), (await queue.getCompleted()).at(-1)];
+  return [
+    refusal,
+    jobs.map((job) => [job.id === id, repeat.pattern && isOnTick(job)]),
+    await queue.remove(id),
+  ];
+}
+
 async function manualLimits(stage: Stage, random: Random): Promise<unknown> {
   const [{ queue }, isGlobal] = [stage, random.chance(0.5)];
   if (isGlobal) await queue.setGlobalRateLimit(100, 100);
@@ -183,6 +207,7 @@ export const SCENES = {
   failingSchedulers,
   changedSchedulers,
   promotedSchedulers,
+  timedSchedulers,
   manualLimits,
   limiters,
 };

@@ -179,6 +179,7 @@ export class Lanes {
       const resumes = this.#resumesNext(lane);
       lane.streak = resumes && this.#startable(lane) !== undefined ? lane.streak + 1 : 0;
       const job = resumes ? lane.resumed!.shift()! : shiftUnresumed(lane);
+      if (lane.resumed?.length === 0) lane.resumed = null;
       this.#waiting--;
       const offset = Math.floor(job / PRIORITIES);
       this.ahead.taken(offset);

@@ -5,7 +5,7 @@
 
 import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../../stream/event_of.ts";
-import { CHARGES } from "../shared/job_memory.ts";
+import { CHARGES, SHARES } from "../shared/job_memory.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { IdArchive } from "./id_archive.ts";
 import { JobAppender } from "./job_appender.ts";
@@ -28,7 +28,7 @@ import {
   watchesJobs,
 } from "../journal/job_format.ts";
 import { idHash, mayHold } from "../journal/id_block.ts";
-import { type Stamp, stampIn, StampKind } from "../journal/job_stamp.ts";
+import { scheduleOf, type Stamp, stampIn, StampKind, tickId } from "../journal/job_stamp.ts";
 import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { StoredJobs } from "../journal/stored_jobs.ts";
 import type { TimerSlot } from "../journal/timer_queue.ts";
@@ -285,19 +285,40 @@ export class JobLedger {
 
   #apply(key: string, stamp: Stamp, offset: number, hadTimer: boolean): void {
     if (stamp.priority !== 0) this.#stored.hasPriorities = true;
-    if (stamp.schedule !== undefined) this.#applyRun(PREFIX.schedule + stamp.schedule, offset);
+    if (stamp.schedule !== undefined) {
+      this.#applyRun(PREFIX.schedule + stamp.schedule, stamp.name, offset);
+    }
+    this.#nameByTick(stamp, offset);
     const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
     if (entry === null) return;
     this.#set(key, entry, hadTimer);
     this.#dirty.set(key, entry);
   }
 
-  /** Makes a schedule that `watchesJobs` wait for its job at `offset`, which was run on demand. */
-  #applyRun(key: string, offset: number): void {
+  /** Gives a job of a schedule with `skip_waiting` its `tickId`, if the memory allows. */
+  #nameByTick(stamp: Stamp, offset: number): void {
+    const name = scheduleOf(stamp);
+    if (
+      name === undefined || !this.#stored.schedules.get(PREFIX.schedule + name)?.rule.skip_waiting
+    ) return;
+    const key = PREFIX.id + tickId(name, stamp.timeMs);
+    const isTaken = this.#stored.entries.has(key) || this.hasTimer(key) || this.locks.has(key);
+    if (isTaken || !this.#on.memory.fits(CHARGES.entry, SHARES.timersAndIds)) return;
+    const entry: IdEntry = { type: "placed", offset, request: 0, takenUntilMs: 0 };
+    this.#set(key, entry, false);
+    this.#dirty.set(key, entry);
+  }
+
+  /** Applies a run on demand: it is no longer pending, and a schedule that `watchesJobs` waits for it. */
+  #applyRun(key: string, producer: string, offset: number): void {
     const before = this.#stored.schedules.get(key);
-    if (before === undefined || !watchesJobs(before.rule)) return;
-    const earlier = this.unfinishedOf(before).filter((at) => at !== offset).slice(-MAX_EARLIER);
-    const entry = { ...before, fired: { count: before.fired?.count ?? 0, offset, earlier } };
+    if (before === undefined) return;
+    let entry = before.pending?.producer === producer ? { ...before, pending: undefined } : before;
+    if (watchesJobs(before.rule)) {
+      const earlier = this.unfinishedOf(before).filter((at) => at !== offset).slice(-MAX_EARLIER);
+      entry = { ...entry, fired: { count: before.fired?.count ?? 0, offset, earlier } };
+    }
+    if (entry === before) return;
     this.#set(key, entry, false);
     this.#dirty.set(key, entry);
   }

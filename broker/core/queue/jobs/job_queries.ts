@@ -14,7 +14,7 @@ import {
   type Schedule,
 } from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
-import { stampIn, StampKind } from "../journal/job_stamp.ts";
+import { scheduleOf, stampIn, StampKind, tickId } from "../journal/job_stamp.ts";
 import { clientBlockOf, termsIn } from "../journal/job_terms.ts";
 import { compareTimers, type TimerPlace, type TimerSlot } from "../journal/timer_queue.ts";
 import type { ChangePage, JobChange } from "../shared/job_changes.ts";
@@ -38,6 +38,8 @@ export interface JobView extends JobStatus {
   readonly priority?: number;
   /** Unix time at which the job was added. */
   readonly addedMs?: number | undefined;
+  /** Of a schedule's job: the time of its tick, and whether its `tickId` finds it. */
+  readonly tick?: { readonly atMs: number; readonly isNamed: boolean };
   /** In a list, the cursor that continues after this job; absent if no job can follow. */
   readonly next?: string;
 }
@@ -423,6 +425,11 @@ export class JobQueries {
         block: clientBlockOf(block),
         priority: stamp?.priority ?? 0,
       };
+      const schedule = stamp && scheduleOf(stamp);
+      if (stamp && schedule) {
+        const isNamed = await this.locate({ id: tickId(schedule, stamp.timeMs) }) === offset;
+        return { ...view, addedMs, tick: { atMs: stamp.timeMs, isNamed } };
+      }
       if (stamp?.kind !== StampKind.id) return { ...view, addedMs };
       const isSuperseded = await this.locate({ id: stamp.name }) !== offset;
       return { ...view, addedMs, id: stamp.name, isSuperseded };

@@ -10,7 +10,13 @@ import { EntrySweeper } from "./entry_sweeper.ts";
 import { HistorySweeper } from "./history_sweeper.ts";
 import { JobClock } from "./job_clock.ts";
 import { bodyBytes, encodeJson, NEVER_MS, PREFIX, watchesJobs } from "../journal/job_format.ts";
-import type { JobBody, QueueSettings, Schedule, TickRule } from "../journal/job_format.ts";
+import type {
+  JobBody,
+  PendingRun,
+  QueueSettings,
+  Schedule,
+  TickRule,
+} from "../journal/job_format.ts";
 import { chargeOf, JobLedger } from "./job_ledger.ts";
 import { JobMover } from "./job_mover.ts";
 import { allEnded, KeyLocks } from "./key_locks.ts";
@@ -34,7 +40,9 @@ const MAX_SKIPPED_UPKEEPS = 3;
  */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
-const MAX_SCHEDULES = 10_000;
+export const MAX_SCHEDULES = 10_000;
+/** How many places a shard frees at that limit, by deleting schedules that have ended. */
+const FREED_SCHEDULES = 100;
 const MAX_CONFIGURED_GROUPS = 256;
 
 /** What `ShardJobs` needs from the rest of its shard. */
@@ -59,6 +67,7 @@ export class ShardJobs {
   readonly #sweeper: EntrySweeper;
   readonly #history: HistorySweeper;
   readonly #mover: JobMover;
+  #freeing: Promise<void> | null = null;
   #moving: Promise<void> | null = null;
   /** Retention would remove the records below this offset if no job needed them. */
   #expiredBelow = 0;
@@ -243,10 +252,19 @@ export class ShardJobs {
   }
 
   /** Creates or updates a schedule; resolves to whether it existed. @throws {GroupRefused} */
-  putSchedule(name: string, rule: TickRule, body: JobBody, group: string | null): Promise<boolean> {
+  async putSchedule(
+    name: string,
+    rule: TickRule,
+    body: JobBody,
+    group: string | null,
+    pending?: PendingRun,
+  ): Promise<boolean> {
     const { journal: { jobs: { schedules } }, environment: { jobs, wallMs } } = this.#on;
     const key = PREFIX.schedule + name;
-    return this.change([key], async () => {
+    if (schedules.size >= MAX_SCHEDULES && !schedules.has(key)) {
+      await (this.#freeing ??= this.#deleteEndedSchedules().finally(() => this.#freeing = null));
+    }
+    return await this.change([key], async () => {
       const before = schedules.get(key);
       const lastMs = before?.lastMs ?? 0;
       // Applications register their schedules at every start. That must not move the next tick of
@@ -263,7 +281,15 @@ export class ShardJobs {
         { fired: isSame ? before.fired : { ...before.fired, count: 0 } };
       if (before === undefined) checkCount(schedules.size, MAX_SCHEDULES, "schedules");
       const own = { ...body, payload: body.payload.slice(), block: body.block.slice() };
-      const schedule: Schedule = { type: "schedule", rule, lastMs, nextMs, body: own, ...fired };
+      const schedule: Schedule = {
+        type: "schedule",
+        rule,
+        lastMs,
+        nextMs,
+        body: own,
+        ...fired,
+        ...pending && { pending },
+      };
       const growth = chargeOf(schedule) - (before === undefined ? 0 : chargeOf(before));
       this.#on.memory.admit(growth);
       await this.enable(group, [body]);
@@ -273,15 +299,23 @@ export class ShardJobs {
     }, JOB_BYTES + bodyBytes(body));
   }
 
+  /** Deletes some schedules that have ended, those with the oldest last tick first. */
+  #deleteEndedSchedules(): Promise<void> {
+    const { schedules } = this.#on.journal.jobs;
+    const ended = schedules.page("latest", schedules.size)
+      .filter(([, { nextMs, pending }]) => nextMs === NEVER_MS && pending === undefined)
+      .sort(([, one], [, other]) => one.lastMs - other.lastMs)
+      .slice(0, schedules.size - MAX_SCHEDULES + FREED_SCHEDULES);
+    return this.change(ended.map(([key]) => key), async () => {
+      const unchanged = ended.filter(([key, schedule]) => schedules.get(key) === schedule);
+      await allEnded(unchanged.map(([key]) => this.ledger.put(key, null)));
+    });
+  }
+
   /** See `JobClock.fireEarly`. */
   promoteTick(name: string, tickMs: number): Promise<boolean> {
     const key = PREFIX.schedule + name;
     return this.change([key], () => this.clock.fireEarly(key, tickMs));
-  }
-
-  /** Whether a job of this producer is remembered. */
-  knowsProducer(producer: string): boolean {
-    return this.#on.journal.jobs.entries.get(PREFIX.producer + producer) !== undefined;
   }
 
   scheduleNamed(name: string): Schedule | undefined {

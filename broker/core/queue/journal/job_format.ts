@@ -92,6 +92,13 @@ export function watchesJobs({ skip_overlap, skip_waiting }: TickRule): boolean {
   return skip_overlap === true || skip_waiting === true;
 }
 
+/** A run that was stored with its schedule, and is not in the stream yet. */
+export interface PendingRun {
+  readonly producer: string;
+  /** Whether it replaces the schedule's jobs that have not started. */
+  readonly cancels: boolean;
+}
+
 /** A recurring job. */
 export interface Schedule {
   readonly type: "schedule";
@@ -99,6 +106,8 @@ export interface Schedule {
   readonly lastMs: number;
   readonly nextMs: number;
   readonly body: JobBody;
+  /** Needs `deno_schedule_runs`. */
+  readonly pending?: PendingRun | undefined;
   /**
    * The number of jobs that ticks have added, and the offset of the schedule's latest job. Tracked
    * only if the rule has `count` or `watchesJobs`. If that job was run on demand, `earlier` has
@@ -280,7 +289,7 @@ export function decodeTimer(value: Uint8Array): Timer {
 export function encodeEntry(entry: Entry): Uint8Array {
   if (entry.type === "producer") return encodeJson({ sequence: entry.sequence, runs: entry.runs });
   if (entry.type === "schedule") {
-    const rule = encodeJson({ ...entry.rule, fired: entry.fired });
+    const rule = encodeJson({ ...entry.rule, fired: entry.fired, pending: entry.pending });
     const out = new FieldWriter(16 + rule.length + bodyBytes(entry.body));
     out.uint(6, entry.lastMs).uint(6, entry.nextMs).uint(4, rule.length).bytes(rule);
     return writeBody(out, entry.body);
@@ -301,9 +310,19 @@ export function decodeEntry(key: string, value: Uint8Array): Entry {
     const fields = new FieldReader(value.slice());
     const [lastMs, nextMs] = [fields.uint(6), fields.uint(6)];
     const json = fields.bytes(fields.uint(4));
-    const { fired, ...rule } = decodeJson<TickRule & Pick<Schedule, "fired">>(json);
+    const { fired, pending, ...rule } = decodeJson<TickRule & Pick<Schedule, "fired" | "pending">>(
+      json,
+    );
     const body = readBody(fields);
-    return { type: "schedule", rule, lastMs, nextMs, body, ...fired && { fired } };
+    return {
+      type: "schedule",
+      rule,
+      lastMs,
+      nextMs,
+      body,
+      ...fired && { fired },
+      ...pending && { pending },
+    };
   }
   const fields = new FieldReader(value, 1);
   const type = value[0] === Tag.placed ? "placed" : "cancelled";

@@ -169,3 +169,13 @@ export function headerAt(block: Uint8Array, start: number, name: Uint8Array): Fi
   for (let at = 0; at < name.length; at++) if (block[start + at] !== name[at]) return null;
   return new FieldReader(block, start + name.length);
 }
+
+/** The schedule whose tick or run has added a job, if any. */
+export function scheduleOf({ kind, name, schedule }: Stamp): string | undefined {
+  return kind === StampKind.schedule ? name : schedule;
+}
+
+/** The id under which the job of a tick or run is found (spec/jobs.md §3). */
+export function tickId(schedule: string, tickMs: number): string {
+  return `felix.tick.${tickMs}.${schedule}`;
+}

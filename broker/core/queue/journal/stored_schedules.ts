@@ -7,6 +7,8 @@ export type KeyedSchedule = readonly [key: string, schedule: Schedule];
 
 /** Schedules by journal key. */
 export class StoredSchedules {
+  /** The keys of the schedules that have a pending run. */
+  readonly pending: Set<string> = new Set();
   readonly #byKey = new Map<string, Schedule>();
   readonly #byName: KeyedSchedule[] = [];
   readonly #byTick: KeyedSchedule[] = [];
@@ -38,6 +40,8 @@ export class StoredSchedules {
     this.#byTick.splice(this.#tickRank(key, schedule), 0, item);
     this.#byName.splice(this.#nameRank(key), before === undefined ? 0 : 1, item);
     this.#byKey.set(key, schedule);
+    if (schedule.pending === undefined) this.pending.delete(key);
+    else this.pending.add(key);
   }
 
   delete(key: string): void {
@@ -46,6 +50,7 @@ export class StoredSchedules {
     this.#byTick.splice(this.#tickRank(key, before), 1);
     this.#byName.splice(this.#nameRank(key), 1);
     this.#byKey.delete(key);
+    this.pending.delete(key);
   }
 
   /** Up to `max` of the schedules with a key above `afterKey`, without the first `skip`. */
