@@ -2,7 +2,7 @@
 // settings of a new installation and TLS, and on Redis with an fsync for every write and no TLS.
 
 import { bullmqBackend } from "@felix/client/bullmq";
-import { type BackendFactory, Queue, Worker } from "bullmq";
+import { type BackendFactory, FlowProducer, Queue, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import { connectTo } from "../support/dev_client.ts";
 import { print } from "../support/print.ts";
@@ -15,18 +15,19 @@ import { median } from "./statistics.ts";
 
 interface Row {
   readonly name: string;
-  /** `add`: callers await one add at a time. `work`: workers drain a backlog. */
-  readonly kind: "add" | "work";
+  /** `add`: callers await one add at a time. `work`: workers drain a backlog, or a `flow`. */
+  readonly kind: "add" | "work" | "flow";
   /** Callers, or the concurrency of all workers together. */
   readonly width: number;
   readonly queues: number;
 }
 
-const ROWS: readonly Row[] = (["add", "work"] as const).flatMap((kind) =>
+const ROWS: readonly Row[] = (["add", "work"] as const).flatMap((kind): Row[] =>
   ([[1, 1], [64, 1], [64, 16]] as const).map(([width, queues]) => (
     { name: `${kind}-${width}x${queues}`, kind, width, queues }
   ))
-);
+).concat({ name: "flow-64x1", kind: "flow", width: 64, queues: 1 });
+const FLOW_CHILDREN = 10_000;
 const OPTIONS = { removeOnComplete: true };
 
 const namesOf = ({ name, queues }: Row) =>
@@ -43,9 +44,21 @@ async function round(row: Row, connection: Redis, ms: number, backend?: BackendF
     const call = (caller: number) => queues[caller % row.queues]!.add("job", DATA, OPTIONS);
     return await rateOf({ call, [Symbol.asyncDispose]: nothing }, row.width, ms);
   }
-  const length = Math.ceil(ms * (row.width === 1 ? 0.6 : 5) / row.queues);
-  const jobs = Array.from({ length }, () => ({ name: "job", data: DATA, opts: OPTIONS }));
-  for (const queue of queues) await queue.addBulk(jobs);
+  const children = smoke ? 100 : FLOW_CHILDREN;
+  const length = row.kind === "flow"
+    ? children + 1
+    : Math.ceil(ms * (row.width === 1 ? 0.6 : 5) / row.queues);
+  if (row.kind === "flow") {
+    const producer = resources.adopt(
+      new FlowProducer({ connection }, backend as never),
+      (producer) => producer.close(),
+    );
+    const job = { name: "job", queueName: queues[0]!.name, opts: OPTIONS };
+    await producer.add({ ...job, children: Array(children).fill(job) });
+  } else {
+    const jobs = Array.from({ length }, () => ({ name: "job", data: DATA, opts: OPTIONS }));
+    for (const queue of queues) await queue.addBulk(jobs);
+  }
   const options = { connection, concurrency: row.width / row.queues, autorun: false };
   const workers = namesOf(row).map((name) =>
     resources.adopt(
@@ -83,7 +96,9 @@ await connection.config("SET", "auto-aof-rewrite-percentage", "0");
 const streams = rows.flatMap(namesOf).map((name) => ({ name, durable: true }));
 const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
 const broker = resources.use(await DevBroker.start({ durable: true, catalog }));
-const felix = bullmqBackend(resources.use(await connectTo(broker, { transport: "tcp" })));
+const felix = bullmqBackend(resources.use(await connectTo(broker, { transport: "tcp" })), {
+  timeoutMs: 60_000,
+});
 print("A row is KIND-CALLERSxQUEUES, or for workers their concurrency. Jobs a second:");
 for (const row of rows) {
   const rates: (readonly [felix: number, redis: number])[] = [];

@@ -139,4 +139,40 @@ async function drainedFlows(stage: Stage, random: Random): Promise<unknown> {
   return [seen, runs];
 }
 
+/** Flows whose server `fails` while they run. Every parent gets the results of all its children. */
+export async function interruptedFlows(
+  stage: Stage,
+  random: Random,
+  fails: () => unknown,
+): Promise<unknown> {
+  await using other = stage.other();
+  const opts = () => ({ removeOnComplete: random.chance(0.5) });
+  const trees = [..."abcdefgh"].map((id) => treeOf(random, [stage.name, other.name], id, opts));
+  const jobs = (await stage.producer().addBulk(trees)).flatMap(jobsIn);
+  // A job may run again if its outcome was in flight, but only with the same values.
+  const results = new Set<string>();
+  let runsLeft = 1 + random.below(jobs.length - trees.length);
+  let failure: unknown;
+  const run = async (job: Untyped) => {
+    const result = `${job.name}(${Object.values(await job.getChildrenValues()).sort()})`;
+    results.add(result);
+    if (--runsLeft === 0) failure = fails();
+    return result;
+  };
+  const locks = { concurrency: 3, lockDuration: 5000, stalledInterval: 1000, maxStalledCount: 9 };
+  for (const each of [stage, other]) each.worker(run, locks);
+  const isIdle = async ({ queue }: Stage) =>
+    await queue.count() + await queue.getActiveCount() === 0;
+  await poll(
+    async () => results.size >= jobs.length && await isIdle(stage) && await isIdle(other),
+    { deadlineMs: 90_000 },
+  );
+  await failure;
+  return [
+    [...results].sort(),
+    await stage.queue.getFailedCount(),
+    await other.queue.getFailedCount(),
+  ];
+}
+
 export const FLOW_SCENES = { steppedFlows, runningFlows, drainedFlows };

@@ -6,11 +6,12 @@ import type { FelixClient } from "@felix/client";
 import { bullmqBackend } from "@felix/client/bullmq";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { findProgram, startRedis } from "../../bench/load/peer_servers.ts";
+import { ReplicatedCluster } from "../../cluster/replication/replicated_cluster.ts";
 import { Random } from "../../simulation/random.ts";
 import { connectTo } from "../../support/dev_client.ts";
 import { REPOSITORY_ROOT } from "../../support/repository.ts";
 import { DevBroker } from "../../support/servers.ts";
-import { FLOW_SCENES } from "./flow_scenes.ts";
+import { FLOW_SCENES, interruptedFlows } from "./flow_scenes.ts";
 import { bullmq, ioredis } from "./library.ts";
 import { Difference, Program } from "./program.ts";
 import { SCENES, Stage } from "./scenes.ts";
@@ -139,5 +140,31 @@ Deno.test({
         await assertRejects(run, Difference);
       });
     }
+  },
+});
+
+Deno.test({
+  name: "flows end as on Redis although a leader is killed",
+  // Only CI must have Redis.
+  ignore: findProgram("redis-server") === null && Deno.env.get("CI") === undefined,
+  async fn() {
+    await using redis = await startRedis(null);
+    assert(redis !== null, "redis-server is not on the PATH");
+    await using cluster = await ReplicatedCluster.start();
+    for (const name of ["flows", "flows-other"]) await cluster.createStream(name);
+    await using client = await cluster.connect();
+    const play = async (backend: () => unknown, fails: () => unknown) => {
+      await using stage = new Stage("flows", { host: "127.0.0.1", port: redis.port }, backend);
+      return await interruptedFlows(
+        stage,
+        new Random(Number(Deno.env.get("BULLMQ_SEED") ?? 1)),
+        fails,
+      );
+    };
+    const leader = await cluster.leaderOf("flows");
+    assertEquals(
+      await play(() => bullmqBackend(client, { timeoutMs: 30_000 }), () => leader.kill()),
+      await play(() => bullmq.createRedisBackend, () => {}),
+    );
   },
 });
