@@ -7,7 +7,7 @@ import { featureRefusal } from "../record_forms.ts";
 import { rowOf } from "../request_table.ts";
 import type { JournalCall } from "../request_types.ts";
 import { nameNewJobs } from "./job_identity.ts";
-import { add, putSchedule } from "./job_requests.ts";
+import { add, configure, putSchedule } from "./job_requests.ts";
 
 const EARLIER = ["record_headers", "deno_jobs", "deno_job_records"];
 const JOB: JobAddMessage["jobs"][0] = { payload: new Uint8Array(0), expires_in_ms: 5n };
@@ -21,7 +21,7 @@ Deno.test("terms and origins wait for their fleet feature", async () => {
       context: { settings: {}, cluster: { features }, wallMs: () => 0, nowMs: () => 0 },
       client: { grants: {} },
       shard: { stream: { definition: { incarnation: 36 } } },
-      groups: { jobs: { putSchedule: store, ledger: { origins: {} } } },
+      groups: { upserts: { put: store }, jobs: { ledger: { origins: {} } } },
     } as unknown as JournalCall;
     await putSchedule({ name: "s", rule: { every_ms: 100n }, job: JOB } as never, call);
     assertEquals(termsIn(stored[0]!.block) !== null, isEnabled);
@@ -41,4 +41,11 @@ Deno.test("a wide priority waits for its fleet feature", async () => {
   const refusal = featureRefusal(call.context, "deno_job_options")!;
   assertEquals(await add({ producer: "p", jobs: [JOB, job] } as never, call), refusal);
   assertEquals(await putSchedule({ name: "s", rule: {}, job } as never, call), refusal);
+});
+
+Deno.test("key_slots: running waits for its fleet feature", async () => {
+  const features = new Set(EARLIER);
+  const call = { context: { settings: {}, cluster: { features } } } as unknown as JournalCall;
+  const refusal = featureRefusal(call.context, "deno_key_slots")!;
+  assertEquals(await configure({ settings: { key_slots: "running" } } as never, call), refusal);
 });

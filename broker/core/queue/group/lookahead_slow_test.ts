@@ -48,7 +48,7 @@ function model(limits: LaneLimits) {
     },
     async take(waitsForCheck = true): Promise<ModelJob | undefined> {
       do {
-        do await scanLanes(on as unknown as GroupShard, tracker, lanes); while (
+        do await scanLanes(on as unknown as GroupShard, tracker, lanes, jobs.length); while (
           waitsForCheck && lanes.needsScan(jobs.length)
         );
         const job = jobs[lanes.take((offset) => stateOf(offset) === "ready") ?? -1];

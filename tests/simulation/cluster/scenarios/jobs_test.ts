@@ -7,6 +7,7 @@ import { FLOWS, LIMITED, type SimulatedCluster, TIMED, WORKED } from "../cluster
 import { FlowJobs } from "../workload/flow_jobs.ts";
 import { type JobKind, JobWorkers } from "../workload/job_workers.ts";
 import { LimitedJobs } from "../workload/limited_jobs.ts";
+import { KEY_CHOICES, PostponedJobs } from "../workload/postponed_jobs.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
 import { TimedJobs } from "../workload/timed_jobs.ts";
 import { WorkedJobs } from "../workload/worked_jobs.ts";
@@ -216,6 +217,18 @@ export const SCENARIOS: Scenarios = {
       await flows.finish();
       workers.close();
       assertEquals(flows.problems, []);
+    },
+  },
+  "looping workflows starve no job, with and without keys": {
+    async run(cluster) {
+      await using client = await cluster.connect();
+      await Promise.all(KEY_CHOICES.map(async (keys, at) => {
+        await create(cluster, "stream", `loops-${at}`);
+        const jobs = new PostponedJobs(cluster, client, `loops-${at}`, true, keys);
+        await jobs.start();
+        await sleep(4000);
+        await jobs.finish();
+      }));
     },
   },
   "schedules fire correctly when daylight saving time begins": acrossChange("2025-03-30", {

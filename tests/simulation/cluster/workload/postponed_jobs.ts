@@ -11,6 +11,10 @@ import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
 const CALL = { timeoutMs: CALL_MS };
 const POSTPONING = { jobs: 6, runMs: 500, delayMs: 500 };
 
+/** The key of the jobs that postpone themselves, and the key of the others. */
+type Keys = readonly [postponing?: string, running?: string];
+export const KEY_CHOICES: readonly Keys[] = [[], ["big", "small"], ["big", "big"]];
+
 export class PostponedJobs {
   /** Always empty, because a job that does not start ends the run as stalled. */
   readonly problems: string[] = [];
@@ -19,15 +23,21 @@ export class PostponedJobs {
   readonly #options: { priority: number; attempts: number };
   readonly #unstarted = new Set<string>();
   readonly #loops: boolean;
-  readonly #keys: readonly [postponing?: string, running?: string];
+  readonly #keys: Keys;
   #worker!: { stop(): Promise<unknown> };
   #count = 0;
 
-  constructor({ scheduler: { random } }: SimulatedCluster, client: FelixClient) {
-    this.#queue = client.queue(POSTPONED);
+  constructor(
+    { scheduler: { random } }: SimulatedCluster,
+    client: FelixClient,
+    stream: string = POSTPONED,
+    loops: boolean = random.chance(0.5),
+    keys: Keys = random.pick(KEY_CHOICES),
+  ) {
+    this.#queue = client.queue(stream);
     this.#options = { priority: random.pick([0, 3]), attempts: 1000 };
-    this.#loops = random.chance(0.5);
-    this.#keys = random.pick([[], [], ["big", "small"], ["big", "big"]] as const);
+    this.#loops = loops;
+    this.#keys = keys;
   }
 
   async start(): Promise<void> {
