@@ -779,8 +779,9 @@ export interface QueueSettings extends QueueRetention {
   /** Maximum started, unfinished jobs per key. With 1, the jobs of a key run in order. */
   readonly keyConcurrency: number | null;
   /**
-   * Which jobs count against `keyConcurrency`: all `started` ones (the default, reported as absent),
-   * or only `running` ones. With `running`, later jobs of a key overtake its parked and retrying jobs.
+   * Which jobs count against `keyConcurrency`: all `started` ones (the default, reported as
+   * absent), or only `running` ones. With `running`, later jobs of a key overtake its parked and
+   * retrying jobs.
    */
   readonly keySlots?: "started" | "running" | null;
   /** Maximum deliveries within any `perMs` milliseconds. The limit is divided among the shards. */

@@ -30,7 +30,7 @@ const ERROR_MS = 1000;
 const INFO = "redis_version:Felix, whose console has the statistics\nused_memory_peak:0\n" +
   "uptime_in_seconds:0";
 
-/** The names of a queue's keys in Redis. They are not enumerable, so a queue can still be logged. */
+/** The names of a queue's keys in Redis. They are not enumerable, so a queue can be logged. */
 const NO_KEYS: object = Object.defineProperties(
   {},
   Object.fromEntries(

@@ -50,7 +50,7 @@ Deno.test("every job that has a slot keeps running, although all of them resume 
   }));
 });
 
-Deno.test("a retrying job frees its key only with key_slots: running, also after a crash", async () => {
+Deno.test("only key_slots frees the key of a retrying job, also after a crash", async () => {
   const world = await GroupWorld.open();
   await add(world, ...[0, 1, 2].map((at) => keyed(`${at}`, "a")));
   await world.groups.configure("workers", { key_concurrency: 1 });

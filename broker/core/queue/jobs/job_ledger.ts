@@ -309,7 +309,7 @@ export class JobLedger {
     this.#dirty.set(key, entry);
   }
 
-  /** Applies a run on demand: it is no longer pending, and a schedule that `watchesJobs` waits for it. */
+  /** Applies a run: it is no longer pending, and a schedule that `watchesJobs` waits for it. */
   #applyRun(key: string, producer: string, offset: number): void {
     const before = this.#stored.schedules.get(key);
     if (before === undefined) return;
