@@ -7,7 +7,7 @@ import { refuse } from "../../jobs/job_content.ts";
 import { pauseAfter } from "../../jobs/queue_link.ts";
 import { lineOf } from "../../jobs/step_format.ts";
 import { Adds, discard, type JobToAdd, type OnAdded } from "./adds.ts";
-import { rangeOf, unsupported } from "./bullmq_types.ts";
+import { ErrorCode, jobError, rangeOf, unsupported } from "./bullmq_types.ts";
 import type { FailedFields, JobOpts, KeepRule, NewJob, OwnerOpts } from "./bullmq_types.ts";
 import { Claims } from "./claims.ts";
 import { Events } from "./events.ts";
@@ -30,6 +30,17 @@ const ERROR_MS = 1000;
 const INFO = "redis_version:Felix, whose console has the statistics\nused_memory_peak:0\n" +
   "uptime_in_seconds:0";
 
+/** The names of a queue's keys in Redis. They are not enumerable, so a queue can be logged. */
+const NO_KEYS: object = Object.defineProperties(
+  {},
+  Object.fromEntries(
+    ("active wait waiting-children paused id delayed prioritized stalled-check completed failed " +
+      "stalled repeat limiter meta events pc marker de").split(" ").map((
+        name,
+      ) => [name, { get: noKeys }]),
+  ),
+);
+
 type Listener = (...values: unknown[]) => void;
 type Job = { readonly id: string };
 interface MoveOpts {
@@ -40,7 +51,7 @@ interface MoveOpts {
 
 export class Backend {
   readonly minimumBlockTimeout = 0.001;
-  readonly keys = {};
+  readonly keys = NO_KEYS;
   readonly client = { info: answer(() => INFO) };
   readonly qualifiedName: string;
   closing: Promise<void> | undefined;
@@ -59,6 +70,8 @@ export class Backend {
   readonly #open: (name: string, opts: object) => Backend;
   readonly #unused: () => Promise<void>;
   readonly #errorListeners = new Set<Listener>();
+  /** A worker that pauses or closes only stops polling until its running jobs have ended. */
+  readonly #closed = new AbortController();
   #erredMs = 0;
 
   /** `unused` is called when the queue's last backend closes. */
@@ -78,7 +91,14 @@ export class Backend {
     this.#claims = new Claims(queue, opts, this.#changes);
     this.#flows = new Flows(queue, (name, prefix) => this.forQueue(name, prefix).#queue);
     this.#adds = new Adds(queue, this.#flows.freeId);
-    this.#outcomes = new Outcomes(queue, this.#claims, this.#changes, this.#flows, this.#failed);
+    this.#outcomes = new Outcomes(
+      queue,
+      this.#claims,
+      this.#changes,
+      this.#flows,
+      this.#failed,
+      this.#closed.signal,
+    );
     this.#lists = new Lists(queue);
     this.#schedulers = new Schedulers(queue);
     this.#events = readsEvents ? new Events(queue) : null;
@@ -93,7 +113,7 @@ export class Backend {
 
   /** Repeats a call through an outage, as Redis's client would hold it, until the owner closes. */
   readonly #outlast = <Result>(call: () => Promise<Result>): Promise<Result> =>
-    outlast(null, call, (error) => this.#claims.stopping.aborted ? null : pauseAfter(error));
+    outlast(null, call, (error) => this.#closed.signal.aborted ? null : pauseAfter(error));
 
   // Lifecycle and names.
 
@@ -116,6 +136,7 @@ export class Backend {
   }
 
   disconnect(): Promise<void> {
+    this.#closed.abort();
     this.#events?.stop();
     return this.#claims.interrupt();
   }
@@ -411,6 +432,9 @@ export class Backend {
 
   async remove(id: string, withChildren = true): Promise<number> {
     const entry = await this.#queue.existing(id);
+    if (await this.#schedulers.isNext(id, entry)) {
+      throw jobError(ErrorCode.scheduled, id, "removeJob");
+    }
     if (headerOf(entry?.block).flow) return Number(await this.#flows.remove(entry!, withChildren));
     return Number(entry === undefined || await discard(this.#queue, entry));
   }
@@ -626,4 +650,8 @@ function noSecondRun(): never {
 
 function noFreedKey(): never {
   unsupported("removing a deduplication key", "remove its job, or give it a `ttl`");
+}
+
+function noKeys(): never {
+  unsupported("queue.keys", "there is no Redis behind the queue, so use its methods");
 }
