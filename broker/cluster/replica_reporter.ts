@@ -50,6 +50,7 @@ interface ShardStatus extends AssignmentKey {
   readonly drained: boolean;
   readonly leader_offset?: number;
   readonly leader_bytes?: number;
+  readonly copy_position?: number;
   readonly halted?: readonly { readonly node_id: string; readonly reason: string }[];
 }
 
@@ -192,6 +193,7 @@ function statusOf({ kind, report }: ReportedShard): ShardStatus {
     drained: report.isDrained,
     ...(leaderOffset === null ? {} : { leader_offset: leaderOffset }),
     ...(leaderBytes === undefined ? {} : { leader_bytes: roundUp(leaderBytes) }),
+    ...(report.copyPosition === undefined ? {} : { copy_position: report.copyPosition }),
     ...(halted.length === 0
       ? {}
       : { halted: halted.map(({ node: node_id, reason }) => ({ node_id, reason })) }),

@@ -6,7 +6,9 @@ import { formatAddress, readFileOrNull } from "@felix/service";
 import { get } from "node:https";
 import { join } from "@std/path";
 import { z } from "zod";
-import type { Machine } from "./plan.ts";
+import { ControlPlaneError } from "../cluster/control_plane/control_plane_client.ts";
+import { type Machine, machineName } from "./plan.ts";
+import type { Retirement } from "./retirement.ts";
 
 /** Time for the TCP connection, which an unreachable machine adds to every start. */
 const CONNECT_MS = 1000;
@@ -14,14 +16,36 @@ const CONNECT_MS = 1000;
 const RESPONSE_MS = 5000;
 const Group = z.object({ cluster_id: z.string(), removed: z.array(z.number()) });
 
-/** An error message if another machine reports this one as removed; otherwise `null`. */
+/**
+ * The hosts of the other machines that have registered, including those that were added after this
+ * one read its `cluster.json`; `null` if the control plane does not respond.
+ */
+export async function registeredHosts(
+  { cluster }: Machine,
+  ask: Retirement["ask"],
+): Promise<string[] | null> {
+  type Listing = { items: { node: { node_id: string; spec: { client_addr?: string } } }[] };
+  try {
+    const { items } = await ask<Listing>("GET", "/v1/nodes?limit=1000");
+    return items.map(({ node }) => node)
+      .filter(({ node_id }) => /^node-\d+$/.test(node_id) && node_id !== machineName(cluster))
+      .flatMap(({ spec }) => spec.client_addr?.replace(/^\[|\]?:\d+$/g, "") ?? []);
+  } catch (error) {
+    if (error instanceof ControlPlaneError) return null;
+    throw error;
+  }
+}
+
+/** An error message if a listed or `registered` machine reports this one as removed, or `null`. */
 export async function whyRemoved(
   { cluster, directory }: Machine,
   signal: AbortSignal,
+  registered: readonly string[] = [],
 ): Promise<string | null> {
   const ca = readFileOrNull(join(directory, "ca.pem")) ?? "";
-  const others = cluster.machines.filter(({ id }) => id !== cluster.id);
-  const reasons = await Promise.all(others.map(async ({ host }) => {
+  const listed = cluster.machines.filter(({ id }) => id !== cluster.id).map(({ host }) => host);
+  const others = [...new Set([...listed, ...registered])];
+  const reasons = await Promise.all(others.map(async (host) => {
     const address = formatAddress({ hostname: host, port: cluster.ports.api });
     const group = await groupAt(address, ca, signal);
     if (!group?.removed.includes(cluster.id)) return null;

@@ -116,10 +116,12 @@ async function retire(retirement: Retirement, worker: number): Promise<void> {
 
 /** Drains a worker if it is live; resolves to whether it has no shards and will get no more. */
 async function drain({ ask }: Retirement, id: string): Promise<boolean> {
-  const view = await ask<{ node: { status: { lifecycle: string } } }>("GET", `/v1/nodes/${id}`)
+  type View = { node: { status: { lifecycle: string; incarnation: number } } };
+  const view = await ask<View>("GET", `/v1/nodes/${id}`)
     .catch(unlessMissing);
   if (view?.node.status.lifecycle === "live") {
-    await ask("POST", `/v1/nodes/${id}/drain`);
+    // Drain only this run of the worker: the server's next start may want the worker again.
+    await ask("POST", `/v1/nodes/${id}/drain?incarnation=${view.node.status.incarnation}`);
     return false;
   }
   const { items } = await ask<{ items: { leader: string; replicas?: string[] }[] }>(

@@ -18,10 +18,11 @@ import {
   ownHost,
 } from "./plan.ts";
 import type { Machine } from "./plan.ts";
-import { whyRemoved } from "./removal.ts";
+import { registeredHosts, whyRemoved } from "./removal.ts";
 import { askAsMachine, retireSurplus } from "./retirement.ts";
 
 const REMOVAL_CHECK_MS = 5000;
+const MACHINE_LIST_MS = 2000;
 const POLL_MS = 100;
 const REMIND_MS = 10_000;
 const PERMISSIONS = ["net", "read", "write", "env"].map((name) => `--allow-${name}`);
@@ -52,9 +53,10 @@ export async function supervise(
   };
   const member = memberVariables(machine, env);
   requests.handle(supervisor.actions);
+  let registered: readonly string[] = [];
   const stopIfRemoved = async (): Promise<void> => {
     if (stopping.aborted) return;
-    const reason = await whyRemoved(machine, stopping);
+    const reason = await whyRemoved(machine, stopping, registered);
     if (reason === null || stopping.aborted) return;
     print(reason);
     supervisor.stop(EXIT.configuration);
@@ -85,8 +87,15 @@ export async function supervise(
         `${broker["FELIX_NODE_ID"]} serves clients at ${broker["FELIX_CLIENT_ADVERTISE_ADDR"]}`,
       );
     };
+    const caFile = join(machine.directory, "ca.pem");
+    const followMachines = async (): Promise<void> => {
+      using trusting = followCaFile(readFileOrNull(caFile) ?? "", caFile);
+      const ask = askAsMachine(machine, trusting.fetch, stopping);
+      while (await supervisor.pause(MACHINE_LIST_MS)) {
+        registered = await registeredHosts(machine, ask) ?? registered;
+      }
+    };
     const retire = async (): Promise<void> => {
-      const caFile = join(machine.directory, "ca.pem");
       using trusting = followCaFile(readFileOrNull(caFile) ?? "", caFile);
       await retireSurplus({
         machine,
@@ -98,6 +107,12 @@ export async function supervise(
     };
     await Promise.all([
       ...Array.from({ length: machine.workers }, (_, at) => serve(at + 1)),
+      followMachines().catch((error) => {
+        if (stopping.aborted) return;
+        print(
+          `the cluster's machines cannot be listed: ${error.message}; correct that, and restart`,
+        );
+      }),
       retire().catch((error) => {
         if (stopping.aborted) return;
         print(`surplus workers cannot be retired: ${error.message}; correct that, and restart`);

@@ -23,6 +23,8 @@ export interface ShardReport {
   readonly leaderOffset: number | null;
   /** Size of all of the shard's logs on the leader: what a new replica has to copy. */
   readonly leaderBytes?: number;
+  /** The sum of the offsets that a move's destination has reached in all logs: its progress. */
+  readonly copyPosition?: number;
   /** Whether writes have stopped and the destination of a move, if any, has every record. */
   readonly isDrained: boolean;
   readonly halted: readonly HaltedReplica[];
@@ -74,6 +76,12 @@ export function reportOf(
     })
   ).map(({ node }) => node);
   const offsets = reached.map(({ node, cursor }) => [node, cursor.confirmed] as const);
+  const destination = successor ?? joining;
+  const copyPosition = shippers.reduce(
+    (sum, { followers }) =>
+      sum + (followers.find(({ node }) => node === destination)?.cursor.confirmed ?? 0),
+    0,
+  );
   return {
     shard,
     generation,
@@ -81,6 +89,7 @@ export function reportOf(
     offsets: Object.fromEntries([[set.leader, kept], ...offsets]),
     leaderOffset: kept,
     leaderBytes: shippers.reduce((sum, { logBytes }) => sum + logBytes, 0),
+    ...destination !== undefined && { copyPosition },
     isDrained: isDraining && isIdle && (successor === null || caughtUp.includes(successor)),
     halted: [...halts.values()],
     ...joining !== undefined && { isAwaited: true },

@@ -23,7 +23,14 @@ export type { Bridge, Bridges, ClusterSetting, ClusterSettings } from "./cluster
 export type { Features, FinalizeReport, FleetFeature } from "./features.ts";
 export type { Lifecycle, NodeInfo, Nodes, NodeSpec } from "./nodes.ts";
 export type { Finding } from "./findings.ts";
-export type { Move, Placement, PlanEntry, ReplicationReport, ShardCopies } from "./placement.ts";
+export type {
+  Balance,
+  Move,
+  Placement,
+  PlanEntry,
+  ReplicationReport,
+  ShardCopies,
+} from "./placement.ts";
 export type { Grouping, Policy, Rights } from "./rbac.ts";
 export type {
   MoveStep,

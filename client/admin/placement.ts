@@ -70,6 +70,25 @@ export interface ShardCopies extends ShardKey {
   readonly awaitsFeature?: string;
   /** The recommended action, if the shard is blocked on brokers that are gone. */
   readonly remedy?: string;
+  /** The size of one replica, rounded up to whole MiB; absent until the leader reports it. */
+  readonly bytes?: number;
+  /** Records appended per second during the last few seconds, if that is known. */
+  readonly recordsPerSecond?: number;
+}
+
+/** How the replicas of durable shards are spread over the machines. */
+export interface Balance {
+  /** `off` until the feature `deno_replica_balance` is finalized or a machine is added. */
+  readonly state: "off" | "paused" | "moving" | "resting";
+  /** What the machines still lack of their shares; 0 if there is no move to make. */
+  readonly remainingBytes: number;
+  /** What each machine holds, and in `shareBytes` what it would if all disks were equally full. */
+  readonly machines: readonly {
+    readonly machine: string;
+    readonly replicas: number;
+    readonly bytes: number;
+    readonly shareBytes: number;
+  }[];
 }
 
 /** The replication status of all shards. */
@@ -78,6 +97,8 @@ export interface ReplicationReport {
   readonly underReplicated: number;
   /** One entry per shard. */
   readonly items: readonly ShardCopies[];
+  /** The data on each machine; control planes up to 0.6.0 do not report it. */
+  readonly balance?: Balance;
 }
 
 /** Placement. Needs `node.view` over the cluster, and `node.manage` to pause it. */

@@ -44,6 +44,8 @@ export interface ShardAssignment extends ShardKey {
   readonly moveStartedAtMillis?: number;
   /** The reason for the move. */
   readonly moveReason?: "drain" | "balance" | "operator" | "replace" | "restore";
+  /** The follower that an operator chose. Balancing does not copy a pinned shard. */
+  readonly pinned?: string;
   /** How the stream's keys are spread over shards; absent for `modulo`. */
   readonly keyMapping?: KeyMapping;
   /** The leader restarted with a data directory that lacks the shard, and refuses to serve it. */
@@ -121,9 +123,20 @@ export interface Shards {
     since: bigint,
     options?: { waitMs?: number; signal?: AbortSignal },
   ): AsyncIterable<ShardChange>;
-  /** Moves a shard's leadership to broker `to`. @throws {AdminError} the code gives the reason */
-  move(shard: ShardRef, to: string, options?: { dryRun?: boolean }): Promise<MoveStep>;
-  /** Cancels a move; the shard keeps its leader. @throws {AdminError} `not_moving` */
+  /**
+   * Moves a shard's leadership to broker `to`. With `replacing`, moves that follower's replica
+   * instead, and pins the shard so that balancing does not undo the move.
+   * @throws {AdminError} the code gives the reason
+   */
+  move(
+    shard: ShardRef,
+    to: string,
+    options?: { dryRun?: boolean; replacing?: string | undefined },
+  ): Promise<MoveStep>;
+  /**
+   * Cancels a move; the shard keeps its leader. If the shard is not moving, removes its pin.
+   * @throws {AdminError} `not_moving`
+   */
   cancelMove(shard: ShardRef): Promise<MoveStep>;
   /**
    * Resets a shard that has no surviving replica; its records are lost.
@@ -168,10 +181,11 @@ export function shardsOver(rest: Rest, space: string): Shards {
     },
     snapshot: () => rest.get(`${ASSIGNMENTS}/snapshot`),
     watch: (since, options = {}) => changes(rest, since, options),
-    async move(shard, destination, { dryRun = false } = {}) {
+    async move(shard, destination, { dryRun = false, replacing } = {}) {
       const { tenant, name, ...key } = await keyOf(shard);
-      const body = { ...key, tenantId: tenant, stream: name, destination, dryRun };
-      return await rest.change("POST", MOVES, { body });
+      const body = { ...key, tenantId: tenant, stream: name, destination, dryRun, replacing };
+      const path = replacing === undefined ? MOVES : "/v1/follower-moves";
+      return await rest.change("POST", path, { body });
     },
     cancelMove: (shard) => change("DELETE", MOVES, shard),
     async abandon(shard) {

@@ -1,6 +1,7 @@
 // Broker registration, heartbeats and reports over HTTP (spec/controlplane.md §7, §8).
 
 import { assertEquals } from "@std/assert";
+import { MACHINE_ADDED } from "../state/machine_marks.ts";
 import { shardKey } from "../state/metadata.ts";
 import { placedApi } from "./testing/placed_fixture.ts";
 
@@ -144,4 +145,45 @@ Deno.test("a machine's permission and its drain apply to all its workers", async
     204,
     403,
   ]);
+});
+
+Deno.test("a drain outlasts restarts until the broker is activated or deleted", async () => {
+  const { api, manager } = await placedApi([]);
+  const restart = async () => {
+    await api.ask("POST /v1/nodes/n9/deregister", manager);
+    await api.ask("POST /v1/nodes", manager, {
+      ...NODE,
+      advertise_addr: "10.0.0.9:5001",
+      capacity: { weight: 0 },
+    });
+    await api.placement.pass();
+    return api.store.state.nodes.get("n9")!.status.lifecycle;
+  };
+  await restart();
+  await api.ask("POST /v1/nodes/n9/drain?incarnation=1", manager);
+  assertEquals(await restart(), "live");
+  await api.ask("POST /v1/nodes/n9/drain", manager);
+  assertEquals(await restart(), "draining");
+  await api.ask("PATCH /v1/nodes/n9", manager, { lifecycle: "live" });
+  assertEquals(await restart(), "live");
+  await api.ask("PATCH /v1/nodes/n9", manager, { lifecycle: "draining" });
+  assertEquals(await restart(), "draining");
+  await api.ask("POST /v1/nodes/n9/deregister", manager);
+  await api.ask("DELETE /v1/nodes/n9", manager);
+  assertEquals(await restart(), "live");
+});
+
+Deno.test("balancing begins with a new machine or a finalize, but not an upgrade", async () => {
+  const { api, manager } = await placedApi([]);
+  const isOn = () => api.placement.input().balancesReplicas;
+  assertEquals(isOn(), true, "the second broker joined a cluster that had shards");
+  await api.store.write({ op: "set_cluster_setting", name: MACHINE_ADDED, value: null });
+  const feature = "deno_replica_balance";
+  for (const { node_id, spec, status: { store_id } } of [...api.store.state.nodes.values()]) {
+    await api.ask("POST /v1/nodes", manager, { node_id, ...spec, store_id, features: [feature] });
+  }
+  await api.placement.pass();
+  assertEquals(isOn(), false);
+  await api.store.write({ op: "finalize_fleet_feature", feature });
+  assertEquals(isOn(), true);
 });

@@ -1,6 +1,7 @@
 // Operator requests about shards, over HTTP (spec/controlplane.md §9.8).
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
+import { createApp } from "./app.ts";
 import { placedApi } from "./testing/placed_fixture.ts";
 
 const SHARD = { tenant_id: "t1", namespace: "ns", shard: 0, kind: "stream" };
@@ -75,4 +76,24 @@ Deno.test("shard moves can be paused and resumed, and the plan shows the pause",
   assertEquals((await api.ask("POST /v1/placement/pause", manager)).body, { paused: true });
   assertEquals((await api.ask("GET /v1/placement/plan", viewer)).body.paused, true);
   assertEquals((await api.ask("POST /v1/placement/resume", manager)).body, { paused: false });
+});
+
+Deno.test("the advice and the update that add replicas both lead to quorum", async () => {
+  const { api, viewer } = await placedApi();
+  const { body } = await api.ask("GET /v1/fleet/findings", viewer);
+  assertMatch(JSON.stringify(body), /--replication-factor 3 --consistency quorum/);
+  const owner = await api.token("t1", "stream.manage:stream:t1/ns/*");
+  const warningOf = async (patch: object) => {
+    const { headers } = await createApp(api.options).request(
+      "/v1/tenants/t1/namespaces/ns/streams/a",
+      {
+        method: "PATCH",
+        headers: { authorization: `Bearer ${owner}`, "content-type": "application/json" },
+        body: JSON.stringify(patch),
+      },
+    );
+    return headers.get("x-felix-warnings") ?? "";
+  };
+  assertMatch(await warningOf({ replication_factor: 3 }), /still leader.*--consistency quorum/);
+  assertEquals(await warningOf({ replication_factor: 3, consistency: "Leader" }), "");
 });

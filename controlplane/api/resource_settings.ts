@@ -20,6 +20,17 @@ export function defaultConsistency(
   return isReplicated && resource.replication_factor >= 3 ? "Quorum" : "Leader";
 }
 
+/** Warns if `patch` gave a resource the replicas for `Quorum`, but left its consistency weaker. */
+export function patchWarnings(state: Metadata, resource: Stream | Cache, patch: object): string[] {
+  const isLeftWeaker = "replication_factor" in patch && !("consistency" in patch) &&
+    resource.consistency === "Leader" && defaultConsistency(state, resource) === "Quorum";
+  if (!isLeftWeaker) return [];
+  return [
+    "its consistency is still leader, so a failover can lose acknowledged writes; " +
+    "to prevent that, update it with --consistency quorum",
+  ];
+}
+
 /** Returns a warning for each setting of `resource` that has no effect. */
 export function settingWarnings(state: Metadata, resource: Stream | Cache): string[] {
   const warnings: string[] = [];

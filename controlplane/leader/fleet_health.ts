@@ -5,6 +5,7 @@
 import { workerOf } from "@felix/service";
 import type { HealthReport, NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
+import type { DiskSpace } from "../placement/input.ts";
 import type { NodeIncarnation } from "../state/command.ts";
 
 /** Two clocks agree if they differ by at most this many milliseconds. */
@@ -62,6 +63,14 @@ export class FleetHealth {
     return new Map([...nodes].flatMap((node) => {
       const impairment = impairmentIn(this.#of(node)?.report);
       return impairment === null ? [] : [[node.node_id, impairment] as const];
+    }));
+  }
+
+  /** The disk of each broker that has sent a heartbeat; `null` if it does not report its disk. */
+  disks(nodes: readonly Node[]): Map<string, DiskSpace | null> {
+    return new Map(nodes.flatMap((node) => {
+      const reported = this.#of(node);
+      return reported === undefined ? [] : [[node.node_id, reported.report?.disk ?? null] as const];
     }));
   }
 

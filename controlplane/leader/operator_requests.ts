@@ -8,9 +8,15 @@ import type { AdoptRequest } from "../placement/rules/adoption.ts";
 import { planEviction } from "../placement/rules/eviction.ts";
 import type { HeldShard } from "../placement/rules/eviction.ts";
 import type { PlacementInput, PlannedStep } from "../placement/input.ts";
-import { countBehind, listMoves, listReplication } from "../placement/listings.ts";
+import { countBehind, describeBalance, listMoves, listReplication } from "../placement/listings.ts";
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";
-import { abandonShard, cancelMove, keepReplica, requestMove } from "../placement/operator_moves.ts";
+import {
+  abandonShard,
+  cancelMove,
+  keepReplica,
+  requestMove,
+  requestReplacement,
+} from "../placement/operator_moves.ts";
 import type { RequestedStep } from "../placement/operator_moves.ts";
 import { planRestore } from "../placement/restore_plan.ts";
 import type { RestoreTarget } from "../placement/restore_plan.ts";
@@ -29,6 +35,11 @@ export interface MoveRequest {
   readonly destination: string;
   /** Only report what would be done. */
   readonly isDryRun: boolean;
+}
+
+/** A move of the follower `replacing` instead of the leader. */
+export interface ReplaceRequest extends MoveRequest {
+  readonly replacing: string;
 }
 
 /** Request to abandon a shard's replicas: all of them, or all but the one on broker `kept`. */
@@ -65,6 +76,7 @@ export class OperatorRequests {
   /** Counts the replicas on broker `node` that are not in sync with their leaders. */
   readonly behind: (node: string) => Promise<number>;
   readonly move: (request: MoveRequest) => Promise<RequestedStep>;
+  readonly replace: (request: ReplaceRequest) => Promise<RequestedStep>;
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;
   readonly abandon: (request: AbandonRequest) => Promise<RequestedStep>;
   readonly adopt: (request: AdoptRequest) => Promise<Adoption>;
@@ -81,11 +93,20 @@ export class OperatorRequests {
       desk.add(name, (question: Question) => Promise.resolve(answer(placement.input(), question)));
     this.plan = desk.add("plan", () => placement.plan());
     this.moves = look("moves", listMoves);
-    this.replication = look("replication", listReplication);
+    this.replication = look("replication", (input, onlyUnderReplicated: boolean) => ({
+      ...listReplication(input, onlyUnderReplicated),
+      balance: describeBalance(input),
+    }));
     this.behind = look("behind", countBehind);
     this.planRestore = look("plan_restore", planRestore);
     this.move = desk.add("move", ({ key, destination, isDryRun }: MoveRequest) => {
       const choose = (input: PlacementInput) => requestMove(input, key, destination);
+      return isDryRun ? Promise.resolve(choose(placement.input())) : this.#carryOut(choose);
+    });
+    this.replace = desk.add("replace", (request: ReplaceRequest) => {
+      const { key, destination, replacing, isDryRun } = request;
+      const choose = (input: PlacementInput) =>
+        requestReplacement(input, key, destination, replacing);
       return isDryRun ? Promise.resolve(choose(placement.input())) : this.#carryOut(choose);
     });
     this.cancel = desk.add(

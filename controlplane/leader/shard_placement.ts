@@ -3,6 +3,7 @@
 // from, and a stale fencing token ends the pass.
 
 import { CACHE_LIMITS_FEATURE, KAFKA_CONFIGS_FEATURE, KAFKA_FEATURE } from "@felix/service";
+import { REPLICA_BALANCE_FEATURE } from "@felix/service/internal";
 import { trackHandovers, trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
 import { planning } from "../placement/plan.ts";
@@ -19,6 +20,8 @@ import type { Node } from "../model/records.ts";
 import type { AssignmentWrite } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { supportedFeatures } from "../state/commands/node_commands.ts";
+import { isDrained, MACHINE_ADDED } from "../state/machine_marks.ts";
+import type { DroppedMove } from "../status/findings.ts";
 import type { Metadata } from "../state/metadata.ts";
 import type { WriteOutcome } from "../state/commands/shard_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
@@ -54,9 +57,11 @@ const FROM_THE_START = [
   KAFKA_FEATURE,
   KAFKA_CONFIGS_FEATURE,
   CACHE_LIMITS_FEATURE,
+  REPLICA_BALANCE_FEATURE,
 ];
 /** Maximum assignments per command. */
 export const WRITES_AT_ONCE = 500;
+const MAX_DROPPED_MOVES = 100;
 
 export interface PlacementCounters {
   /** Number of shard assignments that placement has written. */
@@ -101,6 +106,8 @@ export class ShardPlacement {
     unplaceable: 0,
     waiting: 0,
   };
+  /** The latest moves that this instance gave up, the newest first. */
+  droppedMoves: readonly DroppedMove[] = [];
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
   #tails: ReadonlyMap<string, RecentTails> = new Map();
@@ -137,6 +144,9 @@ export class ShardPlacement {
       nowMillis,
       suspects: heard.suspects(nodes, now),
       impaired: heard.health.impaired(nodes),
+      disks: heard.health.disks(nodes),
+      balancesReplicas: state.features.has(REPLICA_BALANCE_FEATURE) ||
+        state.settings.has(MACHINE_ADDED),
       joinPositions: this.#joins,
       recentTails: this.#tails,
       handovers: this.#handovers,
@@ -164,6 +174,7 @@ export class ShardPlacement {
     if (!await this.#isLeading()) return;
     const { store } = this.#options;
     await this.#enableFirst();
+    await this.#resumeDrains();
     const { state, reign } = store;
     const changes = changeCountOf(state);
     // Skip planning if the metadata is unchanged. With replication enabled, always plan, because
@@ -173,7 +184,7 @@ export class ShardPlacement {
     const input = this.input();
     this.#joins = trackJoins(this.#joins, input);
     this.#tails = trackTails(input);
-    const steps = await this.plan(input);
+    const steps = await this.plan({ ...input, joinPositions: this.#joins });
     this.#handovers = trackHandovers(input, steps);
     this.#restingAt = steps.length === 0 ? changes : null;
     this.counters.unplaceable = steps.filter(({ action }) => action === "unplaceable").length;
@@ -185,6 +196,18 @@ export class ShardPlacement {
         store.state.placement.paused === input.paused;
       if (!holds) return;
       if (await this.write(steps.slice(at, at + WRITES_AT_ONCE)) === null) return;
+    }
+  }
+
+  /** Drains again the drained brokers that have restarted: a registration makes a broker live. */
+  async #resumeDrains(): Promise<void> {
+    const { store } = this.#options;
+    for (;;) {
+      const node = [...store.state.nodes.values()].find(({ node_id, status }) =>
+        status.lifecycle === "live" && isDrained(store.state, node_id)
+      );
+      if (node === undefined) return;
+      await store.write({ op: "set_node_lifecycle", node_id: node.node_id, lifecycle: "draining" });
     }
   }
 
@@ -228,6 +251,10 @@ export class ShardPlacement {
         counters.written++;
         const action = actions[at]!;
         counters.steps[action] = (counters.steps[action] ?? 0) + 1;
+        const wasMove = outcome.move_started_at_millis !== undefined;
+        if (!wasMove || !["timed_out", "stalled", "halted"].includes(action)) return;
+        const dropped = { key: outcome, atMillis: this.#options.wallMs() };
+        this.droppedMoves = [dropped, ...this.droppedMoves].slice(0, MAX_DROPPED_MOVES);
       });
       return outcomes;
     } catch (error) {

@@ -43,6 +43,9 @@ export const AssignmentBody = ShardKeyBody.extend({
   replacing: z.string().optional(),
   move_started_at_millis: z.number().int().optional(),
   move_reason: z.enum(["drain", "balance", "operator", "replace", "restore"]).optional(),
+  pinned: z.string().optional().openapi({
+    description: "The follower that an operator chose; balancing does not copy this shard",
+  }),
   abandoned_generation: z.number().int().optional().openapi({
     description: "The last generation whose records an operator gave up, in whole or in part",
   }),

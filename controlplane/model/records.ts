@@ -67,6 +67,8 @@ export interface ReplicaReport {
   readonly leader_offset?: number;
   /** Size of all of the shard's logs on its leader; brokers up to 0.4.0 do not report it. */
   readonly leader_bytes?: number;
+  /** The sum of the offsets that a move's destination has reached in all of the shard's logs. */
+  readonly copy_position?: number;
   readonly drained: boolean;
   readonly halted: Readonly<Record<string, HaltedCopy>>;
   readonly reported_at_millis: number;

@@ -3,10 +3,23 @@
 
 import { lastOffset } from "./evidence.ts";
 import type { Broker, Fleet } from "./fleet.ts";
+import { fillOf } from "./machine_loads.ts";
 import type { Shard } from "./shard.ts";
 
 export function hasCapacity(broker: Broker): boolean {
   return broker.roles < broker.maxRoles;
+}
+
+/** The candidates that pass each of `tests` in turn. A test that none passes is skipped. */
+function narrowed<T>(
+  candidates: readonly T[],
+  ...tests: readonly ((candidate: T) => boolean)[]
+): readonly T[] {
+  for (const test of tests) {
+    const passing = candidates.filter(test);
+    if (passing.length > 0) candidates = passing;
+  }
+  return candidates;
 }
 
 /** The broker that scores best for a shard; ties go to the greater id. */
@@ -57,9 +70,11 @@ export function leaderCapacity(
 
 /** Chooses the leader of a shard that has no replicas. */
 export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
-  const all = fleet.eligible(shard).filter(hasCapacity);
-  const healthy = all.filter(({ id }) => fleet.isHealthy(id));
-  const withCapacity = healthy.length > 0 ? healthy : all;
+  const withCapacity = narrowed(
+    fleet.eligible(shard).filter(hasCapacity),
+    ({ id }) => fleet.isHealthy(id),
+    ({ id }) => fleet.loads.hasRoom(shard, id),
+  );
   if (fleet.hasWorkers) {
     return leastLoaded(
       fleet,
@@ -77,7 +92,7 @@ export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
     leastLoaded(fleet, shard, withCapacity, ({ roles }) => roles);
 }
 
-/** Picks a broker to add to `set`: on another machine, preferably in another failure domain. */
+/** Picks a broker to add to `set`: on another machine, preferably in another zone and with room. */
 export function chooseNext<T extends { readonly id: string }>(
   fleet: Fleet,
   shard: Shard,
@@ -86,8 +101,19 @@ export function chooseNext<T extends { readonly id: string }>(
 ): T | undefined {
   const others = candidates.filter(({ id }) => fleet.onMachineOf(id, set) === undefined);
   const taken = new Set(set.map((id) => fleet.domain(id)));
-  const apart = others.filter(({ id }) => !taken.has(fleet.domain(id)));
-  const best = preferred(fleet, shard, apart) ?? preferred(fleet, shard, others);
+  const suitable = narrowed(
+    others,
+    ({ id }) => fleet.broker(id)?.impairment !== "disk",
+    ({ id }) => !taken.has(fleet.domain(id)),
+    ({ id }) => fleet.loads.hasRoom(shard, id),
+  );
+  // New shards are spread by count: they are empty, so one machine would stay the emptiest for all.
+  const loadOf = ({ id }: T): number => {
+    if (!fleet.balancesReplicas) return 0;
+    if (shard.assignment !== undefined) return fillOf(fleet.loads.of(id));
+    return Number((fleet.broker(id)?.roles ?? 0) >= fleet.cap);
+  };
+  const best = leastLoaded(fleet, shard, suitable, loadOf);
   if (best === undefined || !fleet.hasWorkers) return best;
   const siblings = others.filter(({ id }) => fleet.machine(id) === fleet.machine(best.id));
   const roles = ({ id }: T) => fleet.broker(id)?.roles ?? 0;

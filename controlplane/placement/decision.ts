@@ -11,6 +11,11 @@ export interface Decision {
   readonly reason?: string;
 }
 
+/** A decision that writes an assignment. */
+export interface Write extends Decision {
+  readonly assignment: ShardAssignment;
+}
+
 /** Why a shard waits. */
 export const WAITING = {
   catchingUp: "destination catching up",

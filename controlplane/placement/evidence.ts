@@ -93,3 +93,8 @@ export function members(assignment: ShardAssignment): string[] {
   const learner = learnerOf(assignment);
   return [assignment.leader, ...assignment.replicas].filter((id) => id !== learner);
 }
+
+/** Whether a follower is being replaced by choice, so that the shard lacks nothing meanwhile. */
+export function isRelocating({ joining, move_reason }: ShardAssignment): boolean {
+  return joining !== undefined && (move_reason === "balance" || move_reason === "operator");
+}

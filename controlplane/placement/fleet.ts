@@ -6,6 +6,7 @@ import { machineOf } from "@felix/service";
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { learnerOf } from "./evidence.ts";
 import type { PlacementInput } from "./input.ts";
+import { type MachineLoad, MachineLoads } from "./machine_loads.ts";
 import { nodeHash, score } from "./score.ts";
 import { compareText, type Shard } from "./shard.ts";
 
@@ -94,6 +95,11 @@ export class Fleet {
   readonly cap: number;
   /** Target maximum of shards led per broker. */
   readonly leaderShare: number;
+  readonly loads: MachineLoads;
+  /** The machines that take durable replicas, each with its workers that do. */
+  readonly storing: ReadonlyMap<MachineLoad, readonly Broker[]>;
+  /** Whether replicas are spread by size. */
+  readonly balancesReplicas: boolean;
 
   constructor(input: PlacementInput, shards: readonly Shard[]) {
     const all = brokers(input);
@@ -109,7 +115,23 @@ export class Fleet {
     this.cap = Math.max(1, Math.ceil(replicaSet / places));
     const leaders = this.#eligible.filter(({ id }) => this.isHealthy(id)).length || places;
     this.leaderShare = Math.max(1, Math.ceil(shards.length / leaders));
-    for (const assignment of input.assignments) this.replace(undefined, assignment);
+    for (const assignment of input.assignments) this.#count(undefined, assignment);
+    this.loads = new MachineLoads(input, shards);
+    const withStorage = this.#eligible.filter(({ hasStorage }) => hasStorage);
+    this.storing = Map.groupBy(withStorage, ({ id }) => this.loads.of(id));
+    this.balancesReplicas = input.balancesReplicas ?? false;
+  }
+
+  /** The bytes that a machine would hold if all disks were equally full. */
+  shareBytes(load: MachineLoad): number {
+    if (!this.storing.has(load)) return 0;
+    let bytes = 0;
+    let capacityBytes = 0;
+    for (const each of this.storing.keys()) {
+      bytes += each.bytes;
+      capacityBytes += each.capacityBytes;
+    }
+    return Math.round(bytes * load.capacityBytes / capacityBytes);
   }
 
   /** Whether a shard bound to `region` may be placed on a broker in `brokerRegion`. */
@@ -216,8 +238,13 @@ export class Fleet {
     return score(shard.hash, this.#byId.get(id)?.hash ?? nodeHash(id));
   }
 
-  /** Updates the load counts when `after` replaces `before`. */
-  replace(before: ShardAssignment | undefined, after: ShardAssignment): void {
+  /** Updates the load counts when `after` replaces the shard's assignment. */
+  replace(shard: Shard, after: ShardAssignment): void {
+    this.#count(shard.assignment, after);
+    this.loads.replace(shard, after);
+  }
+
+  #count(before: ShardAssignment | undefined, after: ShardAssignment): void {
     const had = before === undefined ? [] : [before.leader, ...before.replicas];
     for (const id of [after.leader, ...after.replicas]) {
       const broker = this.#byId.get(id);

@@ -2,7 +2,7 @@
 // lag is measured in time as well as in records. A follower of a busy shard is in sync while it
 // keeps up; an unreachable follower never is, even if the shard is idle.
 
-import { currentReport, isNear, lastOffset } from "./evidence.ts";
+import { currentReport, isNear, isRelocating, lastOffset } from "./evidence.ts";
 import type { Handover, PlacementInput, PlannedStep, RecentTails } from "./input.ts";
 import { keyText, type Shard } from "./shard.ts";
 
@@ -23,16 +23,26 @@ export function trackTails(
   { reports, recentTails, nowMillis }: PlacementInput,
 ): Map<string, RecentTails> {
   const tails = new Map<string, RecentTails>();
-  for (const { key, generation, leader_offset: offset } of reports) {
+  for (const { key, generation, leader_offset: offset, reported_at_millis } of reports) {
     if (offset === undefined) continue;
     const text = keyText(key);
     const known = recentTails?.get(text);
-    const newer = { offset, atMillis: nowMillis };
+    const newer = { offset, atMillis: nowMillis, reportedAtMillis: reported_at_millis };
     if (known?.generation !== generation) tails.set(text, { generation, older: newer, newer });
     else if (nowMillis - known.newer.atMillis < SAMPLE_MS) tails.set(text, known);
     else tails.set(text, { generation, older: known.newer, newer });
   }
   return tails;
+}
+
+/** Records appended per second between the last two samples; `undefined` without two. */
+export function writeRateOf(input: PlacementInput, shard: Reported): number | undefined {
+  const tails = input.recentTails?.get(keyText(shard.key));
+  if (tails === undefined || tails.older === tails.newer) return undefined;
+  if (currentReport(input, shard) === undefined) return undefined;
+  const { older, newer } = tails;
+  const elapsedMs = (newer.reportedAtMillis ?? 0) - (older.reportedAtMillis ?? 0);
+  return elapsedMs > 0 ? Math.ceil(1000 * (newer.offset - older.offset) / elapsedMs) : 0;
 }
 
 /** Notes which replicas are in sync before the moves among `steps` begin a new generation. */
@@ -44,15 +54,21 @@ export function trackHandovers(
   const handovers = new Map(
     [...input.handovers ?? []].filter(([, known]) => atMillis - known.atMillis <= HANDOVER_MS),
   );
+  if (steps.every(({ assignment }) => assignment === undefined)) return handovers;
+  const assignmentOf = new Map(assignments.map((each) => [keyText(each), each]));
+  const reportOf = new Map(reports.map((each) => [keyText(each.key), each]));
   for (const { key, action, assignment: next } of steps) {
-    if (action !== "stage" && action !== "fence" && action !== "cut_over") continue;
     const text = keyText(key);
-    const assignment = assignments.find((each) => keyText(each) === text)!;
-    const shard = { key, assignment, report: reports.find((each) => keyText(each.key) === text) };
+    const assignment = assignmentOf.get(text);
+    if (assignment === undefined || next === undefined) continue;
+    const isPlanned = ["stage", "fence", "cut_over"].includes(action) ||
+      (["reseat", "admit", "seat"].includes(action) && [assignment, next].some(isRelocating));
+    if (!isPlanned) continue;
+    const shard = { key, assignment, report: reportOf.get(text) };
     const inSync = [assignment.leader, ...assignment.replicas].filter((id) =>
       syncFaultOf(input, shard, id) === null
     );
-    handovers.set(text, { generation: next!.generation, atMillis, inSync });
+    handovers.set(text, { generation: next.generation, atMillis, inSync });
   }
   return handovers;
 }

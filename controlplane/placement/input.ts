@@ -22,13 +22,13 @@ export interface PlacementPolicy {
   readonly expiryTimeoutMs: number;
   readonly regrantMarginMs: number;
   readonly bridges: readonly RegionBridge[];
-  /** Maximum concurrent moves; 0 disables them. */
+  /** Maximum concurrent copies of one urgency (`Slots`); 0 disables all moves. */
   readonly maxConcurrentMoves: number;
   /** Maximum concurrent moves from or to one broker; 0: no limit. */
   readonly maxMovesPerNode: number;
   /** Maximum lag, in records, at which a move stops writes (fences the shard) to hand it over. */
   readonly fenceMaxLagRecords: number;
-  /** Time after which a move is abandoned; 0: never. */
+  /** Time without progress after which a move is abandoned; 0: never. */
   readonly moveTimeoutMs: number;
   /** How long a replica may be missing before it is replaced; 0: never replaced. */
   readonly restoreAfterMs: number;
@@ -66,7 +66,12 @@ export interface JoinPosition {
 /** Two recent samples of a shard's tail offset (`in_sync.ts`). */
 export interface RecentTails {
   readonly generation: number;
-  readonly older: { readonly offset: number; readonly atMillis: number };
+  readonly older: {
+    readonly offset: number;
+    readonly atMillis: number;
+    /** When the leader reported this offset. */
+    readonly reportedAtMillis?: number;
+  };
   readonly newer: RecentTails["older"];
 }
 
@@ -75,6 +80,13 @@ export interface Handover {
   readonly generation: number;
   readonly atMillis: number;
   readonly inSync: readonly string[];
+}
+
+/** The volume of a broker's data directory. */
+export interface DiskSpace {
+  readonly bytes: number;
+  readonly free_bytes: number;
+  readonly reserve_bytes: number;
 }
 
 /** Everything that a plan depends on. */
@@ -105,11 +117,15 @@ export interface PlacementInput {
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
   /** Brokers that should not lead, because their clock is wrong or their disk is full. */
   readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
+  /** The disk of each broker that has sent a heartbeat; `null` if it does not report its disk. */
+  readonly disks?: ReadonlyMap<string, DiskSpace | null>;
+  /** Whether followers move from full machines to emptier ones; default false. */
+  readonly balancesReplicas?: boolean;
   /** Progress of joining replicas, keyed by `keyText`. */
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;
-  /** Recent tail offsets of shards, keyed by `keyText`; for listings only. */
+  /** Recent tail offsets of shards, keyed by `keyText`. */
   readonly recentTails?: ReadonlyMap<string, RecentTails>;
-  /** Recent steps of moves, keyed by `keyText`; for listings only. */
+  /** Recent steps of moves, keyed by `keyText`. */
   readonly handovers?: ReadonlyMap<string, Handover>;
 }
 

@@ -2,12 +2,15 @@
 // Pure and in key order. Offsets come only from current reports.
 
 import type { HaltedCopy, MoveReason, ShardKey } from "../model/records.ts";
-import { currentReport, isHalted, isNear, lagOf } from "./evidence.ts";
-import { type SyncFault, syncFaultOf } from "./in_sync.ts";
+import { currentReport, isHalted, isNear, isRelocating, lagOf, members } from "./evidence.ts";
+import { type SyncFault, syncFaultOf, writeRateOf } from "./in_sync.ts";
 import type { PlacementInput } from "./input.ts";
+import { bytesOf } from "./machine_loads.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
 import { remedyFor } from "./remedy.ts";
+import { nextReplacement } from "./rules/replica_balance.ts";
 import type { Shard } from "./shard.ts";
+import { atOnce } from "./slices.ts";
 
 /** A leader move or follower change in progress. */
 export interface MoveItem extends ShardKey {
@@ -45,12 +48,29 @@ export interface ReplicationItem extends ShardKey {
   readonly awaits_feature?: string;
   /** What an operator can do about a shard that waits for brokers that are gone. */
   readonly remedy?: string;
+  /** The size of the leader's replica, rounded up to whole MiB. */
+  readonly bytes?: number;
+  readonly records_per_second?: number;
+}
+
+/** How durable replicas are spread over the machines. */
+export interface Balance {
+  readonly state: "off" | "paused" | "moving" | "resting";
+  /** What the machines lack of their shares, while there is a move to make. */
+  readonly remaining_bytes: number;
+  readonly machines: readonly {
+    readonly machine: string;
+    readonly replicas: number;
+    readonly bytes: number;
+    readonly share_bytes: number;
+  }[];
 }
 
 /** The number of under-replicated shards, and the listed shards. */
 export interface ReplicationListing {
   readonly under_replicated: number;
   readonly items: readonly ReplicationItem[];
+  readonly balance?: Balance;
 }
 
 function describeMove(input: PlacementInput, shard: Shard): MoveItem | null {
@@ -103,6 +123,9 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   });
   const halted = replicaSet.filter((id) => isHalted(shard, id)).sort()
     .map((node_id) => ({ node_id, ...report!.halted[node_id]! }));
+  const rate = writeRateOf(pass.input, shard);
+  const isRestoring = joining !== undefined && assignment !== undefined &&
+    !isRelocating(assignment);
   return {
     ...key,
     leader: leader ?? null,
@@ -112,9 +135,11 @@ function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
     ...(outOfSync.length === 0 ? {} : { out_of_sync: outOfSync }),
     ...(leader !== undefined && isServing(leader) ? {} : { unavailable: true as const }),
     ...(halted.length === 0 ? {} : { halted }),
-    ...(joining === undefined ? {} : { restoring: joining }),
+    ...(isRestoring ? { restoring: joining } : {}),
     ...(owner.durable && owner.awaits !== undefined ? { awaits_feature: owner.awaits } : {}),
     ...(remedy === undefined ? {} : { remedy }),
+    ...(report?.leader_bytes === undefined ? {} : { bytes: report.leader_bytes }),
+    ...(rate === undefined ? {} : { records_per_second: rate }),
   };
 }
 
@@ -127,6 +152,37 @@ export function listReplication(
   const items = pass.shards.map((shard) => describeReplicas(pass, shard));
   const lacking = items.filter((item) => item.under_replicated);
   return { under_replicated: lacking.length, items: onlyUnderReplicated ? lacking : items };
+}
+
+/** What each machine holds, without unfinished copies, and how far balancing has come. */
+export function describeBalance(input: PlacementInput): Balance {
+  const pass = openPass(input);
+  const { fleet, shards } = pass;
+  const held = shards.flatMap((shard) => {
+    const { assignment, owner } = shard;
+    if (assignment === undefined || !owner.durable) return [];
+    return members(assignment).filter((id) => id !== assignment.joining)
+      .map((id) => ({ machine: fleet.machine(id), bytes: bytesOf(shard) }));
+  });
+  const byMachine = Map.groupBy(held, ({ machine }) => machine);
+  const names = new Set(input.nodes.map(({ node_id }) => fleet.machine(node_id)));
+  const machines = [...names].sort().map((machine) => {
+    const own = byMachine.get(machine) ?? [];
+    const bytes = own.reduce((sum, { bytes }) => sum + bytes, 0);
+    const share_bytes = fleet.shareBytes(fleet.loads.of(machine));
+    return { machine, replicas: own.length, bytes, share_bytes };
+  });
+  if (!input.balancesReplicas) return { state: "off", remaining_bytes: 0, machines };
+  const hasWork =
+    input.assignments.some((each) => each.move_reason === "balance" && isRelocating(each)) ||
+    atOnce(nextReplacement(pass, shards)) !== undefined;
+  if (!hasWork) return { state: "resting", remaining_bytes: 0, machines };
+  const remaining_bytes = machines.reduce(
+    (sum, each) => sum + Math.max(0, each.share_bytes - each.bytes),
+    0,
+  );
+  const isPaused = input.paused || input.policy.maxConcurrentMoves === 0;
+  return { state: isPaused ? "paused" : "moving", remaining_bytes, machines };
 }
 
 /** Cluster-wide counts of replication problems. */
@@ -157,6 +213,7 @@ export function countBehind(input: PlacementInput, node: string): number {
     const { leader, replicas = [] } = shard.assignment ?? {};
     const isMember = leader === node || replicas.includes(node);
     if (!isMember || !shard.owner.durable || replicas.length === 0) return false;
+    if (shard.assignment?.joining === node && isRelocating(shard.assignment)) return false;
     if (!["live", "draining"].includes(fleet.availability(shard, node))) return true;
     const report = currentReport(input, shard);
     if (leader === node) return report?.leader_offset === undefined;

@@ -4,8 +4,9 @@
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { hasCapacity } from "./choose.ts";
+import { beginSetChange } from "./rules/change_set.ts";
 import { followersUnder } from "./rules/cut_over.ts";
-import { assign, type Decision, revise, UNPLACEABLE } from "./decision.ts";
+import { assign, type Decision, revise, UNPLACEABLE, without } from "./decision.ts";
 import { currentReport, isHalted, lastOffset, learnerOf, mayReceive, members } from "./evidence.ts";
 import { placeFirst } from "./rules/first_placement.ts";
 import { handOver } from "./rules/in_memory.ts";
@@ -45,8 +46,8 @@ function findPlaced(input: PlacementInput, key: ShardKey): [Pass, Shard, ShardAs
   return [pass, shard, shard.assignment];
 }
 
-function requested(shard: Shard, decision: Decision): RequestedStep {
-  const step = toStep(shard, decision);
+function requested(shard: Shard, decision: Decision, pinned?: string | null): RequestedStep {
+  const step = toStep(shard, decision, pinned);
   return { ...step, assignment: step.assignment! };
 }
 
@@ -91,6 +92,66 @@ function checkDestination(
   }
 }
 
+function checkReady(pass: Pass, shard: Shard, current: ShardAssignment, destination: string): void {
+  if (isMoving(current)) {
+    throw new PlacementRefusal("already_moving", `shard ${keyText(shard.key)} is being moved`);
+  }
+  if (!isLeaderReady(pass, shard, current, destination)) {
+    const why = `broker ${current.leader}, which leads the shard, is not ready to hand it over`;
+    throw new PlacementRefusal("leader_unavailable", why);
+  }
+}
+
+function checkLimits(pass: Pass, move: ShardAssignment): void {
+  const { input } = pass;
+  const refusal = moveRefusal(pass, move);
+  if (refusal === null) return;
+  const why = input.movesLeaders === false
+    ? "no shard is moved before the fleet feature `replicated_caches` is enabled"
+    : input.policy.maxConcurrentMoves === 0
+    ? "durable shards cannot be moved: the limit is 0"
+    : `the limit of concurrent moves is reached: no ${refusal}; ` +
+      "try again, or stop automatic moves with felix placement pause";
+  throw new PlacementRefusal("move_limit", why);
+}
+
+/**
+ * Returns the first step of replacing the follower `replacing` with `newcomer`, and pins the shard
+ * so that balancing leaves its replicas where they are. Throws {@linkcode PlacementRefusal}.
+ */
+export function requestReplacement(
+  input: PlacementInput,
+  key: ShardKey,
+  newcomer: string,
+  replacing: string,
+): RequestedStep {
+  const [pass, shard, current] = findPlaced(input, key);
+  const { fleet } = pass;
+  checkDestination(pass, shard, current, newcomer);
+  checkReady(pass, shard, current, newcomer);
+  const followers = shard.owner.durable ? current.replicas : [];
+  if (!followers.includes(replacing)) {
+    const why = `${replacing} is not a follower of the shard, which has ${
+      followers.join(", ") || "none"
+    }`;
+    throw new PlacementRefusal("not_follower", why);
+  }
+  const staying = without(members(current), replacing);
+  if (newcomer === replacing || fleet.onMachineOf(newcomer, staying)) {
+    const why = `the machine of ${newcomer} has a replica of the shard already; choose another`;
+    throw new PlacementRefusal("already_replica", why);
+  }
+  if (fleet.spread([newcomer, ...staying]) < fleet.spread(members(current))) {
+    const why = `the shard would span fewer zones; choose a broker in the zone of ${replacing}`;
+    throw new PlacementRefusal("fewer_zones", why);
+  }
+  const start = fleet.onMachineOf(newcomer, [replacing])
+    ? beginMove(pass, shard, current, newcomer, "replace")
+    : beginSetChange(pass, current, { newcomer, replacing, reason: "operator" });
+  checkLimits(pass, start.assignment);
+  return requested(shard, start, newcomer);
+}
+
 /**
  * Returns the first step of moving a shard to a broker: `stage` (copy the records), `fence` (stop
  * writes), or `cut_over` for an in-memory shard. Throws {@linkcode PlacementRefusal}.
@@ -103,27 +164,12 @@ export function requestMove(
   const [pass, shard, current] = findPlaced(input, key);
   const { fleet } = pass;
   checkDestination(pass, shard, current, destination);
-  if (isMoving(current)) {
-    throw new PlacementRefusal("already_moving", `shard ${keyText(key)} is being moved`);
-  }
-  if (!isLeaderReady(pass, shard, current, destination)) {
-    const why = `broker ${current.leader}, which leads the shard, is not ready to hand it over`;
-    throw new PlacementRefusal("leader_unavailable", why);
-  }
-  const refusal = moveRefusal(pass, current.leader, destination);
-  if (refusal !== null) {
-    const why = input.movesLeaders === false
-      ? "no shard is moved before the fleet feature `replicated_caches` is enabled"
-      : input.policy.maxConcurrentMoves === 0
-      ? "durable shards cannot be moved: the limit is 0"
-      : `the limit of concurrent moves is reached: no ${refusal}; ` +
-        "try again, or stop rebalancing with felix placement pause";
-    throw new PlacementRefusal("move_limit", why);
-  }
+  checkReady(pass, shard, current, destination);
   const decision: Decision = shard.owner.durable
     ? beginMove(pass, shard, current, destination, "operator")
     : { action: "cut_over", assignment: handOver(pass, shard, current, destination) };
   const step = requested(shard, decision);
+  checkLimits(pass, step.assignment);
   if (!fleet.hasZones) return step;
   const after = shard.owner.durable
     ? followersUnder(pass, shard, current, destination)
@@ -137,11 +183,16 @@ export function requestMove(
 
 /**
  * Cancels a shard's move. Before writes are stopped (the fence), the new replica is dropped
- * (`cancel`); afterwards the leader takes the shard back (`retake`). Throws
- * {@linkcode PlacementRefusal}.
+ * (`cancel`); afterwards the leader takes the shard back (`retake`). A pinned shard that is not
+ * moving loses its pin. Throws {@linkcode PlacementRefusal}.
  */
 export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);
+  if (!isMoving(current) && current.pinned !== undefined) {
+    checkReady(pass, shard, current, current.pinned);
+    const assignment = revise(current, current.replicas, current.state);
+    return requested(shard, { action: "cancel", assignment }, null);
+  }
   if (!isMoving(current)) {
     throw new PlacementRefusal("not_moving", `shard ${keyText(key)} is not being moved`);
   }

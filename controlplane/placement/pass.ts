@@ -2,11 +2,14 @@
 // the slots that limit concurrent moves. A move holds its slot from its first write until a pass
 // sees it finish. A move whose leader is gone holds none, or an unavailable shard would block all
 // other moves. Restores of missing replicas share a byte budget, and need a slot only beyond it.
+// A handover, which copies nothing, needs no slot.
 
-import type { ShardAssignment } from "../model/records.ts";
-import { WAITING } from "./decision.ts";
+import type { MoveReason, ShardAssignment } from "../model/records.ts";
+import { type Decision, WAITING, waiting, type Write } from "./decision.ts";
+import { learnerOf } from "./evidence.ts";
 import { Fleet } from "./fleet.ts";
 import type { PlacementInput } from "./input.ts";
+import { MIN_SHARD_BYTES } from "./machine_loads.ts";
 import { collectShards, type Shard } from "./shard.ts";
 import { atOnce, type Slices } from "./slices.ts";
 
@@ -16,14 +19,32 @@ export function isMoving(assignment: ShardAssignment): boolean {
     assignment.state === "draining";
 }
 
-/** What even an empty shard's restore takes from the budget, for its files and generations. */
-const MIN_RESTORE_BYTES = 1024 * 1024;
+/** Handovers that placement runs at once. Each stops a shard's writes until a broker opens it. */
+const MAX_HANDOVERS = 32;
+
+/** A copy waits only for copies that are at least as urgent. */
+const URGENCY: Readonly<Record<MoveReason, number>> = {
+  balance: 0,
+  replace: 1,
+  drain: 1,
+  operator: 1,
+  restore: 2,
+};
+
+/** Whether a move copies nothing: its shard is in memory, or its destination has the records. */
+function isHandover(move: ShardAssignment): boolean {
+  return !isMoving(move) || (move.state === "draining" && learnerOf(move) === undefined);
+}
+
+function copyOf({ leader, successor, joining, move_reason = "operator" }: ShardAssignment) {
+  return { urgency: URGENCY[move_reason], nodes: [leader, successor ?? joining ?? leader] };
+}
 
 /** Limits concurrent moves, cluster-wide and per broker, and the bytes of concurrent restores. */
 export class Slots {
-  #taken = 0;
+  #handovers = 0;
   #freeRestoreBytes: number;
-  readonly #byNode = new Map<string, number>();
+  readonly #copies: { readonly urgency: number; readonly nodes: readonly string[] }[] = [];
 
   constructor(readonly maxConcurrent: number, readonly maxPerNode: number, restoreBytes = 0) {
     this.#freeRestoreBytes = maxConcurrent === 0 ? 0 : restoreBytes;
@@ -34,25 +55,31 @@ export class Slots {
    * needs a slot instead: it does not fit, or its leader does not report its size.
    */
   takeRestoreBytes({ report }: Shard): boolean {
-    const bytes = Math.max(MIN_RESTORE_BYTES, report?.leader_bytes ?? Infinity);
+    const bytes = Math.max(MIN_SHARD_BYTES, report?.leader_bytes ?? Infinity);
     if (bytes > this.#freeRestoreBytes) return false;
     this.#freeRestoreBytes -= bytes;
     return true;
   }
 
-  /** The concurrency limit that blocks a move from `leader` to `receiver`; `null` if none. */
-  refusal(leader: string, receiver: string): string | null {
-    if (this.#taken >= this.maxConcurrent) return WAITING.slot;
-    const isFull = (id: string) => (this.#byNode.get(id) ?? 0) >= this.maxPerNode;
-    return this.maxPerNode > 0 && [leader, receiver].some(isFull) ? WAITING.nodeSlot : null;
+  /** The limit that keeps the assignment `move` from being written; `null` if none does. */
+  refusal(move: ShardAssignment): string | null {
+    if (this.maxConcurrent === 0) return WAITING.slot;
+    if (isHandover(move)) {
+      const mayStart = move.move_reason === "operator" || this.#handovers < MAX_HANDOVERS;
+      return mayStart ? null : WAITING.slot;
+    }
+    const { urgency, nodes } = copyOf(move);
+    const ahead = this.#copies.filter((copy) => copy.urgency >= urgency);
+    if (ahead.length >= this.maxConcurrent) return WAITING.slot;
+    const isFull = (id: string) =>
+      ahead.filter((copy) => copy.nodes.includes(id)).length >= this.maxPerNode;
+    return this.maxPerNode > 0 && nodes.some(isFull) ? WAITING.nodeSlot : null;
   }
 
-  /** Counts a running move toward the concurrency limits; `receiver` is its destination, if any. */
-  take(leader: string, receiver: string | undefined): void {
-    this.#taken++;
-    for (const id of receiver === undefined ? [leader] : [leader, receiver]) {
-      this.#byNode.set(id, (this.#byNode.get(id) ?? 0) + 1);
-    }
+  /** Counts a running move toward the limits. */
+  take(move: ShardAssignment): void {
+    if (isHandover(move)) this.#handovers++;
+    else this.#copies.push(copyOf(move));
   }
 }
 
@@ -64,13 +91,18 @@ export interface Pass {
   readonly slots: Slots;
 }
 
-/** Why a shard cannot move from `leader` to `destination` now; `null` if it can. */
-export function moveRefusal(
-  { input, slots }: Pass,
-  leader: string,
-  destination: string,
-): string | null {
-  return input.movesLeaders === false ? WAITING.disabled : slots.refusal(leader, destination);
+/** Why the assignment `move` cannot be written now; `null` if it can. */
+export function moveRefusal({ input, slots }: Pass, move: ShardAssignment): string | null {
+  const isDisabled = input.movesLeaders === false && move.joining === undefined;
+  return isDisabled ? WAITING.disabled : slots.refusal(move);
+}
+
+/** Takes a slot for a move of placement's own and returns `start`, or says what it waits for. */
+export function startOrWait(pass: Pass, start: Write): Decision {
+  const refusal = pass.input.paused ? WAITING.paused : moveRefusal(pass, start.assignment);
+  if (refusal !== null) return waiting(refusal);
+  pass.slots.take(start.assignment);
+  return start;
 }
 
 export function openPass(input: PlacementInput): Pass {
@@ -88,7 +120,7 @@ export function* openingPass(input: PlacementInput): Slices<Pass> {
     if (assignment === undefined || !isMoving(assignment)) continue;
     if ((fleet.broker(assignment.leader)?.availability ?? "gone") === "gone") continue;
     if (assignment.move_reason === "restore" && slots.takeRestoreBytes(shard)) continue;
-    slots.take(assignment.leader, assignment.successor ?? assignment.joining);
+    slots.take(assignment);
   }
   return { input, shards, fleet, slots };
 }

@@ -2,7 +2,7 @@
 // depend on the order of the input lists. Applying its steps repeatedly converges.
 
 import { type Decision, WAITING, waiting } from "./decision.ts";
-import { planSetChange } from "./rules/change_set.ts";
+import { awaitsRepair, planSetChange } from "./rules/change_set.ts";
 import { hasLostLeader, planFailover } from "./rules/failover.ts";
 import { placeFirst } from "./rules/first_placement.ts";
 import { planImpairedLeader } from "./rules/impaired_leader.ts";
@@ -10,6 +10,7 @@ import { planInMemory } from "./rules/in_memory.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
 import { isMoving, openingPass, type Pass } from "./pass.ts";
 import { planningOrder } from "./planning_order.ts";
+import { nextReplacement, planReplacement } from "./rules/replica_balance.ts";
 import { planRunningMove } from "./rules/running_moves.ts";
 import type { Shard } from "./shard.ts";
 import { atOnce, SLICE, type Slices } from "./slices.ts";
@@ -32,6 +33,10 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   if (pass.input.movesLeaders === false) {
     return planSetChange(pass, shard, current) ?? planLeaderMove(pass, shard, current);
   }
+  const isLeaderLive = pass.fleet.availability(shard, current.leader) === "live";
+  if (isLeaderLive && awaitsRepair(pass, shard, current)) {
+    return planSetChange(pass, shard, current);
+  }
   const move = planLeaderMove(pass, shard, current);
   const lacksSlot = move?.reason === WAITING.slot || move?.reason === WAITING.nodeSlot;
   if (move !== null && !lacksSlot) return move;
@@ -40,15 +45,23 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   return change?.assignment === undefined ? move ?? change : change;
 }
 
-export function toStep(shard: Shard, decision: Decision): PlannedStep {
+/** Completes a decision. The shard stays `pinned` for as long as that broker has a replica. */
+export function toStep(
+  shard: Shard,
+  decision: Decision,
+  pinned: string | null = shard.assignment?.pinned ?? null,
+): PlannedStep {
   const { action, assignment, reason } = decision;
   const isAbandoned = action === "discard" || action === "keep";
   const last = shard.assignment?.[isAbandoned ? "generation" : "abandoned_generation"];
   const history = last === undefined ? {} : { abandoned_generation: last };
+  const isPinned = pinned !== null &&
+    (assignment?.leader === pinned || assignment?.replicas.includes(pinned));
+  const pin = isPinned ? { pinned } : {};
   return {
     key: shard.key,
     action,
-    ...(assignment === undefined ? {} : { assignment: { ...assignment, ...history } }),
+    ...(assignment === undefined ? {} : { assignment: { ...assignment, ...history, ...pin } }),
     expected_generation: shard.assignment?.generation ?? null,
     ...(reason === undefined ? {} : { reason }),
   };
@@ -69,9 +82,16 @@ export function* planning(input: PlacementInput): Slices<PlannedStep[]> {
     const decision = decide(pass, shard);
     if (decision === null) continue;
     decisions.set(shard, decision);
-    if (decision.assignment !== undefined) {
-      pass.fleet.replace(shard.assignment, decision.assignment);
-    }
+    if (decision.assignment !== undefined) pass.fleet.replace(shard, decision.assignment);
+  }
+  for (;;) {
+    const idle = pass.shards.filter((shard) => !decisions.has(shard));
+    const replacement = yield* nextReplacement(pass, idle);
+    if (replacement === undefined) break;
+    const decision = planReplacement(pass, replacement);
+    decisions.set(replacement.shard, decision);
+    if (decision.assignment === undefined) break;
+    pass.fleet.replace(replacement.shard, decision.assignment);
   }
   return pass.shards.flatMap((shard) => {
     const decision = decisions.get(shard);

@@ -39,7 +39,7 @@ export function planRestore(
   return shards.map((shard) => {
     const { assignment, reason } = placeFirst(pass, shard);
     if (assignment === undefined) throw new PlacementRefusal("unplaceable", `${name}: ${reason}`);
-    pass.fleet.replace(undefined, assignment);
+    pass.fleet.replace(shard, assignment);
     const members = [assignment.leader, ...assignment.replicas];
     return members.filter((id) => pass.fleet.availability(shard, id) === "live").map((node_id) => {
       const { spec: { client_addr: addr }, status: { store_id } } = nodes.get(node_id)!;

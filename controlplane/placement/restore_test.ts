@@ -159,11 +159,11 @@ function shortOfReplicas(report: { leader_bytes?: number }, policy: Partial<Plac
   };
 }
 
-Deno.test("restore: replicas are rebuilt together within a byte budget, beside a move", () => {
-  for (const [leader_bytes, restores] of [[0, 64], [MIB, 64], [10 * MIB, 6], [65 * MIB, 0]]) {
+Deno.test("restore: replicas are rebuilt together within a byte budget, and in the move slot", () => {
+  for (const [leader_bytes, restores] of [[0, 65], [MIB, 65], [10 * MIB, 7], [65 * MIB, 1]]) {
     const pass = shortOfReplicas({ leader_bytes: leader_bytes! });
-    assertEquals(pass(), { restores, moves: 1 }, `${leader_bytes} bytes`);
-    assertEquals(pass(true), { restores, moves: 1 }, "running restores still count");
+    assertEquals(pass(), { restores, moves: 0 }, `${leader_bytes} bytes`);
+    assertEquals(pass(true), { restores, moves: 0 }, "running restores still count");
   }
 });
 

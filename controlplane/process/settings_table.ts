@@ -102,7 +102,7 @@ export const TABLE = {
   }),
   maxConcurrentMoves: setting("FELIX_SHARD_MOVES_MAX_CONCURRENT", COUNT_OR_ZERO, "1", {
     key: "max_concurrent_shard_moves",
-    summary: "maximum concurrent moves of durable shards",
+    summary: "maximum concurrent copies of shards; repairs and drains do not wait for balancing",
   }),
   maxMovesPerNode: setting("FELIX_SHARD_MOVES_MAX_PER_NODE", COUNT_OR_ZERO, "0", {
     key: "max_shard_moves_per_node",
@@ -114,7 +114,7 @@ export const TABLE = {
   }),
   moveTimeoutMs: setting("FELIX_SHARD_MOVE_TIMEOUT_MS", MILLISECONDS_OR_ZERO, "1800000", {
     key: "shard_move_timeout_ms",
-    summary: "timeout of a shard move; 0: none",
+    summary: "a move that makes no progress is abandoned after this time; 0: never",
   }),
   restoreAfterMs: setting("FELIX_SHARD_RESTORE_AFTER_MS", MILLISECONDS_OR_ZERO, "300000", {
     key: "shard_restore_after_ms",

@@ -57,6 +57,7 @@ export class ClusterStatus {
       input,
       health: new Map(input.nodes.map((node) => [node.node_id, heardOf(node)?.health])),
       group: this.#store.consensus,
+      droppedMoves: this.#placement.droppedMoves,
       pendingFeatures: this.#placement.pendingFeatures(),
       backupAgeMs: backupAgeMs(this.#store.state, input.nowMillis),
     };

@@ -3,6 +3,7 @@
 // stopped. The CLI, the metrics and the console all show this list.
 
 import type { NodeHealth } from "../model/node_schemas.ts";
+import type { ShardKey } from "../model/records.ts";
 import type { PlacementInput } from "../placement/input.ts";
 import { listReplication, type ReplicationItem } from "../placement/listings.ts";
 import { type Finding, listed, type Observation, SEVERITIES } from "./finding.ts";
@@ -11,6 +12,13 @@ import { shardFindings } from "./shard_findings.ts";
 
 const URGENCY = Object.keys(SEVERITIES);
 const GIB = 1024 ** 3;
+const HOUR_MS = 3_600_000;
+
+/** A move that placement gave up because its destination stopped copying. */
+export interface DroppedMove {
+  readonly key: ShardKey;
+  readonly atMillis: number;
+}
 
 /** The control plane leader's view of the cluster, from which findings are derived. */
 export interface Evidence {
@@ -21,13 +29,14 @@ export interface Evidence {
   readonly group: Group | null;
   /** Default features that every broker supports but that are not enabled yet. */
   readonly pendingFeatures: readonly string[];
+  readonly droppedMoves?: readonly DroppedMove[];
   /** The age of the last complete backup, if there has been one. */
   readonly backupAgeMs?: number | undefined;
 }
 
 /** All findings, the most urgent first. Pass `shards` if they have been listed already. */
 export function findingsOf(
-  { input, health, group, pendingFeatures, backupAgeMs }: Evidence,
+  { input, health, group, pendingFeatures, backupAgeMs, droppedMoves = [] }: Evidence,
   shards: readonly ReplicationItem[] = listReplication(input).items,
 ): Finding[] {
   return [
@@ -35,6 +44,7 @@ export function findingsOf(
     ...brokerFindings(input, health),
     ...shardFindings(input, shards),
     ...restoreFindings(input),
+    ...moveFindings(droppedMoves, input.nowMillis),
     ...compactFindings(health),
     ...backupFindings(backupAgeMs),
     ...pendingFeatures.map((feature): Observation => ({
@@ -45,6 +55,19 @@ export function findingsOf(
     })),
   ].map((found) => ({ ...found, severity: SEVERITIES[found.code] }))
     .sort((one, other) => URGENCY.indexOf(one.code) - URGENCY.indexOf(other.code));
+}
+
+function moveFindings(dropped: readonly DroppedMove[], nowMillis: number): Observation[] {
+  const names = dropped.filter(({ atMillis }) => nowMillis - atMillis < HOUR_MS)
+    .map(({ key }) => `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}`);
+  if (names.length === 0) return [];
+  return [{
+    code: "move_dropped",
+    problem: `moves stopped making progress in the last hour, and were dropped: ${listed(names)}`,
+    advice: "check the disks and links of their destinations, and repeat a move that you " +
+      "requested; to see those that placement is trying again",
+    command: "felix placement moves",
+  }];
 }
 
 function compactFindings(health: Evidence["health"]): Observation[] {
@@ -63,7 +86,7 @@ function compactFindings(health: Evidence["health"]): Observation[] {
 
 function backupFindings(ageMs: number | undefined): Observation[] {
   if (ageMs === undefined) return [];
-  const [minutes, hours] = [Math.floor(ageMs / 60_000), Math.floor(ageMs / 3_600_000)];
+  const [minutes, hours] = [Math.floor(ageMs / 60_000), Math.floor(ageMs / HOUR_MS)];
   const age = hours >= 48
     ? `${Math.floor(hours / 24)} days`
     : hours >= 2

@@ -72,7 +72,7 @@ Deno.test("rebalancing is no finding, unless a new leader stays silent", () => {
   cluster.join("a");
   let handovers = new Map<string, Handover>();
   const input = () => ({ ...cluster.input(), handovers });
-  for (const action of ["fence", "cut_over", "fence", "cut_over"]) {
+  for (const action of ["fence", "cut_over"]) {
     cluster.report("orders");
     const steps = plan(input());
     assert(steps.some((step) => step.action === action), action);

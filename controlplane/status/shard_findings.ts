@@ -79,7 +79,8 @@ export function* shardFindings(
   yield* about(shards.filter(isFragile), (names) => ({
     code: "few_replicas",
     problem: `fewer than three replicas, so a stopped machine can stop them: ${names}`,
-    advice: "they need three brokers and a replication factor of 3; to list them",
+    advice: "with three brokers, run felix stream update NAME --replication-factor 3 " +
+      "--consistency quorum, or the same with cache update; to list them",
     command: "felix placement replication",
   }));
 }

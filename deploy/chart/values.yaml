@@ -25,6 +25,17 @@ server:
 # Refuse `helm upgrade` unless every pod is ready within two minutes.
 checkBeforeUpgrade: true
 
+# Limit each server or broker to the memory that it requests, unless its `resources` have a limit.
+# Without a limit, a broker sizes its budgets by the memory of the whole node.
+limitMemory: true
+
+# These apply to every pod, including that of the upgrade check.
+imagePullSecrets: []
+nodeSelector: {}
+tolerations: []
+affinity: {}
+podAnnotations: {}
+
 # Storage class of all volumes; empty: the cluster's default.
 storageClass: ""
 

@@ -19,6 +19,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ["eviction", "eviction.ts"],
   ["locks", "locks.ts"],
   ["memory-limit", "memory_limit.ts"],
+  ["growth", "growth.ts"],
   ["new-disk", "new_disk.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],

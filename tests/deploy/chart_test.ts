@@ -207,3 +207,25 @@ testWith("helm", "the upgrade check waits for a pod, and names one that stays do
   await assertRejects(() => check("0"), Error, `Not ready: ${probes[1]}.`);
   await check("120");
 });
+
+testWith("helm", "every pod gets the pull secret, the pool and the annotations", async () => {
+  const values = "imagePullSecrets[0].name=my-secret,nodeSelector.pool=my-pool," +
+    "tolerations[0].key=my-taint,podAnnotations.my-note=true";
+  for (const [isServer, pods] of [[true, 2], [false, 3]] as const) {
+    const flags = ["--is-upgrade", "--set", `server.enabled=${isServer},${values}`];
+    const text = await succeed("helm", ["template", "felix", CHART, ...flags]);
+    for (const part of ["my-secret", "my-pool", "my-taint", '"my-note": "true"', "io/zone"]) {
+      assertEquals(text.split(part).length - 1, pods, part);
+    }
+  }
+});
+
+testWith("helm", "a server's memory limit is its request, unless the values differ", async () => {
+  const limitWith = async (value: string) => {
+    const text = JSON.stringify(await render("--set", `server.enabled=true,${value}`));
+    return /"limits":\{"memory":"(\w+)"/.exec(text)?.[1];
+  };
+  assertEquals(await limitWith("server.resources.requests.memory=8Gi"), "8Gi");
+  assertEquals(await limitWith("server.resources.limits.memory=3Gi"), "3Gi");
+  assertEquals(await limitWith("limitMemory=false"), undefined);
+});

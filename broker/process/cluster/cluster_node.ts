@@ -9,6 +9,7 @@ import {
   readFileOrNull,
   readText,
 } from "@felix/service";
+import { REPLICA_BALANCE_FEATURE } from "@felix/service/internal";
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import { join } from "@std/path";
@@ -322,6 +323,7 @@ export class ClusterNode {
           KAFKA_FEATURE,
           KAFKA_CONFIGS_FEATURE,
           CACHE_LIMITS_FEATURE,
+          REPLICA_BALANCE_FEATURE,
           HTTP_LOG_IDS,
           SHARED_FSYNC,
           ...RECORD_FORMS,

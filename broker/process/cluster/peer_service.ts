@@ -25,6 +25,7 @@ import { Forwarding } from "./forward_link.ts";
 import { startReplication } from "./start_replication.ts";
 import type { ReplicaStorage, Replication } from "./start_replication.ts";
 import { interruptibleSleep } from "../shutdown.ts";
+import { LOGS_ON_DISK } from "../../catalog/shard_keys.ts";
 
 /** Default peer port; if it is taken, the next free one is used. */
 const DEFAULT_PORT = 5001;
@@ -87,7 +88,7 @@ export class PeerService {
       node: map.self.node_id,
       controlPlane,
       reported: {
-        reports: () => [...damagedShards(map, storage.store), ...replication.driver.reports()],
+        reports: () => [...unreplicatedShards(map, storage.store), ...replication.driver.reports()],
         takeReports: () => replication.driver.takeReports(),
       },
       tickMs: settings.controlplaneSyncIntervalMs,
@@ -269,16 +270,28 @@ function later(delayMs: number, run: () => void): () => void {
 }
 
 /**
- * Reports for the damaged, unreplicated shards that this broker leads, which the control plane
- * would otherwise assume are healthy. A repair requires a restart.
+ * Reports for the unreplicated shards that this broker leads: their size, or that they are damaged,
+ * since the control plane otherwise assumes that they are healthy. A repair requires a restart.
  */
-function damagedShards(map: ClusterMap, store: LogStore): ReportedShard[] {
-  if (store.damagedLogs === 0) return [];
+function unreplicatedShards(map: ClusterMap, store: LogStore): ReportedShard[] {
   return [...map.assignments.values()].flatMap((assignment) => {
     const { kind, tenant_id: tenant, namespace, stream: name, shard, leader } = assignment;
     const named = { kind, tenant, namespace, name, shard };
     const only = leader === map.nodeId && !map.replicas?.has(named) ? map.replicasOf(named) : null;
-    const isDamaged = only !== null && store.isDamaged(`${kind}s`, only.shard);
-    return isDamaged ? [{ kind, report: reportOfLost(only) }] : [];
+    if (only === null) return [];
+    if (store.isDamaged(`${kind}s`, only.shard)) return [{ kind, report: reportOfLost(only) }];
+    const logs = LOGS_ON_DISK[kind].flatMap((each) => store.find(each, only.shard) ?? []);
+    if (only.set.followers.length > 0 || logs.every(({ tail }) => tail === 0)) return [];
+    const report = {
+      shard: only.shard,
+      generation: only.set.generation,
+      caughtUp: [],
+      offsets: {},
+      leaderOffset: store.find(`${kind}s`, only.shard)?.tail ?? 0,
+      leaderBytes: logs.reduce((sum, { bytes }) => sum + bytes, 0),
+      isDrained: false,
+      halted: [],
+    };
+    return [{ kind, report }];
   });
 }

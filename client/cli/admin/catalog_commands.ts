@@ -19,6 +19,7 @@ import {
   streamPatch,
   streamSettings,
 } from "./settings.ts";
+import { shardUsage } from "./shard_commands.ts";
 
 /** Table columns that the listings of streams and caches share. */
 const SPREAD_COLUMNS = {
@@ -45,9 +46,20 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
     name: "stream show",
     aliases: ["stream get"],
     takes: "STREAM",
-    summary: "show a stream's settings",
+    summary: "show a stream's settings, and in a cluster its size and write rate",
     examples: ["stream show orders"],
-    show: (admin, { args }) => admin.streams.get(args[0]!),
+    async show(admin, { args }) {
+      const stream = await admin.streams.get(args[0]!);
+      const own = (await shardUsage(admin)).filter(({ kind, tenant, namespace, name }) =>
+        kind === "stream" && tenant === stream.tenant && namespace === stream.namespace &&
+        name === stream.name
+      );
+      for (const figure of ["bytes", "recordsPerSecond"] as const) {
+        const known = own.flatMap((shard) => shard[figure] ?? []);
+        if (known.length > 0) Object.assign(stream, { [figure]: known.reduce((a, b) => a + b) });
+      }
+      return stream;
+    },
   }),
   showing({
     name: "stream create",
@@ -65,7 +77,7 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
     flags: { ...STREAM_SETTINGS, ...REPLICATION_FLAGS },
     examples: [
       "stream update orders --max-age-seconds 604800",
-      "stream update orders --replication-factor 3",
+      "stream update orders --replication-factor 3 --consistency quorum",
     ],
     show: (admin, { args, flags }) => admin.streams.update(args[0]!, streamPatch(flags)),
   }),

@@ -102,7 +102,7 @@ function described({ name, aliases = [], summary, flags, examples, takes = "" }:
 }
 
 /** Converts field names to the API's snake_case; user-defined label names are unchanged. */
-function forScripts(value: unknown): unknown {
+export function forScripts(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(forScripts);
   if (typeof value !== "object" || value === null) return value;
   // Copy `incarnation` explicitly, because it is not enumerable on a stream or cache.

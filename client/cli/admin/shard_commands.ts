@@ -1,11 +1,15 @@
 // `felix shard` and `felix placement`: shard assignments and moves. A shard is written as
 // `TENANT/NAMESPACE/NAME/NUMBER`; the tenant and namespace are optional.
 
+import type { AdminClient } from "../../admin/admin_client.ts";
+import type { ShardCopies } from "../../admin/placement.ts";
 import type { ShardKey, ShardRef, ShardReplicaInfo } from "../../admin/shards.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
+import { size } from "../output/text.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 const CACHE: FlagTable = { cache: { summary: "SHARD belongs to a cache" } };
@@ -45,19 +49,35 @@ export function replicasText(replicas: readonly ShardReplicaInfo[] = []): string
   }).join(", ");
 }
 
+/** Every shard's size and write rate; none without `node.view` or a control plane leader. */
+export async function shardUsage(admin: AdminClient): Promise<readonly ShardCopies[]> {
+  try {
+    return (await admin.placement.replication()).items;
+  } catch (error) {
+    if (error instanceof FelixError) return [];
+    throw error;
+  }
+}
+
 const SHARD_COMMANDS: readonly Command[] = [
   listing({
     name: "shard list",
     takes: "[NAME]",
-    summary: "list the leader and replica progress of all shards, or those of NAME",
+    summary: "list the leader, size, write rate and replicas of all shards, or those of NAME",
     flags: { leader: { takes: "NODE", summary: "only those that this broker serves" } },
     examples: ["shard list", "shard list orders", "shard list --leader broker-1"],
     items: "shards",
-    list(admin, { args: [name], flags }) {
+    async list(admin, { args: [name], flags }) {
       const leader = flags.text("leader");
-      return admin.shards.list({
+      const shards = await Array.fromAsync(admin.shards.list({
         ...(name === undefined ? {} : { name }),
         ...(leader === undefined ? {} : { leader }),
+      }));
+      const idOf = (key: ShardKey) => `${key.kind} ${SHARD_COLUMNS.SHARD(key)}`;
+      const usage = new Map((await shardUsage(admin)).map((each) => [idOf(each), each]));
+      return shards.map((shard) => {
+        const { bytes, recordsPerSecond } = usage.get(idOf(shard)) ?? {};
+        return { ...shard, bytes, recordsPerSecond };
       });
     },
     columns: {
@@ -65,26 +85,43 @@ const SHARD_COMMANDS: readonly Command[] = [
       LEADER: ({ leader }) => leader,
       REPLICAS: ({ replicas }) => replicas,
       GENERATION: ({ generation }) => generation,
-      STATE: ({ state, copyMissing }) => {
+      STATE: ({ state, copyMissing, pinned }) => {
         if (copyMissing) return "refused: its records are in another data directory";
-        return state === "draining" ? "stopped for its move" : "placed";
+        if (state === "draining") return "stopped for its move";
+        return pinned === undefined ? "placed" : "pinned";
       },
       PROGRESS: ({ copies }) => replicasText(copies),
+      SIZE: ({ bytes }) => bytes === undefined ? undefined : size(bytes),
+      "RECORDS/S": ({ recordsPerSecond }) => recordsPerSecond,
     },
   }),
   showing({
     name: "shard move",
     takes: "SHARD NODE",
     summary: "move a shard to another broker",
-    flags: { ...CACHE, ...DRY_RUN },
-    examples: ["shard move orders/0 broker-2", "shard move sessions/0 broker-2 --cache --dry-run"],
+    flags: {
+      ...CACHE,
+      ...DRY_RUN,
+      replace: {
+        takes: "NODE",
+        summary: "move this follower instead of the leader, and pin the shard",
+      },
+    },
+    examples: [
+      "shard move orders/0 broker-2",
+      "shard move orders/0 broker-4 --replace broker-3",
+      "shard move sessions/0 broker-2 --cache --dry-run",
+    ],
     show: (admin, call) =>
-      admin.shards.move(readShard(call), call.args[1]!, { dryRun: call.flags.has("dry-run") }),
+      admin.shards.move(readShard(call), call.args[1]!, {
+        dryRun: call.flags.has("dry-run"),
+        replacing: call.flags.text("replace"),
+      }),
   }),
   showing({
     name: "shard cancel",
     takes: "SHARD",
-    summary: "cancel a shard's move",
+    summary: "cancel a shard's move, or else remove its pin",
     flags: CACHE,
     examples: ["shard cancel orders/0"],
     show: (admin, call) => admin.shards.cancelMove(readShard(call)),

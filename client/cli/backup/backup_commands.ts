@@ -7,7 +7,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { usageError } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
-import { table } from "../output/text.ts";
+import { size, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { createBackup } from "./create.ts";
 import { BackupFolder } from "./folder.ts";
@@ -22,7 +22,7 @@ import {
   storedShards,
 } from "./manifest.ts";
 import type { Manifest, Piece, Resource } from "./manifest.ts";
-import { Progress, size } from "./progress.ts";
+import { Progress } from "./progress.ts";
 import { prune } from "./prune.ts";
 import type { Pruned } from "./prune.ts";
 import { Restore } from "./restore.ts";

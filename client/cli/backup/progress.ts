@@ -2,18 +2,11 @@
 
 import type { Call } from "../call.ts";
 import { usageError } from "../flags.ts";
-import { duration } from "../output/text.ts";
+import { duration, size } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 
 const MIB = 1024 * 1024;
 const REPORT_MS = 5000;
-
-/** Formats a size, such as `1.5 GiB`. */
-export function size(bytes: number): string {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
-}
 
 export class Progress {
   bytes = 0;

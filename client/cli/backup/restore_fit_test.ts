@@ -2,7 +2,7 @@
 
 import { assertEquals, assertMatch } from "@std/assert";
 import type { BackupFolder } from "./folder.ts";
-import { type Manifest, type Resource, shardId } from "./manifest.ts";
+import { type Entry, type Manifest, type Resource, shardId } from "./manifest.ts";
 import { planRestore } from "./restore_plan.ts";
 import type { Site } from "./site.ts";
 
@@ -49,4 +49,18 @@ Deno.test("a copy keeps its records for as long as the original had left", async
 Deno.test("a topic that is restored alone says that its groups' offsets are not", async () => {
   assertMatch((await plan(ORDERS, "orders", [GROUPS])).notes.join(), /Kafka .* not restored/);
   assertEquals((await plan(ORDERS, "orders-old", [GROUPS])).notes, []);
+});
+
+Deno.test("a restore asks before it adds a tenant to which nobody could log in", async () => {
+  const tenant: Entry = { type: "tenant", tenant_id: "t1" };
+  const questionOf = async (entries: Entry[], present: Entry[]) => {
+    const metadata = { entries: present, streams: [], caches: [] };
+    const site = { controlPlane: {}, metadata: () => Promise.resolve(metadata) } as unknown as Site;
+    const manifest = { metadata: { ...metadata, entries } } as unknown as Manifest;
+    const request = { selected: [], entries, isWhole: true, readsAll: false };
+    return (await planRestore(site, {} as BackupFolder, manifest, request)).question;
+  };
+  assertMatch(await questionOf([tenant], []) ?? "", /cluster init --tenant t1/);
+  assertEquals(await questionOf([tenant], [tenant]), null);
+  assertEquals(await questionOf([tenant, { ...tenant, type: "credential" }], []), null);
 });

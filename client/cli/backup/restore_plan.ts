@@ -126,7 +126,21 @@ export async function planRestore(
     : hasEnded && added.length > 0
     ? `This backup was restored here before. Bring back ${listed(added)}?`
     : null;
-  return { steps, entries: lacking, question, notes };
+  const questions = [lockedOutQuestion(manifest, lacking), question].filter((it) => it !== null);
+  return { steps, entries: lacking, question: questions.join(" ") || null, notes };
+}
+
+/** Asks before adding a tenant from a backup that, like a standalone broker's, has no logins. */
+function lockedOutQuestion({ metadata }: Manifest, lacking: readonly Entry[]): string | null {
+  const tenant = lacking.find(({ type }) => type === "tenant")?.tenant_id;
+  const hasLogins = metadata.entries.some(({ type }) =>
+    ["credential", "issuer", "policy"].includes(type)
+  );
+  if (tenant === undefined || hasLogins) return null;
+  return `Neither the cluster nor the backup has a credential for the tenant ${tenant}, so ` +
+    `nobody could use its data. Create the cluster with felix cluster init --tenant ${tenant}, ` +
+    `or restore each ${tenant}/NAMESPACE/NAME into your own tenant with ` +
+    "--as TENANT/NAMESPACE/NAME. Restore it as it is?";
 }
 
 /**

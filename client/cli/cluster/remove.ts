@@ -118,8 +118,8 @@ async function evict(call: Call, admin: AdminClient, id: number, waitMs: number)
   const name = nodeName({ id });
   const deadline = performance.now() + waitMs;
   for (let reported = 0;; await pause()) {
-    // Repeat the quorum check and the drain every round: another machine may fail, and a restarted
-    // broker becomes live again.
+    // Repeat the quorum check and the drain every round: another machine may fail, and a broker
+    // that was down may return.
     await withRetries(() => admin.members.remove(id, { dryRun: true }));
     const held = await evictAll(admin, name, false);
     if (held.remaining === 0) return;

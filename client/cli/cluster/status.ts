@@ -5,12 +5,14 @@ import { AdminClient } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
 import type { Finding } from "../../admin/findings.ts";
 import { AdminError } from "../../admin/http/admin_error.ts";
+import type { Balance } from "../../admin/placement.ts";
 import { ConnectionError, InvalidArgumentError, TimeoutError } from "../../errors/classes.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { formatAddress } from "../../internal/address.ts";
 import { adminOptions } from "../admin/access.ts";
+import { forScripts } from "../admin/command_forms.ts";
 import type { Call } from "../call.ts";
-import { table } from "../output/text.ts";
+import { size, table } from "../output/text.ts";
 import { visible } from "../output/visible_text.ts";
 import { currentCluster, openAdminDirectory } from "./admin_directory.ts";
 import { machineOf } from "./directories.ts";
@@ -110,6 +112,7 @@ async function observe(call: Call, options: AdminOptions): Promise<ClusterState>
   return {
     machines: [...machines, ...alone],
     shards: report?.items ?? null,
+    balance: report?.balance,
     findings: findings ?? null,
     removed,
     singleMachineCredentials: admin ? await staleCredentials(call, admin) : [],
@@ -122,6 +125,18 @@ function workersText(workers: MachineState["workers"]): string {
   return `, ${live < workers.length ? `${live} of ` : ""}${workers.length} workers`;
 }
 
+function dataCells(balance: Balance | undefined, id: string | undefined): string[] {
+  const own = balance?.machines.find(({ machine }) => machine === id);
+  return own ? [`${own.replicas}`, size(own.bytes), size(own.shareBytes)] : ["-", "-", "-"];
+}
+
+function balanceLines(balance: Balance | undefined): string[] {
+  if (balance === undefined) return [];
+  const left = `about ${size(balance.remainingBytes)} left to move`;
+  if (balance.state === "moving") return [`Balancing replicas, with ${left}.`];
+  return balance.state === "paused" ? [`Balancing is paused, with ${left}.`] : [];
+}
+
 function findingJson({ nodeId, ...finding }: Finding): object {
   return { ...finding, node_id: nodeId };
 }
@@ -130,7 +145,7 @@ function findingJson({ nodeId, ...finding }: Finding): object {
 export async function showStatus(call: Call): Promise<void> {
   const options = { ...await adminOptions(call, false), timeoutMs: TIMEOUT_MS, retries: 0 };
   const state = await observe(call, options);
-  const { machines, shards } = state;
+  const { machines, shards, balance } = state;
   const context = call.flags.text("context");
   const { summary, problems, notices, canStopMachine } = verdictOf(
     state,
@@ -144,8 +159,11 @@ export async function showStatus(call: Call): Promise<void> {
     broker === null
       ? "-"
       : `${shards?.filter(({ leader }) => machineOf(`${leader}`) === broker.id).length}`,
+    ...dataCells(balance, broker?.id),
   ]);
+  const head = ["HOST", "CONTROL PLANE", "BROKER", "SHARDS LED", "REPLICAS", "DATA", "EVEN SHARE"];
   const lines = [
+    ...balanceLines(balance),
     ...problems.flatMap(({ code, problem, advice }) => [`* ${problem} [${code}]`, `    ${advice}`]),
     summary,
     ...notices.flatMap(({ code, problem, advice }) => [`- ${problem} [${code}]`, `    ${advice}`]),
@@ -156,10 +174,11 @@ export async function showStatus(call: Call): Promise<void> {
       can_stop_machine: canStopMachine,
       machines,
       shards: shards && counts,
+      balance: forScripts(balance),
       problems: problems.map(findingJson),
       notices: notices.map(findingJson),
     },
-    `${table(["HOST", "CONTROL PLANE", "BROKER", "SHARDS LED"], rows)}\n` +
+    `${table(head, rows)}\n` +
       lines.map((line) => `${visible(line)}\n`).join(""),
   );
   if (problems.length === 0) return;

@@ -3,7 +3,7 @@
 // control plane has checked that any one machine may be stopped.
 
 import type { Finding } from "../../admin/findings.ts";
-import type { ShardCopies } from "../../admin/placement.ts";
+import type { Balance, ShardCopies } from "../../admin/placement.ts";
 import { machineOf } from "./directories.ts";
 
 export interface MachineState {
@@ -27,6 +27,7 @@ export interface ClusterState {
   readonly shards: readonly ShardCopies[] | null;
   /** The control plane's findings; `null` if no member could list them. */
   readonly findings: readonly Finding[] | null;
+  readonly balance?: Balance | undefined;
   /** Hosts that the administrator's directory lists, although they were removed. */
   readonly removed?: readonly string[];
   /** Credentials whose secret was issued before the cluster grew beyond one machine. */

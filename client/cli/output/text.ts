@@ -73,3 +73,10 @@ export function joinBytes(...pieces: readonly (Uint8Array | string)[]): Uint8Arr
   }
   return whole;
 }
+
+/** Formats a size, such as `1.5 GiB`. */
+export function size(bytes: number): string {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
+}

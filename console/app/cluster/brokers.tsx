@@ -4,12 +4,13 @@ import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { diagnose } from "../ui/diagnosis.ts";
-import { commandLine, duration } from "../ui/format.ts";
+import { commandLine, duration, size } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 import { type Machine, machinesOf } from "./machines.ts";
+import { useUsage } from "./usage.ts";
 
 const TONES = { live: "good", draining: "warn", down: "bad", left: undefined } as const;
 
@@ -17,6 +18,14 @@ const TONES = { live: "good", draining: "warn", down: "bad", left: undefined } a
 export function Brokers(): JSX.Element {
   const { admin } = useScope();
   const nodes = useQuery(() => Array.fromAsync(admin.nodes.list()), []);
+  const balance = useUsage()?.balance;
+  const data = (which: "bytes" | "shareBytes") => ({ node }: Machine) => {
+    const own = balance?.machines.find(({ machine }) => machine === node.nodeId);
+    return own === undefined ? "–" : size(own[which]);
+  };
+  const progress = balance !== undefined && balance.remainingBytes > 0 && (
+    <Badge>{`${balance.state}: ${size(balance.remainingBytes)} left to balance`}</Badge>
+  );
   if (nodes.error && diagnose(nodes.error).kind === "unsupported") {
     return (
       <Card title="Brokers">
@@ -29,7 +38,7 @@ export function Brokers(): JSX.Element {
     );
   }
   return (
-    <Card title="Brokers">
+    <Card title="Brokers" tools={progress}>
       <Loaded query={nodes}>
         {(rows) => (
           <PagedTable
@@ -50,6 +59,8 @@ export function Brokers(): JSX.Element {
                 "Location",
                 ({ node: { spec } }) => [spec.region, spec.zone].filter(Boolean).join(" / "),
               ],
+              ["Data", data("bytes"), "number"],
+              ["Even share", data("shareBytes"), "number"],
               [
                 "Last heartbeat",
                 ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,

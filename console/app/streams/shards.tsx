@@ -2,6 +2,7 @@
 
 import type { InspectedReplica } from "@felix/client";
 import type { JSX } from "preact";
+import { useUsage } from "../cluster/usage.ts";
 import { type Scope, useScope } from "../scope.ts";
 import { count, size } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
@@ -76,6 +77,14 @@ export function Shards({ name, shards }: { name: string; shards: number }): JSX.
   const scope = useScope();
   const [page, pager] = usePage(Array.from({ length: shards }, (_, shard) => shard));
   const query = useQuery(() => readShards(scope, name, page), [page[0], scope.can(["node.view"])]);
+  const usage = useUsage()?.items.filter((each) =>
+    each.kind === "stream" && each.tenant === scope.tenant && each.namespace === scope.namespace &&
+    each.name === name
+  );
+  const rate = ({ shard }: ShardRow) => {
+    const perSecond = usage?.find((each) => each.shard === shard)?.recordsPerSecond;
+    return perSecond === undefined ? "–" : count(perSecond);
+  };
   const offset = (which: "oldest" | "tail") => ({ bounds }: ShardRow) =>
     bounds instanceof Error ? "–" : count(bounds[which]);
   const state = ({ bounds }: ShardRow) =>
@@ -97,6 +106,7 @@ export function Shards({ name, shards }: { name: string; shards: number }): JSX.
               ["Next offset", offset("tail"), "number"],
               ["Records", (row) => totalsOf([row]).records, "number"],
               ["Size", (row) => totalsOf([row]).size, "number"],
+              ["Records/s", rate, "number"],
             ]}
           />
         )}

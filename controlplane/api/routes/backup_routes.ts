@@ -10,6 +10,7 @@ import { randomIncarnation } from "../../model/incarnation.ts";
 import type { Cache, Stream } from "../../model/records.ts";
 import { CacheBody, Name, NamespaceBody, StreamBody, TenantBody } from "../../model/schemas.ts";
 import { backupAt, LAST_BACKUP } from "../../state/last_backup.ts";
+import { isMachineMark } from "../../state/machine_marks.ts";
 import type { Metadata } from "../../state/metadata.ts";
 import { isRemoval } from "../../state/removed_members.ts";
 import { keyOf } from "../../state/table.ts";
@@ -168,7 +169,7 @@ function* entriesOf(state: Metadata): Generator<Read<typeof Entry>> {
     }
   }
   for (const [name, value] of state.settings.entries()) {
-    if (name === LAST_BACKUP || isRemoval(name)) continue;
+    if (name === LAST_BACKUP || isRemoval(name) || isMachineMark(name)) continue;
     yield { type: "setting", name, value: value as number | Read<typeof Bridges> };
   }
 }

@@ -9,6 +9,7 @@ import type { Node } from "../../model/records.ts";
 import { CommandRefused } from "../../state/command_refused.ts";
 import { isServing } from "../../state/commands/node_commands.ts";
 import { bridgesOf } from "../../state/commands/setting_commands.ts";
+import { drainMark, isDrained } from "../../state/machine_marks.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found } from "../errors.ts";
 import { overCluster, overNode, overWorkerOrCluster } from "../guards.ts";
@@ -33,7 +34,7 @@ const NodeQuery = PageQuery.extend({
 const LifeQuery = z.object({
   incarnation: z.string().regex(/^\d{1,15}$/).transform(Number).optional().openapi({
     type: "integer",
-    description: "Apply only if the node still has this incarnation; for broker shutdown",
+    description: "Apply only if the node still has this incarnation; such a drain ends with it",
   }),
 });
 
@@ -91,6 +92,20 @@ async function switchWorkers(
   );
 }
 
+/** Lets a serving broker and its machine's workers stay live from now on. */
+async function forgetDrain({ store }: ApiContext, id: string): Promise<void> {
+  await store.barrier();
+  if (!isServing(found(store.state.nodes.get(id), `node ${id}`))) return;
+  const machine = machineOf(id);
+  if (machine !== id && isDrained(store.state, machine)) {
+    throw new ApiError(409, "conflict", `its machine is drained: felix node activate ${machine}`);
+  }
+  for (const { node_id } of [...store.state.nodes.values()]) {
+    const isMeant = node_id === id || machineOf(node_id) === id;
+    if (isMeant && isDrained(store.state, node_id)) await store.write(drainMark(node_id, false));
+  }
+}
+
 export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, heartbeats } = context;
   const route = routesOf(app, context, "Nodes");
@@ -121,9 +136,11 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     answers: { 200: json(NodeBody, "The node") },
   }, async ({ path: { node: node_id }, body: { lifecycle, ...patch }, request }) => {
     await checkRegistered(context, node_id, { ...await request.req.json().catch(() => ({})) });
+    if (lifecycle === "live") await forgetDrain(context, node_id);
     const life = lifecycle === undefined ? {} : { lifecycle };
     const node = await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
     await switchWorkers(context, node_id, lifecycle);
+    if (lifecycle === "draining") await store.write(drainMark(node_id, true));
     return node;
   });
   route(`DELETE ${ONE}`, {
@@ -132,6 +149,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     audit: "node.delete",
   }, async ({ path: { node: node_id } }) => {
     await store.write({ op: "delete_node", node_id });
+    if (isDrained(store.state, node_id)) await store.write(drainMark(node_id, false));
   });
   const moveTo = (lifecycle: "draining" | "left", name: "drain" | "deregister", summary: string) =>
     route(
@@ -146,6 +164,8 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
       async ({ path: { node: node_id }, query }) => {
         const node = await store.write({ op: "set_node_lifecycle", node_id, lifecycle, ...query });
         await switchWorkers(context, node_id, lifecycle);
+        const outlastsRestart = lifecycle === "draining" && query.incarnation === undefined;
+        if (outlastsRestart) await store.write(drainMark(node_id, true));
         return node as Node;
       },
     );

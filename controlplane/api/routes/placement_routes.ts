@@ -1,10 +1,12 @@
 // Operator routes for shard placement and moves (spec/controlplane.md §9.8).
 
+import { REPLICA_BALANCE_FEATURE } from "@felix/service/internal";
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { RequestedStep } from "../../placement/operator_moves.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { AssignmentBody, ShardKeyBody } from "../../model/feed_schemas.ts";
+import { ApiError } from "../errors.ts";
 import { overCluster } from "../guards.ts";
 import { json, routesOf } from "../route.ts";
 
@@ -66,7 +68,17 @@ const ReplicasBody = ShardKeyBody.extend({
   restoring: z.string().optional(),
   awaits_feature: z.string().optional(),
   remedy: z.string().optional(),
+  bytes: Count.optional(),
+  records_per_second: Count.optional(),
 }).openapi("ShardCopies");
+
+const Balance = z.object({
+  state: z.enum(["off", "paused", "moving", "resting"]),
+  remaining_bytes: Count,
+  machines: z.array(
+    z.object({ machine: z.string(), replicas: Count, bytes: Count, share_bytes: Count }),
+  ).readonly(),
+}).openapi("Balance");
 
 const NewMove = ShardKeyBody.extend({
   kind: ShardKeyBody.shape.kind.default("stream"),
@@ -108,10 +120,25 @@ function addMoves(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     const step = await operators.move({ key, destination, isDryRun: dry_run });
     return { ...stepBody(step), ...(dry_run ? { dry_run } : {}) };
   });
+  route("POST /v1/follower-moves", {
+    summary: "Replace a follower of a shard, and pin the shard's replicas",
+    guard: overCluster("node.manage"),
+    audit: "move.start",
+    body: NewMove.extend({ replacing: z.string() }).openapi("NewFollowerMove"),
+    answers: { 200: json(Step, "The first step, taken unless this is a dry run") },
+  }, async ({ body: { destination, replacing, dry_run, ...key } }) => {
+    await store.barrier();
+    if (!store.state.features.has(REPLICA_BALANCE_FEATURE)) {
+      const advice = `run felix feature finalize ${REPLICA_BALANCE_FEATURE}`;
+      throw new ApiError(409, "not_finalized", `followers cannot be moved yet: ${advice}`);
+    }
+    const step = await operators.replace({ key, destination, replacing, isDryRun: dry_run });
+    return { ...stepBody(step), ...(dry_run ? { dry_run } : {}) };
+  });
   route(
     `DELETE /v1/shard-moves/${ONE}`,
     {
-      summary: "Cancel a shard's move",
+      summary: "Cancel a shard's move, or else remove its pin",
       guard: overCluster("node.manage"),
       audit: "move.cancel",
       path: ShardPath,
@@ -147,7 +174,14 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     guard: overCluster("node.view"),
     query: z.object({ under_replicated: z.enum(["true", "false"]).default("false") }),
     answers: {
-      200: json(z.object({ under_replicated: Count, items: z.array(ReplicasBody) }), "By shard"),
+      200: json(
+        z.object({
+          under_replicated: Count,
+          items: z.array(ReplicasBody),
+          balance: Balance.optional(),
+        }),
+        "By shard",
+      ),
     },
   }, async ({ query }) => await operators.replication(query.under_replicated === "true"));
   route("GET /v1/placement/behind", {

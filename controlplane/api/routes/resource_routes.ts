@@ -28,6 +28,7 @@ import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
 import {
   defaultConsistency,
   fixedFieldsIn,
+  patchWarnings,
   settingWarnings,
   withKafkaSettings,
 } from "../resource_settings.ts";
@@ -209,7 +210,14 @@ function addKind(
     const resource = isMerged
       ? await context.patchStream(command as Parameters<ApiContext["patchStream"]>[0])
       : await store.write(command as CatalogCommand) as Stream | Cache;
-    warn(request, [resource], () => settingWarnings(store.state, resource));
+    warn(
+      request,
+      [resource],
+      () => [
+        ...settingWarnings(store.state, resource),
+        ...patchWarnings(store.state, resource, patch),
+      ],
+    );
     return resource;
   });
   route(`DELETE ${one}`, {

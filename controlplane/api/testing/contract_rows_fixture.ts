@@ -186,6 +186,12 @@ const CLUSTER: readonly ContractRow[] = [
   }),
   // No shards remain at this point; other tests cover these routes with shards.
   { route: "POST /v1/shard-moves", rights: MANAGER, body: MOVE, status: 404 },
+  {
+    route: "POST /v1/follower-moves",
+    rights: MANAGER,
+    body: { ...MOVE, replacing: "n2" },
+    status: 409,
+  },
   { route: `DELETE /v1/shard-moves/${SHARD}`, rights: MANAGER, status: 404 },
   {
     route: "POST /v1/nodes/{node}/evict",

@@ -2,10 +2,15 @@
 // brokers above their share to brokers below it, so balancing converges. Queued moves count as
 // done, or every shard of an overloaded broker would be queued.
 
+import type { ShardAssignment } from "../../model/records.ts";
 import { leaderCapacity } from "../choose.ts";
 import type { Broker } from "../fleet.ts";
+import { bytesOf, MIN_SHARD_BYTES } from "../machine_loads.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
+
+/** A shard of at most this part of a machine's share hardly affects the balance of bytes. */
+const LIGHT_SHARE = 0.01;
 
 const planned = ({ leads, queued }: Broker): number => leads + queued;
 
@@ -46,6 +51,25 @@ export function improvesBalance(pass: Pass, shard: Shard, from: string, to: stri
   if (capacity.worker <= 0) return false;
   if (fleet.machine(from) === fleet.machine(to)) return isEvener || source.worker < 0;
   return capacity.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
+}
+
+/**
+ * Whether a shard may be copied to broker `to` only to balance leaders. A large replicated shard is
+ * placed by its size instead, and its leadership then passes among its replicas.
+ */
+export function mayCopyToLead(
+  { fleet }: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  to: string,
+): boolean {
+  const { leader, replicas, pinned } = current;
+  if (pinned !== undefined) return false;
+  if (fleet.onMachineOf(to, [leader, ...replicas])) return true;
+  if (!fleet.loads.hasRoom(shard, to)) return false;
+  if (!fleet.balancesReplicas || replicas.length === 0) return true;
+  const bytes = bytesOf(shard);
+  return bytes === MIN_SHARD_BYTES || bytes <= LIGHT_SHARE * fleet.shareBytes(fleet.loads.of(to));
 }
 
 /** Counts a move that cannot start yet: one planned leader fewer on `from`, one more on `to`. */

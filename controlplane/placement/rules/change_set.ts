@@ -3,11 +3,11 @@
 // before another is removed. Missing replicas are added before any is replaced.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
-import { chooseNext, hasCapacity, preferred } from "../choose.ts";
-import { type Decision, revise, WAITING, waiting, without } from "../decision.ts";
+import { chooseNext, hasCapacity } from "../choose.ts";
+import { type Decision, revise, WAITING, waiting, without, type Write } from "../decision.ts";
 import { currentReport, isHalted, mayReceive, members } from "../evidence.ts";
 import type { Broker } from "../fleet.ts";
-import type { Pass } from "../pass.ts";
+import { type Pass, startOrWait } from "../pass.ts";
 import { canDrop, isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 import { beginExchange, planWorkerBalance, siblingFor } from "./workers.ts";
@@ -55,7 +55,10 @@ function findBetterZone(
   const set = [current.leader, ...current.replicas];
   if (fleet.spread(set) === set.length) return null;
   const taken = new Set(set.map((id) => fleet.domain(id)));
-  const newcomer = preferred(fleet, shard, candidates.filter(({ domain }) => !taken.has(domain)));
+  const apart = candidates.filter(({ id, domain }) =>
+    !taken.has(domain) && fleet.loads.hasRoom(shard, id)
+  );
+  const newcomer = chooseNext(fleet, shard, set, apart);
   const crowded = current.replicas.filter((id) =>
     set.some((other) => other !== id && fleet.domain(other) === fleet.domain(id))
   );
@@ -182,11 +185,21 @@ export function planSetChange(
   if (replacing !== undefined && pass.fleet.onMachineOf(newcomer, [replacing])) {
     return beginExchange(pass, shard, current, newcomer);
   }
-  if (reason !== "restore" || !slots.takeRestoreBytes(shard)) {
-    const refusal = slots.refusal(current.leader, newcomer);
-    if (refusal !== null) return waiting(refusal);
-    slots.take(current.leader, newcomer);
-  }
+  const start = beginSetChange(pass, current, change);
+  return reason === "restore" && slots.takeRestoreBytes(shard) ? start : startOrWait(pass, start);
+}
+
+/** Whether the shard lacks a replica that placement could restore now. */
+export function awaitsRepair(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  return findChange(pass, shard, current)?.reason === "restore";
+}
+
+/** Starts copying the shard to a new follower. */
+export function beginSetChange(
+  { input }: Pass,
+  current: ShardAssignment,
+  { newcomer, replacing, reason }: SetChange,
+): Write {
   const replicas = [...without(current.replicas, newcomer), newcomer];
   const assignment = revise(current, replicas, current.state, {
     joining: newcomer,

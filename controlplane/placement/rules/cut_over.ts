@@ -6,6 +6,7 @@ import type { ReplicaReport, ShardAssignment } from "../../model/records.ts";
 import { furthest } from "../choose.ts";
 import { assign, type Decision, WAITING, waiting } from "../decision.ts";
 import { isHalted, learnerOf, members } from "../evidence.ts";
+import { fillOf } from "../machine_loads.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
@@ -30,13 +31,11 @@ function leavingMember(
   const ranked = old.map((id) => ({
     id,
     spread: fleet.spread([newcomer, ...old.filter((other) => other !== id)]),
+    fill: fleet.balancesReplicas ? fillOf(fleet.loads.of(id)) : 0,
     score: fleet.score(shard, id),
   }));
-  return ranked.reduce((worst, next) =>
-    next.spread > worst.spread || (next.spread === worst.spread && next.score < worst.score)
-      ? next
-      : worst
-  ).id;
+  ranked.sort((a, b) => b.spread - a.spread || b.fill - a.fill || (a.score < b.score ? -1 : 1));
+  return ranked[0]!.id;
 }
 
 /** Followers of a durable shard once it is led by `leader`, who may be new to it. */

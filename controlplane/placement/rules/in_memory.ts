@@ -7,7 +7,7 @@ import { improvesBalance, isOverShare, queueMove } from "./balance.ts";
 import { chooseFollowers, hasCapacity, preferred } from "../choose.ts";
 import { assign, type Decision, revise, WAITING, waiting } from "../decision.ts";
 import { placeFirst } from "./first_placement.ts";
-import { moveRefusal, type Pass } from "../pass.ts";
+import { type Pass, startOrWait } from "../pass.ts";
 import type { Shard } from "../shard.ts";
 
 /** Builds the assignment that moves an in-memory shard to `leader` in one step, without copying. */
@@ -24,7 +24,7 @@ export function handOver(
 }
 
 function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
-  const { fleet, slots, input } = pass;
+  const { fleet } = pass;
   if (!isOverShare(pass, current.leader)) return null;
   const isMember = (id: string) => current.replicas.includes(id);
   const destination = preferred(
@@ -36,13 +36,10 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
     ),
   );
   if (destination === undefined) return null;
-  const refusal = input.paused ? WAITING.paused : moveRefusal(pass, current.leader, destination.id);
-  if (refusal !== null) {
-    queueMove(pass, current.leader, destination.id);
-    return waiting(refusal);
-  }
-  slots.take(current.leader, destination.id);
-  return { action: "place", assignment: handOver(pass, shard, current, destination.id) };
+  const assignment = handOver(pass, shard, current, destination.id);
+  const decision = startOrWait(pass, { action: "place", assignment });
+  if (decision.assignment === undefined) queueMove(pass, current.leader, destination.id);
+  return decision;
 }
 
 /** Replaces an in-memory shard's lost followers at once, since they hold no data. */

@@ -4,6 +4,8 @@
 // necessary without its destination.
 
 import type { ShardAssignment } from "../../model/records.ts";
+import { awaitsRepair } from "./change_set.ts";
+import { planImpairedLeader } from "./impaired_leader.ts";
 import { planCutOver } from "./cut_over.ts";
 import { type Decision, type MoveFields, revise, WAITING, waiting, without } from "../decision.ts";
 import {
@@ -26,6 +28,25 @@ function standsStill(pass: Pass, { key, assignment }: Shard, limitMs: number): b
   const position = pass.input.joinPositions?.get(keyText(key));
   return position?.generation === assignment?.generation &&
     hasExpired(pass, position?.since_millis, limitMs);
+}
+
+/** Whether a copy has made no progress for `moveTimeoutMs`. Its total duration does not matter. */
+function hasTimedOut(pass: Pass, { key }: Shard, current: ShardAssignment): boolean {
+  const position = pass.input.joinPositions?.get(keyText(key));
+  const since = position?.since_millis ?? current.move_started_at_millis;
+  return hasExpired(pass, since, pass.input.policy.moveTimeoutMs);
+}
+
+/** Abandons a copy for balance if its shard needs a repair or another leader. */
+function planGivingWay(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
+  const learner = learnerOf(current);
+  if (current.move_reason !== "balance" || learner === undefined) return null;
+  const assignment = revise(current, without(current.replicas, learner), current.state);
+  const isLeaderDraining = pass.fleet.availability(shard, current.leader) === "draining";
+  const isInTheWay = awaitsRepair(pass, shard, assignment) ||
+    planImpairedLeader(pass, shard, assignment) !== null ||
+    (isLeaderDraining && current.successor === undefined);
+  return isInTheWay ? { action: "abandon", assignment } : null;
 }
 
 /** Why the destination has failed; `null` if it has not. */
@@ -100,7 +121,7 @@ function planStaged(
     const assignment = revise(current, current.replicas, "draining", current);
     return { action: "fence", assignment };
   }
-  if (hasExpired(pass, current.move_started_at_millis, policy.moveTimeoutMs)) {
+  if (hasTimedOut(pass, shard, current)) {
     return giveUpLate("timed_out", shard, current, learnerOf(current));
   }
   return waiting(WAITING.catchingUp);
@@ -135,7 +156,7 @@ function planJoining(
   current: ShardAssignment,
   joining: string,
 ): Decision {
-  const { replacing, move_reason, move_started_at_millis } = current;
+  const { replacing, move_reason } = current;
   const isRestore = move_reason === "restore";
   const failure = failureOf(pass, shard, joining);
   const isBack = isRestore && replacing !== undefined && !isHalted(shard, replacing) &&
@@ -154,7 +175,7 @@ function planJoining(
   if (isRestore && standsStill(pass, shard, pass.input.policy.restoreStallMs)) {
     return giveUpLate("stalled", shard, current, joining);
   }
-  if (hasExpired(pass, move_started_at_millis, pass.input.policy.moveTimeoutMs)) {
+  if (hasTimedOut(pass, shard, current)) {
     return giveUpLate("timed_out", shard, current, joining);
   }
   return waiting(WAITING.catchingUp);
@@ -174,6 +195,8 @@ export function planRunningMove(pass: Pass, shard: Shard, current: ShardAssignme
     return waiting(WAITING.leaderStopping);
   }
   if (isFenced) return planFenced(pass, shard, current);
+  const givingWay = planGivingWay(pass, shard, current);
+  if (givingWay !== null) return givingWay;
   const { successor, joining } = current;
   return successor !== undefined
     ? planStaged(pass, shard, current, successor)

@@ -8,13 +8,14 @@ import {
   isOverShare,
   isUnderShare,
   leadsTooMuchOf,
+  mayCopyToLead,
   queueMove,
 } from "./balance.ts";
 import { furthest, hasCapacity } from "../choose.ts";
 import { followersUnder } from "./cut_over.ts";
-import { type Decision, revise, WAITING, waiting } from "../decision.ts";
+import { type Decision, revise, WAITING, waiting, type Write } from "../decision.ts";
 import { currentReport, isHalted, isNear, isSuspected, mayReceive } from "../evidence.ts";
-import { moveRefusal, type Pass } from "../pass.ts";
+import { type Pass, startOrWait } from "../pass.ts";
 import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 
@@ -25,7 +26,7 @@ export function beginMove(
   current: ShardAssignment,
   destination: string,
   reason: MoveReason,
-): Decision {
+): Write {
   const { input } = pass;
   const isMember = current.replicas.includes(destination);
   const report = currentReport(input, shard);
@@ -75,7 +76,9 @@ function chooseDestination(
     isReached(broker.id) &&
     // When moving a shard off a draining leader, skip workers on a follower's machine: a machine
     // holds only one replica, so a move there would replace that follower instead of the leader.
-    (isBalance || !fleet.onMachineOf(broker.id, current.replicas))
+    (isBalance
+      ? mayCopyToLead(pass, shard, current, broker.id)
+      : !fleet.onMachineOf(broker.id, current.replicas))
   );
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;
   return [...replicaSet, ...fresh.map(({ id }) => id)]
@@ -83,13 +86,14 @@ function chooseDestination(
     .map((id) => ({
       id,
       spread: spreadUnder(pass, shard, current, id),
+      room: current.replicas.includes(id) || fleet.loads.hasRoom(shard, id) ? 1 : 0,
       share: isUnderShare(pass, id) ? 1 : 0,
       ownLeads: ownLeads(id),
       score: fleet.score(shard, id),
     }))
     .filter(({ spread }) => spread >= least)
     .sort((a, b) =>
-      b.spread - a.spread || b.share - a.share || a.ownLeads - b.ownLeads ||
+      b.spread - a.spread || b.room - a.room || b.share - a.share || a.ownLeads - b.ownLeads ||
       (a.score < b.score ? 1 : -1)
     )[0]?.id;
 }
@@ -100,7 +104,7 @@ export function planLeaderMove(
   shard: Shard,
   current: ShardAssignment,
 ): Decision | null {
-  const { fleet, slots, input } = pass;
+  const { fleet, input } = pass;
   const { leader } = current;
   // Job timers need a correct clock. If the leader's clock is wrong and it has no follower to take
   // over, move the shard away as if the leader's broker were draining.
@@ -118,11 +122,7 @@ export function planLeaderMove(
   if (!current.replicas.includes(destination) && !isSettled(shard)) {
     return isBalance ? null : waiting(WAITING.settling);
   }
-  const refusal = input.paused ? WAITING.paused : moveRefusal(pass, leader, destination);
-  if (refusal !== null) {
-    queueMove(pass, leader, destination);
-    return waiting(refusal);
-  }
-  slots.take(leader, destination);
-  return beginMove(pass, shard, current, destination, reason);
+  const decision = startOrWait(pass, beginMove(pass, shard, current, destination, reason));
+  if (decision.assignment === undefined) queueMove(pass, leader, destination);
+  return decision;
 }

@@ -4,10 +4,10 @@
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { hasCapacity } from "../choose.ts";
-import { type Decision, WAITING, waiting } from "../decision.ts";
+import type { Decision } from "../decision.ts";
 import { currentReport, isSuspected, mayReceive } from "../evidence.ts";
 import type { Broker } from "../fleet.ts";
-import { moveRefusal, type Pass } from "../pass.ts";
+import { type Pass, startOrWait } from "../pass.ts";
 import { isSettled } from "../settled.ts";
 import type { Shard } from "../shard.ts";
 import { beginMove } from "./start_move.ts";
@@ -35,10 +35,7 @@ export function beginExchange(
   current: ShardAssignment,
   sibling: string,
 ): Decision {
-  const refusal = pass.input.paused ? WAITING.paused : moveRefusal(pass, current.leader, sibling);
-  if (refusal !== null) return waiting(refusal);
-  pass.slots.take(current.leader, sibling);
-  return beginMove(pass, shard, current, sibling, "replace");
+  return startOrWait(pass, beginMove(pass, shard, current, sibling, "replace"));
 }
 
 /** Balances replicas across a machine's workers, with one move per machine at a time. */
@@ -57,7 +54,7 @@ export function planWorkerBalance(
   if (!isWhole || !isSettled(shard)) return null;
   for (const id of current.replicas) {
     const { machine, roles } = fleet.broker(id)!;
-    if (fleet.isReceiving(machine)) continue;
+    if (fleet.isReceiving(machine) || id === current.pinned) continue;
     const sibling = siblingFor(pass, shard, current, id);
     if (sibling === undefined || roles - sibling.roles < 2) continue;
     const decision = beginExchange(pass, shard, current, sibling.id);

@@ -44,11 +44,39 @@ securityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 topologySpreadConstraints:
+  {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
   - maxSkew: 1
-    topologyKey: kubernetes.io/hostname
+    topologyKey: {{ . }}
     whenUnsatisfiable: ScheduleAnyway
     labelSelector:
-      matchLabels: {{- include "felix.labels" . | nindent 8 }}
+      matchLabels: {{- include "felix.labels" $ | nindent 8 }}
+  {{- end }}
+{{- range $name := list "imagePullSecrets" "nodeSelector" "tolerations" "affinity" }}
+{{- with index $.root.Values $name }}
+{{ $name }}: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "felix.podMetadata" -}}
+labels: {{- include "felix.labels" . | nindent 2 }}
+{{- with .root.Values.podAnnotations }}
+annotations:
+  {{- range $name, $value := . }}
+  {{ $name | quote }}: {{ $value | quote }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Brokers size their budgets by the memory limit. Its default is the request, because a fixed
+     default could lie below a request that the values have raised. */}}
+{{- define "felix.resources" -}}
+{{- $resources := deepCopy ((index .root.Values .kind).resources | default dict) }}
+{{- $request := ($resources.requests).memory }}
+{{- if and .root.Values.limitMemory $request (ne .kind "controlplane") }}
+{{- $resources = merge $resources (dict "limits" (dict "memory" $request)) }}
+{{- end }}
+{{- toYaml $resources }}
 {{- end }}
 
 {{- define "felix.container" -}}
@@ -66,7 +94,7 @@ volumeMounts:
 
 {{- define "felix.serving" -}}
 {{- include "felix.container" . }}
-resources: {{- toYaml (index .root.Values .kind).resources | nindent 2 }}
+resources: {{- include "felix.resources" . | nindent 2 }}
 env: {{- include "felix.env" . | trim | nindent 2 }}
   {{- if .needsPodIp }}
   - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }

@@ -76,8 +76,7 @@ spec:
   selector:
     matchLabels: {{- include "felix.labels" $server | nindent 6 }}
   template:
-    metadata:
-      labels: {{- include "felix.labels" $server | nindent 8 }}
+    metadata: {{- include "felix.podMetadata" $server | nindent 6 }}
     spec:
       {{- include "felix.pod" $server | nindent 6 }}
       initContainers:

@@ -47,8 +47,7 @@ metadata:
 spec:
   backoffLimit: 0
   template:
-    metadata:
-      labels: {{- include "felix.labels" (dict "root" . "kind" "upgrade-check") | nindent 8 }}
+    metadata: {{- include "felix.podMetadata" (dict "root" . "kind" "upgrade-check") | nindent 6 }}
     spec:
       restartPolicy: Never
       {{- include "felix.pod" (dict "root" . "kind" "upgrade-check") | nindent 6 }}

@@ -48,6 +48,11 @@ const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 
 type Machine = SimulatedBroker | SimulatedControlPlane;
 
+/** Like `eventually`, with the time to move a machine's shards one by one over a slow link. */
+function whileMoving(what: string, problem: () => Promise<string | null>): Promise<void> {
+  return eventually(what, problem, 120_000);
+}
+
 export class SimulatedCluster {
   readonly plane: SimulatedControlPlane;
   /** Every worker of every machine. */
@@ -56,6 +61,7 @@ export class SimulatedCluster {
   readonly clientProcesses = new Set<SimulatedProcess>();
   /** How the clients' token source currently fails; `null` if it works. */
   tokenOutage: "throws" | "hangs" | null = null;
+  #addedMachines = 0;
 
   constructor(
     readonly scheduler: Scheduler,
@@ -78,6 +84,45 @@ export class SimulatedCluster {
     for (const worker of this.workersOf(broker).slice(0, count)) worker.start();
     await retireWorkers(this.plane, before, count);
     this.brokers = this.brokers.filter((each) => !before.slice(count).includes(each));
+  }
+
+  /** Starts a new machine with empty disks, and returns its first worker. */
+  addMachine(): SimulatedBroker {
+    const machine = this.profile.brokers + ++this.#addedMachines;
+    for (let worker = 1; worker <= this.profile.workers; worker++) this.#addWorker(machine, worker);
+    const workers = this.brokers.filter((broker) => broker.machine === machine);
+    for (const worker of workers) worker.start();
+    return workers[0]!;
+  }
+
+  /** Waits until a drained machine has no shards, and then removes it permanently. */
+  async removeMachine(broker: SimulatedBroker): Promise<void> {
+    const workers = this.workersOf(broker);
+    await whileMoving(`${broker.id} is not emptied`, async () => {
+      const held = (await this.assignments()).find(({ leader, replicas }) =>
+        workers.some(({ id }) => id === leader || replicas.includes(id))
+      );
+      return held === undefined ? null : JSON.stringify(held);
+    });
+    await Promise.all(workers.map((worker) => worker.stop()));
+    this.brokers = this.brokers.filter((each) => !workers.includes(each));
+    for (const { id } of workers) {
+      await this.plane.ask("POST", `/v1/nodes/${id}/deregister`);
+      await this.plane.ask("DELETE", `/v1/nodes/${id}`);
+    }
+  }
+
+  /** Waits until no move is planned, and a new machine has received a replica. */
+  balanced(added: SimulatedBroker): Promise<void> {
+    return whileMoving("balancing does not end", async () => {
+      const [step] = await this.#list("/v1/placement/plan");
+      if (step !== undefined) return JSON.stringify(step);
+      const holders = (await this.assignments()).flatMap((
+        { leader, replicas },
+      ) => [leader, ...replicas]);
+      const isUsed = this.workersOf(added).some(({ id }) => holders.includes(id));
+      return isUsed || this.profile.replicas === 1 ? null : `${added.id} stays empty`;
+    });
   }
 
   /** The workers on a broker's machine, including that broker, in the order of their numbers. */

@@ -248,12 +248,50 @@ const TABLE = {
       return () => eventually("a drained broker cannot be activated", activate);
     },
   },
+  grow: {
+    isExclusive: true,
+    async begin(scene) {
+      const added = scene.cluster.addMachine();
+      scene.note(`adds ${added.id}`);
+      const heal = await disturbMoves(scene);
+      return async () => {
+        await heal();
+        await scene.cluster.balanced(added);
+      };
+    },
+  },
+  shrink: {
+    isExclusive: true,
+    async begin(scene) {
+      const { cluster, target, note } = scene;
+      const machines = new Set(cluster.brokers.map(({ machine }) => machine)).size;
+      if (machines <= Math.max(3, cluster.profile.replicas)) {
+        note(`adds ${cluster.addMachine().id}`);
+      }
+      await cluster.plane.ask("POST", `/v1/nodes/${cluster.workersOf(target)[0]!.id}/drain`);
+      const heal = await disturbMoves(scene);
+      return async () => {
+        await heal();
+        await cluster.removeMachine(target);
+      };
+    },
+  },
   recreate: { isTolerated: true, isGraceful: true, begin: recreate },
 } satisfies Record<string, Fault>;
 
 export type FaultName = keyof typeof TABLE;
 
 export const FAULTS: Readonly<Record<FaultName, Fault>> = TABLE;
+
+/** Begins a fault on any machine, soon after the cluster has started to grow or shrink. */
+async function disturbMoves(scene: Scene): Promise<Heal> {
+  const { cluster, random, note } = scene;
+  await sleep(random.between(500, 8000));
+  const name = random.pick(["crash", "restart", "pause", "isolate", "hung-disk"] as const);
+  const target = random.pick(cluster.brokers);
+  note(`${name} of ${target.id}`);
+  return await FAULTS[name].begin({ ...scene, target });
+}
 
 function isClient(name: string): boolean {
   return name === "clients" || name.startsWith("worker");

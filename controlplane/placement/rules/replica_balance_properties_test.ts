@@ -1,0 +1,143 @@
+// Properties of balancing, over generated fleets with unequal shards and disks that gain machines.
+
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import type { ShardAssignment } from "../../model/records.ts";
+import { members } from "../evidence.ts";
+import { plan } from "../plan.ts";
+import { SizedCluster } from "../testing/sized_fixture.ts";
+
+const RUNS = { numRuns: 100 };
+
+const machine = fc.record({
+  disk: fc.constantFrom(300, 1000, 1000, 2000),
+  zone: fc.constantFrom("x", "y", "z"),
+  region: fc.constantFrom("east", "east", "east", "west"),
+});
+
+const stream = fc.record({
+  size: fc.oneof(fc.integer({ min: 1, max: 10 }), fc.integer({ min: 1, max: 100 })),
+  replication_factor: fc.constantFrom(2, 3, 3),
+  isBound: fc.constantFrom(false, false, false, true),
+});
+
+const growth = fc.record({
+  old: fc.array(machine, { minLength: 3, maxLength: 5 }),
+  added: fc.array(machine, { minLength: 1, maxLength: 3 }),
+  streams: fc.array(stream, { minLength: 3, maxLength: 30, size: "max" }),
+  hasZones: fc.boolean(),
+  maxConcurrentMoves: fc.integer({ min: 1, max: 3 }),
+});
+type Growth = typeof growth extends fc.Arbitrary<infer T> ? T : never;
+
+/** A cluster that has placed its streams, and whose new machines have just joined. */
+function grown({ old, added, streams, hasZones, maxConcurrentMoves }: Growth): SizedCluster {
+  const cluster = new SizedCluster();
+  cluster.policy = { ...cluster.policy, maxConcurrentMoves };
+  const add = ({ disk, zone, region }: Growth["old"][0]) =>
+    cluster.addMachine(`m${cluster.nodes.size}`, disk, { region, ...hasZones && { zone } });
+  old.forEach(add);
+  for (const { size, replication_factor, isBound } of streams) {
+    cluster.addStream(size, { replication_factor, ...isBound && { region: "east" } });
+  }
+  cluster.settle();
+  added.forEach(add);
+  return cluster;
+}
+
+/** Plans until the cluster is at rest, and shows every change of an assignment to `observe`. */
+function run(
+  cluster: SizedCluster,
+  observe: (before: ShardAssignment, after: ShardAssignment, newcomer?: string) => void,
+): void {
+  for (let passes = 0; passes < 1000; passes++) {
+    const input = cluster.input();
+    const steps = plan(input);
+    const reversed = { nodes: input.nodes.toReversed(), streams: input.streams.toReversed() };
+    assertEquals(plan({ ...input, ...reversed }), steps);
+    if (steps.every(({ assignment }) => assignment === undefined)) return;
+    for (const { assignment: after, expected_generation } of steps) {
+      if (after === undefined || expected_generation === null) continue;
+      const before = cluster.at(after.stream);
+      const had = [before.leader, ...before.replicas];
+      observe(before, after, after.replicas.find((id) => !had.includes(id)));
+    }
+    cluster.apply(steps);
+    cluster.reportAll();
+  }
+  throw new Error("the planner does not come to rest");
+}
+
+function zonesOf({ nodes }: SizedCluster, ids: readonly string[]): number {
+  return new Set(ids.map((id) => nodes.get(id)!.spec.zone ?? id)).size;
+}
+
+function isAllowed({ streams, nodes }: SizedCluster, name: string, id: string): boolean {
+  const { region } = streams.find(({ stream }) => stream === name)!;
+  return region === undefined || region === nodes.get(id)!.spec.region;
+}
+
+function hasRoom(cluster: SizedCluster, name: string, id: string): boolean {
+  return cluster.held(id) + cluster.sizes.get(name)! <= 0.9 * cluster.disks.get(id)!;
+}
+
+Deno.test("balancing comes to rest, and keeps redundancy, zones, regions and free space", () => {
+  const property = fc.property(growth, (given) => {
+    const cluster = grown(given);
+    run(cluster, (before, after, newcomer) => {
+      const old = members(before).filter((id) => id !== before.joining);
+      assert(members(after).length >= old.length);
+      assert(zonesOf(cluster, members(after)) >= zonesOf(cluster, old));
+      if (newcomer === undefined) return;
+      assert(isAllowed(cluster, after.stream, newcomer));
+      assert(after.move_reason !== "balance" || hasRoom(cluster, after.stream, newcomer));
+    });
+  });
+  fc.assert(property, RUNS);
+});
+
+Deno.test("at rest, no move brings the fullest and the emptiest machine much closer", () => {
+  const property = fc.property(growth, (given) => {
+    const cluster = grown(given);
+    cluster.settle();
+    const fill = (id: string, more = 0) => (cluster.held(id) + more) / cluster.disks.get(id)!;
+    const ids = [...cluster.nodes.keys()].sort((a, b) => fill(a) - fill(b));
+    const emptiest = ids[0]!;
+    const fullest = ids.at(-1)!;
+    const gap = fill(fullest) - fill(emptiest);
+    if (gap <= fill(fullest) / 6) return;
+    for (const { stream, leader, replicas } of cluster.assignments.values()) {
+      const set = [leader, ...replicas];
+      const next = set.map((id) => id === fullest ? emptiest : id);
+      const isPossible = replicas.includes(fullest) && !set.includes(emptiest) &&
+        isAllowed(cluster, stream, emptiest) && hasRoom(cluster, stream, emptiest) &&
+        zonesOf(cluster, next) >= zonesOf(cluster, set);
+      if (!isPossible) continue;
+      const size = cluster.sizes.get(stream)!;
+      const left = fill(fullest, -size) - fill(emptiest, size);
+      assert(left > 0.8 * gap || left < -0.49 * gap, `${stream} would leave ${left} of ${gap}`);
+    }
+  });
+  fc.assert(property, RUNS);
+});
+
+Deno.test("balancing copies at most twice the bytes that its result needs", () => {
+  const property = fc.property(growth, (given) => {
+    const cluster = grown(given);
+    const before = [...cluster.nodes.keys()].map((id) => ({ id, held: cluster.held(id) }));
+    let copied = 0;
+    let repaired = 0;
+    run(cluster, (_, { stream, move_reason }, newcomer) => {
+      if (newcomer === undefined) return;
+      if (move_reason === "balance") copied += cluster.sizes.get(stream)!;
+      else repaired += cluster.sizes.get(stream)!;
+    });
+    const gained = before.reduce(
+      (sum, { id, held }) => sum + Math.max(0, cluster.held(id) - held),
+      0,
+    );
+    // A copy that gives a shard another zone or replica may have to be offset by other shards.
+    assert(copied <= 2 * (gained + repaired), `${copied} GiB were copied to shift ${gained}`);
+  });
+  fc.assert(property, RUNS);
+});

@@ -1,0 +1,106 @@
+// When balancing moves a follower, what goes before it, and how an operator overrides it.
+
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { countBehind, describeBalance, listReplication } from "../listings.ts";
+import { cancelMove, requestMove, requestReplacement } from "../operator_moves.ts";
+import { plan } from "../plan.ts";
+import { PlacementRefusal } from "../refusal.ts";
+import { placed, QUORUM } from "../testing/placement_fixture.ts";
+import { GIB, SizedCluster } from "../testing/sized_fixture.ts";
+
+/** Three machines with shards of 100 GiB, and two new ones. */
+function grown(shards = 5): SizedCluster {
+  const cluster = new SizedCluster();
+  for (const id of ["a", "b", "c"]) cluster.addMachine(id);
+  for (let at = 0; at < shards; at++) cluster.addStream(100);
+  cluster.settle();
+  for (const id of ["d", "e"]) cluster.addMachine(id);
+  return cluster;
+}
+
+/** Starts a copy for balance; returns its assignment. */
+function beginCopy(cluster: SizedCluster) {
+  cluster.pass();
+  return [...cluster.assignments.values()].find(({ joining }) => joining !== undefined)!;
+}
+
+Deno.test("balance: new machines get their share of bytes, and the listing shows progress", () => {
+  const cluster = grown();
+  const progress = () => {
+    const { state, remaining_bytes } = describeBalance(cluster.input());
+    return [state, remaining_bytes / GIB];
+  };
+  cluster.paused = true;
+  assertEquals([cluster.settle(), progress()], [0, ["paused", 600]]);
+  cluster.paused = false;
+  const { joining } = beginCopy(cluster);
+  assertEquals(progress(), ["moving", 600]);
+  assert(listReplication(cluster.input()).items.every(({ restoring }) => restoring === undefined));
+  assertEquals(countBehind(cluster.input(), joining!), 0);
+  cluster.reportAll();
+  cluster.settle();
+  assertEquals([Object.values(cluster.roles()), progress()], [[3, 3, 3, 3, 3], ["resting", 0]]);
+});
+
+Deno.test("balance: no follower moves while balancing is off, or a disk is unknown", () => {
+  for (const change of [{ balancesReplicas: false }, { disks: new Map() }]) {
+    assert(plan({ ...grown().input(), ...change }).every(({ action }) => action !== "reseat"));
+  }
+});
+
+Deno.test("balance: new shards avoid a nearly full disk while others have room", () => {
+  const cluster = grown();
+  cluster.paused = true;
+  cluster.balancesReplicas = false;
+  cluster.disks.set("a", 520);
+  for (let at = 0; at < 20; at++) cluster.addStream(0);
+  cluster.settle();
+  assertEquals(cluster.roles()["a"], 5);
+});
+
+Deno.test("balance: its copy holds up neither a repair nor an operator", () => {
+  const cluster = grown();
+  const { stream, replacing } = beginCopy(cluster);
+  const other = cluster.at(stream === "s0" ? "s1" : "s0");
+  assertEquals(requestMove(cluster.input(), other, "e").action, "stage");
+  cluster.set("down", [replacing!], 400_000);
+  const steps = cluster.pass();
+  assertEquals(steps[`${stream}/0`], "abandon");
+  assert(Object.values(steps).includes("restore"));
+});
+
+Deno.test("balance: a restarted broker gets its leaders back 32 at a time", () => {
+  const cluster = placed(["a", "b", "c"], { ...QUORUM, shards: 150 });
+  cluster.kill("a");
+  cluster.settle();
+  cluster.join("a");
+  cluster.report("s");
+  assertEquals(Object.values(cluster.pass()).filter((step) => step === "fence").length, 32);
+});
+
+Deno.test("balance: a follower that an operator moved stays until its pin is removed", () => {
+  const cluster = grown(1);
+  cluster.disks.set("d", 200);
+  cluster.apply([
+    requestReplacement(cluster.input(), cluster.at("s0"), "d", cluster.at("s0").replicas[0]!),
+  ]);
+  cluster.reportAll();
+  cluster.settle();
+  assertEquals([cluster.held("d"), cluster.at("s0").replicas.length], [100, 2]);
+  cluster.apply([cancelMove(cluster.input(), cluster.at("s0"))]);
+  cluster.reportAll();
+  cluster.settle();
+  assertEquals(cluster.held("d"), 0);
+});
+
+Deno.test("balance: an operator's replacement must keep the shard's machines and zones", () => {
+  const cluster = grown(1);
+  const shard = cluster.at("s0");
+  const [one, other] = shard.replicas as [string, string];
+  for (const id of [other, "d"]) cluster.join(id, { zone: "x" });
+  const refusal = (to: string, from: string) =>
+    assertThrows(() => requestReplacement(cluster.input(), shard, to, from), PlacementRefusal).code;
+  assertEquals(refusal("e", shard.leader), "not_follower");
+  assertEquals(refusal(other, one), "already_replica");
+  assertEquals(refusal("d", one), "fewer_zones");
+});
