@@ -83,7 +83,6 @@ try {
   print(`after ${seconds} s: ${IDS.map(usedMib).join(", ")} MiB`);
   const slowest = (calls.slowestMs / 1000).toFixed(1);
   print(`${calls.failed} of ${calls.total} calls failed; the slowest took ${slowest} s`);
-  print(await machines.felix("shard list"));
   print(await machines.felix("cluster status || true"));
 }
 assertEquals(calls.failed, 0);
