@@ -159,7 +159,7 @@ function shortOfReplicas(report: { leader_bytes?: number }, policy: Partial<Plac
   };
 }
 
-Deno.test("restore: replicas are rebuilt together within a byte budget, and in the move slot", () => {
+Deno.test("restore: replicas are rebuilt together within a byte budget, and in a slot", () => {
   for (const [leader_bytes, restores] of [[0, 65], [MIB, 65], [10 * MIB, 7], [65 * MIB, 1]]) {
     const pass = shortOfReplicas({ leader_bytes: leader_bytes! });
     assertEquals(pass(), { restores, moves: 0 }, `${leader_bytes} bytes`);

@@ -61,6 +61,16 @@ async function dropStalledCopy(cluster: SimulatedCluster): Promise<void> {
   await poll(async () => await countFindings(cluster, "move_dropped") === 1, WAIT);
 }
 
+async function replaceFollower(cluster: SimulatedCluster): Promise<void> {
+  await create(cluster, "stream", "pinned");
+  const { leader, replicas: [replacing, staying], ...key } = await cluster.assignment("pinned");
+  const move = { ...key, replacing, destination: cluster.addMachine().id };
+  await poll(() => cluster.plane.ask("POST", "/v1/follower-moves", move), WAIT);
+  await cluster.settled();
+  const after = await cluster.assignment("pinned");
+  assertEquals([after.leader, ...after.replicas], [leader, staying, move.destination]);
+}
+
 async function measureSingleReplica(cluster: SimulatedCluster): Promise<void> {
   await create(cluster, "stream", "hot");
   const stream = (await cluster.connect()).stream("hot");
@@ -82,6 +92,7 @@ export const SCENARIOS: Scenarios = {
   "growth: three full machines take writes again once two are added": { run: relieveFullDisks },
   "growth: a copy that makes progress finishes": { settings: SLOW, run: finishSlowCopy },
   "growth: a copy that stalls is dropped and reported": { settings: SLOW, run: dropStalledCopy },
+  "growth: an operator replaces a named follower": { run: replaceFollower },
   "growth: a shard with one replica has a size and a write rate": {
     profile: { replicas: 1, consistency: "Leader" },
     run: measureSingleReplica,
