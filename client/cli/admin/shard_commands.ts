@@ -102,20 +102,20 @@ const SHARD_COMMANDS: readonly Command[] = [
     flags: {
       ...CACHE,
       ...DRY_RUN,
-      replace: {
+      follower: {
         takes: "NODE",
         summary: "move this follower instead of the leader, and pin the shard",
       },
     },
     examples: [
       "shard move orders/0 broker-2",
-      "shard move orders/0 broker-4 --replace broker-3",
+      "shard move orders/0 broker-4 --follower broker-3",
       "shard move sessions/0 broker-2 --cache --dry-run",
     ],
     show: (admin, call) =>
       admin.shards.move(readShard(call), call.args[1]!, {
         dryRun: call.flags.has("dry-run"),
-        replacing: call.flags.text("replace"),
+        replacing: call.flags.text("follower"),
       }),
   }),
   showing({
