@@ -11,7 +11,7 @@ Deno.test("the task and the launchers give a broker the same V8 flags", async ()
     const flags = words.filter((word) => word.startsWith("--v8-flags"));
     assertEquals(flags, [
       "--v8-flags=--initial-old-space-size=64,--max-semi-space-size=16," +
-      "--no-allocation-site-pretenuring",
+      "--no-allocation-site-pretenuring,--no-memory-reducer",
     ]);
   }
 });
