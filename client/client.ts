@@ -387,7 +387,8 @@ export class Client implements CreatingClient {
   }
 
   async createToken(options: CreateTokenOptions): Promise<string> {
-    const [core, operation] = [this.#core, "createToken"];
+    const core = this.#core;
+    const operation = "createToken";
     core.hooks.optionNames.check(operation, options, known.CREATE_TOKEN);
     if (this.closed) throw clientClosed(operation);
     if (this.#access === undefined) {

@@ -128,7 +128,7 @@ export class HookRunner {
   /** Records the status, and reports a change of its state. `closed` is final. */
   setStatus(state: ClientStatus["state"], error: FelixError | null = null): void {
     const before = this.status;
-    if (before.state === "closed" || before.state === state && before.error === error) return;
+    if (before.state === "closed" || (before.state === state && before.error === error)) return;
     this.status = { state, error };
     if (before.state === state) return;
     this.log(state === "disconnected" ? "warn" : "debug", state, { reason: error?.message });

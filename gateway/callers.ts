@@ -145,7 +145,8 @@ export class Callers {
         await each.close({ drainMs: 0 });
         throw error;
       }
-      return caller.connected = each;
+      caller.connected = each;
+      return caller.connected;
     });
     const maxBytes = Math.max(MAX_HELD_BYTES, this.#options.maxBodyBytes);
     const caller: Caller = {

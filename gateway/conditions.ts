@@ -98,7 +98,7 @@ export function rangeOf(
   length: number,
 ): readonly [start: number, end: number] | null {
   const [, first, last] = /^bytes=(\d*)-(\d*)$/i.exec(header("range") ?? "") ?? [];
-  if (!first && !last || length === 0) return null;
+  if ((!first && !last) || length === 0) return null;
   const ifRange = header("if-range");
   if (ifRange !== undefined && !isSame(entryIn(/^"(.*)"$/.exec(ifRange)?.[1] ?? ""), entry)) {
     return null;

@@ -42,7 +42,10 @@ type Fields = z.infer<z.ZodObject<typeof FIELDS>>;
 type Content = { data?: unknown; text?: string | undefined; base64?: string | undefined };
 
 const COMMA = 0x2c;
-const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
+const OPEN_ARRAY = 0x5b;
+const CLOSE_ARRAY = 0x5d;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
 /** The members of a request that hold the caller's own JSON, which is stored unparsed. */
 const UNPARSED = new Set(["data", "result"]);
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });

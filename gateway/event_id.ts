@@ -13,7 +13,8 @@ export function eventIdOf(
   shards: number,
   namesLogs: boolean,
 ): string | null {
-  const [offsets, logs] = [Object.values(next), Object.values(logIds)];
+  const offsets = Object.values(next);
+  const logs = Object.values(logIds);
   if (offsets.length !== shards) return null;
   const id = offsets.join(".");
   if (!namesLogs || logs.length !== shards) return id;
@@ -31,7 +32,8 @@ export function checkpointOf(
   shards: readonly number[],
 ): StreamCheckpoint {
   const [offsetsText, logsText] = id.split("-");
-  const [offsets, logs] = [offsetsText!.split("."), logsText?.split("_")];
+  const offsets = offsetsText!.split(".");
+  const logs = logsText?.split("_");
   for (const { length } of [offsets, logs ?? offsets]) {
     if (length === shards.length) continue;
     const message = `the position is for ${length} shards, and the request for ${shards.length}`;

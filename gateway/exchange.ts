@@ -95,8 +95,10 @@ export class Exchange {
       request.onBody = (chunk): void => {
         const isTooLarge = this.#heldBytes + (chunk?.length ?? 0) > maxBytes;
         if (chunk === null) resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks));
-        else if (!isTooLarge && this.hold(chunk.length)) return void chunks.push(chunk);
-        else reject(isTooLarge ? tooLarge() : overloaded());
+        else if (!isTooLarge && this.hold(chunk.length)) {
+          chunks.push(chunk);
+          return;
+        } else reject(isTooLarge ? tooLarge() : overloaded());
         request.onBody = request.onAbort = null;
       };
       request.onAbort = () =>
@@ -133,7 +135,7 @@ export class Exchange {
     const head = Object.assign(this.headers, headers);
     if (type !== undefined) head["content-type"] = type;
     // Close the connection after refusing a request whose body has not been fully received.
-    if (isLast || !this.#request.complete && this.#hasBody) head["connection"] = "close";
+    if (isLast || (!this.#request.complete && this.#hasBody)) head["connection"] = "close";
     if (typeof body === "object" && Symbol.asyncIterator in body) {
       response.writeHead(status, { ...head, "x-accel-buffering": "no" });
       return await this.#stream(body);

@@ -228,7 +228,8 @@ export class Gateway {
   }
 
   async #handle(exchange: Exchange, match: Match, caller: Caller, link: Link): Promise<Reply> {
-    const [route, params] = [match.route!, match.params!];
+    const route = match.route!;
+    const params = match.params!;
     const previous = link.requests > 1 ? link.answered : null;
     const reading = exchange.readBody(this.#options.maxBodyBytes, [caller, this.#budget]);
     if (caller.connected === null) await Promise.all([caller.client, reading]);

@@ -237,7 +237,10 @@ function parse(link: Link, onRequest: OnRequest): void {
   // This only sets the `Keep-Alive` header; `expire` enforces the timeout.
   server.keepAliveTimeout = IDLE_MS;
   server.on("request", (request, response) => {
-    if (++link.requests > MAX_PIPELINED) return void link.destroy();
+    if (++link.requests > MAX_PIPELINED) {
+      link.destroy();
+      return;
+    }
     link.readDueMs = performance.now() + TRANSFER_MS;
     link.latest = request;
     response.on("close", () => {
@@ -250,7 +253,10 @@ function parse(link: Link, onRequest: OnRequest): void {
   });
   server.on("clientError", ({ code }: NodeJS.ErrnoException) => link.onMalformed(code));
   server.on("upgrade", ({ method, url, httpVersion, headers }, _, rest) => {
-    if (link.requests > 0) return void link.destroy();
+    if (link.requests > 0) {
+      link.destroy();
+      return;
+    }
     link.detach();
     const fields = Object.entries(headers).map(([name, value]) => [name, `${value}`] as const);
     link.connection.upgrade(`${method} ${url} HTTP/${httpVersion}`, new Map(fields), rest);

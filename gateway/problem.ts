@@ -139,6 +139,6 @@ export function challengeOf(header: (name: string) => string | undefined): strin
   // Over plain HTTP a browser may send neither of the first two. Programs that also call themselves
   // Mozilla, such as PowerShell, send no language.
   const isBrowser = (header("origin") ?? header("sec-fetch-site")) !== undefined ||
-    header("user-agent")?.startsWith("Mozilla/") && header("accept-language") !== undefined;
+    (header("user-agent")?.startsWith("Mozilla/") && header("accept-language") !== undefined);
   return isBrowser ? "Bearer" : 'Basic realm="felix", Bearer';
 }

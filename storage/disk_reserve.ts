@@ -63,7 +63,10 @@ export class DiskReserve {
     const space = this.#space();
     this.#measuredAt = this.#counters.appendedBytes;
     this.#safeBelow = Infinity;
-    if (space === undefined) return this.status = null;
+    if (space === undefined) {
+      this.status = null;
+      return this.status;
+    }
     const { bytes, writers } = this.#settings;
     const reserveBytes = bytes ??
       Math.min(MAX_DEFAULT_BYTES, Math.floor(space.bytes * DEFAULT_SHARE));
@@ -74,7 +77,8 @@ export class DiskReserve {
       : reserveBytes - creditBytes;
     const spareBytes = space.freeBytes - neededBytes;
     if (reserveBytes > 0) this.#safeBelow = this.#measuredAt + spareBytes / (2 * writers);
-    return this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
+    this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
+    return this.status;
   }
 
   /** Free bytes above the level at which refused writes resume; `Infinity` if unknown. */

@@ -278,7 +278,7 @@ export class LogStore {
       for (const name of disk.list(root) ?? []) {
         const path = `${root}/${name}`;
         const isLog = segmentIds(disk.list(path) ?? []).length > 0;
-        if (isLog || withRemains && isBeingRemoved(disk, path)) yield path;
+        if (isLog || (withRemains && isBeingRemoved(disk, path))) yield path;
       }
     }
   }

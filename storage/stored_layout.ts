@@ -84,7 +84,8 @@ export class StoredLayout {
 
   /** Durably records `layout`, in place of any other. */
   async record(layout: ShardLayout): Promise<void> {
-    const [disk, before] = [this.#disk, this.recorded()];
+    const disk = this.#disk;
+    const before = this.recorded();
     const path = `${this.#home}/${markerOf(layout)}`;
     if (disk.fileSize(path) !== null) return;
     await disk.makeDirectory(this.#home);
@@ -100,7 +101,8 @@ export class StoredLayout {
 
   /** Counts the shards up to the last that has a log, and up to the last that has had a record. */
   #survey(minShards: number): { logs: number; used: number } {
-    let [logs, used] = [0, 0];
+    let logs = 0;
+    let used = 0;
     for (let shard = 0; shard <= Math.max(minShards, logs); shard++) {
       for (const directory of this.#directoriesOf(shard)) {
         const newest = segmentIds(this.#disk.list(directory) ?? []).at(-1);

@@ -91,8 +91,14 @@ export class MemoryStore {
   /** Claims the job for one run. */
   claim(payload: Uint8Array, isLast: boolean): WorkerJob {
     const claim = {
-      ...{ shard: 0, offset: 0n, attempts: this.attempts, token: 1n, lapsesMs: Infinity, payload },
-      ...{ record: { is_last: isLast }, release: () => Promise.resolve() },
+      shard: 0,
+      offset: 0n,
+      attempts: this.attempts,
+      token: 1n,
+      lapsesMs: Infinity,
+      payload,
+      record: { is_last: isLast },
+      release: () => Promise.resolve(),
     };
     const held = new WorkerJob(claim as never, 0);
     held.start(0);
@@ -138,8 +144,10 @@ export class MemoryStore {
     };
     const context = { core, routes: { route: () => route } };
     const jobs = {
-      ...{ add, groups: { settles: { settle }, context, checkOpen } },
-      ...{ currentShardCount: () => 1, results: { wait() {} } },
+      add,
+      groups: { settles: { settle }, context, checkOpen },
+      currentShardCount: () => 1,
+      results: { wait() {} },
     };
     const ask = (_: number, type: string, body: object) =>
       Promise.resolve(this.#answer({ type, ...body }));
@@ -165,7 +173,9 @@ export class MemoryStore {
       for (const { kind, name } of decodeSteps(this.#steps)) {
         if (kind === "wait" && !request.awaited!.includes(name)) this.#values.delete(name);
       }
-      [this.#steps.length, this.#progress, this.attempts] = [0, undefined, 1];
+      this.#steps.length = 0;
+      this.#progress = undefined;
+      this.attempts = 1;
       this.#waits.clear();
       this.skip(Number(request.delay_ms));
     }
@@ -188,7 +198,8 @@ export class MemoryStore {
 
   /** Ends the wait `name` with its value, or if it has none and `isOver`, with its timeout. */
   #receive(name: string, isOver: boolean): void {
-    const [value, at] = [this.#values.get(name), this.#waits.get(name)];
+    const value = this.#values.get(name);
+    const at = this.#waits.get(name);
     if (at === undefined || (value === undefined && !isOver)) return;
     const outcome = value === undefined
       ? { timedOut: true }

@@ -78,7 +78,8 @@ export async function startFelix(
     env: { ...Object.fromEntries(inherited), ...settings, FELIX_STOP_WITH_STDIN: "true" },
     stdio: ["pipe", "ignore", "pipe"],
   });
-  let [log, hasEnded] = ["", false];
+  let log = "";
+  let hasEnded = false;
   const note = (text: unknown) => log = `${log}${text}`.slice(-MAX_LOG_CHARACTERS);
   child.stderr.on("data", note);
   child.stdin.on("error", note);

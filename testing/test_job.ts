@@ -36,7 +36,15 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
   const { signal = new AbortController().signal } = options;
   const round = store.restarts.length > 0 ? ` ${store.restarts.length}` : "";
   const job: WorkflowJob<Data> = {
-    ...{ id, ref: id, data, key, name, attempts, isLastAttempt, schedule, signal },
+    id,
+    ref: id,
+    data,
+    key,
+    name,
+    attempts,
+    isLastAttempt,
+    schedule,
+    signal,
     header: (name) => own(options.headers, name),
     step(name: string, run: (context: StepContext) => unknown, limits?: StepOptions) {
       const make = (job: HandlerJob) => job.step(name, own(options.steps, name) ?? run, limits!);
@@ -68,7 +76,10 @@ function jobWith<Data>(data: Data, options: TestJobOptions, store: MemoryStore, 
 
 /** Interrupts `held` when `signal` fires. Returns a function that stops listening. */
 function follow(held: WorkerJob, signal: AbortSignal | undefined): () => void {
-  const abort = (): void => (void held.signal, held.abort(signal!.reason));
+  const abort = (): void => {
+    void held.signal;
+    return held.abort(signal!.reason);
+  };
   if (signal?.aborted) abort();
   signal?.addEventListener("abort", abort);
   return () => signal?.removeEventListener("abort", abort);
@@ -83,7 +94,10 @@ function singleRun(options: TestJobOptions, store: MemoryStore, calls: TestCall[
   const skipWait = (run: HandlerRun, untilMs: number, wakes: number): void => {
     if (isSkipping) return;
     isSkipping = true;
-    const skip = async () => (store.skip(untilMs - store.nowMs, wakes), await run.store.reload());
+    const skip = async () => {
+      store.skip(untilMs - store.nowMs, wakes);
+      return await run.store.reload();
+    };
     skip().finally(() => isSkipping = false)
       .then(() => run.order.check(), (error) => run.interrupt(error));
   };
@@ -186,7 +200,8 @@ async function runToEnd<Data>(
  * take no time once no step is running, and end in their order.
  */
 export function testJob<Data>(data: Data, options: TestJobOptions = {}): RunnableJob<Data> {
-  const [store, calls] = [new MemoryStore(options), [] as TestCall[]];
+  const store = new MemoryStore(options);
+  const calls = [] as TestCall[];
   return {
     ...jobWith(data, options, store, singleRun(options, store, calls)),
     calls,

@@ -156,7 +156,8 @@ class ObjectPatterns {
     const onFilter = splitFilter(`${action}:${pattern}`);
     if (onFilter !== null) {
       const [, stream] = splitPermission(onFilter[0]);
-      return void this.filters.set(stream, [...this.filters.get(stream) ?? [], onFilter[1]]);
+      this.filters.set(stream, [...this.filters.get(stream) ?? [], onFilter[1]]);
+      return;
     }
     if (pattern.includes("*")) this.#globs.push(pattern.split("*"));
     else this.#exact.add(pattern);

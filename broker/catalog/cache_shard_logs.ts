@@ -52,7 +52,8 @@ export class CacheShardLogs implements CacheOnLogs {
 
   lead({ cache, counters, isLed }: LedCache): Promise<void> {
     return this.#inTurn(async () => {
-      const [values, sums] = [this.#valuesOn(cache.log), this.#sumsOn(counters.log)];
+      const values = this.#valuesOn(cache.log);
+      const sums = this.#sumsOn(counters.log);
       // A new generation may start while the logs are replayed. Writes must come after its
       // generation-start record, so repeat until no pause is pending.
       do {
@@ -71,7 +72,8 @@ export class CacheShardLogs implements CacheOnLogs {
 
   follow(cache: SegmentLog, counters: SegmentLog): void {
     if (this.served !== null) return;
-    const [values, sums] = [this.#valuesOn(cache), this.#sumsOn(counters)];
+    const values = this.#valuesOn(cache);
+    const sums = this.#sumsOn(counters);
     // A read error is reported later, if this broker becomes the leader.
     values.projection.catchUp(cache.generations.commit).catch(() => {});
     sums.projection.catchUp(counters.generations.commit).catch(() => {});
@@ -141,7 +143,9 @@ export class CacheShardLogs implements CacheOnLogs {
   }
 
   async #end(): Promise<void> {
-    const [values, sums, opening] = [this.#values, this.#sums, this.#counters];
+    const values = this.#values;
+    const sums = this.#sums;
+    const opening = this.#counters;
     const isServed = this.served !== null;
     this.served = null;
     this.#values = null;
@@ -168,7 +172,8 @@ export class CacheShardLogs implements CacheOnLogs {
   #sumsOn(log: SegmentLog): CounterLog {
     if (this.#sums?.projection.isOn(log) === true) return this.#sums;
     void this.#sums?.close();
-    return this.#sums = CounterLog.follow(log, this.#options.logs);
+    this.#sums = CounterLog.follow(log, this.#options.logs);
+    return this.#sums;
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {

@@ -22,7 +22,7 @@ export function compactStreams(catalog: Pick<Catalog, "streams" | "shards">): Co
     const { tenant, namespace, stream: name } = definition;
     if (!catalog.shards.policyOf({ tenant, namespace, name }).isCompact) continue;
     const bytes = shards.reduce(
-      (sum, { active, log }) => sum + (active && log?.storedBytes || 0),
+      (sum, { active, log }) => sum + ((active && log?.storedBytes) || 0),
       0,
     );
     if (bytes >= MIN_BYTES) found.push({ stream: `${tenant}/${namespace}/${name}`, bytes });

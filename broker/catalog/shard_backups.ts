@@ -36,7 +36,8 @@ export class ShardBackups {
    * the shard is not served here. @throws {CommitUnknownError} another broker may be the leader
    */
   async snapshot(shard: CatalogShard): Promise<Map<LogKind, LogSnapshot> | null> {
-    const [shards, store] = [this.#shards, this.#store];
+    const shards = this.#shards;
+    const store = this.#store;
     if (!shards.isServed(shard)) return null;
     await this.#confirmLeadership(shard);
     const kinds = LOGS_ON_DISK[shard.kind];

@@ -117,7 +117,7 @@ export class ClusterClock implements BrokerClock {
     const now = { wallMs: this.#wallMs(), monotonicMs: this.#monotonicMs() };
     if (elapsedMs(sent, now) > MAX_ROUND_TRIP_MS) return;
     // While the others are stopped, a broker is a majority by itself, which proves nothing.
-    this.#isChecked ||= offsetMs !== null && agreeing > 1 || !this.canBeOutvoted();
+    this.#isChecked ||= (offsetMs !== null && agreeing > 1) || !this.canBeOutvoted();
     if (offsetMs === null) return;
     const errorMs = offsetMs === undefined || this.#isTolerated(offsetMs) ? 0 : offsetMs;
     this.#baseMs = sent.wallMs - errorMs - sent.monotonicMs;

@@ -147,7 +147,8 @@ export class LogCollector {
       item,
     ]));
     for (const [label, shard] of this.#left) {
-      const [now, listed] = [map.replicasOf(shard), assignments.get(label)];
+      const now = map.replicasOf(shard);
+      const listed = assignments.get(label);
       if (now !== null && now.shard.incarnation === shard.incarnation && !this.#isMember(now)) {
         const isComplete = listed?.generation === now.set.generation &&
           listed.copies?.every(({ durable_offset }) => durable_offset !== undefined);
@@ -217,7 +218,10 @@ function shardsOf(resource: Resource): CatalogShard[] {
   const { tenant_id: tenant, namespace, stream, cache, shards, incarnation } = resource;
   return Array.from({ length: shards }, (_, shard) => ({
     kind: stream === undefined ? "cache" : "stream",
-    ...{ tenant, namespace, name: stream ?? cache!, shard },
+    tenant,
+    namespace,
+    name: stream ?? cache!,
+    shard,
     ...(incarnation === undefined ? {} : { incarnation }),
   }));
 }

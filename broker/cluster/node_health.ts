@@ -33,9 +33,12 @@ export interface HealthSources {
 
 /** The `health` of a heartbeat that is sent when the wall clock reads `wallMs`. */
 export function healthReport(sources: HealthSources, wallMs: number): object {
-  const [disk, endMs, caEndMs] = [sources.disk(), sources.certificateEndMs(), sources.caEndMs?.()];
+  const disk = sources.disk();
+  const endMs = sources.certificateEndMs();
+  const caEndMs = sources.caEndMs?.();
   const compact_streams = sources.compactStreams?.() ?? [];
-  const [slow_fsync_ms, slow_links] = [sources.slowDisk?.fsyncMs, sources.slowLinks?.() ?? []];
+  const slow_fsync_ms = sources.slowDisk?.fsyncMs;
+  const slow_links = sources.slowLinks?.() ?? [];
   const [job_memory, key_memory] = [sources.jobMemory, sources.keyMemory].map(useOf);
   return {
     version: sources.version,

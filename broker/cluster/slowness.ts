@@ -49,7 +49,10 @@ export class SlowLinks {
   readonly #slow = new Map<string, { sinceMs: number; lastMs: number; delayMs: number }>();
 
   sample(node: string, delayMs: number, nowMs: number): void {
-    if (delayMs < SLOW_MS) return void this.#slow.delete(node);
+    if (delayMs < SLOW_MS) {
+      this.#slow.delete(node);
+      return;
+    }
     const sinceMs = this.#slow.get(node)?.sinceMs ?? nowMs;
     this.#slow.set(node, { sinceMs, lastMs: nowMs, delayMs });
   }

@@ -121,7 +121,8 @@ export class SortedRows<Row extends readonly [number, ...number[]]> {
   runs(from = 0, to = Infinity): [from: number, to: number][] {
     const runs: [number, number][] = [];
     const add = (first: number, last: number): void => {
-      const [start, end] = [Math.max(first, from), Math.min(last + 1, to)];
+      const start = Math.max(first, from);
+      const end = Math.min(last + 1, to);
       if (start >= end) return;
       if (runs.at(-1)?.[1] === start) runs.at(-1)![1] = end;
       else runs.push([start, end]);

@@ -107,7 +107,8 @@ function valueAfter(
   if (!isList(name)) {
     return failure(ErrorCode.INVALID_CONFIG, "only a list can be appended to or subtracted from");
   }
-  const [items, given] = [itemsOf(before), itemsOf(value)];
+  const items = itemsOf(before);
+  const given = itemsOf(value);
   if (operation === OPERATION.append) return [...new Set([...items, ...given])].join();
   return items.filter((item) => !given.includes(item)).join();
 }

@@ -153,7 +153,8 @@ export class Authentication {
     if (refusal !== null) throw new Refused(refusal.message);
     this.#tokens = tokens;
     this.#renewMs = tokens === null ? Infinity : broker.nowMs() + RENEW_MS;
-    return this.caller = { tenant, namespace, grants, adminToken: tokens?.controlPlane ?? token };
+    this.caller = { tenant, namespace, grants, adminToken: tokens?.controlPlane ?? token };
+    return this.caller;
   }
 
   #exchange(tenant: string, name: string, secret: string): Promise<CredentialTokens> {

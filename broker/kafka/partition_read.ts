@@ -125,7 +125,10 @@ export class PartitionRead {
       const deliveries = shard.recentFrom(this.#next, end);
       if (deliveries.length > 0) return this.#addAll(deliveries, budget, end, end);
     }
-    if (!isWorthIt && !budget.isEmpty) return void (this.#isFull = true);
+    if (!isWorthIt && !budget.isEmpty) {
+      this.#isFull = true;
+      return;
+    }
     const pageBytes = Math.max(1, Math.min(leftBytes, PAGE_BYTES));
     const { envelopes, next } = await log.read(this.#next, end, true, pageBytes);
     // Discard the read if this broker lost the shard meanwhile: the log may already hold another

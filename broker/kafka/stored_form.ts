@@ -140,7 +140,10 @@ export function addStored(
   if (start === end) return out.add(offset, appendedMs, null, payload, NO_HEADERS);
   let at = start + 1;
   const key = blocks[start] === 1 ? blocks.subarray(at + 4, at += 4 + u32(blocks, at)) : null;
-  let [timestampMs, flags, bitmap, bitmapEnd] = [appendedMs, 0, 0, 0];
+  let timestampMs = appendedMs;
+  let flags = 0;
+  let bitmap = 0;
+  let bitmapEnd = 0;
   let headers: KafkaHeader[] | null = null;
   for (at += 4; at < end;) {
     const name = at + 2;

@@ -10,8 +10,10 @@ export type Configs = Readonly<Record<string, string>>;
 /** Returns a value's canonical form, or `null` if it is invalid. */
 type Parser = (value: string) => string | null;
 
-const [INT, LONG] = [2n ** 31n - 1n, 2n ** 63n - 1n];
-const [DAY_MS, MAX_VALUE_LENGTH] = [86_400_000, 32_767];
+const INT = 2n ** 31n - 1n;
+const LONG = 2n ** 63n - 1n;
+const DAY_MS = 86_400_000;
+const MAX_VALUE_LENGTH = 32_767;
 
 const whole = (min: bigint, max: bigint): Parser => (value) =>
   /^[+-]?\d{1,30}$/.test(value) && BigInt(value) >= min && BigInt(value) <= max
@@ -111,8 +113,10 @@ export function checkBatch(
   const limit = (name: string) => Number(configs[name] ?? Infinity);
   const refuse = (code: number, what: string, name: string) =>
     new KafkaError(code, `${what}, and the topic has ${name}=${configs[name]}`);
-  const [BEFORE, AFTER] = ["message.timestamp.before.max.ms", "message.timestamp.after.max.ms"];
-  const [beforeMs, afterMs] = [limit(BEFORE), limit(AFTER)];
+  const BEFORE = "message.timestamp.before.max.ms";
+  const AFTER = "message.timestamp.after.max.ms";
+  const beforeMs = limit(BEFORE);
+  const afterMs = limit(AFTER);
   const needsKey = configs["cleanup.policy"]?.includes("compact");
   let keyless: KafkaError | undefined;
   for (const { key, timestampMs } of records) {

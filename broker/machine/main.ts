@@ -133,7 +133,8 @@ async function main(args: readonly string[]): Promise<number> {
   const print = (line: string) => err(`server: ${line}\n`);
   try {
     requireFileLocks();
-    const [machine, env] = [await machineOf(args), Deno.env.toObject()];
+    const machine = await machineOf(args);
+    const env = Deno.env.toObject();
     if (args.includes("--print-config")) return await printBrokerConfig(machine, env);
     checkBind(machine.bind, machine.cluster.ports.api, "is this server running already?");
     checkWorkers(machine);

@@ -188,7 +188,8 @@ export class Inbound {
     switch (message.kind) {
       case Kind.introduce:
         if (this.#introduced !== null) return this.#reject("introduced twice");
-        return void this.#challenge(message);
+        this.#challenge(message);
+        return;
       case Kind.challenge:
         return this.#redeem(stream, correlation, message.ticket, message.challenge);
       case Kind.proof:
@@ -196,7 +197,8 @@ export class Inbound {
           return this.#reject("the authentication proof is invalid");
         }
         this.#trust(this.#introduced.node);
-        return void stream.send(correlation, { kind: Kind.proven });
+        stream.send(correlation, { kind: Kind.proven });
+        return;
       default:
         return this.#reject("not proven");
     }
@@ -235,7 +237,8 @@ export class Inbound {
     peerOf(node).heard();
     switch (message.kind) {
       case Kind.ping:
-        return void stream.send(correlation, { kind: Kind.pong });
+        stream.send(correlation, { kind: Kind.pong });
+        return;
       case Kind.challenge:
         return this.#redeem(stream, correlation, message.ticket, message.challenge);
       case Kind.hello:
@@ -244,18 +247,20 @@ export class Inbound {
           return this.#reject("the broker id differs from the authenticated one");
         }
         const { node: self } = this.#setup;
-        return void stream.send(
+        stream.send(
           correlation,
           message.kind === Kind.hello
             ? { kind: Kind.helloOk, node: self }
             : { kind: Kind.helloCapableOk, node: self, bits: CAPABILITIES },
         );
+        return;
       }
     }
     const request = isForward(message) ? null : readRequest(frame);
     if (request === null && !isForward(message)) {
       counters.served.unsupported_kind++;
-      return void stream.send(correlation, refusalOf(raw, "unsupported_kind", "not served"));
+      stream.send(correlation, refusalOf(raw, "unsupported_kind", "not served"));
+      return;
     }
     const bytes = raw.body.length;
     const fail = (error: unknown): void => {
@@ -280,7 +285,8 @@ export class Inbound {
         const answered = answerForward(forward, frame.incarnation);
         const note = () => stream.send(REQUEST_NOTE + correlation, { kind: Kind.pong });
         if (correlation < REQUEST_NOTE) forwardNotes.during(forward, answered, note);
-        return void answered.then(reply, fail);
+        answered.then(reply, fail);
+        return;
       }
       const { ref: { generation }, shard, log, request: asked } = request;
       const done = (answer: LogAnswer): void => reply(answerMessage(request, answer));

@@ -55,7 +55,7 @@ export class SendWindow {
 
   /** Whether a batch may be sent now. */
   admits(bytes: number, isCommitted: boolean): boolean {
-    return this.inFlightBytes < this.#limitBytes || !isCommitted && bytes <= SMALL_BYTES;
+    return this.inFlightBytes < this.#limitBytes || (!isCommitted && bytes <= SMALL_BYTES);
   }
 
   /** Queues a batch that was not admitted, or sheds it if too many bytes wait. */

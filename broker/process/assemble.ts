@@ -229,7 +229,8 @@ export async function listen(
     isStartingKafka = true;
     const { KafkaListener } = await import("../kafka/listener.ts");
     const options = { tls, clientCa, fetch, controlPlane, listen: listenToSockets };
-    return kafka = await KafkaListener.start(host, options);
+    kafka = await KafkaListener.start(host, options);
+    return kafka;
   };
   try {
     const broker = await startBroker({

@@ -57,7 +57,8 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
   if (nodeId === null) return;
   const path = settings.nodeCredentialsFile;
   if (path !== null) {
-    return void parseCredentialSecret(path, readText("FELIX_NODE_CREDENTIALS_FILE", path));
+    parseCredentialSecret(path, readText("FELIX_NODE_CREDENTIALS_FILE", path));
+    return;
   }
   if (refreshFile === null) {
     if (nodeTokenFile !== null || claimsOf(nodeToken!).expiresMs === Infinity) return;

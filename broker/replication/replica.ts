@@ -364,7 +364,7 @@ export class Replica {
     if (wasLeader && next.kind !== "stopped") before.leader.releaseReadLease();
     const isHandingOver = wasLeader && this.#hold !== null;
     const isActive = ["follower", "candidate", "leader"].includes(next.kind);
-    if (!isActive || wasLeader && !isHandingOver) this.#leave();
+    if (!isActive || (wasLeader && !isHandingOver)) this.#leave();
     this.#onChange();
   }
 
@@ -476,7 +476,7 @@ export class Replica {
     const mayRebuild = damage === null || this.set.learners.includes(this.#setup.self) ||
       // The only voter may also reopen if just a consumer group log is damaged. It moves that log
       // aside, so that the stream stays available.
-      !this.#hasPeers && isGroupLog(damage.name);
+      (!this.#hasPeers && isGroupLog(damage.name));
     return this.isMember && mayRebuild && this.#state.kind !== "stopped";
   }
 
@@ -508,7 +508,8 @@ export class Replica {
     // Invariant P8: before leading, wait until any read lease that this broker granted to another
     // leader has expired. The wait does not block the replica's other work.
     if (this.#isNamedLeader && this.#hasPeers && this.#grants?.blocks(this.shard, self)) {
-      return void this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
+      this.#grants.waitOut(this.shard, self).then(() => this.#reconcile());
+      return;
     }
     const isCurrent = (): boolean =>
       this.#logs === logs && this.set === set && this.#state.kind !== "stopped";
@@ -542,7 +543,9 @@ export class Replica {
     // If this broker led the previous generation, no other broker can have led in between, so it
     // normally needs no election.
     const isNext = before?.generation === set.generation - 1;
-    if (!isNext || before.isDraining && !set.isDraining) this.#become({ kind: "candidate", logs });
+    if (!isNext || (before.isDraining && !set.isDraining)) {
+      this.#become({ kind: "candidate", logs });
+    }
     if (!isNext && this.#hold !== null) this.#leave();
     const state = this.#state;
     const voters = state.kind === "leader" ? [] : votingFollowers(set);
@@ -631,7 +634,10 @@ function respondUnderMainBallot(
   };
   const open = logs.all.get(name);
   if (open !== undefined) return ask(open);
-  if (request.kind !== "fence") return void logs.open(name).then(ask).catch(fail);
+  if (request.kind !== "fence") {
+    logs.open(name).then(ask).catch(fail);
+    return;
+  }
   logs.main.respond(sender, request, (promise) => {
     const opened = logs.all.get(name);
     if (promise.kind !== "fenced") done(promise);

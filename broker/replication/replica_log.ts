@@ -80,7 +80,8 @@ export class ReplicaLog {
     // Stop this broker's own appends first, or they would count as records of the new generation.
     if (request.kind !== "fetch" && this.#accepts(from)) this.log.isFollowing = true;
     if (request.kind !== "records" || !this.#continues(from, request.batch)) {
-      return void this.#prepareAndAnswer(from, request).then(done, fail);
+      this.#prepareAndAnswer(from, request).then(done, fail);
+      return;
     }
     const answered: OnAnswer = (answer) => {
       this.#nextRequest();

@@ -108,7 +108,7 @@ export class ShardLogs {
       const log = await store.openLog(KIND_OF[name], this.#shard, retention);
       if (hasPeers) store.replicas.checkBase(directory, log.base);
       const { accepted, history, isLost } = log.generations;
-      if (isLost || accepted > 0 && history.length === 0 && log.tail > log.base) {
+      if (isLost || (accepted > 0 && history.length === 0 && log.tail > log.base)) {
         await recoverHistory(log);
         if (log.generations.history.length === 0) {
           await this.#distrust(name, "its generation history is lost");

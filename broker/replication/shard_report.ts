@@ -70,7 +70,7 @@ export function reportOf(
   );
   const caughtUp = reached.filter(({ node, isVoter }) =>
     shippers.every((shipper) => {
-      if (isDraining || !isQuorum && !isVoter) return shipper.isInSync(node);
+      if (isDraining || (!isQuorum && !isVoter)) return shipper.isInSync(node);
       const { highWatermark, inherited, recentTail } = shipper;
       return shipper.holds(node, isQuorum ? Math.max(highWatermark, inherited) : recentTail);
     })
@@ -100,7 +100,7 @@ function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
   const { cursor: { halted }, endRebuild, isQueued, isFailing, isVoter } = follower;
   // Do not report a follower as halted while it is being rebuilt, or the control plane would
   // replace it just before it recovers.
-  const isRecovering = endRebuild || isQueued && !isVoter;
+  const isRecovering = endRebuild || (isQueued && !isVoter);
   if (halted !== null && halted !== "fenced" && !isRecovering) return halted;
   return isFailing && isVoter ? "needs_bootstrap" : null;
 }

@@ -51,7 +51,10 @@ export function keyvStore(
     get: async <Value>(key: string) =>
       (await call((limit) => cache.getText(keyOf(key), limit)) ?? undefined) as Value,
     async set(key, value, ttlMs) {
-      if (ttlMs && ttlMs < 0) return void await store.delete(key);
+      if (ttlMs && ttlMs < 0) {
+        await store.delete(key);
+        return;
+      }
       const expiry = ttlMs && ttlMs < Infinity ? { ttlMs } : {};
       await call((limit) => cache.put(keyOf(key), value, { ...expiry, ...limit }));
     },

@@ -146,7 +146,8 @@ export class LiveMirror implements CacheMirror {
       case "shardClosed":
         // End the whole mirror: without this shard's changes it would be silently out of date.
         this.#end(item.error);
-        return void this.#source.close();
+        this.#source.close();
+        return;
       case "lagged":
       case "shardMoved":
         return;

@@ -53,7 +53,8 @@ export class LockLine {
 
   /** Adds or removes tickets after any earlier change. Returns the old line; empty on failure. */
   #change(edit: (tickets: string[]) => string[]): Promise<string[]> {
-    const [cache, key] = [this.#cache, this.#key];
+    const cache = this.#cache;
+    const key = this.#key;
     const change = async (): Promise<string[]> => {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         const entry = await cache.entry(key, LIMIT);
@@ -71,6 +72,8 @@ export class LockLine {
       }
       return [];
     };
-    return this.#changing = Promise.resolve(this.#changing).then(change).catch(() => []);
+    const changed = Promise.resolve(this.#changing).then(change).catch(() => []);
+    this.#changing = changed;
+    return changed;
   }
 }

@@ -74,7 +74,8 @@ export class Locks {
     const guard = this.#begin(request, options, this.#core.settings.requestTimeoutMs);
     const lock = await this.#take(request, guard).finally(() => this.#end(guard));
     if (lock === null) return null;
-    const [callers, sinceMs] = [{ request, queue: new Map() }, monotonicMs()];
+    const callers = { request, queue: new Map() };
+    const sinceMs = monotonicMs();
     const release = () => this.#release(lock, callers, sinceMs);
     return {
       fence: lock.fence,
@@ -214,7 +215,7 @@ export class Locks {
   #release(lock: Lock, callers: Callers, sinceMs: number): Promise<void> {
     this.#held.delete(lock);
     const endsTurn = monotonicMs() - sinceMs > Math.random() * TURN_MS ||
-      callers.line?.isJoined && callers.queue.size <= 1;
+      (callers.line?.isJoined && callers.queue.size <= 1);
     const next = endsTurn ? () => lineOf(callers).takeNext() : undefined;
     const released = this.#track(lock.release(next));
     // The outage that lost the lock would also hold up its release.

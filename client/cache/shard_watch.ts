@@ -207,7 +207,7 @@ export class ShardWatch implements FrameReceiver, Follower<OpenWatch> {
     this.#open = open;
     const end = await readEventStream(open.source, this.#streamContext(), this);
     this.#open = null;
-    if (this.#ended || end.kind !== "finished" && end.kind !== "deleted") return end;
+    if (this.#ended || (end.kind !== "finished" && end.kind !== "deleted")) return end;
     const about = { ...this.#where(), broker: open.link.broker };
     const error = new ClosedError({ message: "the broker ended the watch", ...about });
     return { kind: "refused", error };

@@ -123,7 +123,8 @@ async function getOrLoad(
   load: Load,
   isWanted: () => boolean,
 ): Promise<Uint8Array> {
-  const [{ key, ttlMs, lockMs }, { signal }] = [request, load.abort];
+  const { key, ttlMs, lockMs } = request;
+  const { signal } = load.abort;
   const cache = failingFast(request);
   const lock = new Lock(cache, key + LOAD_SUFFIX, lockMs, OPERATION);
   const holders = new Set<string>();
@@ -186,8 +187,8 @@ async function runLoader({ load }: LoadRequest, signal: AbortSignal): Promise<Ui
 /** Whether the broker cannot store a value for now, which is no reason to withhold it. */
 function isOutage(error: unknown): boolean {
   return error instanceof ConnectionError || error instanceof TimeoutError ||
-    error instanceof FelixError &&
-      (error.retryable || error.outcomeUnknown || error.detail?.reason === "key_memory");
+    (error instanceof FelixError &&
+      (error.retryable || error.outcomeUnknown || error.detail?.reason === "key_memory"));
 }
 
 function unlessAborted<T>(work: T | Promise<T>, signal: AbortSignal): Promise<T> {

@@ -117,7 +117,8 @@ export class Watches {
     const { resource } = route;
     const call = { operation: WATCH_OPERATION, resource, guard };
     const ask = (): Promise<number> => this.#queries.cacheShards(route.namespace, route.name);
-    return route.shardCount = await withRetries(this.#context.core, call, ask);
+    route.shardCount = await withRetries(this.#context.core, call, ask);
+    return route.shardCount;
   }
 }
 

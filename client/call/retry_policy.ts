@@ -81,8 +81,8 @@ export function isRefusal(
   const { brokerCode, code } = error;
   const isOnce = request.effect === "once";
   // A broker that predates error codes sends only text.
-  if (brokerCode === undefined) return code === "forbidden" || isOnce && code === "broker_error";
-  if (isOnce || request.isOneWrite && error.detail?.reason === "disk_full") return true;
+  if (brokerCode === undefined) return code === "forbidden" || (isOnce && code === "broker_error");
+  if (isOnce || (request.isOneWrite && error.detail?.reason === "disk_full")) return true;
   return brokerCode !== "leadership_lost" && brokerCode !== "storage";
 }
 

@@ -173,7 +173,8 @@ export class Link {
         if (this.#spare === channel) this.#spare = null;
       },
     };
-    return this.#negotiated = channel.negotiated!;
+    this.#negotiated = channel.negotiated!;
+    return this.#negotiated;
   }
 
   /** Enforces timeouts and renews expired tokens. */

@@ -19,7 +19,10 @@ export class IdleChannels {
 
   /** Keeps a stream that has no request in flight, or closes it. */
   put(channel: Channel): void {
-    if (!channel.usable || this.size === MAX_IDLE) return void channel.finish();
+    if (!channel.usable || this.size === MAX_IDLE) {
+      channel.finish();
+      return;
+    }
     this.#channels.add(channel);
     channel.user = {
       // Only the error with which a broker ends the stream can arrive.

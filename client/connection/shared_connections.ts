@@ -251,7 +251,8 @@ class CountedStream<Stream extends ReceiveStream> implements ReceiveStream {
   async read(into: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer> | null> {
     let view: Uint8Array<ArrayBuffer> | null = null;
     try {
-      return view = await this.stream.read(into);
+      view = await this.stream.read(into);
+      return view;
     } finally {
       if (view === null) this.#end();
     }

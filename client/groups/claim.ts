@@ -207,7 +207,8 @@ export class FelixClaim implements HeldClaim {
     if (this.#poll.isLimited === undefined) return false;
     if (!await this.#parts.acks.add(this, outcome)) return false;
     if (!this.#settled) this.#parts.counters.groups.acks++;
-    return this.#settled = true;
+    this.#settled = true;
+    return this.#settled;
   }
 
   async nack(

@@ -99,7 +99,9 @@ function checkExtended(own: ConnectionPolls, isSuspect: boolean, nowMs: number):
     if (poll.isCurrent === undefined || (!isSuspect && isWatched && poll.isCurrent())) continue;
     // The broker answers at once when the stream's sending side closes.
     void poll.channel.finish();
-    [poll.isCurrent, poll.waitedMs, isWatched] = [undefined, nowMs, true];
+    poll.isCurrent = undefined;
+    poll.waitedMs = nowMs;
+    isWatched = true;
     if (isSuspect) giveUp(own, poll);
   }
 }

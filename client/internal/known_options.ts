@@ -125,7 +125,7 @@ export const JOB_FIELDS = {
   name: true,
   attemptTimeoutMs: true,
   expiresInMs: true,
-  backoff: { baseMs: true, maxMs: true, ...{ type: true, delay: true } },
+  backoff: { baseMs: true, maxMs: true, type: true, delay: true },
 } as const;
 const JOB = {
   ...JOB_FIELDS,

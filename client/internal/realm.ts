@@ -16,7 +16,7 @@ export function isDate(value: unknown): value is Date {
 
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array ||
-    ArrayBuffer.isView(value) && hasTag(value, "[object Uint8Array]");
+    (ArrayBuffer.isView(value) && hasTag(value, "[object Uint8Array]"));
 }
 
 export function isArrayBuffer(value: unknown): value is ArrayBuffer {

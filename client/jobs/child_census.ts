@@ -46,7 +46,9 @@ export class ChildCensus implements Census {
   }
 
   async round(): Promise<readonly ChildState[]> {
-    const [link, set, states] = [this.#link, this.#set, [...this.#states]];
+    const link = this.#link;
+    const set = this.#set;
+    const states = [...this.#states];
     const shardOf = (index: number): number => set.shards?.[index] ?? 0;
     const asked: number[] = [];
     let next = this.#next;
@@ -75,6 +77,7 @@ export class ChildCensus implements Census {
       }));
     }
     this.#next = next;
-    return this.#states = states;
+    this.#states = states;
+    return this.#states;
   }
 }

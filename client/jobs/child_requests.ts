@@ -199,7 +199,7 @@ export class ParentWakes {
     }
     const batch = { count, sent: known?.sent ?? Promise.resolve() };
     this.#parents.set(key, batch);
-    return batch.sent = batch.sent.then(async () => {
+    batch.sent = batch.sent.then(async () => {
       const body = { offset: BigInt(parent.offset), count: batch.count };
       batch.count = 0;
       try {
@@ -210,6 +210,7 @@ export class ParentWakes {
       }
       if (this.#parents.get(key) === batch) this.#parents.delete(key);
     });
+    return batch.sent;
   }
 }
 
@@ -231,7 +232,8 @@ export class Orphans {
 
   /** Cancels the child with its own children if `parent` is gone. Resolves to whether it did. */
   async cancel(parent: ParentPlace, { shard, offset }: RecordReference): Promise<boolean> {
-    const [link, state] = [this.#link, await this.#stateOf(parent)];
+    const link = this.#link;
+    const state = await this.#stateOf(parent);
     if (state !== "cancelled" && state !== "expired") return false;
     try {
       // A parent that has returned releases its children, and they may outlive it.
@@ -264,7 +266,8 @@ export class Orphans {
 
   /** A parent whose queue was deleted or recreated counts as expired. */
   async #ask(parent: ParentPlace): Promise<string | undefined> {
-    const [link, { shard, offset, origin }] = [linkTo(this.#link.jobs, parent), parent];
+    const link = linkTo(this.#link.jobs, parent);
+    const { shard, offset, origin } = parent;
     const body = { offset: BigInt(offset), ...origin && { origin }, wait_ms: 0 };
     // A new stream and the request take a round trip each.
     const timeoutMs = PARENT_MS / 4 + 2 * link.jobs.groups.context.brokers.entry.roundTripMs;
@@ -276,10 +279,8 @@ export class Orphans {
       const { jobs } = await outlast(null, ask, (error) => {
         if (!isMissing(error)) return null;
         // A broker may not know a new queue yet, so only a lasting `not_found` means deletion.
-        const [nowMs, [firstMs, lastMs] = [0, -Infinity]] = [
-          monotonicMs(),
-          this.#missing.get(resource),
-        ];
+        const nowMs = monotonicMs();
+        const [firstMs, lastMs] = this.#missing.get(resource) ?? [0, -Infinity];
         const sinceMs = nowMs - lastMs > NOT_FOUND_RETRY_MS ? nowMs : firstMs;
         this.#missing.set(resource, [sinceMs, nowMs]);
         return nowMs - sinceMs < NOT_FOUND_RETRY_MS ? PARENT_MS / 4 : null;

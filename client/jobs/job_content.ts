@@ -221,7 +221,10 @@ export function contentOf(
   }
   if (id !== undefined) job.id = textOf(id, "id", operation)!;
   else if (replace || dedupeMs !== undefined) refuse("replace and dedupeMs need an id", operation);
-  else if ((job.at_ms ?? job.delay_ms) !== undefined) [job.id, job.dedupe_ms] = [newId(), 0n];
+  else if ((job.at_ms ?? job.delay_ms) !== undefined) {
+    job.id = newId();
+    job.dedupe_ms = 0n;
+  }
   refuse(jobProblem(job, JOB_LIMITS.jobBytes), operation);
   return job;
 }

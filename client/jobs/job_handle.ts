@@ -78,7 +78,9 @@ export function infoOf<Data, Result>(
     ...name !== undefined && { name },
     ...parent && {
       parent: {
-        ...{ namespace: parent.namespace, queue: parent.queue, group: parent.group },
+        namespace: parent.namespace,
+        queue: parent.queue,
+        group: parent.group,
         id: positionId(parent.shard, BigInt(parent.offset), parent.origin),
       },
     },
@@ -214,7 +216,8 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
         const { payload, block, added_ms } = full!;
         if (replacements !== this.#replacements || (entry.added_ms ?? added_ms) !== added_ms) {
           entry = full = await read();
-          [replacements, seen] = [this.#replacements, ""];
+          replacements = this.#replacements;
+          seen = "";
           continue;
         }
         const priority = priorityOf(full!);
@@ -277,13 +280,16 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   async retry(
     options: CallOptions & { readonly rerun?: readonly string[] } = {},
   ): Promise<boolean> {
-    const [operation, link, { rerun: names = [], ...call }] = ["job.retry", this.#link, options];
+    const operation = "job.retry";
+    const link = this.#link;
+    const { rerun: names = [], ...call } = options;
     link.core.hooks.optionNames.check(operation, options, known.RETRY_JOB);
     refuse(Array.isArray(names) ? null : "rerun must be an array of names", operation);
     for (const name of names) refuse(nameProblem("a name in rerun", name), operation);
     const entry = await this.#get({ wait_ms: 0 }, call);
     if (entry?.state !== "dead") return false;
-    const [shard, offset] = [this.#shard!, entry.offset!];
+    const shard = this.#shard!;
+    const offset = entry.offset!;
     if (names.length === 0) return await link.redrive({ shard, offset }, call);
     const { found, steps = [] } = await link.ask(shard, "deno.job_rerun", { offset, names }, call)
       .catch((error) => {
@@ -298,7 +304,8 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     value: unknown,
     options: CallOptions = {},
   ): Promise<"stored" | "duplicate" | "late"> {
-    const [operation, link] = ["job.send", this.#link];
+    const operation = "job.send";
+    const link = this.#link;
     link.core.hooks.optionNames.check(operation, options, known.CALL);
     refuse(nameProblem("a value's name", name), operation);
     const bytes = value === undefined ? new Uint8Array(0) : encode(link.codec, value, operation);
@@ -337,7 +344,8 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
   ): Promise<JobChangedMessage | undefined> {
     if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return undefined;
     for (;;) {
-      const [job, replacements] = [this.#reference, this.#replacements];
+      const job = this.#reference;
+      const replacements = this.#replacements;
       const body = { ...job, ...members };
       const answer = await this.#link.ask(this.#shard!, type, body, options).catch(ifGone);
       // A replaced job counts as cancelled, so the answer does not show that it has a replacement.
@@ -355,7 +363,8 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result>, ParentJob
     if (this.#reference !== job) return true;
     const [newest] = page.jobs;
     if (newest === undefined || newest.nonce === job.nonce || !metaOf(newest).replace) {
-      return this.#mayBeReplaced = false;
+      this.#mayBeReplaced = false;
+      return this.#mayBeReplaced;
     }
     this.#replacements++;
     this.#pin(newest, true);

@@ -86,9 +86,12 @@ class PendingAdd implements AddCall {
     this.isOver = true;
     const cause = this.#failure ?? error;
     const isUnknown = error instanceof OutcomeUnknownError;
-    if (!isUnknown && !this.#hasAdded && this.#isInFlight) return void (this.#failure = cause);
+    if (!isUnknown && !this.#hasAdded && this.#isInFlight) {
+      this.#failure = cause;
+      return;
+    }
     const isPassing = cause instanceof TimeoutError ||
-      cause instanceof FelixError && (cause.retryable || cause.code === "limit_exceeded");
+      (cause instanceof FelixError && (cause.retryable || cause.code === "limit_exceeded"));
     const waitedMs = monotonicMs() - (this.deadlineMs - this.#timeoutMs);
     this.cancel(withWait(isUnknown ? error : cause, waitedMs), !isPassing);
   }

@@ -93,7 +93,8 @@ export class FelixQueue<Data, Result, Input = Data>
     jobs: readonly NewJob<Input>[],
     options: CallOptions = {},
   ): Promise<types.AddedJob<Data, Result>[]> {
-    const [operation, { optionNames }] = ["queue.addMany", this.#core.hooks];
+    const operation = "queue.addMany";
+    const { optionNames } = this.#core.hooks;
     optionNames.check(operation, options, known.CALL);
     const isList = Array.isArray(jobs) && jobs.every((job) => "data" in Object(job));
     refuse(isList ? null : "jobs must be an array of { data, ...options }", operation);
@@ -148,7 +149,8 @@ export class FelixQueue<Data, Result, Input = Data>
     options: types.ChildOptions<Input>,
     parent: ParentPlace,
   ): Promise<RoutedJob[]> {
-    const [operation, schema] = ["job.children", this.#schema];
+    const operation = "job.children";
+    const schema = this.#schema;
     const jobs: RoutedJob[] = [];
     for (const [index, data] of items.entries()) {
       const fields = typeof options === "function" ? options(data, index) : options;
@@ -193,7 +195,8 @@ export class FelixQueue<Data, Result, Input = Data>
     options: CallOptions & { readonly delayed?: boolean; readonly retrying?: boolean } = {},
   ): Promise<number> {
     this.#core.hooks.optionNames.check("queue.drain", options, known.DRAIN_JOBS);
-    const [operation, link] = ["queue.drain", this.#link];
+    const operation = "queue.drain";
+    const link = this.#link;
     const spared = options.retrying === false && { keep_retrying: true };
     if (spared) await requireOptions(link, "retrying: false", operation, options);
     const fields = { delayed: Boolean(options.delayed), markers: CHILD_MARKERS, ...spared };
@@ -227,7 +230,8 @@ export class FelixQueue<Data, Result, Input = Data>
     data: Input,
     options: types.JobFields<types.JobName> & CallOptions = {},
   ): Promise<void> {
-    const [operation, link] = ["queue.schedule", this.#link];
+    const operation = "queue.schedule";
+    const link = this.#link;
     this.#core.hooks.optionNames.check(operation, options, known.SCHEDULE);
     refuse(nameProblem("a schedule's name", name), operation);
     refuse(when && typeof when === "object" ? null : "give { cron } or { everyMs }", operation);
@@ -339,7 +343,8 @@ export class FelixQueue<Data, Result, Input = Data>
     options: CallOptions = {},
   ): Promise<types.AddedJob<Data, Result>> {
     this.#core.hooks.optionNames.check("queue.runSchedule", options, known.CALL);
-    const [operation, link] = ["queue.runSchedule", this.#link];
+    const operation = "queue.runSchedule";
+    const link = this.#link;
     for (const shard of nameProblem("a name", name) === null ? await link.shards(options) : []) {
       const [schedule] = await link.schedules(shard, options, name);
       if (schedule === undefined) continue;
@@ -401,7 +406,8 @@ export class FelixQueue<Data, Result, Input = Data>
     jobs: readonly NewJob<Input>[],
     options: CallOptions,
   ): Promise<types.AddedJob<Data, Result>[]> {
-    const [link, schema] = [this.#link, this.#schema];
+    const link = this.#link;
+    const schema = this.#schema;
     const routed = jobs.map((job) => this.#routed(job, this.#core.settings.tracing, operation));
     for (let at = 0; schema !== undefined && at < jobs.length; at++) {
       const { payload } = routed[at]!.job;
@@ -424,7 +430,8 @@ export class FelixQueue<Data, Result, Input = Data>
     parent?: ParentPlace,
   ): RoutedJob {
     const { data, headers } = job;
-    const [key, id] = [textOf(job.key, "key", operation), textOf(job.id, "id", operation)];
+    const key = textOf(job.key, "key", operation);
+    const id = textOf(job.id, "id", operation);
     const payload = encode(this.#link.codec, data, operation);
     const meta = metaText(job, parent, operation);
     const record = meta === null ? payload : { payload, headers: { [META_HEADER]: meta } };

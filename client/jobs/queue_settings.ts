@@ -219,7 +219,8 @@ export function settingsOf(shards: readonly GroupLimits[]): QueueSettings {
   const { key_slots, key_rate_max, key_rate_per_ms, backoff_ms, max_backoff_ms } = shards[0]!;
   const total = (name: "concurrency" | "rate_max"): number | null =>
     shards.reduce((sum, limits) => sum + (limits[name] ?? NaN), 0) || null;
-  const [concurrency, max] = [total("concurrency"), total("rate_max")];
+  const concurrency = total("concurrency");
+  const max = total("rate_max");
   return {
     concurrency,
     keyConcurrency: key_concurrency ?? null,

@@ -17,7 +17,9 @@ export async function retryDead(
   dead: readonly bigint[],
   options: CallOptions,
 ): Promise<number> {
-  let [count, at, hasBatches] = [0, 0, true];
+  let count = 0;
+  let at = 0;
+  let hasBatches = true;
   const retryNext = async (): Promise<void> => {
     const offsets = dead.slice(at, at + (hasBatches ? JOB_LIMITS.batch : SINGLE_RETRIES));
     try {

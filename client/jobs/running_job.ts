@@ -134,11 +134,9 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     data: Data,
     options: { readonly delayMs?: number; readonly keep?: readonly string[] } = {},
   ): Promise<never> {
-    const [operation, calls, { delayMs = 0, keep = [] }] = [
-      "job.restart",
-      this.#useCalls(),
-      options,
-    ];
+    const operation = "job.restart";
+    const calls = this.#useCalls();
+    const { delayMs = 0, keep = [] } = options;
     this.#link.core.hooks.optionNames.check(operation, options, known.RESTART);
     const isList = Array.isArray(keep) && keep.length <= JOB_LIMITS.steps / 2;
     refuse(isList ? null : "keep must be an array of at most 500 names", operation);
@@ -169,13 +167,17 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
 
   async idempotencyKey(name: string): Promise<string> {
     requireText(name, "name", "job.idempotencyKey");
-    const [link, { shard, offset }] = [this.#link, this.#claim];
+    const link = this.#link;
+    const { shard, offset } = this.#claim;
     const { tenant, route, group } = link.scope;
     return await this.#useCalls().request(async () => {
       // The time tells apart the jobs at one offset of a recreated queue, or of another cluster.
       this.#addedMs ??= link.ask(shard, "deno.job_get", { offset }, {}).then(
         ({ jobs: [job] }) => job?.added_ms,
-        (error) => (this.#addedMs = undefined, Promise.reject(error)),
+        (error) => {
+          this.#addedMs = undefined;
+          return Promise.reject(error);
+        },
       );
       const parts = [tenant, route.namespace, route.name, group, ...this.bareNames, name];
       const text = JSON.stringify([...parts, `${await this.#addedMs}`]);
@@ -235,7 +237,10 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
         // Time spent waiting for the broker is not the handler's.
         const moreMs = (this.#calls?.store.stalledMs ?? 0) - excusedMs;
         excusedMs += moreMs;
-        if (moreMs > 0) return void (stopTimer = startTimeout(onTimeout, moreMs));
+        if (moreMs > 0) {
+          stopTimer = startTimeout(onTimeout, moreMs);
+          return;
+        }
         const message = `the job timed out after ${timeoutMs} ms`;
         const error = timedOut = new TimeoutError(timeoutMs!, { message, operation: OPERATION });
         if (this.#calls === undefined) this.#onEnded!({ kind: "failed", error });
@@ -312,7 +317,8 @@ export class RunningJob<Data> implements types.WorkflowJob<Data> {
     if (this.#keepsData) calls.store.input = () => this.#changedData();
     // A call after the end of the run never settles.
     if (this.#end !== undefined) calls.interrupt(this.#end.reason ?? null);
-    return this.#calls = calls;
+    this.#calls = calls;
+    return this.#calls;
   }
 
   /** The schema's output, if it differs from the stored data. */

@@ -129,7 +129,8 @@ export function childrenIn(queue: QueueName, set: ChildSet): ChildSet {
  * other bytes each time.
  */
 export function digestOf(items: readonly unknown[]): string {
-  let [low, high] = [0x811c9dc5, 0x9e3779b9];
+  let low = 0x811c9dc5;
+  let high = 0x9e3779b9;
   const digits = (_: string, each: unknown): unknown => typeof each === "bigint" ? `${each}` : each;
   for (const item of items) {
     let text = "\n";

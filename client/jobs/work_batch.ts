@@ -148,7 +148,13 @@ function release({ held, settle }: Queued): void {
 function withoutSteps<Data>(job: Job<Data>): BatchJob<Data> {
   const { id, ref, data, key, name, attempts, schedule } = job;
   return {
-    ...{ id, ref, data, key, name, attempts, schedule },
+    id,
+    ref,
+    data,
+    key,
+    name,
+    attempts,
+    schedule,
     // A job whose signal was read is repeated if the signal fires, so read it only on demand.
     get signal() {
       return job.signal;

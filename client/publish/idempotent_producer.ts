@@ -206,7 +206,8 @@ class Producer implements IdempotentProducer, ShardHost {
   // Implements `ShardHost`: fetches a new producer id.
 
   async newId(): Promise<bigint> {
-    return this.#id = await this.#host.newId();
+    this.#id = await this.#host.newId();
+    return this.#id;
   }
 
   stop(error: ProducerError): void {

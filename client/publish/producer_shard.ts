@@ -189,7 +189,8 @@ export class ProducerShard implements RetryState {
     if (reason === "unknown_producer" && this.#host.reinitialises && isUnwritten) {
       // Continue under a new producer id, which is safe because the broker wrote none of these
       // batches. The old id is unusable: the broker now accepts only sequence 0 for it.
-      return void this.#reinitialise();
+      this.#reinitialise();
+      return;
     }
     this.#host.stop(new ProducerError(reason, init));
   }
@@ -210,7 +211,9 @@ export class ProducerShard implements RetryState {
   }
 
   #redirected(leader: { readonly node_id: string; readonly addr?: string }): void {
-    const [{ operation, resource }, { route }, shard] = [this, this.#scope, this.#shard];
+    const { operation, resource } = this;
+    const { route } = this.#scope;
+    const shard = this.#shard;
     const generation = route.owner(shard)?.generation ?? 0n;
     this.#visited.push(this.#broker!);
     try {
@@ -304,7 +307,8 @@ export class ProducerShard implements RetryState {
     const stream = this.#stream;
     if (stream === null) {
       if (this.#numbered.length + this.#waiting.size === 0) return;
-      return void (this.#isSpent ? this.#reinitialise() : this.#open());
+      this.#isSpent ? this.#reinitialise() : this.#open();
+      return;
     }
     while (stream.hasCapacity) {
       const at = stream.unanswered.length;
@@ -339,7 +343,10 @@ export class ProducerShard implements RetryState {
       const broker = this.#broker = owner ?? await brokers.reach();
       const link = await broker.pool("publish").acquire();
       const channel = await link.openChannel();
-      if (this.#ended) return void channel.finish();
+      if (this.#ended) {
+        channel.finish();
+        return;
+      }
       this.#stream = new ProducerStream(channel, this.#scope, this, { window, stallMs });
       this.#opening = false;
       this.#pump();

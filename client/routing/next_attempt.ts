@@ -46,7 +46,7 @@ export function nextAttempt(
   call.lastError = error;
   if (error.code === "not_found") call.notFoundSinceMs ||= nowMs;
   const idempotent = call.effect !== "once";
-  const decision = core.closed || !idempotent && call.inDoubt > 0 ? null : decideRetry(
+  const decision = core.closed || (!idempotent && call.inDoubt > 0) ? null : decideRetry(
     {
       error,
       idempotent,
@@ -70,7 +70,8 @@ export function nextAttempt(
     return { reject: new ConnectionError(error.phase, init) };
   }
   const afterMs = decision.kind === "again" ? decision.delayMs : null;
-  const [delayMs, { code, retry }] = [afterMs ?? 0, error];
+  const delayMs = afterMs ?? 0;
+  const { code, retry } = error;
   core.counters.retry(code);
   const about = { operation, ...resource !== undefined && { resource } };
   core.hooks.call("onRetry", { ...about, attempt: attempts, delayMs, error });

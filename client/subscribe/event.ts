@@ -118,7 +118,8 @@ export class ReceivedEvent implements FelixEvent {
     if (this.#payload !== null) return this.#payload;
     const { run } = this.#batch;
     const start = this.#at + run.prefixBytes;
-    return this.#payload = run.records.subarray(start, start + eventBytes(run, this.#at));
+    this.#payload = run.records.subarray(start, start + eventBytes(run, this.#at));
+    return this.#payload;
   }
 
   get tenant(): string {

@@ -116,7 +116,8 @@ export class Subscriptions {
       if (!this.#queries.canAsk("streamShards")) return 1;
       const known = await this.#queries.streamRouting(namespace, name, "subscribe");
       route.mapping = known.mapping;
-      return route.shardCount = known.shards;
+      route.shardCount = known.shards;
+      return route.shardCount;
     });
     return Array.from({ length: shardCount }, (_, shard) => shard);
   }

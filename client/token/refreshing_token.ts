@@ -110,7 +110,8 @@ class RefreshingToken implements TokenProvider {
       if (this.#fetching?.abort === abort) this.#fetching = null;
     });
     result.catch(() => undefined);
-    return this.#fetching = { result, abort, waiting: 0 };
+    this.#fetching = { result, abort, waiting: 0 };
+    return this.#fetching;
   }
 
   async #run(signal: AbortSignal): Promise<string> {

@@ -63,7 +63,7 @@ export function parseObject(text: string): RbacObject | null {
   const segments = text.slice(colon + 1).split("/");
   const mayHavePrefix = kind === "stream" || kind === "cache";
   const isValid = (name: string, at: number): boolean =>
-    isSegment(name) || mayHavePrefix && at === 2 && /^[^:*]+\*$/.test(name);
+    isSegment(name) || (mayHavePrefix && at === 2 && /^[^:*]+\*$/.test(name));
   if (!segments.every(isValid)) return null;
   if (kind === "node") {
     const named = segments.length === 1 && segments[0] !== "*";

@@ -85,7 +85,7 @@ function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
     : held.filter(({ object }) => OBJECT_KINDS.includes(object.kind));
   const broader = (IMPLIED_ACTIONS as Partial<Record<Action, Action>>)[wanted.action];
   return allows(counted, wanted.action, wanted.object) ||
-    broader !== undefined && allows(counted, broader, wanted.object);
+    (broader !== undefined && allows(counted, broader, wanted.object));
 }
 
 /**

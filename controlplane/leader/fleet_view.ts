@@ -59,7 +59,8 @@ export class FleetView {
 
   /** The local wall clock, or the cluster's time while the local clock is wrong. */
   wallMs(): number {
-    const [wallMs, nowMs] = [this.#clocks.wallMs(), this.#clocks.nowMs()];
+    const wallMs = this.#clocks.wallMs();
+    const nowMs = this.#clocks.nowMs();
     const offsetMs = this.#baseMs === null ? 0 : wallMs - nowMs - this.#baseMs;
     if (Math.abs(offsetMs) <= CLOCK_TOLERANCE_MS) return wallMs;
     // Correct a forward clock jump at once, or it would expire all tokens until the next refresh.

@@ -54,7 +54,11 @@ export function answerAdministrators(
   desk.add(CREATE_ADMINISTRATOR, async (request: AdministratorRequest) => {
     const { tenant_id, name, secret_hash } = request;
     await store.write({
-      ...{ op: "create_credential", tenant_id, name, secret_hash, created_by: "peer_token" },
+      op: "create_credential",
+      tenant_id,
+      name,
+      secret_hash,
+      created_by: "peer_token",
       permissions: administratorPermissions(tenant_id),
       scopes: ["cluster:*", `tenant:${tenant_id}`],
     });

@@ -124,7 +124,8 @@ export class ShardPlacement {
   /** The current planner input. Heartbeat ages come from the monotonic clock. */
   input(): PlacementInput {
     const { store: { state }, policy, liveness, nowMs, wallMs } = this.#options;
-    const [nowMillis, now] = [Math.floor(wallMs()), nowMs()];
+    const nowMillis = Math.floor(wallMs());
+    const now = nowMs();
     const heard = liveness();
     const nodes = [...state.nodes.values()].map((node): Node => {
       const last_heartbeat_at_millis = nowMillis - heard.silentMs(node, now);
@@ -249,7 +250,10 @@ export class ShardPlacement {
       }) as WriteOutcome[];
       const { counters } = this;
       outcomes.forEach((outcome, at) => {
-        if ("code" in outcome) return void counters.conflicts++;
+        if ("code" in outcome) {
+          counters.conflicts++;
+          return;
+        }
         counters.written++;
         const action = actions[at]!;
         counters.steps[action] = (counters.steps[action] ?? 0) + 1;

@@ -65,7 +65,8 @@ export function openLocalGroup(
  * @throws {ConfigError} another control plane holds the lock
  */
 export function holdState(directory: string): void {
-  const [disk, path] = [new RealDisk(), join(directory, "LOCK")];
+  const disk = new RealDisk();
+  const path = join(directory, "LOCK");
   if (disk.lock(path, `pid ${Deno.pid}`) !== null) return;
   const message = `${directory} is in use by another control plane (${disk.holder(path)})`;
   throw new ConfigError("bad_value", `${message}; use another --state`);

@@ -55,7 +55,8 @@ export const NamespaceBody = NewNamespace.extend({ tenant_id: Name }).openapi("N
 
 /** The most `kafka_configs` that a stream has. */
 export const MAX_KAFKA_CONFIGS = 64;
-const [ConfigName, ConfigValue] = [z.string().max(64), z.string().max(32_767)];
+const ConfigName = z.string().max(64);
+const ConfigValue = z.string().max(32_767);
 
 export const StreamBody = z.object({
   tenant_id: Name,

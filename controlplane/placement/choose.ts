@@ -33,7 +33,8 @@ export function preferred<T extends { readonly id: string }>(
   for (const candidate of candidates) {
     const score = fleet.score(shard, candidate.id);
     if (score < bestScore || (score === bestScore && candidate.id < best!.id)) continue;
-    [best, bestScore] = [candidate, score];
+    best = candidate;
+    bestScore = score;
   }
   return best;
 }

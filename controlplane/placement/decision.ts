@@ -72,7 +72,11 @@ export function assign(
   const { successor, successor_is_learner, joining, joining_is_learner, replacing } = move;
   const { move_started_at_millis, move_reason } = move;
   return {
-    ...{ tenant_id, namespace, stream, shard, kind },
+    tenant_id,
+    namespace,
+    stream,
+    shard,
+    kind,
     leader,
     replicas: replicas.filter((id) => id !== leader),
     generation: generation + 1,

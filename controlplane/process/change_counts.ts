@@ -34,7 +34,10 @@ export function countChanges(store: MetadataStore, counts: ChangeCounts): void {
   const follow = (id: string): void => {
     const before = known.get(id);
     const now = store.state.nodes.get(id)?.status;
-    if (now === undefined) return void known.delete(id);
+    if (now === undefined) {
+      known.delete(id);
+      return;
+    }
     known.set(id, now);
     if (!store.leads) return;
     if (before === undefined) return counts.registered("new");

@@ -50,7 +50,8 @@ export function ineffectiveVariables(env: Readonly<Record<string, string>>): str
  * whether this member has run before. @throws {ConfigError} `conflict`
  */
 export function checkBackend(read: (name: string) => string | undefined, hasStore: boolean): void {
-  const [backend, url] = ["FELIX_CONTROLPLANE_STORAGE_BACKEND", "FELIX_CONTROLPLANE_POSTGRES_URL"];
+  const backend = "FELIX_CONTROLPLANE_STORAGE_BACKEND";
+  const url = "FELIX_CONTROLPLANE_POSTGRES_URL";
   const chosen = read(backend)?.trim() || (read(url) ? "postgres" : "");
   if (hasStore || !/^postgres/i.test(chosen)) return;
   throw new ConfigError(

@@ -33,7 +33,10 @@ export async function createAdministrator(request: NewAdministrator): Promise<vo
   const question = encodeQuestion(CREATE_ADMINISTRATOR, asked);
   for (const address of addresses) {
     const answer = await askMember(request, address, "ask", question);
-    if (answer?.status === 200) return void decodeResult(answer.body);
+    if (answer?.status === 200) {
+      decodeResult(answer.body);
+      return;
+    }
   }
   const advice = "start a majority of the servers, or run felix cluster recover first";
   throw new RaftError("no_quorum", `no leader answered at ${addresses.join(", ")}: ${advice}`);

@@ -58,7 +58,8 @@ export async function recoverDirectory(request: RecoveryRequest): Promise<Recove
 async function recover(request: RecoveryRequest): Promise<Recovery> {
   const { dataDirectory, member, keep, credential, commit } = request;
   const disk = new RealDisk();
-  const [current, next] = [join(dataDirectory, "metadata"), join(dataDirectory, "metadata.new")];
+  const current = join(dataDirectory, "metadata");
+  const next = join(dataDirectory, "metadata.new");
   // If an earlier recovery crashed between its two renames, only `metadata.new` exists, and it is
   // complete.
   const source = [current, next].find((path) => existsSync(join(path, "log")));

@@ -86,7 +86,8 @@ function compactFindings(health: Evidence["health"]): Observation[] {
 
 function backupFindings(ageMs: number | undefined): Observation[] {
   if (ageMs === undefined) return [];
-  const [minutes, hours] = [Math.floor(ageMs / 60_000), Math.floor(ageMs / HOUR_MS)];
+  const minutes = Math.floor(ageMs / 60_000);
+  const hours = Math.floor(ageMs / HOUR_MS);
   const age = hours >= 48
     ? `${Math.floor(hours / 24)} days`
     : hours >= 2

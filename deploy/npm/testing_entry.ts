@@ -58,9 +58,15 @@ function asCommonJs(text: string): string {
   const body = text
     .replace(
       /\bexport (?=(?:class|(?:async )?function) (\w+))/g,
-      (_, name) => (names.push(name), ""),
+      (_, name) => {
+        names.push(name);
+        return "";
+      },
     )
-    .replace(/\bexport(?= \{ (.*) \} from)/g, (_, list) => (names.push(list), "import"))
+    .replace(/\bexport(?= \{ (.*) \} from)/g, (_, list) => {
+      names.push(list);
+      return "import";
+    })
     .replace(/\bimport (.*) from (".*");$/gm, "const $1 = require($2);")
     .replaceAll("import.meta.url", 'require("node:url").pathToFileURL(__filename).href');
   return `"use strict";\n${body}\nmodule.exports = { ${names.join(", ")} };\n`;

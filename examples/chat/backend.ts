@@ -19,7 +19,8 @@ Deno.serve({ hostname: "127.0.0.1", port: Number(Deno.env.get("PORT") ?? 8000) }
   if (pathname === "/page.js") return file(script, "text/javascript");
   if (pathname !== "/session") return file(PAGE, "text/html");
   // A real backend takes the user from its own session, and checks that they may join the room.
-  const [user, room] = [searchParams.get("user"), searchParams.get("room")];
+  const user = searchParams.get("user");
+  const room = searchParams.get("room");
   if (!user || !room) return new Response(null, { status: 403 });
   // A name such as ">" or "7.staff" is refused.
   const allow = ["stream.read,stream.append:filter:chat/rooms.{room}"];

@@ -77,7 +77,8 @@ const get = route({
     const headers = { etag: etagOf(entry, call.namesLogs), ...expiry };
     const failed = failedCondition(conditionsOf(call), entry);
     if (failed !== null) return failed === "match" ? changed() : { status: 304, headers };
-    const [type, { value }] = ["application/octet-stream", entry];
+    const type = "application/octet-stream";
+    const { value } = entry;
     const range = rangeOf(call, entry, value.length);
     if (range === null) return { status: 200, headers, type, body: value };
     const part = { "content-range": `bytes ${range[0]}-${range[1] - 1}/${value.length}` };

@@ -131,7 +131,10 @@ const JOB = z.object({
   resultError: z.string().optional(),
   error: z.string().optional(),
   errors: z.array(FAILED).optional(),
-  ...{ addedAt: TIME, dueAt: TIME, startedAt: TIME, finishedAt: TIME },
+  addedAt: TIME,
+  dueAt: TIME,
+  startedAt: TIME,
+  finishedAt: TIME,
 }).meta({ title: "Job" });
 
 const add = route({

@@ -47,7 +47,14 @@ const put = route({
     const { cron, timeZone, everyMs, missed, overlap, startAt, endAt, count, ...job } = call.body;
     const { data: _, text: __, base64: ___, offsetMs, skipIfWaiting, ...fields } = job;
     const rule = {
-      ...{ cron, timeZone, everyMs, missed, overlap, count, offsetMs, skipIfWaiting },
+      cron,
+      timeZone,
+      everyMs,
+      missed,
+      overlap,
+      count,
+      offsetMs,
+      skipIfWaiting,
       ...startAt && { startAt: new Date(startAt) },
       ...endAt && { endAt: new Date(endAt) },
     };

@@ -85,7 +85,8 @@ const publish = route({
     }
     const stream = felix.stream(params["stream"]!);
     const records = [body].flat().map((record) => {
-      const [key, headers] = [keyIn(record), headersIn(record)];
+      const key = keyIn(record);
+      const headers = headersIn(record);
       const { subject } = record;
       if (subject !== undefined && key) throw invalid('give "subject" or "key", not both');
       return { payload: payloadOf(record), subject, ...key && { key, recordKey: key }, headers };
@@ -181,7 +182,8 @@ const read = route({
     const isImplied = (shard ?? last ?? subject) === undefined;
     const warning = isImplied ? impliedShardWarning(stream) : undefined;
     const { records, shard: read = shard ?? 0, checkpoint, ...rest } = await stream.read({
-      ...{ logId, maxBytes: PAGE_BYTES },
+      logId,
+      maxBytes: PAGE_BYTES,
       ...last ? { last, signal: signal() } : { maxRecords: limit },
       ...(shard !== undefined || isImplied) && { shard: shard ?? 0 },
       ...from !== undefined && { from: BigInt(from) },

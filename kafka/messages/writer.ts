@@ -126,7 +126,10 @@ export class MessageWriter {
   }
 
   #append(bytes: Uint8Array): void {
-    if (bytes.length >= MIN_CHUNK_BYTES) return void this.#large.push({ at: this.#at, bytes });
+    if (bytes.length >= MIN_CHUNK_BYTES) {
+      this.#large.push({ at: this.#at, bytes });
+      return;
+    }
     const at = this.#reserve(bytes.length);
     this.#bytes.set(bytes, at);
   }

@@ -146,7 +146,7 @@ function foldMeta(state: JournalState, meta: JournalMeta): JournalState {
 export function checkWhole(state: JournalState): void {
   const { meta, commitHint, snapshot, before } = state;
   if (meta === null) throw new RaftError("corrupt", "the journal has no metadata record");
-  if (before.index > (snapshot?.index ?? 0) || before.index > 0 && before.term === 0) {
+  if (before.index > (snapshot?.index ?? 0) || (before.index > 0 && before.term === 0)) {
     const reason = `entries up to ${before.index} are gone, and no snapshot holds them`;
     throw new RaftError("corrupt", reason);
   }

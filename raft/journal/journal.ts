@@ -249,9 +249,10 @@ export class Journal {
       (error.code === "full" || error.code === "too_large");
     if (refused) return error;
     const reason = error instanceof Error ? error.message : String(error);
-    return this.#failure = new RaftError("journal_failed", `the journal failed: ${reason}`, {
+    this.#failure = new RaftError("journal_failed", `the journal failed: ${reason}`, {
       cause: error,
     });
+    return this.#failure;
   }
 }
 

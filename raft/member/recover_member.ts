@@ -38,7 +38,12 @@ export async function openStoppedMember(
 ): Promise<StoppedMember> {
   const newJournalId = (): string => randomBytes(16).toString("hex");
   const journal = await Journal.open({
-    ...{ disk, directory, newJournalId, clusterId: "", memberId: 0, acceptsAnyOwner: true },
+    disk,
+    directory,
+    newJournalId,
+    clusterId: "",
+    memberId: 0,
+    acceptsAnyOwner: true,
     nowMicros: () => Date.now() * 1000,
   });
   try {

@@ -79,6 +79,7 @@ function isSender(from: string | string[] | undefined): boolean {
 /** Compares in constant time. */
 function isSecret(given: string | string[] | undefined, secret: string): boolean {
   const encoder = new TextEncoder();
-  const [theirs, ours] = [encoder.encode(`${given ?? ""}`), encoder.encode(secret)];
+  const theirs = encoder.encode(`${given ?? ""}`);
+  const ours = encoder.encode(secret);
   return theirs.length === ours.length && timingSafeEqual(theirs, ours);
 }

@@ -20,7 +20,8 @@ const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[^]*?-----END \1-----/g;
  * @throws {ConfigError} `bad_file`
  */
 export function readKeyPair(prefix: string, paths: KeyPair): KeyPair {
-  const [certName, keyName] = [`${prefix}_CERT: ${paths.cert}`, `${prefix}_KEY: ${paths.key}`];
+  const certName = `${prefix}_CERT: ${paths.cert}`;
+  const keyName = `${prefix}_KEY: ${paths.key}`;
   const certs = blocksIn(readPem(`${prefix}_CERT`, paths.cert), /^CERTIFICATE$/);
   const [key] = blocksIn(readPem(`${prefix}_KEY`, paths.key), /PRIVATE KEY$/);
   if (certs.length === 0) throw refused(`${certName} holds no certificate`);

@@ -72,7 +72,10 @@ export class Listener {
       });
     this.#server.keepAliveTimeout = idleMs;
     this.#server.on("request", (incoming, outgoing) => {
-      if (this.#isOverrun(incoming.socket)) return void incoming.socket.destroy();
+      if (this.#isOverrun(incoming.socket)) {
+        incoming.socket.destroy();
+        return;
+      }
       this.#hold(incoming.socket, outgoing, idleMs);
       this.#answering++;
       reply(answer, incoming, outgoing, () => this.#isStopping)

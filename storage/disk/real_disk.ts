@@ -52,7 +52,7 @@ export function diskFailure(what: string, path: string, cause: unknown): Storage
   const { code, errno } = (cause ?? {}) as { code?: string; errno?: number };
   // Errors of `Deno.FsFile` have the errno only in their message.
   const isOverQuota = code === "EDQUOT" || Math.abs(errno ?? 0) === NO_QUOTA ||
-    cause instanceof Error && cause.message.endsWith(`(os error ${NO_QUOTA})`);
+    (cause instanceof Error && cause.message.endsWith(`(os error ${NO_QUOTA})`));
   const isFull = code === "ENOSPC" || isOverQuota;
   const isBusy = code === "EMFILE" || code === "ENFILE" || isTaken(cause);
   const kind = isFull ? "full" : isBusy ? "busy" : "io";

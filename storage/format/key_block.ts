@@ -10,7 +10,12 @@ export const BLOCK_RECORDS = 4096;
 /** "FLK" and the version. Words are in the machine's byte order; in another, this differs. */
 const MAGIC = 0x464c_4b01;
 /** The words of the header. */
-const [CHECKSUM, FORMAT, COUNT, END, LAST_CHECKSUM, HEADER_WORDS] = [0, 1, 2, 3, 4, 5];
+const CHECKSUM = 0;
+const FORMAT = 1;
+const COUNT = 2;
+const END = 3;
+const LAST_CHECKSUM = 4;
+const HEADER_WORDS = 5;
 /** An entry is the two words of the key's hash, then the record's position. */
 const ENTRY_WORDS = 3;
 const LANES = 4;
@@ -43,7 +48,9 @@ function hashKey(bytes: Uint8Array, start: number, end: number, words: Int32Arra
 export function keyPatterns(filters: readonly string[]): Int32Array | null {
   const patterns = new Int32Array(4 * filters.length);
   for (const [index, filter] of filters.entries()) {
-    const [key, tokens, at] = [encodeUtf8(filter), filter.split("."), 4 * index];
+    const key = encodeUtf8(filter);
+    const tokens = filter.split(".");
+    const at = 4 * index;
     hashKey(key, 0, key.length, patterns, at);
     let hasLiteral = false;
     for (let lane = 0; lane < LANES; lane++) {

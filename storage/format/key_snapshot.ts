@@ -75,7 +75,9 @@ export function* encodeKeySnapshot(
   if (keysAt + keyBytes + 4 > MAX_SNAPSHOT_BYTES) return null;
   const file = new Uint8Array(keysAt + keyBytes + 4);
   const view = new DataView(file.buffer);
-  let [end, reported, liveBytes] = [keysAt, keysAt, 0];
+  let end = keysAt;
+  let reported = keysAt;
+  let liveBytes = 0;
   for (let row = 0; row < rows.length; row++) {
     const { key, offset, version, expiresAtMs, bytes } = rows.at(row)!;
     const at = HEADER_BYTES + ROW_BYTES * row;
@@ -197,7 +199,7 @@ export class KeySnapshot {
       const row = (word & ROW_MASK) - 1;
       if (row === DROPPED_ROW) continue;
       // Compare the slot's hash bits before its key: that saves two CPU cache misses on a mismatch.
-      if (row === -1 || ((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key)) return row;
+      if (row === -1 || (((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key))) return row;
     }
     return -1;
   }

@@ -60,7 +60,8 @@ export class RecordRun implements Iterable<NewRecord> {
       body.set(piece, at);
       at += piece.length;
     }
-    return this.#body = body;
+    this.#body = body;
+    return this.#body;
   }
 
   /** Builds a run. `nowMicros`, if given, is the timestamp for records that have none. */

@@ -120,7 +120,7 @@ export function decodeSharedFile(
     throw new StorageError("newer_release", `${path} is from a newer release; start that one once`);
   }
   const salt = bytes.length < SHARED_HEADER_BYTES ? 0 : view.getUint32(8);
-  const synced = mark === null || hasHeader && mark.segment !== salt ? 0 : mark.syncedBytes;
+  const synced = mark === null || (hasHeader && mark.segment !== salt) ? 0 : mark.syncedBytes;
   const isFrameAt = (at: number): boolean =>
     at + FRAME_HEADER_BYTES <= bytes.length && view.getUint32(at) === at &&
     view.getUint32(at + 12) === crc32(bytes, at, at + 12, salt);
@@ -172,7 +172,8 @@ function readEntries(
     const next = start > end ? Infinity : start + view.getUint32(at + 18);
     if (next > end) return false;
     const name = decoder.decode(bytes.subarray(at + ENTRY_BYTES, start));
-    const [segment, position] = [getU64(view, at + 2), getU64(view, at + 10)];
+    const segment = getU64(view, at + 2);
+    const position = getU64(view, at + 10);
     // A position of 0, and only that, belongs to an entry without bytes.
     const isValid = LOG_NAME.test(name) && segment >= 0 && position >= 0 &&
       (position === 0) === (next === start);

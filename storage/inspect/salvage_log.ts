@@ -38,7 +38,8 @@ async function replace(
   const written = `${path}.new`;
   if (disk.fileSize(written) !== null) disk.unlink(written);
   if (base !== null) {
-    const [from, to] = [disk.open(path, "read"), disk.open(written, "create")];
+    const from = disk.open(path, "read");
+    const to = disk.open(written, "create");
     try {
       const header = { version, base, createdAtMicros: nowMicros };
       writeAll(to, encodeSegmentHeader(header), SEGMENT_HEADER_BYTES, 0);

@@ -70,7 +70,8 @@ export async function moveWitness(
 
 /** Removes the directories of shared fsyncs, unless a file is left. */
 export async function removeGuard(disk: Disk, root: string): Promise<void> {
-  const [directory, guard] = [sharedDirectory(root), guardDirectory(root)];
+  const directory = sharedDirectory(root);
+  const guard = guardDirectory(root);
   const names = disk.list(directory);
   if (names?.length) return;
   if (names !== null) {

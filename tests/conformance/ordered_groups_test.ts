@@ -98,7 +98,7 @@ async function reports(client: FelixClient, lines: string[]): Promise<void> {
     texts.push(claim.text());
   }, { retry: RETRY, onError() {} });
   await logged(/failed 6 times, and holds back .* dead-letters create reports ordered \d:0`/);
-  const { blocked, blocking } = (await group.describe()).shards[shard]!;
+  const { blocked, blocking } = (await group.describe()).shards[shard!]!;
   const [{ attempts, ...record }] = blocking as [NonNullable<typeof blocking>[0]];
   assertEquals([blocked, record, texts], [1, { shard, offset: 0n, subject: "orders.7" }, []]);
   assert(attempts >= 6);

@@ -50,7 +50,8 @@ export class MemoryNetwork {
     const port = options.port || this.#nextPort++;
     const address = `${host.address}:${port}`;
     if (this.#sockets.has(address)) throw new TransportError("bind_failed", `${address} is in use`);
-    const [incoming, connections] = [new Inbox<IncomingConnection>(), new Set<Connection>()];
+    const incoming = new Inbox<IncomingConnection>();
+    const connections = new Set<Connection>();
     const socket = { host, port, settings: connectionSettings(options), incoming, connections };
     this.#sockets.set(address, socket);
     return {

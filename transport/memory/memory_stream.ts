@@ -61,7 +61,7 @@ export class MemoryStream implements ByteStream {
 
   write(bytes: Uint8Array): Promise<void> {
     if (!this.#isWriting) return Promise.reject(this.#writeFailure ?? finishedError());
-    return this.#lastWrite = this.#lastWrite.then(async () => {
+    this.#lastWrite = this.#lastWrite.then(async () => {
       while (this.#creditBytes <= 0 && this.#writeFailure === null) await this.#nextChange();
       if (this.#writeFailure !== null) throw this.#writeFailure;
       if (bytes.length === 0) return;
@@ -73,6 +73,7 @@ export class MemoryStream implements ByteStream {
         this.#send((remote) => remote.#received.push(part), part.length);
       }
     });
+    return this.#lastWrite;
   }
 
   finish(): Promise<void> {

@@ -35,6 +35,7 @@ export class Credit {
 
   /** Raises the limit and returns it. */
   announce(): number {
-    return this.#limit = this.released + this.window;
+    this.#limit = this.released + this.window;
+    return this.#limit;
   }
 }

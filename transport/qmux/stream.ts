@@ -292,7 +292,8 @@ export class QmuxStream implements ByteStream {
   #growIfCaughtUp(): void {
     if (this.#unread.length > 0) return;
     this.#wasPeerBlocked = false;
-    const [credit, owner] = [this.#credit, this.#owner];
+    const credit = this.#credit;
+    const owner = this.#owner;
     const shareBytes = Math.floor(GROWTH.share * owner.growthBytes);
     const stepBytes = Math.max((GROWTH.factor - 1) * credit.window, shareBytes);
     const bytes = Math.min(stepBytes, owner.maxWindowBytes - credit.window, owner.growthBytes);

@@ -31,7 +31,9 @@ export function plainBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
 export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
   // Keep the buffer small until the first read, since many dials are refused during an outage.
   let bytes = new Uint8Array(RECORD_BYTES);
-  let [start, end, isScheduled] = [0, 0, false];
+  let start = 0;
+  let end = 0;
+  let isScheduled = false;
   const flush = (): void => {
     const held = bytes.subarray(start, end);
     start = end;

@@ -195,7 +195,8 @@ export class TcpListener implements RenewableListener {
     );
     if (refusedOrigin !== undefined) onRefusedOrigin?.(refusedOrigin);
     if (refusal !== undefined) {
-      return void socket.end(response, () => this.#acceptor.fail(arrival, refusal));
+      socket.end(response, () => this.#acceptor.fail(arrival, refusal));
+      return;
     }
     socket.write(response);
     const forwardedFor = head?.fields.get("x-forwarded-for");

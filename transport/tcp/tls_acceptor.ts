@@ -75,7 +75,10 @@ export class TlsAcceptor {
     }, (socket) => {
       socket.on("error", () => socket.destroy());
       const arrival = this.#arrivals.get(connectionKey(socket));
-      if (arrival === undefined) return void socket.destroy();
+      if (arrival === undefined) {
+        socket.destroy();
+        return;
+      }
       arrival.socket = socket;
       const refusal = refusalOfPeer(socket, required);
       if (refusal === null) arrival.onSecure!(socket);

@@ -36,9 +36,11 @@ export class AddWriter {
     if (!isPlain) return encodeMessage(message, out);
     const plain = message as Add | Added;
     if (this.#last === null || !sharesHead(this.#last, plain)) {
-      const [head, frame] = [headOf(plain), new ByteWriter()];
+      const head = headOf(plain);
+      const frame = new ByteWriter();
       encodeMessage(head, frame);
-      [this.#last, this.#head] = [head, frame.written().slice(HEADER_BYTES)];
+      this.#last = head;
+      this.#head = frame.written().slice(HEADER_BYTES);
     }
     if (this.#head.length > MAX_HEAD_BYTES) return encodeMessage(message, out);
     const start = beginFrame(out, 0);
@@ -73,7 +75,8 @@ export class AddReader {
     let at = fixed + FIXED_BYTES;
     if (at > payload.length || fixed > 3 + MAX_HEAD_BYTES) throw malformed("a truncated add");
     const head = this.#headIn(payload, fixed);
-    const [request_id, number] = [read64(payload, fixed), read32(payload, fixed + 16)];
+    const request_id = read64(payload, fixed);
+    const number = read32(payload, fixed + 16);
     if (head.type === "deno.job_added" && at + 8 === payload.length && number <= JOB_LIMITS.batch) {
       const origin = head.jobs[0]?.origin;
       const jobs = [];

@@ -87,7 +87,8 @@ export class PublishFrame {
       names.push(strictUtf8.decode(this.scope.subarray(at + 2, end)));
       at = end;
     }
-    return this.#names = names;
+    this.#names = names;
+    return this.#names;
   }
 }
 

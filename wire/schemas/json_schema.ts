@@ -83,7 +83,8 @@ function member(
   presence: JsonMember["presence"],
   fallback: Pick<JsonMember, "value" | "always"> = {},
 ): JsonMember {
-  const [lead, firstLead] = [texts.encode(`,"${name}":`), texts.encode(`"${name}":`)];
+  const lead = texts.encode(`,"${name}":`);
+  const firstLead = texts.encode(`"${name}":`);
   const { value, always } = fallback;
   // Give all members the same hidden class, so that the codec's property reads stay fast.
   return { name, lead, firstLead, shape, presence, value, always };

@@ -173,7 +173,8 @@ export class NodeCredential {
 
   async #ask(refresh_token: string): Promise<Renewed> {
     const path = `/v1/tenants/${encodeURIComponent(this.#claims.tenant ?? "")}/token/refresh`;
-    const [timeoutMs, signal] = [ANSWER_MS, AbortSignal.timeout(RENEWAL_MS)];
+    const timeoutMs = ANSWER_MS;
+    const signal = AbortSignal.timeout(RENEWAL_MS);
     const body = { refresh_token };
     try {
       return await this.#options.controlPlane.ask("POST", path, { body, timeoutMs, signal });

@@ -14,7 +14,9 @@ import { CacheLimitError, invariant } from "../core_error.ts";
 export const ENTRY_OVERHEAD_BYTES = 160;
 
 /** An entry's numeric table columns. `EXPIRY` is Unix time in milliseconds; 0 means never. */
-const [EXPIRY, VERSION, COST] = [0, 1, 2];
+const EXPIRY = 0;
+const VERSION = 1;
+const COST = 2;
 const COLUMNS = 3;
 /** After a limit was lowered, each write and sweep evicts at most this many entries. */
 const EVICTIONS_AT_ONCE = 16_384;

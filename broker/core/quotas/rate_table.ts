@@ -62,7 +62,8 @@ export class RateTable {
     const { publishMsgsPerSec, publishBytesPerSec, publishBurstMs } = limits;
     if (publishMsgsPerSec === 0 && publishBytesPerSec === 0) return;
     const buckets = this.#buckets.get(key) ?? this.#add(key, nowMs);
-    const [elapsedMs, maxMs] = [nowMs - buckets.atMs, publishBurstMs + this.#maxDebtMs];
+    const elapsedMs = nowMs - buckets.atMs;
+    const maxMs = publishBurstMs + this.#maxDebtMs;
     const messagesMs = Math.max(0, buckets.messagesMs - elapsedMs);
     const bytesMs = Math.max(0, buckets.bytesMs - elapsedMs);
     buckets.messagesMs = Math.min(maxMs, messagesMs + costMs(messages, publishMsgsPerSec));

@@ -119,7 +119,8 @@ export class Envelope implements Delivery {
     const isConsecutive = records[records.length - 3] === base + count - 1;
     const offsets = isConsecutive ? null : records.filter((_, at) => at % 3 === 0);
     const bytes = bodyEnd - HEADROOM_BYTES - RECORD_PREFIX_BYTES * count;
-    const [body, keys] = [own.subarray(0, bodyEnd), own.subarray(bodyEnd)];
+    const body = own.subarray(0, bodyEnd);
+    const keys = own.subarray(bodyEnd);
     return new Envelope(base, count, bytes, body, stats, micros, keys, publisher, offsets);
   }
 

@@ -98,7 +98,7 @@ async function read(
       const block = withBlocks ? blockOf(record) : NO_BLOCK;
       bytes += payload.length + block.length;
       const { offset } = record;
-      const isFull = records.length >= maxRecords || bytes > maxBytes && records.length > 0;
+      const isFull = records.length >= maxRecords || (bytes > maxBytes && records.length > 0);
       if (isFull) return pageTo(offset);
       records.push({ offset, payload, ...originOf(record), ...block.length > 0 && { block } });
     }

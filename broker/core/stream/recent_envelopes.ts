@@ -128,7 +128,8 @@ export class RecentEnvelopes {
     const payloads = recordsAt(storage, HEADROOM_BYTES, count);
     const blocks = envelope.blocks && recordsAt(envelope.blocks, 0, count);
     const bytes = bytesOf(envelope);
-    return this.#split = { first, bytes, payloads, blocks, timestampMicros, publisher };
+    this.#split = { first, bytes, payloads, blocks, timestampMicros, publisher };
+    return this.#split;
   }
 
   /** Calls `take` with the records from offset `first`, for each batch that starts below `end`. */

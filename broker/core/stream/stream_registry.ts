@@ -126,7 +126,8 @@ export class StreamRegistry {
     const stream = this.find(tenant, namespace, name)!;
     invariant(!left.served && stream.shards[index] === left, "B7: a shard is served once");
     this.#freeHandles.push(handle);
-    return stream.shards[index] = this.#shard(stream, index, log, committer);
+    stream.shards[index] = this.#shard(stream, index, log, committer);
+    return stream.shards[index];
   }
 
   find(tenant: string, namespace: string, stream: string): Stream | undefined {

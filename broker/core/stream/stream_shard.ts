@@ -280,7 +280,8 @@ export class StreamShard implements SubscribedShard {
     if (from === null || !subscriber.open || this.log === null) return;
     if (from >= Math.min(this.oldest, subscriber.end)) return this.#join(subscriber);
     const until = Math.min(this.tail, subscriber.end);
-    const [{ isTimed }, subjects] = [subscriber, subscriber.subjects ?? undefined];
+    const { isTimed } = subscriber;
+    const subjects = subscriber.subjects ?? undefined;
     const { envelopes, next } = await this.log.read(from, until, isTimed, undefined, subjects);
     if (!subscriber.open) return;
     addBacklog(subscriber, envelopes, false);
@@ -389,7 +390,10 @@ export class StreamShard implements SubscribedShard {
 
   #forget(subscriber: Subscriber): void {
     if (subscriber.subjects !== null) return this.#filtered?.remove(subscriber);
-    if (this.#fanningOut) return void (this.#leftWhileFanningOut = true);
+    if (this.#fanningOut) {
+      this.#leftWhileFanningOut = true;
+      return;
+    }
     // Nothing to remove: a subscriber that is still reading history is not in the list of live
     // subscribers.
     if (subscriber.slot < 0) return;

@@ -48,8 +48,14 @@ class Branch<Value> {
 
   /** Removes `branch`, which `child(token)` returned. */
   removeChild(token: string, branch: Branch<Value>): void {
-    if (token === "*") return void (this.any = null);
-    if (token === ">") return void (this.rest = null);
+    if (token === "*") {
+      this.any = null;
+      return;
+    }
+    if (token === ">") {
+      this.rest = null;
+      return;
+    }
     const bytes = utf8.encode(token);
     const hash = hashOf(bytes, 0, bytes.length);
     let before = this.literals!.get(hash)!;

@@ -190,7 +190,7 @@ export class Subscriber {
     if (!this.open || this.isSealed) return;
     this.offered += envelope.count;
     const ended = this.#endsAtDrop && this.dropped > 0;
-    if (ended || this.policy !== "block" && !this.#fits(bodyBytes(envelope))) {
+    if (ended || (this.policy !== "block" && !this.#fits(bodyBytes(envelope)))) {
       if (!ended && this.#backlogEnvelopes > 0 && this.#returns < MAX_RETURNS) {
         if (this.shard.returnToHistory(this, envelope.base)) return this.#return(envelope);
       }

@@ -146,7 +146,8 @@ export class Coordinator {
     const { namespace, machine, offsets } = group;
     const isIdle = machine.state === "Empty" && machine.nextDeadlineMs === Infinity;
     if (isIdle && nowMs - group.activeMs > (offsets.size === 0 ? EXPIRY_MS : RETENTION_MS)) {
-      return void shard.delete(group);
+      shard.delete(group);
+      return;
     }
     // Do not expire offsets on a stale catalog, which may lack a topic that exists.
     if (this.#broker.cluster?.isStale) return;

@@ -453,7 +453,8 @@ function credentialOf(
     const read = () => parseCredentialSecret(path, readText(path));
     return new ExchangedCredential({ ...common, read });
   }
-  const [given, refreshFile] = [tokenOf(settings), refreshFileOf(settings)];
+  const given = tokenOf(settings);
+  const refreshFile = refreshFileOf(settings);
   return new NodeCredential({ ...common, given, refreshFile, sleep: interruptibleSleep });
 }
 

@@ -234,7 +234,8 @@ export class Leader implements ShardLeader {
   whenCommitted(name: ShardLogName, next: number, done: Done<Error>): void {
     const led = this.#logs.get(name);
     if (led === undefined) {
-      return void this.#started(name).then(() => this.whenCommitted(name, next, done), done);
+      this.#started(name).then(() => this.whenCommitted(name, next, done), done);
+      return;
     }
     // Ship before the local commit, so that followers fsync in parallel with this broker.
     led.shipper.wake();

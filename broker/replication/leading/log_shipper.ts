@@ -234,7 +234,8 @@ export class LogShipper {
         this.#trims.delete(trim);
         resolve();
       };
-      const [trim, cancel] = [{ offset, end }, this.#setup.later(LAGGARD_MS, end)];
+      const trim = { offset, end };
+      const cancel = this.#setup.later(LAGGARD_MS, end);
       this.#trims.add(trim);
     });
   }
@@ -283,7 +284,7 @@ export class LogShipper {
     if (follower.cursor === cursor && !follower.isShipping && this.isInSync(node)) {
       if (code !== "malformed") follower.isReached = end !== null;
       if (answer !== null) follower.isFailing = code === "storage_failed";
-      if (code === "log_conflict" || log.tail === 0 && end !== null && end.end > 0) {
+      if (code === "log_conflict" || (log.tail === 0 && end !== null && end.end > 0)) {
         follower.cursor = { ...cursor, halted: "diverged" };
       } else if (end !== null && end.end < log.tail) {
         follower.cursor = { next: end.end, confirmed: 0, halted: null };
@@ -391,7 +392,7 @@ export class LogShipper {
   #throttle(follower: Follower, request: LogRequest): boolean {
     const { pace, isUrgent } = this.#setup;
     const isRebuilt = follower.endRebuild !== null;
-    if (request.kind !== "records" || isUrgent || !isRebuilt && follower.isVoter) return false;
+    if (request.kind !== "records" || isUrgent || (!isRebuilt && follower.isVoter)) return false;
     const { bodyBytes, extensionBytes } = request.batch.records;
     const restMs = pace.restMs(bodyBytes + extensionBytes, isRebuilt);
     if (restMs === 0) return false;

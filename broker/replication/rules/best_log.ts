@@ -35,12 +35,13 @@ export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const reached = furthest(logs)?.end ?? 0;
   const damaged = logs.filter(({ lastGeneration }) => lastGeneration === null);
   return logs.some(({ lastGeneration, commit }) => lastGeneration === 0 && commit > reached) ||
-    logs.length - damaged.length < majority && damaged.some(({ end }) => end > reached);
+    (logs.length - damaged.length < majority && damaged.some(({ end }) => end > reached));
 }
 
 function isAhead(one: LogEnd, other: LogEnd): boolean {
-  const [newest, others] = [one.lastGeneration!, other.lastGeneration!];
-  return newest > others || newest === others && one.end > other.end;
+  const newest = one.lastGeneration!;
+  const others = other.lastGeneration!;
+  return newest > others || (newest === others && one.end > other.end);
 }
 
 /** How many replicas must respond to an election before the candidate may lead. */

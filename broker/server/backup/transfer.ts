@@ -70,7 +70,7 @@ export class Transfer {
   /** Serves one frame; resolves to whether the stream continues. Never rejects. */
   serve(frame: Frame): Promise<boolean> {
     clearTimeout(this.#idleTimer);
-    return this.#working = this.#serve(frame)
+    this.#working = this.#serve(frame)
       .catch((error) =>
         error instanceof WireError
           ? { code: "invalid_request", message: `malformed request: ${error.message}` } as const
@@ -80,6 +80,7 @@ export class Transfer {
         else if (!this.#isClosed) this.#idleTimer = setTimeout(this.#endIfIdle, IDLE_MS);
         return refusal === null;
       });
+    return this.#working;
   }
 
   /** Releases snapshots and removes logs that were not installed. Never rejects. */
@@ -101,7 +102,8 @@ export class Transfer {
   };
 
   async #serve({ flags, payload }: Frame): Promise<Refusal | null> {
-    const [context, shard] = [this.#context, this.#shard];
+    const context = this.#context;
+    const shard = this.#shard;
     if (this.#client.grants.managesCluster !== true) return FORBIDDEN;
     const { backups } = context.catalog;
     if (!backups) return NO_STORAGE;

@@ -42,7 +42,8 @@ export class Upload {
 
   /** Checks that the shard may be restored here, and that `bytes` more fit on the disk. */
   async open(bytes = 0): Promise<Message | Refusal> {
-    const [context, shard] = [this.#context, this.#shard];
+    const context = this.#context;
+    const shard = this.#shard;
     const refusal = unlisted(context, shard);
     if (refusal !== null) return refusal;
     if (this.#isStandalone && !this.#backups.isServed(shard)) return notServed(context, shard);

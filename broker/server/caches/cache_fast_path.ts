@@ -97,7 +97,7 @@ export class QuickCache {
     const rest = payload.length - into.idEnd;
     into.acceptsRaw = operation === "get" && rest === RAW_END.length &&
       matches(payload, into.idEnd, RAW_END);
-    return into.acceptsRaw || rest === 1 && payload[into.idEnd] === CLOSE;
+    return into.acceptsRaw || (rest === 1 && payload[into.idEnd] === CLOSE);
   }
 
   #readRawPut(payload: Uint8Array, into: QuickRequest): boolean {

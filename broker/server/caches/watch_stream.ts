@@ -145,7 +145,10 @@ export class WatchStream implements Deliverer, Feed {
   /** Takes the next step: write, fetch more history, or end. Only one step runs at a time. */
   deliver(): void {
     if (this.#busy || this.#ended) return;
-    if (this.#last !== null) return void this.#end(this.#last);
+    if (this.#last !== null) {
+      this.#end(this.#last);
+      return;
+    }
     const watch = this.#watch;
     const out = this.#next();
     if (out !== null) this.#run(this.#write(out));
@@ -219,7 +222,10 @@ export class WatchStream implements Deliverer, Feed {
 
   #unreadable(error: unknown): void {
     if (this.#ended) return;
-    if (this.#watch.ended) return void this.#end(this.#gone());
+    if (this.#watch.ended) {
+      this.#end(this.#gone());
+      return;
+    }
     this.#context.onStorageFailure("a cache's log cannot be read for a watch", error);
     const code = error instanceof StorageError ? error.code : "internal";
     const message = `the cache's log cannot be read: ${code}`;

@@ -68,7 +68,10 @@ export class PublishForwards {
     if (appliesBackpressure) this.#waitingBytes += bytesOf(request);
     const waiting = { request, body: body.slice(), appliesBackpressure: appliesBackpressure };
     const lane = this.#lanes.get(shard);
-    if (lane !== undefined) return void lane.push(waiting);
+    if (lane !== undefined) {
+      lane.push(waiting);
+      return;
+    }
     const own = [waiting];
     this.#lanes.set(shard, own);
     void this.#run(shard, own);

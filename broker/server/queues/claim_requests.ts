@@ -179,7 +179,8 @@ export function ackBytes(request: GroupAckMessage | JobAckMessage): number {
 
 export async function nack(request: GroupNackMessage, { context, groups }: JournalCall): Reply {
   const { reason, exact: isExact } = request;
-  const [group, delivery] = [groups.group(request.group), deliveryOf(request)];
+  const group = groups.group(request.group);
+  const delivery = deliveryOf(request);
   const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
   // Upgrade the journal for a delay above the maximum visibility timeout, which survives a restart
   // only in journal version 4.
@@ -208,7 +209,8 @@ export async function extend(request: GroupExtendMessage, { context, groups }: J
 
 export async function deadLetter(request: GroupDeadLetterMessage, call: JournalCall): Reply {
   const { group, request_id } = request;
-  const [reason, detail] = [shortened(request.reason), shortened(request.detail)];
+  const reason = shortened(request.reason);
+  const detail = shortened(request.detail);
   await call.groups.group(group).deadLetter(deliveryOf(request), reason, detail);
   call.context.metrics.groups.settled.dead_letter++;
   return { type: "cache_ok", request_id };

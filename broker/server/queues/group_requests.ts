@@ -242,7 +242,7 @@ export class GroupRequests {
     if (isSame) return last;
     const { grants } = this.#client;
     const scope = objectPath(tenant_id, namespace, stream);
-    return this.#last = {
+    this.#last = {
       namespace,
       stream,
       index,
@@ -254,6 +254,7 @@ export class GroupRequests {
       shard: this.#shardOf(request),
       call: null,
     };
+    return this.#last;
   }
 
   #shardOf(request: GroupRequest): StreamShard | Refusal {
@@ -301,7 +302,10 @@ export class GroupRequests {
   #handle(request: GroupRequest, row: Row, call: JournalCall): Reply {
     if (hasForeignOrigin(request, call)) return Promise.resolve(STALE);
     try {
-      nameNewJobs(call, isAdd(request) || request.type === "group_poll" && request.queue === true);
+      nameNewJobs(
+        call,
+        isAdd(request) || (request.type === "group_poll" && request.queue === true),
+      );
       const quota = this.#context.quotas?.of(this.#client.grants);
       if (quota && request.group !== undefined && !row.createsNoGroup) {
         const refusal = quota.useGroup(call.shard, call.groups, request.group);

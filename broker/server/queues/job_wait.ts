@@ -35,7 +35,9 @@ export async function waitForJobs(request: JobWaitMessage, call: JournalCall): R
     references.map((job) => get({ ...fields, ...job, type: "deno.job_get" }, each).finally(stop)),
   ).finally(() => call.stopWaiting.removeEventListener("abort", stop));
 
-  const [ended, jobs, unknown]: [number[], JobEntry[], number[]] = [[], [], []];
+  const ended: number[] = [];
+  const jobs: JobEntry[] = [];
+  const unknown: number[] = [];
   let bytes = 0;
   for (const [index, page] of pages.entries()) {
     if (!("type" in page) || page.type !== "deno.job_page") return page;

@@ -40,7 +40,8 @@ export class ConnectionSeats {
   /** Releases the principals and tenants that are not among `users`, but never the last one. */
   keepOnly(users: readonly ClientQuota[]): void {
     for (const scope of ["principal", "tenant"] as const) {
-      const [seats, used] = [this.#seats[scope], new Set(users.map(({ keys }) => keys[scope]))];
+      const seats = this.#seats[scope];
+      const used = new Set(users.map(({ keys }) => keys[scope]));
       for (const [key, quota] of seats) {
         if (used.has(key) || seats.size === 1) continue;
         seats.delete(key);

@@ -207,7 +207,7 @@ export class EventStream implements Deliverer, Feed {
   /** Whether the subscription has reached its end offset, so that nothing is left to send. */
   get #isOver(): boolean {
     const { end, isComplete, queuedEnvelopes, firstDroppedAt } = this.#subscriber;
-    return this.#next >= end || isComplete && queuedEnvelopes === 0 || firstDroppedAt >= end;
+    return this.#next >= end || (isComplete && queuedEnvelopes === 0) || firstDroppedAt >= end;
   }
 
   /** Takes the deliveries for one frame, up to the subscription's end offset. */
@@ -243,7 +243,7 @@ export class EventStream implements Deliverer, Feed {
     const position = Math.min(historyFrom ?? shard.tail, end);
     if (position <= this.#next || queuedEnvelopes > 0 || dropped > 0) return null;
     const { live } = this.#options;
-    const isDue = this.#next < live && position >= live || position === end ||
+    const isDue = (this.#next < live && position >= live) || position === end ||
       this.#context.nowMs() >= this.#positionDueMs;
     return isDue ? position : null;
   }

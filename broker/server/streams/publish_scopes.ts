@@ -36,7 +36,8 @@ export class PublishScope {
   stream(): Stream | undefined {
     const known = this.#stream;
     if (known !== undefined && known.active) return known;
-    return this.#stream = this.streams.find(this.tenant, this.namespace, this.name);
+    this.#stream = this.streams.find(this.tenant, this.namespace, this.name);
+    return this.#stream;
   }
 }
 
@@ -58,7 +59,8 @@ export class PublishScopes {
     if (this.#last !== null && equal(bytes, this.#lastBytes)) return this.#last;
     const scope = this.ofNames(frame.tenant, frame.namespace, frame.stream);
     this.#lastBytes = bytes.slice();
-    return this.#last = scope;
+    this.#last = scope;
+    return this.#last;
   }
 
   ofNames(tenant: string, namespace: string, name: string): PublishScope {
@@ -72,7 +74,9 @@ export class PublishScopes {
   }
 
   #check(tenant: string, namespace: string, name: string): PublishScope {
-    const [context, client, named] = [this.#context, this.#client, { tenant, namespace, name }];
+    const context = this.#context;
+    const client = this.#client;
+    const named = { tenant, namespace, name };
     const subjects = subjectPermissions(context, client.grants, "stream.append", named);
     const refusal = tenant !== client.tenant
       ? REFUSAL.tenantMismatch

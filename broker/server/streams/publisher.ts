@@ -275,7 +275,8 @@ export class Publisher {
     // charged by the broker that the client sends it to next.
     if (shard.served || this.#canForward(request)) {
       if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
-        return void this.#throttle(request, quota);
+        this.#throttle(request, quota);
+        return;
       }
       const { grants } = this.client;
       const bytes = quotaBytes(batch);
@@ -312,7 +313,7 @@ export class Publisher {
     if (submitted === "waiting") this.#waiting = true;
     else if (
       acked && stamp === null && !this.#acksFollowWrite && !request.settled &&
-      (shard.log === null || !shard.log.isQuorum && shard.log.moveHoldMs === null)
+      (shard.log === null || (!shard.log.isQuorum && shard.log.moveHoldMs === null))
     ) {
       request.settled = true;
       this.#accepted("ok", request);

@@ -73,7 +73,9 @@ export class ShardRequests {
   }
 
   #start(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): Reply | Refusal {
-    const [context, client, budget] = [this.#context, this.#client, this.#budget];
+    const context = this.#context;
+    const client = this.#client;
+    const budget = this.#budget;
     if (request.tenant_id !== client.tenant) return REFUSAL.tenantMismatch;
     const disabled = featureRefusal(context, row.feature);
     if (row.owner === "handler") return disabled ?? row.handle(request, { context, client });

@@ -62,7 +62,7 @@ function isWithin(text: string, granted: readonly (readonly string[])[]): boolea
     granted.some((filter) =>
       (filter.at(-1) === ">" ? tokens.length >= filter.length : tokens.length === filter.length) &&
       filter.every((token, at) =>
-        token === ">" || token === tokens[at] || token === "*" && tokens[at] !== ">"
+        token === ">" || token === tokens[at] || (token === "*" && tokens[at] !== ">")
       )
     );
 }

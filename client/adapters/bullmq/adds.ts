@@ -55,7 +55,7 @@ export function jobContent(
   if (parent && header.flow === undefined) noLateChildren();
   if (lifo) unsupported("lifo", "use priorities");
   // Redis puts a parent whose children have finished before the jobs that wait.
-  const isFirst = header.isUrgent || header.waits === false && !priority && !header.opts.delay;
+  const isFirst = header.isUrgent || (header.waits === false && !priority && !header.opts.delay);
   const native = isFirst && !shared.priorities ? 1 : nativePriority(shared, priority || 0);
   if (native === undefined) {
     unsupported(`the priority ${priority} here`, `remove ${queue} from the option priorities`);
@@ -81,7 +81,8 @@ export class Adds {
   #turn: Promise<unknown> | null = null;
 
   constructor(queue: SharedQueue, freeId: FreeId) {
-    [this.#queue, this.#freeId] = [queue, freeId];
+    this.#queue = queue;
+    this.#freeId = freeId;
   }
 
   /** Resolves to the jobs' ids. `onAdded` hears of each, also if a later part of the call fails. */
@@ -133,14 +134,15 @@ export class Adds {
   ): Promise<Plan> {
     const id = await format.deduplicatedId(String(given));
     const last = ttl > 0 || replace ? await this.#queue.entry({ id }) : undefined;
-    const [nowMs, { delayMs = 0 }] = [Date.now(), options];
+    const nowMs = Date.now();
+    const { delayMs = 0 } = options;
     const { until: lastUntil = Infinity } = format.headerOf(last?.block);
     const replaced = replace && last?.state === "retrying" && lastUntil > nowMs ? last : undefined;
     const isDelayed = last?.state === "delayed" || replaced !== undefined;
     // The broker holds an id until its job has finished, and BullMQ only until the `ttl` ends.
     const replaces = isDelayed
       ? !!replace
-      : lastUntil <= nowMs && OPEN.includes(last!.state) || !!replace && !last && delayMs > 0;
+      : (lastUntil <= nowMs && OPEN.includes(last!.state)) || (!!replace && !last && delayMs > 0);
     const isKept = isDelayed && !extend && lastUntil > nowMs && lastUntil < Infinity;
     const until = ttl > 0 ? isKept ? lastUntil : nowMs + ttl : undefined;
     const dedupeMs = Math.max(0, (until ?? 0) - nowMs - delayMs);
@@ -155,7 +157,8 @@ export class Adds {
   }
 
   async #send(plans: readonly (Plan | string)[]): Promise<string[]> {
-    const [queue, wanted] = [this.#queue, plans.filter((plan) => typeof plan !== "string")];
+    const queue = this.#queue;
+    const wanted = plans.filter((plan) => typeof plan !== "string");
     let contents: JobContent[] = [];
     const placed = await queue.recreating((link) => {
       contents = wanted.map(({ job, header, options }) =>
@@ -173,7 +176,8 @@ export class Adds {
     for (const plan of plans) {
       if (typeof plan === "string") ids.push(plan);
       else {
-        const [{ id }, { receipt }] = [contents[at]!, placed[at++]!];
+        const { id } = contents[at]!;
+        const { receipt } = placed[at++]!;
         if (plan.replaced) await queue.ask("deno.job_cancel", referenceOf(plan.replaced));
         if (plan.options.replace && !plan.options.delayMs) {
           // Only a timer can replace a job, so this one is delayed for a moment.
@@ -244,7 +248,7 @@ export function check({ job: { opts: { deduplication } }, jobId }: JobToAdd): vo
   if (jobId) unsupported("deduplication together with jobId", "use one of them");
   const { keepLastIfActive, reschedule, extend, replace, ttl } = deduplication;
   if (keepLastIfActive) unsupported("keepLastIfActive", "use a native `key` with `keyConcurrency`");
-  if (reschedule || extend && ttl && !replace) {
+  if (reschedule || (extend && ttl && !replace)) {
     unsupported("extend without replace, or reschedule", "add `replace: true` and a `delay`");
   }
 }

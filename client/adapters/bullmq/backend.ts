@@ -85,7 +85,10 @@ export class Backend {
     if (readsEvents && (opts.lastEventId ?? "$") !== "$") {
       unsupported("lastEventId", "events are not stored, so read the jobs' states");
     }
-    [this.#queue, this.#opts, this.#open, this.#unused] = [queue, opts, open, unused];
+    this.#queue = queue;
+    this.#opts = opts;
+    this.#open = open;
+    this.#unused = unused;
     this.qualifiedName = `${queue.prefix}:${queue.name}`;
     this.#changes = new JobChanges(queue, this.#outlast);
     this.#claims = new Claims(queue, opts, this.#changes);

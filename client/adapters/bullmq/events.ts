@@ -86,7 +86,8 @@ export class Events {
   }
 
   async #read(wait_ms: number, signal: AbortSignal): Promise<Event[]> {
-    const [queue, after] = [this.#queue, await this.start()];
+    const queue = this.#queue;
+    const after = await this.start();
     const page = await queue.ask("deno.queue_events", { after, wait_ms }, { signal });
     const keyOf = ({ offset, id }: JobChange) => offset ?? id;
     const jobs = [...new Map(page.events.map((change) => [keyOf(change), change])).values()];
@@ -133,7 +134,7 @@ export class Events {
     const entries = await mapBounded(ids, (id) => this.#queue.find(id));
     return entries.flatMap((entry) => {
       const state = entry?.removed ? "completed" : entry?.state;
-      const hasFailed = state === "dead" || state === "cancelled" && entry!.errors !== undefined;
+      const hasFailed = state === "dead" || (state === "cancelled" && entry!.errors !== undefined);
       if (state !== "completed" && !hasFailed) return [];
       return [[{ state: hasFailed ? "dead" : "completed", at_ms: 0n }, jobOf(entry!)] as const];
     });

@@ -96,7 +96,8 @@ function checkEntries(entries: readonly FlowEntry[]): void {
 }
 
 async function nodeOf(queueOf: QueueOf, entry: FlowEntry): Promise<Node> {
-  const [member, job] = [memberIn(entry), entry.jobData];
+  const member = memberIn(entry);
+  const job = entry.jobData;
   const last = job.opts.jobId ? await lookUp(queueOf, member) : undefined;
   return { member: { ...member, former: last && markOf(last) }, job, last };
 }
@@ -152,7 +153,8 @@ async function send(queueOf: QueueOf, jobs: readonly FlowJob[]): Promise<boolean
 }
 
 async function contentOf(queueOf: QueueOf, job: FlowJob): Promise<JobContent> {
-  const [queue, { header, header: { timestamp = 0 }, payload }] = [queueIn(queueOf, job), job];
+  const queue = queueIn(queueOf, job);
+  const { header, header: { timestamp = 0 }, payload } = job;
   const due = header.waits
     ? { at: NEVER_MS + timestamp }
     : plainPlan({ ...header, timestamp, data: payload }).options;

@@ -98,7 +98,7 @@ export function outcomeOf(
     return { outcome: "completed", value: entry.result_error === undefined ? value : undefined };
   }
   const isGone = stateOf(entry) === "unknown";
-  const hasFailed = entry.state === "dead" || isGone && !isRemoving && hasFailedLast(entry);
+  const hasFailed = entry.state === "dead" || (isGone && !isRemoving && hasFailedLast(entry));
   if (hasFailed && failsParent) return { outcome: "failed" };
   return { outcome: !isGone ? undefined : hasFailed || isRemoving ? "removed" : "drained" };
 }

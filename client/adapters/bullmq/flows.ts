@@ -32,7 +32,8 @@ export class Flows {
   #nextCheckMs = 0;
 
   constructor(queue: SharedQueue, queueOf: QueueOf) {
-    [this.#queue, this.#queueOf] = [queue, queueOf];
+    this.#queue = queue;
+    this.#queueOf = queueOf;
   }
 
   async add(entries: readonly FlowEntry[]): Promise<void> {
@@ -64,7 +65,8 @@ export class Flows {
   ): Promise<void> {
     const parent = parentKeyOf(header.opts);
     if (parent === undefined) return;
-    const [entry, key] = [await this.#queue.entry(referenceOf(job)), this.#keyOf(header)];
+    const entry = await this.#queue.entry(referenceOf(job));
+    const key = this.#keyOf(header);
     const wasWaiting = await this.#changeChild(header, (child) => {
       Object.assign(child, outcomeOf(child, entry, header.flow));
       if (child.outcome === "completed") child.value ??= value;
@@ -173,7 +175,8 @@ export class Flows {
     change: (child: Child) => unknown,
     queue = this.#queue,
   ): Promise<boolean> {
-    const [parent, key] = [parentKeyOf(header.opts), this.#keyOf(header, queue)];
+    const parent = parentKeyOf(header.opts);
+    const key = this.#keyOf(header, queue);
     return parent !== undefined && await this.#change(parent, header.flow, ({ children }) => {
       const child = children.find((each) => each.id === header.id && keyOf(each) === key);
       if (child !== undefined && child.outcome === undefined) change(child);
@@ -210,7 +213,8 @@ export class Flows {
       const header = headerOf(entry?.block);
       if (entry?.state !== "delayed" || !header.waits || header.flow !== flow) return false;
       const [data, family] = partsOf(entry);
-      const [before, open] = [JSON.stringify(family), family.children.filter((c) => !c.outcome)];
+      const before = JSON.stringify(family);
+      const open = family.children.filter((c) => !c.outcome);
       for (const change of changes) await change(family);
       if (JSON.stringify(family) === before) return true;
       const failed = open.find(({ outcome }) => outcome === "failed");
@@ -245,7 +249,8 @@ export class Flows {
   async #failAgain(parent: string, flow: string | undefined, child: string): Promise<void> {
     const { prefix, queue: name, id } = memberOf(parent);
     const queue = this.#queueOf(name, prefix);
-    const [entry, changes] = [await queue.existing(id), new JobChanges(queue, (call) => call())];
+    const entry = await queue.existing(id);
+    const changes = new JobChanges(queue, (call) => call());
     if (entry === undefined || entry.state === "dead" || headerOf(entry.block).flow !== flow) {
       return;
     }
@@ -299,7 +304,8 @@ export function dependenciesOf(children: readonly Child[], pages: Pages): object
   const keys = (type: string) => childrenOfType(children, type).map(keyOf);
   const values = Object.entries(valuesOf(children)).map(([key, json]) => [key, JSON.parse(json)]);
   const processed = Object.fromEntries(values);
-  const [unprocessed, failed] = [keys("unprocessed"), keys("failed")];
+  const unprocessed = keys("unprocessed");
+  const failed = keys("failed");
   if (!Object.values(pages).some(Boolean)) return { processed, unprocessed, failed, ignored: {} };
   const { cursor = 0, count = 20 } = pages["failed"] ?? {};
   const nextFailedCursor = cursor + count;

@@ -132,7 +132,9 @@ export class JobChanges {
 
   /** Resolves to false, and changes nothing, if the job has changed since `entry` was read. */
   async #replace(entry: JobEntry, data: string, delay?: number): Promise<boolean> {
-    const [queue, link, old] = [this.#queue, await this.#queue.link(), headerOf(entry.block)];
+    const queue = this.#queue;
+    const link = await this.#queue.link();
+    const old = headerOf(entry.block);
     if (old.isNative) unsupported("changing a delayed native job", "add it again with `replace`");
     const header = delay === undefined ? old : { ...old, opts: { ...old.opts, delay } };
     const due = delay === undefined ? { at: Number(entry.due_ms) } : { delayMs: delay };

@@ -128,7 +128,7 @@ export function idOf(entry: Entry, header: Header = headerOf(entry.block)): stri
 /** Whether BullMQ calls a job `prioritized` while it waits. */
 export function isPrioritized({ wide_priority = 0n, block }: Entry): boolean {
   const { opts, isUrgent } = headerOf(block);
-  return wide_priority < 0 || opts.priority! > 0 && !isUrgent;
+  return wide_priority < 0 || (opts.priority! > 0 && !isUrgent);
 }
 
 /** BullMQ's state of a job; `unknown` if it was removed. */
@@ -192,7 +192,8 @@ export function hasFailedLast({ errors, block }: Entry): boolean {
 
 /** The reason with which BullMQ fails a parent instead of running it. */
 export function parentFailure(entry: Entry, header: Header): string | undefined {
-  const [{ failure }, failedMs] = [notesOf(entry.progress), lastFailedMs(entry)];
+  const { failure } = notesOf(entry.progress);
+  const failedMs = lastFailedMs(entry);
   if (failure?.afterMs === failedMs) return failure.reason;
   if (failedMs > 0) return undefined;
   return header.waits ? "the job was promoted before its children finished" : header.failure;
@@ -238,7 +239,8 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   } = header;
   const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesOf(entry.progress);
   const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
-  const [last, isDead] = [failures.at(-1), state === "dead"];
+  const last = failures.at(-1);
+  const isDead = state === "dead";
   const isDone = state === "completed" || entry.removed === true;
   const hasStalledOut = isDead && errors.at(-1)?.lapsed === true;
   const failed = last !== undefined && last.atMs > resetMs ? last.attempt : 0;
@@ -246,7 +248,7 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   const stalledCounter = Math.max(stalls + Number(hasStalledOut), errors.length - failures.length);
   const isRunning = state === "active";
   // Retrying a dead job resets its delivery count.
-  const hasFailed = attempts > Number(isRunning || isDone) || state === "cancelled" && !isDone;
+  const hasFailed = attempts > Number(isRunning || isDone) || (state === "cancelled" && !isDone);
   const stacks = failures.map(({ stack }) => stack).filter((stack) => stack !== "");
   const id = idOf(entry, header);
   return {

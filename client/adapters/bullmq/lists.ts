@@ -2,6 +2,7 @@
 
 import { JOB_LIMITS, type JobEntry, type JobListMessage } from "@felix/wire";
 import { retryDead } from "../../jobs/retry_dead.ts";
+import type { Body } from "../../jobs/queue_link.ts";
 import { discard } from "./adds.ts";
 import { NEVER_MS } from "./flow_format.ts";
 import { headerOf, idOf, jsonOf } from "./job_format.ts";
@@ -115,7 +116,10 @@ export class Lists {
     while (found.length < max) {
       const limit = Math.min(max - found.length, JOB_LIMITS.selection);
       const { offsets } = await this.#queue.ask("deno.job_finished", {
-        ...{ state, limit, skip: skip + found.length, descending: !isAscending },
+        state,
+        limit,
+        skip: skip + found.length,
+        descending: !isAscending,
         min_age_ms: BigInt(Math.max(0, Math.round(ageMs))),
       });
       found = found.concat(offsets);
@@ -202,7 +206,8 @@ export class Lists {
 
   /** Parents are the last of the `timers`, so a binary search counts them. */
   async #countParents(timers: number): Promise<number> {
-    let [low, high] = [0, timers];
+    let low = 0;
+    let high = timers;
     for (let skip = 0; low < high; skip = Math.floor((low + high) / 2)) {
       if ((await this.list(TIMERS, false, skip, 1)).some(isParent)) low = skip + 1;
       else high = skip;
@@ -235,8 +240,11 @@ export class Lists {
     max = Infinity,
   ): AsyncGenerator<JobEntry> {
     for (let after: string | undefined = ""; after !== undefined && max > 0;) {
-      const body: Which = {
-        ...{ ...which, descending: !isAscending, preview_bytes: 0, skip },
+      const body: Body<"deno.job_list"> = {
+        ...which,
+        descending: !isAscending,
+        preview_bytes: 0,
+        skip,
         ...max < JOB_LIMITS.batch && { limit: max },
         ...after && { after },
       };
@@ -249,7 +257,9 @@ export class Lists {
       skip -= page.skipped ?? 0;
       const jobs = page.jobs.slice(skip, skip + max);
       yield* jobs;
-      [skip, max, after] = [Math.max(0, skip - page.jobs.length), max - jobs.length, page.next];
+      skip = Math.max(0, skip - page.jobs.length);
+      max -= jobs.length;
+      after = page.next;
     }
   }
 

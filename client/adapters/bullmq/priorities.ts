@@ -17,7 +17,8 @@ export function nativePriority(
 
 /** The native priorities of the jobs in BullMQ's state `prioritized`, or else in `waiting`. */
 export function rangeOfState(options: SharedOptions, state: string): PriorityRange {
-  const [plain, max] = [BigInt(nativePriority(options, 0)!), BigInt(MAX_PRIORITY)];
+  const plain = BigInt(nativePriority(options, 0)!);
+  const max = BigInt(MAX_PRIORITY);
   return state === "prioritized" ? { min: -max, max: plain - 1n } : { min: plain, max };
 }
 

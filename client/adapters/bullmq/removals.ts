@@ -50,9 +50,11 @@ export class Removals {
 
   /** Sends what is due, and waits for it; resolves to whether there was any. Never rejects. */
   async flush(): Promise<boolean> {
-    const [due, before] = [this.#due, this.#sending];
+    const due = this.#due;
+    const before = this.#sending;
     clearTimeout(this.#timer);
-    [this.#due, this.#timer] = [null, undefined];
+    this.#due = null;
+    this.#timer = undefined;
     if (due === null) return await before ?? false;
     const sending = this.#sending = (async () => {
       await before;

@@ -58,7 +58,9 @@ export class Schedulers {
     opts: JobOpts,
     first: JobOpts,
   ): Promise<[string, number]> {
-    const [queue, link, schedule] = [this.#queue, await this.#queue.link(), await felixId(id)];
+    const queue = this.#queue;
+    const link = await this.#queue.link();
+    const schedule = await felixId(id);
     const [before, hasOptions] = await Promise.all([this.get(id), queue.hasOptions(OLDER_TICKS)]);
     const { every, offset, startDate = 0, pattern, limit } = repeat;
     if (!hasOptions && every && (offset || startDate % every !== 0)) {
@@ -101,7 +103,7 @@ export class Schedulers {
     if (added !== undefined) {
       return [idOf(await queue.entry(referenceOf(added)) ?? added, header), 0];
     }
-    if (!hasOptions && (run === "always" || run === "new" && !found)) {
+    if (!hasOptions && (run === "always" || (run === "new" && !found))) {
       const jobs = [{ job: { ...job, schedule }, to: 0 }];
       const [placed] = await link.jobs.add(link.scope, jobs, OPERATION, queue.call);
       return [idOf(placed!.receipt, header), 0];
@@ -181,7 +183,8 @@ export class Schedulers {
   async #page(start: number, end: number, isAscending: boolean): Promise<Scheduler[] | null> {
     const count = start < 0 || end < 0 ? await this.count() : 0;
     const indexOf = (at: number) => Math.min(at < 0 ? count + at : at, MAX_INDEX);
-    const [order, last] = [isAscending ? "soonest" : "latest", indexOf(end)] as const;
+    const order: "soonest" | "latest" = isAscending ? "soonest" : "latest";
+    const last = indexOf(end);
     const found: Scheduler[] = [];
     for (let skip = Math.max(0, indexOf(start)); skip <= last;) {
       const body = { order, skip, limit: last - skip + 1 };
@@ -201,12 +204,16 @@ function planOf(
   first: JobOpts,
   same: ScheduleEntry | undefined,
 ): { rule: ScheduleRule; startsNow: boolean } {
-  const [nowMs, everyMs] = [Date.now(), Math.ceil(every ?? 0)];
+  const nowMs = Date.now();
+  const everyMs = Math.ceil(every ?? 0);
   // BullMQ shows `immediately` only by the first job's delay.
-  let [startsNow, startMs, offsetMs] = [first.delay === 0, startDate ?? 0, 0];
+  let startsNow = first.delay === 0;
+  let startMs = startDate ?? 0;
+  let offsetMs = 0;
   if (same !== undefined) {
     startsNow = same.waiting === true;
-    [startMs, offsetMs] = [Number(same.rule.start_ms ?? 0), Number(same.rule.offset_ms ?? 0)];
+    startMs = Number(same.rule.start_ms ?? 0);
+    offsetMs = Number(same.rule.offset_ms ?? 0);
   } else if (every) {
     const slotMs = nowMs - nowMs % everyMs + Math.floor(offset ?? 0);
     const firstMs = startDate || !(offset! > 0)
@@ -214,7 +221,8 @@ function planOf(
       : slotMs + (slotMs > nowMs ? 0 : everyMs);
     startsNow = firstMs === nowMs;
     // A broker whose clock is behind must not tick for the job that is added at once.
-    [startMs, offsetMs] = [firstMs + Number(startsNow), firstMs % everyMs];
+    startMs = firstMs + Number(startsNow);
+    offsetMs = firstMs % everyMs;
   }
   // On Redis each upsert resets the count, as a schedule does when its rule changes.
   if (limit) startMs = Math.max(startMs, nowMs);

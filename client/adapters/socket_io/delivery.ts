@@ -9,7 +9,9 @@ import type { Recovering } from "./sessions.ts";
 import type { ClusterAdapter, Session, Target } from "./types.ts";
 
 /** Socket.IO's numbers for messages between servers. */
-const [JOIN, LEAVE, DISCONNECT] = [4, 5, 6];
+const JOIN = 4;
+const LEAVE = 5;
+const DISCONNECT = 6;
 
 /** Extends `Base` with broadcasts, rooms and recovery through `hub`. */
 export function withDelivery(
@@ -73,7 +75,8 @@ export function withDelivery(
     override addAll(id: string, rooms: Set<string>): void {
       super.addAll(id, rooms);
       hub.announceServers();
-      const [recovery, socket] = [this.recoveries.get(id), this.nsp.sockets.get(id)];
+      const recovery = this.recoveries.get(id);
+      const socket = this.nsp.sockets.get(id);
       if (recovery === undefined || socket === undefined) return;
       this.recoveries.delete(id);
       if (recovery.events === null) return socket.conn.close();

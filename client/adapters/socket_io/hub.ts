@@ -19,7 +19,9 @@ import { type Recovering, Sessions } from "./sessions.ts";
 import type { ClusterAdapter } from "./types.ts";
 
 /** Socket.IO's numbers for messages between servers. */
-const [HEARTBEAT, FETCH, SERVER_EMIT] = [2, 7, 9];
+const HEARTBEAT = 2;
+const FETCH = 7;
+const SERVER_EMIT = 9;
 /** The number of the response to each request. */
 const RESPONSES: Readonly<Record<number, number>> = {
   [BROADCAST]: 11,

@@ -147,7 +147,8 @@ export class MessageLog {
 
   /** Resolves when the other servers have had time to answer this one's messages, or at `close`. */
   async meet(): Promise<void> {
-    const [open, startMs] = [this.#open, monotonicMs()];
+    const open = this.#open;
+    const startMs = monotonicMs();
     try {
       while (this.#confirmedMs < startMs) await open.delay(50);
       // After an outage they may have missed the first message, and be known only by heartbeats.
@@ -202,7 +203,8 @@ export class MessageLog {
     }
     this.#isWatching = false;
     const unsent = this.#unsent.takeAll();
-    let [kept, bytes] = [unsent.length, this.#unreadBytes];
+    let kept = unsent.length;
+    let bytes = this.#unreadBytes;
     while (kept > 0 && bytes > BUDGET_BYTES) {
       bytes -= unsent[--kept]!.record.length + OVERHEAD_BYTES;
     }
@@ -247,7 +249,8 @@ export class MessageLog {
         // Closing resends the batch in doubt, which must not follow newer ones.
         await guard.wait(this.#producer?.close() ?? Promise.resolve());
         const options = { signal: guard.signal };
-        return this.#producer = await this.#stream.producer(options);
+        this.#producer = await this.#stream.producer(options);
+        return this.#producer;
       },
     );
   }

@@ -74,7 +74,9 @@ export class Turns extends Deque<Turn> {
       const turn = this.shift()!;
       if (!turn.followers) turn.sockets = turn.sockets.filter(({ connected }) => connected);
       turn.send!();
-      [turn.send, turn.sockets, this.#pauses] = [null, [], 0];
+      turn.send = null;
+      turn.sockets = [];
+      this.#pauses = 0;
       turn.release();
     }
     this.#isAdvancing = false;

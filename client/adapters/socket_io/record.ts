@@ -65,7 +65,10 @@ export function decodeRecord<Value>(record: Uint8Array): Envelope<Value> {
 export function encodeSession(session: { readonly data?: unknown }): Uint8Array {
   const id = newRecordId();
   let isTyped = false;
-  const tagged = (type: string, contents: unknown) => (isTyped = true, [id, type, contents]);
+  const tagged = (type: string, contents: unknown) => {
+    isTyped = true;
+    return [id, type, contents];
+  };
   const tag = (value: unknown): unknown => {
     if (isDate(value)) return tagged("Date", tag(value.getTime()));
     const plain = plainOf(value);
@@ -82,7 +85,8 @@ export function decodeSession<Session>(record: Uint8Array): Session {
   const { id, value: { typed, ...session } } = decodeRecord<{ typed?: unknown }>(record);
   const untag = (value: unknown): unknown => {
     if (!Array.isArray(value) || value[0] !== id) return mapMembers(value, untag);
-    const [type, contents] = [value[1], untag(value[2]) as never];
+    const type = value[1];
+    const contents = untag(value[2]) as never;
     if (type === "Date") return new Date(contents);
     return type === "Map" ? new Map(contents) : type === "Set" ? new Set(contents) : +contents;
   };

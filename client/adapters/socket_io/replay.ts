@@ -6,8 +6,10 @@ import { CursorError } from "../../errors/classes.ts";
 import type { StreamHandle } from "../../stream/stream_handle.ts";
 import { BUDGET_BYTES, cursorOf, type Message, messageIn, OPERATION } from "./log.ts";
 
-/** Socket.IO's numbers for a broadcast between servers, and for an event packet. */
-export const [BROADCAST, EVENT] = [3, 2];
+/** Socket.IO's number for a broadcast between servers. */
+export const BROADCAST = 3;
+/** Socket.IO's number for an event packet. */
+export const EVENT = 2;
 export const REPLAY_TIMEOUT_MS = 10_000;
 
 /** What a socket has missed: its events after `cursor`, which is at `offset`, and before `end`. */

@@ -145,7 +145,8 @@ export class Rest {
     const { token, urls: configured } = this.#options;
     const urls = token.currentUrls?.(configured).map(trimmed) ?? this.#urls;
     if (urls.join() === this.#urls.join()) return false;
-    [this.#urls, this.#at] = [urls, 0];
+    this.#urls = urls;
+    this.#at = 0;
     return true;
   }
 

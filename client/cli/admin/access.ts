@@ -104,7 +104,8 @@ async function credentialAccess(call: Call, credentials: string): Promise<AdminO
     ? [flags, environment]
     : [flags, environment, (await call.context()).flags];
   const firstGiven = (flag: string) => sources.map((each) => each.text(flag)).find((text) => text);
-  const [url, caFile] = [firstGiven("controlplane"), firstGiven("ca-file")];
+  const url = firstGiven("controlplane");
+  const caFile = firstGiven("ca-file");
   const given = present<Partial<AdminOptions>>({
     url: url && addresses(url),
     tenant: firstGiven("tenant"),
@@ -134,7 +135,8 @@ export async function adminOptions(call: Call, isOpen: boolean): Promise<AdminOp
   if (token === undefined && !isOpen) {
     usageError("no token: give --token-file or set FELIX_AUTH_TOKEN_FILE or FELIX_AUTH_TOKEN");
   }
-  const [tenant, namespace] = [firstGiven("tenant"), firstGiven("namespace")];
+  const tenant = firstGiven("tenant");
+  const namespace = firstGiven("namespace");
   const caFile = place.caFile ?? firstGiven("ca-file");
   const isSecure = place.urls.some((url) => url.startsWith("https:"));
   return {

@@ -88,7 +88,8 @@ function consistencyOf(flags: FlagValues) {
 }
 
 export function streamPatch(flags: FlagValues): StreamPatch {
-  const [age, size] = [flags.count("max-age-seconds"), flags.count("max-size-bytes")];
+  const age = flags.count("max-age-seconds");
+  const size = flags.count("max-size-bytes");
   const durable = choice(flags, "durable", ["yes", "no"]);
   const retention = withoutUndefined({
     maxAgeSeconds: age === undefined ? undefined : age || null,

@@ -61,7 +61,8 @@ function bytesOf(pieces: readonly Piece[]): number {
 }
 
 function summaryOf({ number, started_at, metadata, shards, outdated }: Manifest) {
-  const [streams, caches] = [metadata.streams.length, metadata.caches.length];
+  const streams = metadata.streams.length;
+  const caches = metadata.caches.length;
   const bytes = bytesOf(piecesOf(shards));
   return { backup: number, started_at, streams, caches, bytes, outdated };
 }
@@ -94,7 +95,8 @@ function retainedLines({ retained }: Pruned): string {
 
 async function create(call: Call, world: World): Promise<void> {
   const keep = keepOf(call);
-  const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
+  const folder = new BackupFolder(call.args[0]!, world.volume);
+  const progress = new Progress(call);
   await using site = await world.open(call);
   using _lock = await folder.lock();
   const startedMs = performance.now();
@@ -136,7 +138,8 @@ async function announce(site: Site, progress: Progress, startedMs: number): Prom
 }
 
 async function pruneFolder(call: Call, world: World): Promise<void> {
-  const [folder, keep] = [new BackupFolder(call.args[0]!, world.volume), keepOf(call)];
+  const folder = new BackupFolder(call.args[0]!, world.volume);
+  const keep = keepOf(call);
   if ((await folder.numbers()).length === 0) usageError(`${folder.path} holds no backup`);
   using _lock = await folder.lock();
   const pruned = await prune(folder, keep);
@@ -150,7 +153,8 @@ async function pruneFolder(call: Call, world: World): Promise<void> {
 async function list(call: Call, world: World): Promise<void> {
   const folder = new BackupFolder(call.args[0]!, world.volume);
   const number = call.flags.count("backup");
-  const [numbers, usable] = [await folder.numbers(), await folder.usable()];
+  const numbers = await folder.numbers();
+  const usable = await folder.usable();
   // If no backup is usable, opening the newest throws an error that says why.
   if (number !== undefined || usable.length === 0) {
     using backup = await folder.open(number);
@@ -178,7 +182,8 @@ async function list(call: Call, world: World): Promise<void> {
 function listResources(call: Call, manifest: Manifest): void {
   const resources = resourcesOf(manifest.metadata).map((resource) => {
     const bytes = bytesOf(piecesIn(manifest, resource));
-    const [kind, name] = [kindOf(resource), labelOf(resource).replace(/^\w+ /, "")];
+    const kind = kindOf(resource);
+    const name = labelOf(resource).replace(/^\w+ /, "");
     return { kind, name, shards: resource.shards, bytes };
   });
   const rows = resources.map((each) => [each.kind, each.name, `${each.shards}`, size(each.bytes)]);
@@ -186,7 +191,8 @@ function listResources(call: Call, manifest: Manifest): void {
 }
 
 async function verify(call: Call, world: World): Promise<void> {
-  const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
+  const folder = new BackupFolder(call.args[0]!, world.volume);
+  const progress = new Progress(call);
   using backup = await folder.open(call.flags.count("backup"));
   const { manifest } = backup;
   const problems: string[] = [];
@@ -240,7 +246,8 @@ function selectOne(call: Call, { client }: Site, manifest: Manifest): Selected {
 }
 
 async function restore(call: Call, world: World): Promise<void> {
-  const [folder, progress] = [new BackupFolder(call.args[0]!, world.volume), new Progress(call)];
+  const folder = new BackupFolder(call.args[0]!, world.volume);
+  const progress = new Progress(call);
   const isWhole = call.args.length === 1;
   if (isWhole && (call.flags.has("as") || call.flags.has("cache"))) {
     usageError("--as and --cache need the NAME of one stream, queue or cache");
@@ -255,7 +262,7 @@ async function restore(call: Call, world: World): Promise<void> {
   const isNeeded = ({ type, tenant_id, namespace }: typeof entries[number]): boolean => {
     const { target } = selected[0]!;
     return tenant_id === target.tenant_id &&
-      (type === "tenant" || type === "namespace" && namespace === target.namespace);
+      (type === "tenant" || (type === "namespace" && namespace === target.namespace));
   };
   const isDryRun = call.flags.has("dry-run");
   const plan = await planRestore(site, folder, manifest, {
@@ -301,7 +308,8 @@ function printPlan(call: Call, manifest: Manifest, plan: Plan, missing: readonly
     const action = isDone ? "restored earlier" : problem ? "cannot restore" : "restore";
     return { name: labelOf(target), bytes: bytesOf(piecesIn(manifest, source)), action };
   });
-  const [entries, { question }] = [plan.entries.map(entryLabel), plan];
+  const entries = plan.entries.map(entryLabel);
+  const { question } = plan;
   const rows = [
     ...resources.map(({ name, bytes, action }) => [name, size(bytes), action]),
     ...entries.map((name) => [name, "", "add"]),

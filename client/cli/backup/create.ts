@@ -205,7 +205,7 @@ class Copier {
       });
     } catch (error) {
       if (isDeleted) return "deleted";
-      if (isTransient(error) || error instanceof FelixError && error.brokerCode === "storage") {
+      if (isTransient(error) || (error instanceof FelixError && error.brokerCode === "storage")) {
         return error;
       }
       throw error;
@@ -227,7 +227,7 @@ class Copier {
     for (const piece of log.pieces) {
       if (await this.#folder.sizeOf(piece) < piece.bytes) break;
       // `#dropRemoved` needs an intact first piece.
-      const isDue = this.#isDue(piece.file) || pieces.length === 0 && this.#isDue(id);
+      const isDue = this.#isDue(piece.file) || (pieces.length === 0 && this.#isDue(id));
       const damage = isDue ? await this.#folder.damageOf([piece]) : null;
       if (damage !== null) {
         this.#progress.note(`${damage.message}: copying its records again`);

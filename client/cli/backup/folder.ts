@@ -55,7 +55,10 @@ export class BackupFolder {
   async usable(): Promise<Manifest[]> {
     const manifests: Manifest[] = [];
     for (const number of await this.numbers()) {
-      const manifest = await this.#manifest(number).catch((error) => (asDamage(error), null));
+      const manifest = await this.#manifest(number).catch((error) => {
+        asDamage(error);
+        return null;
+      });
       if (manifest !== null) manifests.push(manifest);
     }
     return manifests;
@@ -107,7 +110,8 @@ export class BackupFolder {
     let sum = 0;
     try {
       while (left > 0) {
-        const [bytesRead, buffer] = [await reading, buffers[0]!];
+        const bytesRead = await reading;
+        const buffer = buffers[0]!;
         if (bytesRead === null) throw damaged(`${path} is too short`);
         left -= bytesRead;
         // Avoid an unhandled rejection: a failed read is thrown when its chunk is awaited.
@@ -179,7 +183,8 @@ export class BackupFolder {
     let freedBytes = 0;
     for (const file of await this.volume.list(join(this.path, DATA))) {
       if (!PIECE_NAME.test(file)) continue;
-      const [path, bytes] = [this.pathOf({ file }), lengths.get(file)];
+      const path = this.pathOf({ file });
+      const bytes = lengths.get(file);
       const spareBytes = Math.max(0, await this.volume.size(path) - (bytes ?? 0));
       if (bytes === undefined) await this.volume.remove(path);
       else if (spareBytes > 0) await this.volume.truncate(path, bytes);

@@ -19,7 +19,8 @@ export async function prune(folder: BackupFolder, keep: number): Promise<Pruned>
   const usable = await folder.usable();
   const kept = usable.slice(-keep);
   const oldest = usable.at(-keep)?.number ?? 0;
-  const [deleted, retained] = [[] as number[], [] as Pruned["retained"][number][]];
+  const deleted = [] as number[];
+  const retained = [] as Pruned["retained"][number][];
   const checked = new Map<string, boolean>();
   const areIntact = async (pieces: readonly Piece[]): Promise<boolean> => {
     for (const piece of pieces) {

@@ -47,7 +47,8 @@ export function* notesOn(
   nowMs: number,
 ): Generator<string> {
   if (target.stream === undefined || piecesIn(manifest, source).length === 0) return;
-  const [label, maxAge] = [labelOf(target), maxAgeOf(target)];
+  const label = labelOf(target);
+  const maxAge = maxAgeOf(target);
   const backupAge = (nowMs - Date.parse(manifest.started_at)) / 1000;
   // A recent backup loses only records that were about to expire anyway.
   if (maxAge !== null && backupAge > maxAge / 10) {

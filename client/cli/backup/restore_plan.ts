@@ -87,10 +87,10 @@ export async function planRestore(
     }
     // Read first whatever could not be undone if it failed halfway: an operator can delete neither
     // Kafka's groups nor the first shards of a standalone broker's stream.
-    const reads = readsAll || holdsKafkaGroups(target) || isAlone && source.shards > 1;
+    const reads = readsAll || holdsKafkaGroups(target) || (isAlone && source.shards > 1);
     const problem = isDone ? null : await damageIn(folder, manifest, source, reads);
     const isReserved = !isAlone && !isDone &&
-      (problem === null || isWhole && !holdsKafkaGroups(target));
+      (problem === null || (isWhole && !holdsKafkaGroups(target)));
     steps.push({ source, target: isAlone ? held! : target, isDone, problem, isReserved });
   }
   // A whole restore into the very cluster that was backed up is a mistake.

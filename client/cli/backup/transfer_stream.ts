@@ -77,7 +77,8 @@ export class TransferStream implements Disposable {
     if (!(bytes instanceof Uint8Array) || bytes.length <= 12) throw this.#unexpected();
     this.#lastPage = bytes;
     const view = new DataView(bytes.buffer);
-    const [next, fingerprint] = [Number(view.getBigUint64(0)), view.getUint32(8)];
+    const next = Number(view.getBigUint64(0));
+    const fingerprint = view.getUint32(8);
     return { records: bytes.subarray(12), next, fingerprint };
   }
 
@@ -90,7 +91,9 @@ export class TransferStream implements Disposable {
       await this.#unlessSilent(new Promise((resolve) => this.#wake = resolve));
     }
     const next = this.#received.shift();
-    if (next === undefined || !(next instanceof Uint8Array) && isRefusal(next)) throw this.#failure;
+    if (next === undefined || (!(next instanceof Uint8Array) && isRefusal(next))) {
+      throw this.#failure;
+    }
     return next;
   }
 
@@ -122,7 +125,10 @@ export class TransferStream implements Disposable {
   async #unlessSilent(waiting: Promise<void>): Promise<void> {
     const check = (): void => {
       const leftMs = this.#channel.progressMs + SILENCE_MS - monotonicMs();
-      if (leftMs > 0) return void (timer = setTimeout(check, Math.ceil(leftMs)));
+      if (leftMs > 0) {
+        timer = setTimeout(check, Math.ceil(leftMs));
+        return;
+      }
       this.#channel.distrust();
       this.#channel.abandon(new Error("it did not respond"));
     };

@@ -176,7 +176,8 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
     await call.textOf(join(directory, name)) ??
       usageError(`${directory} has no ${name}: give --context the admin/ of felix cluster init`);
   const ca = { cert: await read("ca.pem"), key: await read("ca_key.pem") };
-  const [peerToken, text] = [(await read("peer.token")).trim(), await read("cluster.json")];
+  const peerToken = (await read("peer.token")).trim();
+  const text = await read("cluster.json");
   try {
     const file: ClusterFile = JSON.parse(text);
     if (file.machines.length > 0 && file.ports.api > 0) return { ...file, ca, peerToken };
@@ -201,7 +202,8 @@ export async function readMachine(call: Call, directory: string): Promise<Machin
   const read = async (name: string): Promise<string> =>
     await call.textOf(join(directory, name)) ??
       usageError(`${directory} has no ${name}: ${advice}`);
-  const [text, credentials] = [await read("cluster.json"), await read("broker.credentials.json")];
+  const text = await read("cluster.json");
+  const credentials = await read("broker.credentials.json");
   const tls = {
     cert: await read("cert.pem"),
     key: await read("key.pem"),

@@ -66,7 +66,8 @@ export async function jobData(call: Call, text: string | undefined): Promise<Uin
 
 /** Reads a job's name, key, priority, attempts and expiry from the flags. */
 export function jobFields({ flags }: Call): JobFields {
-  const [priority, attempts] = [flags.integer("priority"), flags.count("attempts")];
+  const priority = flags.integer("priority");
+  const attempts = flags.count("attempts");
   const expiresInMs = flags.count("expires-in-ms");
   return { name: flags.text("job-name"), key: flags.text("key"), priority, attempts, expiresInMs };
 }
@@ -161,7 +162,8 @@ function unknownJob(call: Call, id: string): NotFoundError {
 
 async function add(call: Call): Promise<void> {
   const { flags } = call;
-  const [delayMs, at] = [flags.count("delay-ms"), timeFlag(call, "at")];
+  const delayMs = flags.count("delay-ms");
+  const at = timeFlag(call, "at");
   const options = { ...jobFields(call), id: flags.text("id"), delayMs, at };
   const data = await jobData(call, call.args[1]);
   await using client = await call.connect();
@@ -240,14 +242,16 @@ async function show(call: Call): Promise<void> {
 }
 
 async function result(call: Call): Promise<void> {
-  const [id, timeoutMs] = [call.args[1]!, call.flags.count("wait-ms")];
+  const id = call.args[1]!;
+  const timeoutMs = call.flags.count("wait-ms");
   await using client = await call.connect();
   const value = await queueOf(client, call).job(id).result(timeoutMs ? { timeoutMs } : {});
   call.printRecord({ id }, "result", value ?? new Uint8Array(), null);
 }
 
 async function send(call: Call): Promise<void> {
-  const [id, name] = [call.args[1]!, call.args[2]!];
+  const id = call.args[1]!;
+  const name = call.args[2]!;
   const value = await jobData(call, call.args[3]);
   await using client = await call.connect();
   const outcome = await queueOf(client, call).job(id).send(name, value);

@@ -72,7 +72,10 @@ export const PUSH_COMMAND: Command = {
     const throttle = new Throttle();
     let worker: GroupWorker;
     const target: Target = {
-      ...{ endpoint: endpointOf(url!), keys, queue: queue.name, timeoutMs },
+      endpoint: endpointOf(url!),
+      keys,
+      queue: queue.name,
+      timeoutMs,
       onResponse(status, delayMs) {
         const isPause = throttle.note(status, delayMs, Date.now());
         if (isPause) void worker.stop();
@@ -206,9 +209,11 @@ async function startOf(
   { body }: Response,
   maxMs: number,
 ): Promise<{ text: string; isWhole: boolean }> {
-  let [text, isWhole] = ["", true];
+  let text = "";
+  let isWhole = true;
   if (body === null) return { text, isWhole };
-  const [reader, decoder] = [body.getReader(), new TextDecoder()];
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
   const cancel = () => reader.cancel().catch(() => {});
   const timer = setTimeout(() => {
     isWhole = false;

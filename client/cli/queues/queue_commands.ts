@@ -96,7 +96,8 @@ function changeOf(flags: FlagValues): Partial<QueueSettings> {
     change.backoff = base ? { baseMs: Number(base), ...max && { maxMs: Number(max) } } : null;
   }
   if (flags.has("key-slots")) change.keySlots = flags.text("key-slots") as "started" | "running";
-  const [claims, keep] = [flags.text("claims"), flags.text("keep")];
+  const claims = flags.text("claims");
+  const keep = flags.text("keep");
   if (claims !== undefined) change.claims = claims as QueueSettings["claims"];
   if (keep !== undefined && keep !== "true" && keep !== "false") {
     usageError("--keep is true or false");
@@ -120,7 +121,8 @@ async function putSchedule(call: Call): Promise<void> {
     offsetMs: flags.count("offset-ms"),
     skipIfWaiting: flags.has("skip-if-waiting"),
   };
-  const [fields, data] = [jobFields(call), await jobData(call, text ?? "")];
+  const fields = jobFields(call);
+  const data = await jobData(call, text ?? "");
   await using client = await call.connect();
   await queueOf(client, call).schedule(name!, rule, data, fields);
   call.printLine({ name, done: "scheduled" }, `scheduled ${name}`);

@@ -23,7 +23,8 @@ export async function* asText(
 ): AsyncGenerator<Uint8Array> {
   const encoder = new TextEncoder();
   let decoder: TextDecoder | undefined;
-  let [start, held]: [Uint8Array, string] = [new Uint8Array(0), ""];
+  let start: Uint8Array = new Uint8Array(0);
+  let held: string = "";
   const convert = (bytes: Uint8Array, stream: boolean): Uint8Array => {
     try {
       decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true });

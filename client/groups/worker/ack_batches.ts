@@ -41,14 +41,16 @@ export class AckBatches {
     const isFull = batch === undefined || batch.acks.length === JOB_LIMITS.batch ||
       batch.resultBytes >= MAX_RESULT_BYTES;
     if (isFull || batch!.logId !== logId) batch = this.#open[shard] = this.#begin(shard, logId);
-    const [result, result_error] = [outcome?.result, outcome?.resultError];
+    const result = outcome?.result;
+    const result_error = outcome?.resultError;
     batch!.acks.push({ offset, attempts, result, result_error, token } as JobAck);
     batch!.resultBytes += (result ?? result_error)?.length ?? 0;
     return batch!.isDone;
   }
 
   #begin(shard: number, logId: string | undefined): Batch {
-    const [scope, acks] = [this.#scope, [] as JobAck[]];
+    const scope = this.#scope;
+    const acks = [] as JobAck[];
     const isDone = whileGrowing(acks).then(() => {
       if (this.#open[shard]?.acks === acks) this.#open[shard] = undefined;
       return this.#settles.settle({

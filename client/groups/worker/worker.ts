@@ -171,7 +171,7 @@ export class ClaimWorker implements GroupWorker {
    */
   #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
     return job.hasExpired(nowMs) ||
-      job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > WORKER_RESERVE_MS;
+      (job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > WORKER_RESERVE_MS);
   }
 
   /** Starts handlers for waiting records and sends polls, as far as the worker has capacity. */

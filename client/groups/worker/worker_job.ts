@@ -210,7 +210,10 @@ export class WorkerJob {
     hasEnded: () => boolean,
   ): Promise<Settled> {
     let { claim } = this;
-    const attempt = () => (claim = this.claim, this.#settleOnce(settlement));
+    const attempt = () => {
+      claim = this.claim;
+      return this.#settleOnce(settlement);
+    };
     return await outlast<Settled>(null, attempt, (error) => {
       if (claim !== this.claim) return 0;
       if (error instanceof StaleClaimError || !(error instanceof FelixError)) return null;

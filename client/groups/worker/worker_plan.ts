@@ -133,7 +133,10 @@ export class WorkerPlan {
     if (this.settling >= MAX_SETTLING) return NO_POLLS;
     const { size } = this.#shards;
     const prefetch = this.#prefetch;
-    let [held, promised, due, busy] = [0, 0, 0, 0];
+    let held = 0;
+    let promised = 0;
+    let due = 0;
+    let busy = 0;
     for (const plan of this.#shards.values()) {
       held += plan.held;
       if (plan.busy) promised += plan.asked;
@@ -237,7 +240,7 @@ export class WorkerPlan {
 }
 
 function isDue(plan: ShardPlan, nowMs: number): boolean {
-  return nowMs >= plan.dueMs && (plan.asked === 0 || plan.isPipelined && plan.mayPipeline);
+  return nowMs >= plan.dueMs && (plan.asked === 0 || (plan.isPipelined && plan.mayPipeline));
 }
 
 /** Whether the failure of a poll is transient. */

@@ -197,13 +197,15 @@ export class CallOrder {
     if (this.#asides !== undefined) {
       this.#beginTurn();
       for (const resume of this.#asides.resumes) resume();
-      return void (this.#asides = undefined);
+      this.#asides = undefined;
+      return;
     }
     const first: { due?: Call; finished?: Call; held?: Call } = {};
     const waits: Wait[] = [];
     const ending: Call[] = [];
     const busy = new Set<Call>();
-    let [isChecking, checkMs] = [false, Infinity];
+    let isChecking = false;
+    let checkMs = Infinity;
     for (const call of this.#calls) {
       const { state } = call;
       if (state.is === "loading") return;

@@ -259,7 +259,8 @@ async function cancellingIfLost<Result>(
 async function plan(call: ChildrenCall, jobs: readonly RoutedJob[]): Promise<ChildSet> {
   const { link, items, parent } = call;
   const { route } = link.scope;
-  const [owner, digest] = [ownerOf(parent.link.scope.route), digestOf(items)];
+  const owner = ownerOf(parent.link.scope.route);
+  const digest = digestOf(items);
   const { shardCount, addedMs } = await call.ahead ?? await lookUp(link, parent);
   const nonce = nonceOf(call, owner, digest, addedMs);
   const first = parseInt(digestOf([nonce]).slice(8), 16);
@@ -300,7 +301,8 @@ async function entryOf({ link, job: { claim } }: ChildrenCall["parent"]) {
 async function readOutcomes({ name, link }: ChildrenCall, set: ChildSet) {
   const results = new Map<number, Uint8Array>();
   const failed = new Map<number, JobEntry | undefined>();
-  let [bytes, endedMs] = [0, 0];
+  let bytes = 0;
+  let endedMs = 0;
   await forEachEnded(link, set, (job, index) => {
     if (job?.state !== "completed" || job.result_error !== undefined) failed.set(index, job);
     else results.set(index, job.result ?? new Uint8Array(0));

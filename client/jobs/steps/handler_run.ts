@@ -140,13 +140,15 @@ export class HandlerRun {
     kind: "step" | "sleep" | "wait" | "planned",
     run: (call: Call, caller: () => Caller) => Promise<Settled<Value>>,
   ): Promise<Value> {
-    const [scope, { store, order, failures }] = [this.#scope, this];
+    const scope = this.#scope;
+    const { store, order, failures } = this;
     refuse(nameProblem("a step's name", name), OPERATION);
     if (!this.#mayStart(scope)) return this.#refuse();
     refuse(this.#names.has(name) ? `the step name "${name}" is used twice` : null, OPERATION);
     this.#names.add(name);
     for (let each = scope; each !== undefined; each = each.outer) each.names.push(name);
-    [this.#idleMs, this.#lastName] = [undefined, name];
+    this.#idleMs = undefined;
+    this.#lastName = name;
     const call = order.open(scope?.call, name, kind === "step" || kind === "planned");
     failures.called(call);
     if (scope !== undefined) store.outers.set(name, scope.call.name);
@@ -178,7 +180,8 @@ export class HandlerRun {
       return this.halt(call, store.interruption ?? error);
     }
     order.close(call);
-    [this.#idleMs, this.#lastName] = [undefined, name];
+    this.#idleMs = undefined;
+    this.#lastName = name;
     failures.settled("value" in settled ? undefined : settled.failure);
     if ("value" in settled) {
       if (scope === undefined) this.#returned++;
@@ -191,7 +194,8 @@ export class HandlerRun {
 
   /** Makes a request that has no entry, such as for the idempotency key. */
   async request<Value>(send: () => Promise<Value>): Promise<Value> {
-    const [scope, { store, order }] = [this.#scope, this];
+    const scope = this.#scope;
+    const { store, order } = this;
     if (!this.#mayStart(scope)) return this.#refuse();
     const call = order.open(scope?.call);
     order.set(call, "running");
@@ -264,7 +268,8 @@ export class HandlerRun {
 
   /** Ends the run without using an attempt; the job runs again after `delayMs`. */
   retryAfter(delayMs: number, wholeKey: boolean): Promise<never> {
-    const [scope, { store, order }] = [this.#scope, this];
+    const scope = this.#scope;
+    const { store, order } = this;
     if (!this.#mayStart(scope)) return this.#refuse();
     const untilMs = monotonicMs() + delayMs;
     const send = (claim: HeldClaim) =>
@@ -281,7 +286,8 @@ export class HandlerRun {
 
   /** Ends the run; once its running steps have ended, the job starts afresh with `data`. */
   restart(data: Uint8Array, delayMs: number, keep: readonly string[]): Promise<never> {
-    const [scope, { store, order }] = [this.#scope, this];
+    const scope = this.#scope;
+    const { store, order } = this;
     refuse(scope === undefined ? null : "a step cannot restart its job", "job.restart");
     if (!this.#mayStart(scope)) return this.#refuse();
     const awaited = [...new Set([...store.awaited, ...keep])];
@@ -298,7 +304,10 @@ export class HandlerRun {
 
   /** Ends the handler, so that it starts nothing more. Only the first ending counts. */
   end(ending: Ending): void {
-    if (this.#ending !== undefined) return void this.#refuse();
+    if (this.#ending !== undefined) {
+      this.#refuse();
+      return;
+    }
     this.#ending = ending;
     const error = ending.kind === "failed"
       ? this.#threw(ending.error)
@@ -426,7 +435,10 @@ export class HandlerRun {
       if (waits.length === 0) return Infinity;
       const untilMs = Math.min(...waits.map(({ untilMs }) => untilMs));
       const wakes = Math.min(...waits.map(({ wakes }) => wakes ?? ALL_WAKES));
-      if (this.worker.skipWait) return (this.worker.skipWait(this, untilMs, wakes), Infinity);
+      if (this.worker.skipWait) {
+        this.worker.skipWait(this, untilMs, wakes);
+        return Infinity;
+      }
       const lingerMs = this.job.isStopping ? 0 : this.worker.lingersMs.get(this.#lastName) ?? 0;
       const leftMs = (this.#idleMs ??= monotonicMs()) + lingerMs - monotonicMs();
       if (leftMs > 0) return this.store.nowMs + Math.ceil(leftMs);

@@ -111,7 +111,8 @@ async function attempt(
   caller: () => Caller,
 ): Promise<Outcome> {
   const { store, worker: { link, errors } } = run;
-  const [{ name }, { attempts, backoff = DEFAULT_BACKOFF, timeoutMs }] = [step, options];
+  const { name } = step;
+  const { attempts, backoff = DEFAULT_BACKOFF, timeoutMs } = options;
   run.order.set(call, "running");
   store.reserve(name, "step");
   await store.commit();
@@ -138,7 +139,10 @@ async function attempt(
   const isRepeated = number < (attempts ?? 0) && !run.isFinal(outcome.error) &&
     await mayRetry(run, options, outcome.error);
   const entry = store.note({
-    ...{ kind: "failed", name, since, data: errors.encode(outcome.error) },
+    kind: "failed",
+    name,
+    since,
+    data: errors.encode(outcome.error),
     reason: describeError(outcome.error).reason.slice(0, MAX_REASON_LENGTH),
     ...attempts !== undefined && { attempt: number },
     ...isRepeated && { until: store.nowMs + Math.ceil(backoffDelay(link, backoff, number)) },

@@ -172,7 +172,10 @@ async function settle<Result>(
     await order.finish(call, entry.position, preparing);
     return { error, failure };
   }
-  const releasing = preparing.then(async (made) => (await children.releaseChildren(made), made));
+  const releasing = preparing.then(async (made) => {
+    await children.releaseChildren(made);
+    return made;
+  });
   const { link: { codec } } = await order.finish(call, entry.position, releasing);
   const decode = (bytes: Uint8Array) => bytes.length === 0 ? undefined : codec.decode(bytes);
   return { value: splitResults(entry.data!).map(decode) as Result[] };

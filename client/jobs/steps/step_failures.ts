@@ -111,8 +111,8 @@ export class StepFailures {
   unrecognized(error: unknown, wasLost = false): Failure | undefined {
     return this.#causing(error).find((each) =>
       each.replayed?.lookedAt && (each === this.misleading(each.call.outer) ||
-        !this.#isPassed(each) && !isFinal(each) &&
-          (wasLost || this.#missedAfter(each.entry).length > 0))
+        (!this.#isPassed(each) && !isFinal(each) &&
+          (wasLost || this.#missedAfter(each.entry).length > 0)))
     );
   }
 

@@ -47,7 +47,8 @@ function callOf(codec: JobCodec, entries: readonly StepEntry[]): JobCall | undef
   }
   if (!children) return undefined;
   const { namespace, queue, group, count } = children;
-  const [idPrefix, results] = [childId(children, 0).slice(0, -1), first("results")];
+  const idPrefix = childId(children, 0).slice(0, -1);
+  const results = first("results");
   const end = { done: results !== undefined || count === 0, ...time("endedAt", results?.at) };
   return { kind: "children", ...step, namespace, queue, group, count, idPrefix, ...end };
 }

@@ -266,7 +266,8 @@ export class StepStore {
     // After a request with entries has failed, later ones must not be stored without them.
     const flushing = this.#flush();
     flushing.catch((error) => this.#lost ??= { error });
-    return this.#durable = flushing;
+    this.#durable = flushing;
+    return this.#durable;
   }
 
   /** Stores an entry. @throws {FelixError} */
@@ -322,10 +323,14 @@ export class StepStore {
    * `isBrokerFull` only with `waitsForSpace`.
    */
   retrying<Result>(work: () => Promise<Result>, waitsForSpace = false): Promise<Result> {
-    const [job, request] = [this.#job, { sinceMs: monotonicMs() }];
+    const job = this.#job;
+    const request = { sinceMs: monotonicMs() };
     this.#requests.add(request);
     let claim: HeldClaim;
-    return outlast(null, () => (claim = job.claim, work()), (error) => {
+    return outlast(null, () => {
+      claim = job.claim;
+      return work();
+    }, (error) => {
       if (error instanceof StaleClaimError) {
         if (claim !== job.claim) return 0;
         job.abort(error);
@@ -342,7 +347,9 @@ export class StepStore {
   }
 
   #countStall(): void {
-    const [[oldest], { totalMs, untilMs }, nowMs] = [this.#requests, this.#stalled, monotonicMs()];
+    const [oldest] = this.#requests;
+    const { totalMs, untilMs } = this.#stalled;
+    const nowMs = monotonicMs();
     if (oldest === undefined || nowMs - oldest.sinceMs <= SLOW_MS) return;
     this.#stalled = {
       totalMs: totalMs + nowMs - Math.max(oldest.sinceMs, untilMs),
@@ -360,7 +367,9 @@ export class StepStore {
       const steps = this.#unsent;
       const progress = this.#isProgressDirty && { progress: encodeProgress(this.#progress!) };
       const renews = this.#mayRenew && this.advances > this.#sentAdvances && { renews: true };
-      [this.#next, this.#unsent, this.#isProgressDirty] = [null, [], false];
+      this.#next = null;
+      this.#unsent = [];
+      this.#isProgressDirty = false;
       this.#sentAdvances = this.advances;
       // The entries may be the results of steps, which must not run again.
       return this.retrying(() => this.#send({ steps, ...progress, ...renews }), steps.length > 0);

@@ -192,7 +192,7 @@ export class StoredErrors {
     const findsListed = classes.length > 0 &&
       classes.every((name, at) =>
         this.#find(name, marks?.[at], undefined)?.isCertain ||
-        !MINIFIED.test(name) && marks?.[at]?.place === undefined
+        (!MINIFIED.test(name) && marks?.[at]?.place === undefined)
       );
     return {
       omits: omits ?? [],
@@ -200,7 +200,7 @@ export class StoredErrors {
         isPartial === true && mayBeCut(name, value) && (omits?.includes(name) ?? true),
       isRightFor: isCertain ? undefined : (prototype) => {
         const place = this.#known.get(prototype)?.place;
-        return place === BUILT_IN || place !== undefined && findsListed;
+        return place === BUILT_IN || (place !== undefined && findsListed);
       },
     };
   }

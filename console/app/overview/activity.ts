@@ -51,7 +51,8 @@ export class Activity {
   totals(): Totals {
     let finished: number | null = null;
     for (const samples of this.#samples.values()) {
-      const [before, last] = [samples.at(-2), samples.at(-1)!];
+      const before = samples.at(-2);
+      const last = samples.at(-1)!;
       if (before === undefined || last.atMs <= before.atMs) continue;
       // Clamp at zero: a count decreases when a group seeks back or a stream is recreated.
       const rate = (from: number, to: number) =>

@@ -58,10 +58,8 @@ export function Chart<Name extends string>(
     );
     sizes.observe(parent);
     const recolor = () => made.redraw(false);
-    const [theme, system] = [
-      new MutationObserver(recolor),
-      matchMedia("(prefers-color-scheme: dark)"),
-    ];
+    const theme = new MutationObserver(recolor);
+    const system = matchMedia("(prefers-color-scheme: dark)");
     theme.observe(document.documentElement, { attributeFilter: ["data-theme"] });
     system.addEventListener("change", recolor);
     return () => {

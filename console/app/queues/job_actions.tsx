@@ -52,8 +52,12 @@ export function AddJob({ queue, onDone }: { queue: Queue; onDone: () => void }):
         )}
       run={async ({ data, encoding, name, id, key, delay, expiry, priority, attempts }) => {
         const job = await (await queue.handle()).add(bytesOf(data, encoding), {
-          ...{ name: name || undefined, id: id || undefined, key: key || undefined },
-          ...{ delayMs: number(delay), priority: number(priority), attempts: number(attempts) },
+          name: name || undefined,
+          id: id || undefined,
+          key: key || undefined,
+          delayMs: number(delay),
+          priority: number(priority),
+          attempts: number(attempts),
           expiresInMs: number(expiry),
         });
         return job.duplicate ? `Nothing was added: the ID ${job.id} is taken` : `Added ${job.id}`;
@@ -108,7 +112,8 @@ export function SendValue(
 export function Rerun(
   { queue, job, names, onDone }: { queue: Queue; job: Job; names: string[]; onDone: () => void },
 ): JSX.Element {
-  const [id, ref] = [nameOf(job), refOf(job)];
+  const id = nameOf(job);
+  const ref = refOf(job);
   return (
     <Action
       label="Rerun from here"
@@ -130,7 +135,9 @@ export function Rerun(
 export function JobActions(
   { queue, job, onDone }: { queue: Queue; job: Job; onDone: () => void },
 ): JSX.Element {
-  const [id, ref, { state }] = [nameOf(job), refOf(job), job];
+  const id = nameOf(job);
+  const ref = refOf(job);
+  const { state } = job;
   const change = async (
     verb: "retry" | "promote" | "cancel",
     done: string,

@@ -28,7 +28,8 @@ async function readJobs(
   filter: string,
 ): Promise<{ rows: Job[]; isPartial: boolean }> {
   const rows: Job[] = [];
-  let [scanned, matched] = [0, 0];
+  let scanned = 0;
+  let matched = 0;
   const newestFirst = state === "completed" || state === "cancelled";
   const options = { newestFirst, previewBytes: PREVIEW_BYTES };
   for await (const job of (await queue.handle()).jobs(state, options)) {

@@ -83,7 +83,8 @@ export function Settings({ queue }: { queue: Queue }): JSX.Element {
     null,
   );
   const shown = (name: Name) => {
-    const [text, [, format]] = [textOf(query.data![name]), SETTINGS[name]];
+    const text = textOf(query.data![name]);
+    const [, format] = SETTINGS[name];
     if (text === "") return <span class="muted">default</span>;
     const [first, second] = text.split("/").map(Number);
     return Array.isArray(format) ? text : format.show(first!, second!);

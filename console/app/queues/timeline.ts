@@ -38,7 +38,7 @@ function momentsOf(call: JobCall): Moment[] {
     { kind: "failure", at, call, index }
   ));
   if (call.kind !== "failed" && (call.kind !== "wait" || isAwaited(call))) {
-    moments.push({ kind: "call", at: call.kind === "step" && call.startedAt || call.at, call });
+    moments.push({ kind: "call", at: (call.kind === "step" && call.startedAt) || call.at, call });
   }
   if (call.kind === "wait" && call.endedAt) {
     moments.push({ kind: "received", at: call.endedAt, call });
@@ -67,7 +67,8 @@ function endsRun(moment: Moment): boolean {
 function withRuns(moments: readonly Moment[]): Moment[] {
   const nextRuns = moments.map(runOf);
   for (let at = nextRuns.length - 2; at >= 0; at--) nextRuns[at] ??= nextRuns[at + 1];
-  let [number, hasEnded] = [0, true];
+  let number = 0;
+  let hasEnded = true;
   let run: number | undefined;
   return moments.flatMap((moment, index): Moment[] => {
     if (moment.kind === "received") return [moment];
@@ -112,7 +113,7 @@ export function firstStartOf(job: JobInfo): Date | undefined {
 export function namesFrom({ calls = [] }: JobInfo, call: JobCall): string[] {
   const made = calls.filter((each) => each === call || each.kind !== "wait" || isAwaited(each));
   const startOf = (each: JobCall): number =>
-    +(each.failures?.[0]?.at ?? (each.kind === "step" && each.startedAt || each.at));
+    +(each.failures?.[0]?.at ?? ((each.kind === "step" && each.startedAt) || each.at));
   made.sort((one, other) => startOf(one) - startOf(other));
   return made.slice(made.indexOf(call)).map(({ name }) => name);
 }

@@ -45,7 +45,8 @@ export class Session {
   }
 
   admin(namespace: string, onWarning: (message: string) => void): AdminClient {
-    const [url, token] = [new URL("..", location.href).href, this.#tokens["felix-controlplane"]];
+    const url = new URL("..", location.href).href;
+    const token = this.#tokens["felix-controlplane"];
     return new AdminClient({ url, token, tenant: this.tenant, namespace, onWarning });
   }
 

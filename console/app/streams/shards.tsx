@@ -27,7 +27,8 @@ async function readShards(
   name: string,
   shards: readonly number[],
 ): Promise<ShardRow[]> {
-  const [client, { namespace }] = [await scope.client(), scope];
+  const client = await scope.client();
+  const { namespace } = scope;
   const isCluster = client.supports("topology") && client.supports("shardOwners");
   const owners = isCluster ? await client.shardOwners("stream", name, { namespace }) : [];
   return await Promise.all(shards.map(async (shard) => {
@@ -64,7 +65,8 @@ export async function readTotals(
 
 /** Sums the rows. A total is unknown if any shard's value is unknown. */
 function totalsOf(rows: readonly ShardRow[]): StreamTotals {
-  let [records, bytes] = [0, 0];
+  let records = 0;
+  let bytes = 0;
   for (const row of rows) {
     records += row.bounds instanceof Error ? NaN : Number(row.bounds.tail - row.bounds.oldest);
     bytes += row.bytes ?? NaN;

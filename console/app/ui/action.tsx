@@ -64,7 +64,8 @@ function Dialog<Name extends string>(
   const { label, title, tone, effect, command, run, onDone, onClose } = props;
   const fields = Object.entries<Field>(props.fields ?? {});
   const { notify } = useScope();
-  const [id, dialog] = [useId(), useRef<HTMLDialogElement>(null)];
+  const id = useId();
+  const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState(() =>
     Object.fromEntries(fields.map(([name, { initial }]) => [name, `${initial ?? ""}`])) as Record<
       Name,

@@ -25,7 +25,8 @@ export function useFeed<Item>(
   const [state, setState] = useState<FeedState>({ isOpen: false });
   const [round, setRound] = useState(0);
   useEffect(() => {
-    let [isStopped, isStale] = [false, false];
+    let isStopped = false;
+    let isStale = false;
     let feed: Feed<Item> | undefined;
     let retry: ReturnType<typeof setTimeout> | undefined;
     const again = () => setRound((last) => last + 1);

@@ -63,7 +63,8 @@ const DEFAULTED = { replication_factor: true, consistency: true } as const;
 const Resource = z.union([StreamBody.partial(DEFAULTED), CacheBody.partial(DEFAULTED)]).refine(
   (given) =>
     !isHiddenNamespace(given.namespace) ||
-    "cache" in given && given.cache === KAFKA_GROUPS.cache && given.shards === KAFKA_GROUPS.shards,
+    ("cache" in given && given.cache === KAFKA_GROUPS.cache &&
+      given.shards === KAFKA_GROUPS.shards),
   "the namespace is reserved",
 );
 const ResourceKey = z.object(ShardKeyBody.shape).omit({ shard: true });
@@ -85,7 +86,8 @@ export function addBackupRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     await store.barrier();
     const { state } = store;
     const features = [...state.features.entries()].map(([name]) => name);
-    const [streams, caches] = [[...state.streams.values()], [...state.caches.values()]];
+    const streams = [...state.streams.values()];
+    const caches = [...state.caches.values()];
     return { features, entries: [...entriesOf(state)], streams, caches };
   });
   route("POST /v1/backup/complete", {

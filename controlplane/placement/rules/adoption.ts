@@ -49,7 +49,8 @@ export function planAdoption(input: PlacementInput, request: AdoptRequest): Adop
 
 /** Returns the id of the data directory that moved from broker `from` to broker `node`. */
 function sharedStore(fleet: Fleet, { node, from }: AdoptRequest): string {
-  const [heir, former] = [fleet.broker(node), fleet.broker(from)];
+  const heir = fleet.broker(node);
+  const former = fleet.broker(from);
   if (heir === undefined || former === undefined) {
     const unknown = heir === undefined ? node : from;
     throw new PlacementRefusal("unknown_node", `broker ${unknown} is not registered`);

@@ -47,7 +47,8 @@ export function improvesBalance(pass: Pass, shard: Shard, from: string, to: stri
     return isEvener && fleet.ownLeads(shard, from).worker > fleet.ownLeads(shard, to).worker;
   }
   if (fleet.broker(to)?.weight === 0 || !fleet.isHealthy(to)) return false;
-  const [source, capacity] = [leaderCapacity(fleet, shard, from), leaderCapacity(fleet, shard, to)];
+  const source = leaderCapacity(fleet, shard, from);
+  const capacity = leaderCapacity(fleet, shard, to);
   if (capacity.worker <= 0) return false;
   if (fleet.machine(from) === fleet.machine(to)) return isEvener || source.worker < 0;
   return capacity.machine > 0 && (isEvener || source.worker < 0 || source.machine < 0);
@@ -74,7 +75,8 @@ export function mayCopyToLead(
 
 /** Counts a move that cannot start yet: one planned leader fewer on `from`, one more on `to`. */
 export function queueMove({ fleet }: Pass, from: string, to: string): void {
-  const [source, destination] = [fleet.broker(from), fleet.broker(to)];
+  const source = fleet.broker(from);
+  const destination = fleet.broker(to);
   if (source !== undefined) source.queued--;
   if (destination !== undefined) destination.queued++;
 }

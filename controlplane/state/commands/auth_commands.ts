@@ -121,7 +121,7 @@ function writePolicy(
   keysOf(state, tenant);
   const object = parseObjectOf(tenant, policy.object);
   // Below compatibility level 6 name prefixes are refused, also when an old entry is replayed.
-  if (object === null || level < 6 && namesPrefix(object)) {
+  if (object === null || (level < 6 && namesPrefix(object))) {
     throw new CommandRefused("invalid", `${policy.object} is not a valid object`);
   }
   if (!mayWritePolicy(objectsOf(command.scopes), object)) {

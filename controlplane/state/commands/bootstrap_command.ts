@@ -82,6 +82,7 @@ function defaultPolicies(tenant: string): Policy[] {
 
 function covers(given: Policy, wanted: Policy): boolean {
   if (given.subject !== wanted.subject || given.action !== wanted.action) return false;
-  const [scope, target] = [parseObject(given.object), parseObject(wanted.object)];
+  const scope = parseObject(given.object);
+  const target = parseObject(wanted.object);
   return scope !== null && target !== null && within(scope, target);
 }

@@ -50,7 +50,8 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
     case "namespace": {
       const { type: _, ...namespace } = given;
       if (state.namespaces.has(keyOf(tenant_id, namespace.namespace))) return;
-      return void applyCatalog(state, { op: "create_namespace", namespace }, moment);
+      applyCatalog(state, { op: "create_namespace", namespace }, moment);
+      return;
     }
     case "issuer":
       return add(state.issuers, keyOf(tenant_id, given.issuer.issuer), given.issuer);
@@ -61,7 +62,8 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
     case "credential": {
       const { type: _, ...credential } = given;
       if (state.credentials.has(keyOf(tenant_id, credential.name))) return;
-      return void storeCredential(state, credential);
+      storeCredential(state, credential);
+      return;
     }
   }
 }

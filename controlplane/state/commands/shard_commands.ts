@@ -204,7 +204,8 @@ function record(state: Metadata, node_id: string, report: ReplicaReport): Report
   if (report.generation < assignment.generation) return "stale";
   const held = state.reports.get(at);
   if (held !== undefined && held.generation === report.generation) {
-    const [before, now] = [held.leader_offset, report.leader_offset];
+    const before = held.leader_offset;
+    const now = report.leader_offset;
     if (before !== undefined && now !== undefined && now < before) return "stale";
   }
   state.reports.set(at, keepReport(held, report, assignment, lostReplicas(state, assignment)));

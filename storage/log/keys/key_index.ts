@@ -85,7 +85,8 @@ export class KeyedRead {
       const isSealed = segment !== state.active && first + block.count === segment.next;
       if (isSealed || block.count === BLOCK_RECORDS) this.#save(segment, number, block);
     }
-    const [from, to] = [start - first, Math.min(wanted, block.count)];
+    const from = start - first;
+    const to = Math.min(wanted, block.count);
     if (to <= from) return start;
     this.#work += ENTRY_WORK * (to - from) * patterns.length / 4;
     const found = block.candidates(patterns, from, to);
@@ -178,7 +179,8 @@ export class KeyedRead {
     this.#work += BLOCK_BYTES + READ_WORK;
     const header = new Uint8Array(RECORD_HEADER_BYTES);
     await readAll(file, header, block.position(block.count - 1));
-    const [view, cursor] = [new DataView(header.buffer), this.#cursor];
+    const view = new DataView(header.buffer);
+    const cursor = this.#cursor;
     const isCurrent = cursor.readHeader(header, view, 0, segment.version) === null &&
       cursor.offset === first + block.count - 1 &&
       view.getUint32(CHECKSUM_AT) === block.lastChecksum;
@@ -207,7 +209,8 @@ export class KeyedRead {
 }
 
 async function readBlockFile(disk: Disk, segment: Segment, number: number) {
-  const [path, position] = [keysPathOf(segment.path), number * BLOCK_BYTES];
+  const path = keysPathOf(segment.path);
+  const position = number * BLOCK_BYTES;
   let file: DiskFile | undefined;
   try {
     const size = Math.min(BLOCK_BYTES, (disk.fileSize(path) ?? 0) - position);

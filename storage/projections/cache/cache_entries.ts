@@ -11,7 +11,10 @@ import { type KeyRows, KeyTable } from "./key_table.ts";
 import type { ValueMemory } from "./value_memory.ts";
 
 /** The columns of the `KeyTable`. `EXPIRY` is negated once `findExpired` has reported the entry. */
-const [OFFSET, VERSION, EXPIRY, BYTES] = [0, 1, 2, 3];
+const OFFSET = 0;
+const VERSION = 1;
+const EXPIRY = 2;
+const BYTES = 3;
 const COLUMNS = 4;
 /** Rows per block. Each block tracks a lower bound of its rows' expiry times. */
 const BLOCK_ROWS = 64;

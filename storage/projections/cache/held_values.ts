@@ -12,7 +12,12 @@ const SLAB_BYTES = 64 * 1024;
 const HEADER_BYTES = 6;
 /** 32-bit words of metadata per stored value. The entry of handle 0 is the LRU list's sentinel. */
 const WORDS = 6;
-const [SLAB, START, NEWER, OLDER, ROW, COST] = [0, 1, 2, 3, 4, 5];
+const SLAB = 0;
+const START = 1;
+const NEWER = 2;
+const OLDER = 3;
+const ROW = 4;
+const COST = 5;
 /** The start position that marks a value as having its own buffer instead of space in a slab. */
 const OWN = 0;
 const MIN_HANDLES = 16;
@@ -103,7 +108,8 @@ export class HeldValues {
   remove(handle: number): void {
     const words = this.#words;
     const at = handle * WORDS;
-    const [number, start] = [words[at + SLAB]!, words[at + START]!];
+    const number = words[at + SLAB]!;
+    const start = words[at + START]!;
     this.#unlink(handle);
     this.costBytes -= words[at + COST]!;
     this.#owners[handle] = null;

@@ -17,7 +17,10 @@ import {
 import { KeyOrder } from "./key_order.ts";
 
 /** Positions of the four 32-bit words that start each row; one double per column follows them. */
-const [HASH, KEY_START, KEY_END, HANDLE] = [0, 1, 2, 3];
+const HASH = 0;
+const KEY_START = 1;
+const KEY_END = 2;
+const HANDLE = 3;
 const FIRST_COLUMN = 2;
 const MIN_ROWS = 8;
 const MIN_KEY_BYTES = 128;
@@ -83,9 +86,11 @@ export class KeyTable {
       if (words[at + HASH] !== hash) continue;
       const end = words[at + KEY_END]!;
       if (matchKey(this.#keys, words[at + KEY_START]!, end, key) !== end) continue;
-      return this.#lastRow = row;
+      this.#lastRow = row;
+      return this.#lastRow;
     }
-    return this.#lastRow = -1;
+    this.#lastRow = -1;
+    return this.#lastRow;
   }
 
   /**
@@ -108,7 +113,8 @@ export class KeyTable {
     this.#keyBytes += this.#keysEnd - start;
     this.#slots[this.#slotWith(this.#lastHash, 0)] = ++this.size;
     this.#order?.add(row);
-    return this.#lastRow = row;
+    this.#lastRow = row;
+    return this.#lastRow;
   }
 
   /** Removes a row and its value. The last row moves into its place. */
@@ -297,7 +303,8 @@ export class KeyTable {
 
   /** Copies the keys into a buffer without gaps. */
   #packKeys(moreBytes: number): void {
-    const [old, words] = [this.#keys, this.#words];
+    const old = this.#keys;
+    const words = this.#words;
     const keys = this.#keys = new Uint8Array(this.#keyCapacity(moreBytes));
     let end = 0;
     for (let row = 0; row < this.size; row++) {

@@ -16,8 +16,12 @@ import {
 
 /** 32-bit words per slot: four integers and two doubles. A slot is empty while its `bytes` is 0. */
 const WORDS = 8;
-const [HASH, BYTES, KEY_AT, KEY_BYTES] = [0, 1, 2, 3];
-const [OFFSET, VERSION] = [2, 3];
+const HASH = 0;
+const BYTES = 1;
+const KEY_AT = 2;
+const KEY_BYTES = 3;
+const OFFSET = 2;
+const VERSION = 3;
 const MIN_SLOTS = 8;
 const MIN_KEY_BYTES = 256;
 
@@ -69,7 +73,7 @@ export class PackedEntries {
     const maxBytes = MAX_UNIT_BYTES * key.length;
     const keysEnd = this.#keysEnd + maxBytes;
     const isFull = keysEnd > this.#keys.length;
-    if (isCrowded || isFull && 2 * this.#keyBytes < this.#keysEnd) this.#rebuild(maxBytes);
+    if (isCrowded || (isFull && 2 * this.#keyBytes < this.#keysEnd)) this.#rebuild(maxBytes);
     else if (isFull) this.#keys = new Uint8Array(this.#keys.buffer.transfer(2 * keysEnd));
     const slot = this.#find(key, hash);
     const end = writeKey(this.#keys, this.#keysEnd, key);
@@ -176,7 +180,8 @@ export class PackedEntries {
 
   /** Rehashes the entries into right-sized buffers with spare capacity. */
   #rebuild(moreKeyBytes: number): void {
-    const [old, oldKeys] = [this.#words, this.#keys];
+    const old = this.#words;
+    const oldKeys = this.#keys;
     const keyBytes = this.#keyBytes + moreKeyBytes;
     let slots = MIN_SLOTS;
     while (slots < 2 * this.size) slots *= 2;

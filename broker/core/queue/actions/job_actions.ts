@@ -223,7 +223,8 @@ export class JobActions implements GroupActions {
    */
   rerun(group: Group, offset: number, names: readonly string[]): Promise<Uint8Array[] | null> {
     return this.#lock.jobs(group, [offset], async () => {
-      const [{ steps }, owner] = [this.#jobs, group.stepOwner];
+      const { steps } = this.#jobs;
+      const owner = group.stepOwner;
       const isDead = group.refreshJobs().stateOf(offset) === "dead";
       if (!isDead) return await steps.lastForgotten(owner, offset, names);
       const children = await steps.forget(owner, offset, names);
@@ -322,7 +323,8 @@ export class JobActions implements GroupActions {
       const [reason] = await this.#on.journal.reasonsOf(group.name, [offset]);
       // A seek has made all earlier claims invalid.
       if (progress !== group.forActions.progress()) return;
-      const [letter, state] = [this.#letters(group).get(offset), progress.tracker.stateOf(offset)];
+      const letter = this.#letters(group).get(offset);
+      const state = progress.tracker.stateOf(offset);
       // A retry got the lock first, which makes this an ordinary ack.
       if (state !== "finished" && state !== "buried") return await group.ack(delivery, result);
       // The first ack of a redriven job has failed before it deleted the dead letter.

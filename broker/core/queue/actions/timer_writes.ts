@@ -100,7 +100,8 @@ export class TimerWrites {
       if (entry !== undefined) taken.set(entry.key, timer);
       bytes += entry?.bytes ?? 0;
     }
-    const [keys, hasMore] = [[...taken.keys()], timers.size > 0];
+    const keys = [...taken.keys()];
+    const hasMore = timers.size > 0;
     try {
       return await this.#jobs.change(keys, async () => {
         const values = await cache.valuesOf(keys.filter((key) => ledger.hasTimer(key)));

@@ -169,7 +169,8 @@ export class Group {
 
   /** Returns a new non-zero token, which identifies the claims that a worker gets in one poll. */
   nextToken(): number {
-    return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
+    this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
+    return this.#lastToken;
   }
 
   /**
@@ -286,7 +287,10 @@ export class Group {
     if (token !== undefined) this.#expire(this.#on.environment.nowMs());
     if (!state.tracker.isRefundable(delivery)) throw stale(delivery);
     const cancel = this.#cancels.get(offset);
-    if (cancel !== undefined) return cancel.ended = cancel.end(delivery.attempts! - 1);
+    if (cancel !== undefined) {
+      cancel.ended = cancel.end(delivery.attempts! - 1);
+      return cancel.ended;
+    }
     state.tracker.refund(delivery);
     return state.commit();
   }

@@ -177,7 +177,7 @@ export class GroupJobs {
     if (withDelayed && this.#progress.isRestarting(offset)) return true;
     if (tracker.stateOf(offset) === "claimed" || tracker.isResumed(offset)) return false;
     const state = this.stateOf(offset);
-    return state === "waiting" || state === "retrying" && !spared.retrying;
+    return state === "waiting" || (state === "retrying" && !spared.retrying);
   }
 
   /**
@@ -261,7 +261,8 @@ export class GroupJobs {
   #openStatusOf(offset: number): JobStatus | null {
     const { nowMs, wallMs } = this.#on.environment;
     const { tracker } = this.#progress;
-    const [state, held] = [this.stateOf(offset), tracker.held.get(offset)];
+    const state = this.stateOf(offset);
+    const held = tracker.held.get(offset);
     if (state === "finished") return null;
     if (state === "dead") {
       const { attempts, sinceMs } = this.#letters.get(offset)!;

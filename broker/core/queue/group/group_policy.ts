@@ -137,7 +137,8 @@ export class GroupPolicy {
   throttledMs(polled: Rate | undefined): number {
     if (this.#isHeld(polled)) return this.heldMs;
     if (polled === undefined || this.#ownRate !== undefined) return 0;
-    const [window, nowMs] = [this.#windowFor(polled)!, this.#on.environment.nowMs()];
+    const window = this.#windowFor(polled)!;
+    const nowMs = this.#on.environment.nowMs();
     return window.allowance(nowMs) > 0 ? 0 : Math.ceil(window.opensMs - nowMs);
   }
 
@@ -162,7 +163,8 @@ export class GroupPolicy {
    */
   storeRate(polled?: Rate): Promise<unknown> | null {
     // The entry is deleted with the group's settings, so a group without any must not get one.
-    const [rate, keyRate] = [this.isConfigured ? this.#windowFor(polled) : null, this.#keyRate];
+    const rate = this.isConfigured ? this.#windowFor(polled) : null;
+    const keyRate = this.#keyRate;
     if (rate === null && keyRate === null) return null;
     const { journal, environment: { wallMs } } = this.#on;
     const deliveries = keyRate?.takeEntry(wallMs());
@@ -178,7 +180,8 @@ export class GroupPolicy {
   }
 
   #writeRate(): Promise<unknown> {
-    const [{ journal, environment: { nowMs, wallMs } }, { heldMs }] = [this.#on, this];
+    const { journal, environment: { nowMs, wallMs } } = this.#on;
+    const { heldMs } = this;
     const { at, buckets } = this.#window?.store(nowMs(), wallMs()) ??
       journal.jobs.rates.get(this.#name) ?? { at: wallMs(), buckets: [] };
     const stored = { at, buckets, ...heldMs > 0 && { until: wallMs() + heldMs } };

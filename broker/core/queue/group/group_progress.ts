@@ -412,7 +412,10 @@ export class GroupProgress implements TrackerObserver {
     { state }: Readonly<TrackedJob>,
   ): void {
     if (state === "claimed") return;
-    if (state !== "ready" && state !== "lost") return void this.dueAgainMs.delete(offset);
+    if (state !== "ready" && state !== "lost") {
+      this.dueAgainMs.delete(offset);
+      return;
+    }
     if (CONTINUES_WAIT.includes(event)) return;
     // The dead letter has the time of the redrive.
     if (event === "redrive" && this.#on.journal.stores("history")) return;
@@ -444,7 +447,8 @@ export class GroupProgress implements TrackerObserver {
 
   /** Journals the claim on `offset`, unless it has ended or is already journaled unchanged. */
   #storeClaim(offset: number, claimMs: number): void {
-    const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
+    const held = this.tracker.held.get(offset);
+    const stored = this.#retried.get(offset);
     if (held?.state !== "claimed") return;
     const detail = stored?.detail;
     const isSame = stored?.attempts === held.attempts && (!detail ||
@@ -468,7 +472,8 @@ export class GroupProgress implements TrackerObserver {
       else runs.push([offset, offset + 1]);
     }
     if (runs.length === 0) return;
-    const [{ epoch }, sinceMs] = [this.epochs, Math.floor(this.#on.environment.wallMs())];
+    const { epoch } = this.epochs;
+    const sinceMs = Math.floor(this.#on.environment.wallMs());
     this.#batches.add({ epoch, token, claimMs: Math.ceil(claimMs), sinceMs, limit, runs }, false);
   }
 
@@ -603,7 +608,8 @@ export class GroupProgress implements TrackerObserver {
     if (this.#untimed.length + parked.size === 0) return;
     const { nowMs, wallMs, isClockTrusted } = this.#on.environment;
     if (isClockTrusted?.() === false) return;
-    const [now, wall] = [nowMs(), wallMs()];
+    const now = nowMs();
+    const wall = wallMs();
     for (const { offset, dueMs, untilMs } of this.#untimed.splice(0)) {
       tracker.retime(offset, untilMs, Math.min(untilMs, now + dueMs - wall));
     }
@@ -625,7 +631,8 @@ export class GroupProgress implements TrackerObserver {
 
   #restoreRetries({ retries }: StoredGroup): void {
     const { nowMs, wallMs, settings, isClockTrusted } = this.#on.environment;
-    const [now, wall] = [nowMs(), wallMs()];
+    const now = nowMs();
+    const wall = wallMs();
     for (const [offset, retry] of [...retries].sort(([one], [other]) => one - other)) {
       if (this.tracker.whereIs(offset, Infinity) === "finished") {
         this.#dirtyRetries.add(offset);

@@ -352,7 +352,8 @@ export class GroupTracker {
   get firstUnparked(): number {
     let offset = this.unfinishedFrom(this.#parkedBelow);
     while (this.#held.get(offset)?.state === "parked") offset = this.unfinishedFrom(offset + 1);
-    return this.#parkedBelow = offset;
+    this.#parkedBelow = offset;
+    return this.#parkedBelow;
   }
 
   /** Whether the job was parked in its current attempt, and is ready, claimed or lost now. */
@@ -413,7 +414,7 @@ export class GroupTracker {
   /** Ends a record's delay at `untilMs` instead, if it is still the one that ends at `wasMs`. */
   retime(offset: number, wasMs: number, untilMs: number): void {
     const held = this.#held.get(offset);
-    if (held?.state !== "delayed" && held?.state !== "parked" || held.untilMs !== wasMs) return;
+    if ((held?.state !== "delayed" && held?.state !== "parked") || held.untilMs !== wasMs) return;
     const retimed = held.state === "parked"
       ? new ParkedJob(held.attempts, untilMs, held.wakesNeeded)
       : { ...held, untilMs };

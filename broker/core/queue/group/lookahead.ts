@@ -284,6 +284,7 @@ function levelOf(priority: number): number {
 
 /** Derives three bit positions in the Bloom filter from a 52-bit hash, by double hashing. */
 function bitsOf(hash: number): number[] {
-  const [first, step] = [hash % FILTER_BITS, Math.floor(hash / FILTER_BITS) | 1];
+  const first = hash % FILTER_BITS;
+  const step = Math.floor(hash / FILTER_BITS) | 1;
   return [first, (first + step) % FILTER_BITS, (first + 2 * step) % FILTER_BITS];
 }

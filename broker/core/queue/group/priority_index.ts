@@ -47,7 +47,8 @@ export class PriorityIndex {
 
   /** Reads the jobs that are new, oldest first, while the memory allows. @throws {StorageError} */
   async update(unfinishedFrom: (first: number) => OffsetSet): Promise<void> {
-    const [{ shard, pages, memory }, unread] = [this.#on, this.#unread];
+    const { shard, pages, memory } = this.#on;
+    const unread = this.#unread;
     const { tail } = shard;
     for (const run of unfinishedFrom(this.#tail).runs(this.#tail)) unread.add(...run);
     this.#tail = tail;

@@ -210,7 +210,10 @@ export class Lanes {
   /** Returns a job to its lane for redelivery. For `tail`, see `Lane.yielding`. */
   owed(offset: number, tail?: number): void {
     const held = this.#held.get(offset);
-    if (held === undefined) return void this.unplaced.add(offset);
+    if (held === undefined) {
+      this.unplaced.add(offset);
+      return;
+    }
     this.#release(offset, held);
     const keepsOrder = held.lane.id >= 0 && (this.isResting === null || held.blocks);
     this.#enqueue(held.lane, held.job, keepsOrder ? undefined : tail);
@@ -219,7 +222,10 @@ export class Lanes {
   finished(offset: number): void {
     this.ahead.finished(offset);
     const held = this.#held.get(offset);
-    if (held === undefined) return void this.unplaced.delete(offset);
+    if (held === undefined) {
+      this.unplaced.delete(offset);
+      return;
+    }
     this.#release(offset, held);
     this.#update(held.lane);
   }
@@ -364,7 +370,8 @@ function nextUnresumed(lane: Lane): number | undefined {
 
 /** Hashes a key to 52 bits. Keys that collide share one limit, so a limit is never exceeded. */
 function hashOf(key: Uint8Array): number {
-  let [low, high] = [0x811c9dc5, key.length];
+  let low = 0x811c9dc5;
+  let high = key.length;
   for (const byte of key) {
     low = Math.imul(low ^ byte, 0x01000193);
     high = Math.imul(high ^ high >>> 15 ^ byte, 0x9e3779b1);
@@ -381,7 +388,8 @@ function push(heap: number[], value: number): void {
 }
 
 function popLowest(heap: number[]): number {
-  const [lowest, last] = [heap[0]!, heap.pop()!];
+  const lowest = heap[0]!;
+  const last = heap.pop()!;
   let at = 0;
   for (let child = 1; child < heap.length; at = child, child = 2 * at + 1) {
     if (child + 1 < heap.length && heap[child + 1]! < heap[child]!) child++;

@@ -52,7 +52,10 @@ export async function scanLanes(
       const from = lanes.scanned = tracker.unfinishedFrom(Math.max(lanes.scanned, shard.base));
       if (from >= tail) break;
       let page = pages.at(from);
-      if (page instanceof Promise) [page, reads] = [await page, reads + 1];
+      if (page instanceof Promise) {
+        page = await page;
+        reads = reads + 1;
+      }
       lanes.scanned = Math.min(page.first + page.payloads.length, tail);
       for (let offset = from; offset < lanes.scanned; offset++) place(page, offset);
     }

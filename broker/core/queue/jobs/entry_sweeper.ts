@@ -46,7 +46,10 @@ export class EntrySweeper {
     const { archive } = this.#ledger;
     await archive.flush(environment.wallMs());
     if (!isTrusted || environment.nowMs() < this.#nextPassMs) return;
-    if (this.#pass === null) [this.#pass, this.#left] = [entries.keys(), entries.size];
+    if (this.#pass === null) {
+      this.#pass = entries.keys();
+      this.#left = entries.size;
+    }
     for (let done = 0; done < STEP_ENTRIES && this.#left > 0; done += CAPS.entries) {
       const keys = this.#pass.take(Math.min(CAPS.entries, this.#left)).toArray();
       this.#left -= CAPS.entries;
@@ -56,7 +59,9 @@ export class EntrySweeper {
     if (this.#left > 0) return;
     const ttlMs = Math.max(...[...settings.values()].map(resultTtlMsOf), 0) || resultTtlMsOf({});
     await archive.remove(({ writtenMs }) => writtenMs + ttlMs <= environment.wallMs());
-    [this.#pass, this.#marked, this.#marking] = [null, this.#marking, new Set()];
+    this.#pass = null;
+    this.#marked = this.#marking;
+    this.#marking = new Set();
     this.#nextPassMs = environment.nowMs() + PASS_MS;
   }
 

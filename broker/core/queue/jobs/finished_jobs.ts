@@ -73,7 +73,8 @@ export class FinishedJobs {
     const sorted = pages.filter(({ oldestMs }) => oldestMs <= untilMs)
       .sort((one, other) => edgeOf(one) - edgeOf(other));
     // Fewer than `skip` jobs come before the page `first`. Pages that end earlier need no reading.
-    let [skip, passed] = [selection.skip ?? 0, 0];
+    let skip = selection.skip ?? 0;
+    let passed = 0;
     const first = sorted.find((page) => (passed += page.count) > skip);
     const wanted = sorted.filter((page) => {
       const farMs = isDescending ? -page.oldestMs : page.newestMs;
@@ -167,7 +168,8 @@ export class FinishedJobs {
 }
 
 function summaryOf(jobs: readonly Ended[]): Summary {
-  let [oldestMs, newestMs] = [Infinity, 0];
+  let oldestMs = Infinity;
+  let newestMs = 0;
   for (const { endedMs } of jobs) {
     oldestMs = Math.min(oldestMs, endedMs);
     newestMs = Math.max(newestMs, endedMs);

@@ -95,7 +95,8 @@ export class HistorySweeper {
     const { journal, history, environment: { wallMs } } = this.#on;
     const { group, created } = parseOwner(page.owner);
     const isDeleted = journal.groups.get(group)?.position?.created !== created;
-    const [parts, horizonMs] = [this.#partsOf(page), this.#horizonMs(group)];
+    const parts = this.#partsOf(page);
+    const horizonMs = this.#horizonMs(group);
     const hasChild = ({ from, to, pinnedBy }: Part): boolean => {
       const { children } = journal.jobs;
       if (pinnedBy !== null) return pinnedBy.some((offset) => children.has(offset));

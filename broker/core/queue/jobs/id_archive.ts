@@ -49,7 +49,8 @@ export class IdArchive {
   /** Resolves when the ids added so far are committed. @throws {StorageError} */
   flush(wallMs: number): Promise<void> {
     const write = () => this.#writePending(wallMs);
-    return this.#flushing = this.#flushing.then(write, write);
+    this.#flushing = this.#flushing.then(write, write);
+    return this.#flushing;
   }
 
   /** Deletes the blocks for which `isDoomed` holds. @throws {StorageError} */

@@ -142,7 +142,8 @@ export class JobAppender {
 
 function batchOf(jobs: readonly StampedJob[]): RecordBatch {
   const count = jobs.length;
-  let [maxBytes, payloadBytes] = [0, 0];
+  let maxBytes = 0;
+  let payloadBytes = 0;
   for (const { body, stamp } of jobs) {
     maxBytes += stampedBytes(body.block, stamp);
     payloadBytes += body.payload.length;

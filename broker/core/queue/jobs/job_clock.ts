@@ -94,7 +94,8 @@ export class JobClock {
    */
   async fireEarly(key: string, tickMs: number): Promise<boolean> {
     const { journal, environment: { jobs, wallMs } } = this.#on;
-    const [schedule, nowMs] = [journal.jobs.schedules.get(key), Math.floor(wallMs())];
+    const schedule = journal.jobs.schedules.get(key);
+    const nowMs = Math.floor(wallMs());
     if (schedule?.nextMs !== tickMs || tickMs === NEVER_MS) return false;
     if (this.#isSkipped(schedule, nowMs)) return false;
     const followingMs = nextTickOf(jobs, schedule.rule, tickMs, (schedule.fired?.count ?? 0) + 1);
@@ -115,7 +116,8 @@ export class JobClock {
       // Fire batch after batch while jobs are overdue. Waiting on a timer between batches would
       // take as long as a batch.
       for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
-        const [nowMs, before] = [wallMs(), timers.size];
+        const nowMs = wallMs();
+        const before = timers.size;
         this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);
         await allEnded([this.#fireTimers(nowMs), this.#fireSchedules(nowMs)]);
         fired = before - timers.size;
@@ -216,13 +218,16 @@ export class JobClock {
 
 function jobOf({ key, version }: CacheEntry, value: Uint8Array, nowMs: number): StampedJob {
   const { request, dedupeMs, addedMs, body, body: { priority, attempts } } = decodeTimer(value);
-  const [kind, name, timeMs] = [StampKind.id, key.slice(PREFIX.id.length), nowMs + dedupeMs];
+  const kind = StampKind.id;
+  const name = key.slice(PREFIX.id.length);
+  const timeMs = nowMs + dedupeMs;
   const stamp = { kind, name, priority, attempts, request, timeMs, link: version + 1, addedMs };
   return { key, body, stamp };
 }
 
 function tickOf(key: string, { body, nextMs: timeMs }: Schedule, link: number): StampedJob {
   const { priority, attempts } = body;
-  const [kind, name] = [StampKind.schedule, key.slice(PREFIX.schedule.length)];
+  const kind = StampKind.schedule;
+  const name = key.slice(PREFIX.schedule.length);
   return { key, body, stamp: { kind, name, priority, attempts, request: 0, timeMs, link } };
 }

@@ -37,12 +37,15 @@ export class JobMover {
   async move(until: number, maxBytes: number): Promise<void> {
     const { journal, pages, shard, log } = this.#on;
     let turn: [key: string, value: Uint8Array][] = [];
-    let [turnBytes, isFirstTurn] = [0, true];
+    let turnBytes = 0;
+    let isFirstTurn = true;
     const write = (): Promise<void> => {
       // The disk's reserve is for a few jobs in front of much data, and not for a long copy.
       if (!isFirstTurn) log.checkSpace(turnBytes);
       const writes = turn.map((entry) => journal.write(...entry));
-      [turn, turnBytes, isFirstTurn] = [[], 0, false];
+      turn = [];
+      turnBytes = 0;
+      isFirstTurn = false;
       return allEnded(writes);
     };
     try {
@@ -89,7 +92,9 @@ export class JobMover {
     const needed = journal.needed(base, end);
     const runs = needed.runs();
     const allBytes = log.bytesFrom(base);
-    let [count, bytes, chosenBelow] = [0, 0, 0];
+    let count = 0;
+    let bytes = 0;
+    let chosenBelow = 0;
     for (const [at, [from, to]] of runs.entries()) {
       count += to - from;
       if (count > CAPS.movedJobs && !memory.fits(count * CHARGES.movedJob, SHARES.children)) break;

@@ -43,10 +43,12 @@ export class JobOrigins {
 
   /** The ranges for a checkpoint that is written now, when the stream ends at `tail`. */
   plan(tail: number): Ranges {
-    const [before, wanted] = [this.#planned ?? this.#stored(), this.#wanted()];
+    const before = this.#planned ?? this.#stored();
+    const wanted = this.#wanted();
     if (this.own === undefined || (before && wanted === this.at(Infinity))) return before;
     const range = wanted === undefined ? [tail] as const : [tail, wanted] as const;
-    return this.#planned = [...before?.filter(([from]) => from < tail) ?? [], range];
+    this.#planned = [...before?.filter(([from]) => from < tail) ?? [], range];
+    return this.#planned;
   }
 
   #wanted(): string | undefined {

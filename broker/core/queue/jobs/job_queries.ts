@@ -132,7 +132,8 @@ export class JobQueries {
 
   /** The `owner` in a job's terms; `undefined` if it has none. @throws {StorageError} */
   async ownerOf(job: JobReference): Promise<Uint8Array | undefined> {
-    const [offset, { pages }] = [await this.locate(job), this.#on];
+    const offset = await this.locate(job);
+    const { pages } = this.#on;
     if (typeof offset !== "number" || !pages.has(offset)) return undefined;
     return termsIn(blockAt(await pages.at(offset), offset))?.owner;
   }
@@ -396,7 +397,8 @@ export class JobQueries {
     const values = await this.#on.journal.cache.valuesOf(keys);
     return keys.map((key) => {
       const { dueMs, addedMs, request, body } = decodeTimer(values.get(key)!);
-      const [id, { payload, priority }] = [key.slice(PREFIX.id.length), body];
+      const id = key.slice(PREFIX.id.length);
+      const { payload, priority } = body;
       const block = clientBlockOf(body.block);
       const revision = revisionOf({ request, dueMs });
       return { state: "delayed", id, request, revision, dueMs, addedMs, payload, block, priority };

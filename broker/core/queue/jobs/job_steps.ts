@@ -188,7 +188,8 @@ export class JobSteps {
    * not got remain. @throws {GroupRefused}
    */
   restart(group: Group, claim: Delivery, request: RestartRequest): Promise<void> {
-    const [{ offset }, { data, delayMs, awaited }] = [claim, request];
+    const { offset } = claim;
+    const { data, delayMs, awaited } = request;
     const { journal, environment: { wallMs } } = this.#on;
     return this.#locks.run([offset], async () => {
       const owner = group.checkClaim(claim);
@@ -241,7 +242,8 @@ export class JobSteps {
 
   /** The groups in which the delay of a job's restart has not ended, and its values in them. */
   async restartsOf(offset: number): Promise<{ groups: Group[]; values: EarlyValue[] }> {
-    const [groups, values] = [[] as Group[], [] as EarlyValue[]];
+    const groups = [] as Group[];
+    const values = [] as EarlyValue[];
     for (const [owner, delays] of [...this.#on.journal.jobs.steps.delays]) {
       if (!delays.has(offset)) continue;
       const group = this.#groupOf(parseStepOwner(owner).group);
@@ -509,7 +511,8 @@ export class JobSteps {
  */
 function forgetting(steps: readonly Uint8Array[], names: readonly string[], nowMs: number) {
   const all = steps.map((entry) => ({ ...headOf(entry), entry }));
-  const [named, byName] = [new Set<unknown>(names), Map.groupBy(all, ({ name }) => name)];
+  const named = new Set<unknown>(names);
+  const byName = Map.groupBy(all, ({ name }) => name);
   // A call is made again only if the steps around it run again.
   for (const name of named) {
     for (const { within } of byName.get(name) ?? []) if (byName.has(within)) named.add(within);

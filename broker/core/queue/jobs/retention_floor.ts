@@ -26,7 +26,8 @@ export async function floorIn(journal: SegmentLog): Promise<number | null> {
 export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Checkpoint | null> {
   // Capture the range before reading. If compaction moves the checkpoint meanwhile, the read then
   // fails instead of silently missing it.
-  const [base, readable] = [Math.max(journal.base, start), journal.readable];
+  const base = Math.max(journal.base, start);
+  const readable = journal.readable;
   for (let until = readable, step = 1; until > base; until -= step) {
     step = Math.min(2 * step, MAX_STEP_RECORDS);
     let newest: Uint8Array | null = null;

@@ -424,13 +424,14 @@ export class GroupJournal {
     if (this.#legacy !== null) return this.#legacy;
     const letters = new LegacyDeadLetters();
     const opening = this.#openLog("group_dead_letters", letters.replay.bind(letters));
-    return this.#legacy = opening.then((open) => {
+    this.#legacy = opening.then((open) => {
       for (const entry of letters.takeReplayed()) this.#state.applyLegacy(...entry);
       return { ...open, letters };
     }, (error) => {
       this.#legacy = null;
       throw error;
     });
+    return this.#legacy;
   }
 
   /** Writes a key, or deletes it for `null`. A legacy journal is first converted, if allowed. */

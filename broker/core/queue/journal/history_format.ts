@@ -65,7 +65,11 @@ export function parseOwner(owner: string): { group: string; created: number } {
  * run-length encoded.
  */
 export function encodePart(events: readonly JobEvent[]): Uint8Array {
-  let [kinds, from, to, newestMs, bytes] = [0, Infinity, 0, 0, HEADER_BYTES];
+  let kinds = 0;
+  let from = Infinity;
+  let to = 0;
+  let newestMs = 0;
+  let bytes = HEADER_BYTES;
   const starts: number[] = [];
   events.forEach((event, at) => {
     kinds |= event.kind;
@@ -90,10 +94,13 @@ export function encodePart(events: readonly JobEvent[]): Uint8Array {
 /** Summarizes a stored history entry from its header alone. @throws {SyntaxError} */
 export function describePart(key: string, sequence: number, value: Uint8Array): Part {
   const fields = new FieldReader(value);
-  const [kinds, from, count] = [fields.uint(1), fields.uint(6), fields.uint(2)];
+  const kinds = fields.uint(1);
+  const from = fields.uint(6);
+  const count = fields.uint(2);
   const isValid = value.length >= HEADER_BYTES + RUN_BYTES && kinds < 16 && count <= PAGE_OFFSETS;
   if (!isValid) throw new SyntaxError("not a part of a job history");
-  const [newestMs, bytes] = [fields.uint(6), value.length];
+  const newestMs = fields.uint(6);
+  const bytes = value.length;
   return { key, sequence, kinds, from, to: from + count, newestMs, bytes, pinnedBy: null };
 }
 
@@ -104,8 +111,12 @@ export function decodePart(value: Uint8Array): JobEvent[] {
   fields.skip(8);
   const events: JobEvent[] = [];
   for (let at = HEADER_BYTES; at < value.length;) {
-    const [kind, first, count] = [fields.uint(1), from + fields.uint(2), fields.uint(2)];
-    const [attempts, startedMs, endedMs] = [fields.uint(2), fields.uint(6), fields.uint(6)];
+    const kind = fields.uint(1);
+    const first = from + fields.uint(2);
+    const count = fields.uint(2);
+    const attempts = fields.uint(2);
+    const startedMs = fields.uint(6);
+    const endedMs = fields.uint(6);
     const data = fields.bytes(fields.uint(4));
     for (let offset = first; offset < first + count; offset++) {
       events.push({ kind, offset, attempts, startedMs, endedMs, data });

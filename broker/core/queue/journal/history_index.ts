@@ -30,7 +30,8 @@ export class HistoryIndex {
     const last = key.lastIndexOf(SEPARATOR);
     const end = key.lastIndexOf(SEPARATOR, last - 1);
     const owner = key.slice(0, end);
-    const [page, sequence] = [Number(key.slice(end + 1, last)), Number(key.slice(last + 1))];
+    const page = Number(key.slice(end + 1, last));
+    const sequence = Number(key.slice(last + 1));
     if (!Number.isSafeInteger(page + sequence)) throw new SyntaxError("not a key of a job history");
     this.lastSequence = Math.max(this.lastSequence, sequence);
     const pages = this.owners.get(owner) ?? new Map<number, Part[]>();

@@ -19,7 +19,9 @@ const FILTER_PROBES = 8;
 /** Reads the header of a block. Keeps no view of `value`. @throws {SyntaxError} */
 export function describeBlock(value: Uint8Array): IdBlock {
   const fields = new FieldReader(value);
-  const [writtenMs, end, filter] = [fields.uint(6), fields.uint(6), fields.bytes(fields.uint(2))];
+  const writtenMs = fields.uint(6);
+  const end = fields.uint(6);
+  const filter = fields.bytes(fields.uint(2));
   if (filter.length === 0) throw new SyntaxError("not a block of ids");
   return { writtenMs, end, filter: filter.slice() };
 }
@@ -48,7 +50,8 @@ export function mayHold(filter: Uint8Array, hash: number): boolean {
 
 export function encodeBlock(ids: readonly ArchivedId[], wallMs: number): Uint8Array {
   const filter = new Uint8Array(2 * ids.length);
-  let [end, bytes] = [0, 16 + filter.length];
+  let end = 0;
+  let bytes = 16 + filter.length;
   for (const { id, type, offset } of ids) {
     const hash = idHash(id);
     for (let probe = 0; probe < FILTER_PROBES; probe++) {
@@ -72,7 +75,9 @@ export function decodeBlock(value: Uint8Array): ArchivedId[] {
   const fields = new FieldReader(value, 12);
   fields.skip(fields.uint(2));
   return Array.from({ length: fields.uint(2) }, () => {
-    const [offset, request, id] = [fields.uint(6) - 1, fields.uint(4), fields.text(fields.uint(4))];
+    const offset = fields.uint(6) - 1;
+    const request = fields.uint(4);
+    const id = fields.text(fields.uint(4));
     return { type: offset < 0 ? "cancelled" : "placed", offset, request, id };
   });
 }

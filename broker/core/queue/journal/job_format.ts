@@ -281,7 +281,9 @@ export function dueIn(value: Uint8Array): number | null {
 /** Decodes a delayed job. The fields of its body are views of `value`. */
 export function decodeTimer(value: Uint8Array): Timer {
   const fields = new FieldReader(value, 1);
-  const [dueMs, request, dedupeMs] = [fields.uint(6), fields.uint(4), fields.uint(6)];
+  const dueMs = fields.uint(6);
+  const request = fields.uint(4);
+  const dedupeMs = fields.uint(6);
   const addedMs = value[0] === Tag.datedTimer ? fields.uint(6) : undefined;
   return { dueMs, request, dedupeMs, addedMs, body: readBody(fields) };
 }
@@ -308,7 +310,8 @@ export function decodeEntry(key: string, value: Uint8Array): Entry {
   }
   if (key.startsWith(PREFIX.schedule)) {
     const fields = new FieldReader(value.slice());
-    const [lastMs, nextMs] = [fields.uint(6), fields.uint(6)];
+    const lastMs = fields.uint(6);
+    const nextMs = fields.uint(6);
     const json = fields.bytes(fields.uint(4));
     const { fired, pending, ...rule } = decodeJson<TickRule & Pick<Schedule, "fired" | "pending">>(
       json,

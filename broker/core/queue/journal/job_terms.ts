@@ -22,7 +22,8 @@ export interface EarlyValue {
 }
 
 const VERSION = 1;
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder("utf-8", { ignoreBOM: true })];
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 const VALUES_NAME = encoder.encode("\0\x11felix.deno.values");
 /** The header's name, prefixed with its length. */
 const NAME = encoder.encode("\0\x10felix.deno.terms");

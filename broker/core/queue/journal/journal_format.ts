@@ -215,15 +215,22 @@ export function encodeRetry(retry: Retry): Uint8Array {
 /** Decodes a retry; `null` if it is malformed. */
 export function decodeRetry(value: Uint8Array): Retry | null {
   if (![24, 40, 72].includes(value.length)) return null;
-  const [epoch, attempts, dueMs] = [field(value, 0), field(value, 1), field(value, 2)];
+  const epoch = field(value, 0);
+  const attempts = field(value, 1);
+  const dueMs = field(value, 2);
   if (value.length === 24) return { epoch, attempts, dueMs };
-  const [limit, claimMs] = [field(value, 3), field(value, 4)];
+  const limit = field(value, 3);
+  const claimMs = field(value, 4);
   if (value.length === 40) return { epoch, attempts, dueMs, limit, claimMs };
   const flags = field(value, 8);
   if (flags > (STARTED | WAS_LOST | PARKED | BLOCKS_KEY)) return null;
-  const [token, sinceMs, delayMs] = [field(value, 5), field(value, 6), field(value, 7)];
-  const [started, wasLost] = [(flags & STARTED) !== 0, (flags & WAS_LOST) !== 0];
-  const [isParked, blocksKey] = [(flags & PARKED) !== 0, (flags & BLOCKS_KEY) !== 0];
+  const token = field(value, 5);
+  const sinceMs = field(value, 6);
+  const delayMs = field(value, 7);
+  const started = (flags & STARTED) !== 0;
+  const wasLost = (flags & WAS_LOST) !== 0;
+  const isParked = (flags & PARKED) !== 0;
+  const blocksKey = (flags & BLOCKS_KEY) !== 0;
   const detail = isParked
     ? parkedDetail(delayMs)
     : { token, sinceMs, delayMs, started, wasLost, isParked, blocksKey };

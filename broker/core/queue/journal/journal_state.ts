@@ -38,7 +38,8 @@ export class StoredGroup {
   isFinished(offset: number): boolean {
     if (this.letters.stateOf(offset) === "redriven") return false;
     if (offset < (this.position?.cursor ?? 0)) return true;
-    const [own, bit] = [pageOf(offset), offset % PAGE_OFFSETS];
+    const own = pageOf(offset);
+    const bit = offset % PAGE_OFFSETS;
     if ((this.pages.get(own)?.bitmap[bit >> 3] ?? 0) & 1 << (bit & 7)) return true;
     for (const [index, { from }] of this.pages) if (index > own && from <= offset) return true;
     return false;

@@ -136,7 +136,10 @@ export class OffsetSet {
   #removeBounds(first: number, last: number): void {
     const bounds = this.#bounds;
     const isNearFront = MANY_BOUNDS * (first - this.#unused + 1) < bounds.length;
-    if (!isNearFront) return void bounds.splice(first, last - first);
+    if (!isNearFront) {
+      bounds.splice(first, last - first);
+      return;
+    }
     for (let at = first - 1; at >= this.#unused; at--) bounds[at + last - first] = bounds[at]!;
     this.#unused += last - first;
   }

@@ -4,7 +4,8 @@
 import { FieldReader, FieldWriter } from "./fields.ts";
 
 const NEWLINE = 10;
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
 /** The start of a job's first entry, if the job has restarted or its entries are being replaced. */
 const STARTS = {
   restarted: encoder.encode('{"kind":"restarted",'),
@@ -97,7 +98,8 @@ export function joinParts(parts: readonly Uint8Array[]): Uint8Array {
 
 /** The inverse of `joinParts`, as views. */
 export function splitParts(bytes: Uint8Array): Uint8Array[] {
-  const [fields, parts] = [new FieldReader(bytes), [] as Uint8Array[]];
+  const fields = new FieldReader(bytes);
+  const parts = [] as Uint8Array[];
   for (let at = 0; at + 4 <= bytes.length; at += 4 + parts.at(-1)!.length) {
     parts.push(fields.bytes(fields.uint(4)));
   }

@@ -125,7 +125,10 @@ export class StoredJobs {
   }
 
   #applyOutcome(key: string, exists: boolean): void {
-    if (exists) return void this.outcomes.add(key);
+    if (exists) {
+      this.outcomes.add(key);
+      return;
+    }
     this.outcomes.delete(key);
     this.expireBelow(numberIn(key) + 1);
   }

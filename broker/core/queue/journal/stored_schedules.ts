@@ -35,7 +35,8 @@ export class StoredSchedules {
   }
 
   set(key: string, schedule: Schedule): void {
-    const [before, item] = [this.#byKey.get(key), [key, schedule] as const];
+    const before = this.#byKey.get(key);
+    const item = [key, schedule] as const;
     if (before !== undefined) this.#byTick.splice(this.#tickRank(key, before), 1);
     this.#byTick.splice(this.#tickRank(key, schedule), 0, item);
     this.#byName.splice(this.#nameRank(key), before === undefined ? 0 : 1, item);

@@ -104,7 +104,8 @@ export class JobChanges {
     const recording = this.#recording;
     if (recording === null) return;
     if (this.#environment.nowMs() - recording.readMs > IDLE_MS) {
-      return void (this.#recording = null);
+      this.#recording = null;
+      return;
     }
     const atMs = this.#environment.wallMs();
     while (recording.tail < this.#shard.tail) {

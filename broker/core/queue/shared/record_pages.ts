@@ -220,7 +220,9 @@ export class RecordPages {
   /** Reads a moved job, with its neighbours if they are small. */
   async #readMoved(offset: number): Promise<RecordPage> {
     const { cache, jobs: { moved } } = this.#journal;
-    let [first, end, bytes] = [offset, offset + 1, moved.get(offset)![1]];
+    let first = offset;
+    let end = offset + 1;
+    let bytes = moved.get(offset)![1];
     const take = (at: number): boolean => {
       const total = bytes + (moved.get(at)?.[1] ?? Infinity);
       if (total <= PAGE_BYTES) bytes = total;
@@ -231,7 +233,8 @@ export class RecordPages {
     const keys = Array.from({ length: end - first }, (_, at) => PREFIX.moved + (first + at));
     const values = await cache.valuesOf(keys);
     const origins = keys.map((key) => decodeMoved(values.get(key)!));
-    const [payloads, blocks] = [origins.map((job) => job.payload), origins.map((job) => job.block)];
+    const payloads = origins.map((job) => job.payload);
+    const blocks = origins.map((job) => job.block);
     return this.#keep({ first, bytes, payloads, blocks, origins });
   }
 
