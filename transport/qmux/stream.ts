@@ -235,10 +235,13 @@ export class QmuxStream implements ByteStream {
     if (bytes === FIN) {
       this.#sending = "ended";
       this.#owner.changed(this);
-    } else if (this.#sentBytes === this.#sendLimit) {
-      output.frame([FRAME.streamDataBlocked, this.id, this.#sendLimit]);
-    }
+    } else if (this.#sentBytes === this.#sendLimit) this.askForWindow(output);
     return data.length;
+  }
+
+  /** Encodes STREAM_DATA_BLOCKED, on which a peer that keeps up enlarges the window. */
+  askForWindow(output: RecordWriter): void {
+    output.frame([FRAME.streamDataBlocked, this.id, this.#sendLimit]);
   }
 
   /** Encodes the control frames that are due. */
