@@ -91,7 +91,8 @@ export async function supervise(
     const followMachines = async (): Promise<void> => {
       using trusting = followCaFile(readFileOrNull(caFile) ?? "", caFile);
       const ask = askAsMachine(machine, trusting.fetch, stopping);
-      while (await supervisor.pause(MACHINE_LIST_MS)) {
+      // The more machines are known, the less a new one matters, and the more a listing costs.
+      while (await supervisor.pause(MACHINE_LIST_MS * Math.max(1, registered.length))) {
         registered = await registeredHosts(machine, ask) ?? registered;
       }
     };
