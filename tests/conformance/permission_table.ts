@@ -58,7 +58,8 @@ export const PERMISSIONS: readonly PermissionRow[] = [
       "poll, ack, nack, extend and dead-letter":
         "group_poll group_ack deno.job_ack group_nack group_extend group_dead_letter",
       "run steps and report progress":
-        "deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake deno.job_report",
+        `deno.job_save deno.job_park deno.job_restart deno.job_time_out deno.job_wake
+        deno.job_report`,
       "throttle a queue": "deno.queue_throttle",
       "make a new group ordered or filtered": "deno.group_join",
     },

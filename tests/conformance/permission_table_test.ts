@@ -3,8 +3,7 @@
 // fails this test until it has a row (spec/auth.md §9.2).
 
 import { assert, assertEquals } from "@std/assert";
-import type { JsonMember, JsonShape } from "../../wire/schemas/json_schema.ts";
-import { SCHEMAS } from "../../wire/schemas/schemas.ts";
+import { type JsonMember, type JsonShape, SCHEMAS } from "@felix/wire/internal";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import { json, readJson } from "./frames.ts";
@@ -18,7 +17,7 @@ const OPEN = words(`auth error extension topology producer_init publish_width st
   cache_shards shard_owners`);
 /** It lists only the groups of Kafka clients, so `kafka_lag_test.ts` checks it. */
 const KAFKA_GROUPS = "deno.kafka_groups";
-/** These leave out what the caller may not see, instead of refusing; the pattern matches an entry. */
+/** What an entry looks like, in the lists that leave out what the caller may not see. */
 const LISTS: Readonly<Record<string, RegExp>> = {
   "deno.queue_list": /"events"/,
   "deno.kafka_ends": /"offsets":\[[^\]]/,

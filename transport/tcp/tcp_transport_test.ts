@@ -99,7 +99,7 @@ Deno.test("tcp: a refused dial leaves nothing in memory", async () => {
   assertEquals(held() <= 1, true, `${held()} dials are still in memory`);
 });
 
-Deno.test("tcp: the built-in roots are tried once the given CA has failed, and from then on", async () => {
+Deno.test("tcp: the built-in roots are used once the given CA has failed", async () => {
   const listener = await listen(tcpTransport);
   let dials = 0;
   const serving = (async () => {

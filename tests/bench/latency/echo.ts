@@ -1,4 +1,4 @@
-// A bare echo over TLS and QUIC, as the floor of a call's latency. A frame is its length, the length
+// A bare echo over TLS and QUIC, the floor of a call's latency. A frame is its length, the length
 // of the answer that it asks for, and zeroes. As a program it is the server, with a certificate and
 // its key as arguments.
 
