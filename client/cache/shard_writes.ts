@@ -36,6 +36,7 @@ export function touchKey(
           feature: "unsupported",
           answers: ["cache_condition_result"],
           effect: "repeatable",
+          isOneWrite: true,
           message: ({ stream: cache, shard: _, ...fields }) => ({
             type: "deno.cache_touch",
             cache,

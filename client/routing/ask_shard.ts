@@ -39,6 +39,8 @@ export interface ShardRequest<T extends Message["type"]> {
   /** The accepted response types. */
   readonly answers: readonly T[];
   readonly effect: Effect;
+  /** See `CallWork`. */
+  readonly isOneWrite?: boolean;
   /** Makes the broker answer a long poll immediately. */
   readonly stopWaiting?: AbortSignal | undefined;
   /** How long the broker may hold a long poll. Without `timeoutMs`, only silence ends the call. */
@@ -66,7 +68,7 @@ export async function askShard<T extends Message["type"]>(
   options: CallOptions,
 ): Promise<Answered<T>> {
   const { core } = context;
-  const { operation, effect } = request;
+  const { operation, effect, isOneWrite = false } = request;
   const resource = `${route.resource}/${shard}`;
   checkTimeout(options.timeoutMs, operation);
   options.signal?.throwIfAborted();
@@ -79,7 +81,7 @@ export async function askShard<T extends Message["type"]>(
   });
   const keeps = effect === "repeatable" && { keepsClass: "always" as const };
   const call = new Call<CallWork, Answered<T>>(
-    { operation, resource, effect, ...keeps },
+    { operation, resource, effect, isOneWrite, ...keeps },
     options,
     request.waitMs ? request.waitMs + ANSWER_MS : core.settings.requestTimeoutMs,
     core.clock.now(),

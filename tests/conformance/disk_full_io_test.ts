@@ -85,9 +85,18 @@ Deno.test({
   // space.
   ignore: statfsSync(tmpdir()).bavail * statfsSync(tmpdir()).bsize > 2 ** 40,
   fn: async () => {
-    const env = { FELIX_DURABLE_RESERVE_BYTES: `${2 ** 40}` };
+    const env = { FELIX_DURABLE_RESERVE_BYTES: "0" };
     await using broker = await DevBroker.start({ durable: true, env });
+    {
+      await using before = await connectTo(broker);
+      await before.cache("sessions").put("a", "b");
+    }
+    env.FELIX_DURABLE_RESERVE_BYTES = `${2 ** 40}`;
+    await broker.restart();
     await using felix = await connectTo(broker);
+    const touch = () => felix.cache("sessions").touch("a", { ttlMs: 60_000 });
+    const { detail, outcomeUnknown } = await assertRejects(touch, FelixError);
+    assertEquals([detail?.reason, outcomeUnknown], ["disk_full", false]);
     const error = await assertRejects(() => felix.stream("events").publish("x"), FelixError);
     assertEquals([error.code, error.retryable, error.detail?.reason], [
       "storage",
