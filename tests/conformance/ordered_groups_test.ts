@@ -117,8 +117,22 @@ async function attempts(client: FelixClient, lines: string[]): Promise<void> {
   assertMatch(deaths.at(-1)!, /after attempt 2: .*no more are logged/);
 }
 
+async function replay(client: FelixClient): Promise<void> {
+  const stream = client.stream("replay");
+  const group = stream.group("g", ORDERED);
+  await stream.publishMany(["placed", "paid"].map((payload) => ({ payload, subject: "a" })));
+  const seen: string[] = [];
+  await using _member = group.consume(async (claim) => {
+    if (seen.push(claim.text()) !== 2) return;
+    await group.seek("earliest");
+    await poll(() => seen.length === 4).catch(() => {});
+  });
+  await poll(() => seen.length === 4);
+  assertEquals(seen, ["placed", "paid", "placed", "paid"]);
+}
+
 Deno.test("ordered and filtered groups", async (test) => {
-  const steps = { views, conflicts, deletion, reports, attempts };
+  const steps = { views, conflicts, deletion, reports, attempts, replay };
   const streams = Object.keys(steps).map((name) => ({ name, shards: SHARDS, durable: true }));
   const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
   await using broker = await DevBroker.start({ durable: true, catalog });

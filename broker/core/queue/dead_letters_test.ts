@@ -266,3 +266,11 @@ groupTest("a late dead letter does not bury a record that another holds", 1, asy
   assertEquals([await resultOf(bury(1)), world.group().deadLetters()], ["stale_claim fatal", []]);
   assertEquals([await resultOf(bury(2)), world.group().deadLetters()], ["ok", [0]]);
 });
+
+groupTest("internal records at the tail do not lower the lag", 1, async (world) => {
+  await world.log.beginGeneration(7);
+  await world.restart();
+  assertEquals(await world.poll(9), "0#1");
+  const { tail, finishedAhead } = world.group().describe();
+  assertEquals(tail - finishedAhead, 1);
+});

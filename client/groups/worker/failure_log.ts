@@ -30,7 +30,7 @@ export class FailureLog {
   blocks(what: string, attempts: number, reason: string, command: string): void {
     this.#warn(
       `${what} has failed ${attempts} times, and holds back the records after it: ` +
-        `${JSON.stringify(reason)}. It is retried until it succeeds; to skip it, run ${command}`,
+        `${JSON.stringify(reason)}. It will be retried; to skip it, run ${command}`,
     );
   }
 

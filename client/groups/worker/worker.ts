@@ -273,7 +273,8 @@ export class ClaimWorker implements GroupWorker {
     const known = this.#jobs.get(key);
     // Compare payloads to recognize a redelivery: after a failover that lost records, or in a
     // recreated stream, the same offset may hold another record.
-    const isSame = known !== undefined && hasSamePayload(known.claim, claim);
+    const isSame = known !== undefined && hasSamePayload(known.claim, claim) &&
+      !isReplay(known.claim, claim);
     if (isSame && known.state !== "returning" && !known.isAborted) {
       known.adopt(claim, nowMs);
       return false;
@@ -454,6 +455,14 @@ export class ClaimWorker implements GroupWorker {
 /** The map key of a record: a number for shard 0, because numbers are much cheaper keys. */
 function keyOf({ shard, offset }: Claim): string | number {
   return shard === 0 ? Number(offset) : `${shard}/${offset}`;
+}
+
+/**
+ * Whether a seek has made an ordered group deliver a record anew. It must then run again, after its
+ * predecessors.
+ */
+function isReplay(before: HeldClaim, claim: HeldClaim): boolean {
+  return claim.isOrdered === true && claim.attempts <= before.attempts;
 }
 
 function hasSamePayload({ payload: one }: Claim, { payload: other }: Claim): boolean {

@@ -468,10 +468,11 @@ export class Group {
     const nowMs = environment.nowMs();
     this.#expire(nowMs);
     const committed = tracker.committed || journal.cursor(this.name);
+    const tail = Math.min(shard.tail, Math.max(shard.eventsEnd, committed ?? 0));
     return {
       committed,
-      tail: Math.min(shard.tail, Math.max(shard.eventsEnd, committed ?? 0)),
-      finishedAhead: tracker.finishedAhead,
+      tail,
+      finishedAhead: tracker.finishedBelow(tail),
       inFlight: tracker.inFlight,
       owed: tracker.owed,
       deadLetters: this.#letters.dead.byOffset.size,

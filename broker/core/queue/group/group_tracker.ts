@@ -184,9 +184,11 @@ export class GroupTracker {
     this.#advance();
   }
 
-  /** Number of finished records above the cursor. */
-  get finishedAhead(): number {
-    return this.#finished.size;
+  /** Number of finished records between the cursor and `end`. */
+  finishedBelow(end: number): number {
+    const beyond = this.#finished.runs(end)
+      .reduce((sum, [from, to]) => sum + to - Math.max(from, end), 0);
+    return this.#finished.size - beyond;
   }
 
   /** Number of records that are claimed, delayed or being dead-lettered. */
@@ -343,9 +345,7 @@ export class GroupTracker {
 
   /** The number of offsets in `unfinishedRuns(0, tail)`. */
   countUnfinished(tail: number): number {
-    const beyond = this.#finished.runs(tail)
-      .reduce((sum, [from, to]) => sum + to - Math.max(from, tail), 0);
-    return this.#reopened.size + Math.max(0, tail - this.committed) - this.#finished.size + beyond;
+    return this.#reopened.size + Math.max(0, tail - this.committed) - this.finishedBelow(tail);
   }
 
   /** The first offset from the cursor on whose job is neither finished nor suspended (parked). */
@@ -690,6 +690,8 @@ export class GroupTracker {
     if (offset >= tail) return "outside";
     if (this.#held.has(offset) || this.#owed.has(offset)) return "open";
     if (offset < this.committed || this.#finished.has(offset)) return "finished";
+    // The claims of an ordered group are durable, and it leaves records behind its high-water mark.
+    if (this.#rules.isOrdered) return "not_handed_out";
     const known = offset < this.#highWater || offset < this.#inheritedBelow;
     return known ? "open" : "not_handed_out";
   }

@@ -257,3 +257,15 @@ groupTest("an ack shares its fsync with the claim of the record behind it", 3, a
   await world.group().ack({ offset: 1 });
   assertEquals([await next, fsyncs], ["2#1", 1]);
 });
+
+groupTest("a record that waits for its predecessor cannot be settled", 0, async (world) => {
+  await join(world, ORDERED);
+  await publish(world, ["a", "a", "b"]);
+  assertEquals(await world.poll(3), "0#1 2#1");
+  const fromBeforeSeek = { offset: 1, attempts: 1 };
+  assertEquals(await resultOf(() => world.group().ack(fromBeforeSeek)), "stale_claim retry");
+  await world.restart();
+  assertEquals(await resultOf(() => world.group().ack(fromBeforeSeek)), "stale_claim retry");
+  await world.group().ack({ offset: 0, attempts: 1 });
+  assertEquals(await world.poll(3), "1#1");
+});
