@@ -137,15 +137,13 @@ export class MemoryStore {
     const warn = (message: string) => process.emitWarning(message, "FelixWarning");
     const hooks = { log() {}, warn, optionNames: { check() {} } };
     const core = { hooks, settings: { tracing: false }, random: () => 0.5 };
-    const settle = ({ message }: { message(id: bigint): StoreRequest }) =>
-      Promise.resolve(this.#answer(message(0n)));
     const checkOpen = () => {
       throw new TestJobError("invalid_argument", "a test job has no broker");
     };
     const context = { core, routes: { route: () => route } };
     const jobs = {
       add,
-      groups: { settles: { settle }, context, checkOpen },
+      groups: { context, checkOpen },
       currentShardCount: () => 1,
       results: { wait() {} },
     };
@@ -156,6 +154,7 @@ export class MemoryStore {
       jobs,
       core,
       ask,
+      pipeline: ask,
       codec,
       scope: { route, group: "workers" },
       group: { stream: "test" },

@@ -50,12 +50,6 @@ export const DIFFERENCES: readonly Difference[] = [
     test: "the comparison fails if priorities are inverted",
     why: "It edits a line of the backend's source.",
   },
-  {
-    release: "ff2336a",
-    test: "a stalled subscription delays no request",
-    isInClient: true,
-    why: "It counts the connections. Requests now share that of a subscription, and do not wait.",
-  },
   // The NestJS application is always bundled with today's client.
   ...[
     "retrying, promoting and rescheduling",
