@@ -274,3 +274,14 @@ groupTest("internal records at the tail do not lower the lag", 1, async (world) 
   const { tail, finishedAhead } = world.group().describe();
   assertEquals(tail - finishedAhead, 1);
 });
+
+groupTest("a nack that precedes a new leader's first poll obeys its limit", 2, async (world) => {
+  for (const [offset, maxAttempts] of [[0, 3], [1, 1]] as const) {
+    assertEquals(await world.poll(1, { maxAttempts }), `${offset}#1`);
+    await world.restart();
+    await world.group().nack({ offset, attempts: 1, token: 7 }, 0);
+    assertEquals(await world.poll(1, { maxAttempts }), offset === 0 ? "0#2" : "");
+    await world.group().ack({ offset: 0 });
+  }
+  assertEquals(world.group().deadLetters(), [1]);
+}, { maxAttempts: 1 });

@@ -93,6 +93,8 @@ export class GroupTracker {
   /** The cursor: every offset below it is finished. */
   committed: number;
   #maxAttempts: number;
+  /** Whether a poll has had the chance to raise `#maxAttempts`. */
+  #wasPolled = false;
   readonly #maxInFlight: number;
   readonly #observer: TrackerObserver | undefined;
   #rules: TrackerRules = { attempts: undefined, concurrency: Infinity, perKey: null };
@@ -434,12 +436,18 @@ export class GroupTracker {
     return this.#limits.get(offset) ?? this.#rules.attempts ?? this.#maxAttempts;
   }
 
+  /** Whether the record or the group's settings override the default limit on attempts. */
+  #hasSetLimit(offset: number): boolean {
+    return (this.#limits.get(offset) ?? this.#rules.attempts) !== undefined;
+  }
+
   get #takesNew(): boolean {
     return this.#observer?.hasRoom?.() !== false;
   }
 
   /** Raises the maximum number of delivery attempts per record to at least `maxAttempts`. */
   allowAttempts(maxAttempts: number): void {
+    this.#wasPolled = true;
     this.#maxAttempts = Math.max(this.#maxAttempts, maxAttempts);
   }
 
@@ -643,7 +651,7 @@ export class GroupTracker {
   /** See `Group.renewAttempts`. */
   renewAttempts(delivery: Delivery): boolean {
     const held = this.#held.get(delivery.offset);
-    const isSet = (this.#limits.get(delivery.offset) ?? this.#rules.attempts) !== undefined;
+    const isSet = this.#hasSetLimit(delivery.offset);
     if (isSet || held?.state !== "claimed" || !isClaim(held, delivery)) return false;
     held.isRenewed = true;
     return this.#maxAttempts > 1;
@@ -801,7 +809,10 @@ export class GroupTracker {
     if (!isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
     const deliveries = usedBy(held, attempts ?? this.attemptsOf(offset));
-    if (deliveries >= this.limitOf(offset)) {
+    // A poll may have raised the previous leader's limit, so the next poll applies the limit.
+    const awaitsPoll = !this.#wasPolled && this.#isInherited(offset, deliveries) &&
+      !this.#hasSetLimit(offset);
+    if (deliveries >= this.limitOf(offset) && !awaitsPoll) {
       this.#become(offset, "nack", { state: "buried", attempts: deliveries, wasLost: false });
       return "spent";
     }
