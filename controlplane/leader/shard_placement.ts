@@ -16,13 +16,13 @@ import type {
   RecentTails,
   StepAction,
 } from "../placement/input.ts";
-import type { Node } from "../model/records.ts";
+import type { Node, ShardAssignment } from "../model/records.ts";
 import type { AssignmentWrite } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { supportedFeatures } from "../state/commands/node_commands.ts";
 import { isDrained, MACHINE_ADDED } from "../state/machine_marks.ts";
 import type { DroppedMove } from "../status/findings.ts";
-import type { Metadata } from "../state/metadata.ts";
+import { type Metadata, shardKey } from "../state/metadata.ts";
 import type { WriteOutcome } from "../state/commands/shard_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { Clocks, NodeLiveness } from "./node_liveness.ts";
@@ -95,6 +95,23 @@ export function changeCountOf(
   { streamFeed, cacheFeed, nodeFeed, placementNews }: Metadata,
 ): number {
   return streamFeed.nextSeq + cacheFeed.nextSeq + nodeFeed.nextSeq + placementNews;
+}
+
+/** Whether a step gives up a stuck move, or ends an operator's move that was not cancelled. */
+function dropsMove(
+  action: StepAction,
+  before: ShardAssignment | undefined,
+  after: ShardAssignment,
+): boolean {
+  if (["timed_out", "stalled", "halted"].includes(action)) {
+    return after.move_started_at_millis !== undefined;
+  }
+  if (before?.move_reason !== "operator" || action === "cancel" || action === "retake") {
+    return false;
+  }
+  const { successor, joining } = before;
+  if (successor !== undefined) return ![after.leader, after.successor].includes(successor);
+  return joining !== undefined && ![after.leader, ...after.replicas].includes(joining);
 }
 
 /** Runs shard placement on this instance while it is the leader. */
@@ -242,6 +259,9 @@ export class ShardPlacement {
     if (writes.length === 0) return [];
     const { store } = this.#options;
     const { token: fence } = store.state.placement;
+    const before = writes.map(({ assignment }) =>
+      store.state.assignments.get(shardKey(assignment))
+    );
     try {
       const outcomes = await store.write({
         op: "put_shard_assignments",
@@ -257,8 +277,7 @@ export class ShardPlacement {
         counters.written++;
         const action = actions[at]!;
         counters.steps[action] = (counters.steps[action] ?? 0) + 1;
-        const wasMove = outcome.move_started_at_millis !== undefined;
-        if (!wasMove || !["timed_out", "stalled", "halted"].includes(action)) return;
+        if (!dropsMove(action, before[at], outcome)) return;
         const dropped = { key: outcome, atMillis: this.#options.wallMs() };
         this.droppedMoves = [dropped, ...this.droppedMoves].slice(0, MAX_DROPPED_MOVES);
       });

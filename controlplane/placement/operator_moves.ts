@@ -145,11 +145,12 @@ export function requestReplacement(
     const why = `the shard would span fewer zones; choose a broker in the zone of ${replacing}`;
     throw new PlacementRefusal("fewer_zones", why);
   }
-  const start = fleet.onMachineOf(newcomer, [replacing])
+  const isLocal = fleet.onMachineOf(newcomer, [replacing]);
+  const start = isLocal
     ? beginMove(pass, shard, current, newcomer, "replace")
     : beginSetChange(pass, current, { newcomer, replacing, reason: "operator" });
   checkLimits(pass, start.assignment);
-  return requested(shard, start, newcomer);
+  return requested(shard, start, isLocal ? newcomer : current.pinned ?? newcomer);
 }
 
 /**

@@ -45,7 +45,10 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   return change?.assignment === undefined ? move ?? change : change;
 }
 
-/** Completes a decision. The shard stays `pinned` for as long as that broker has a replica. */
+/**
+ * Completes a decision. The shard stays `pinned` for as long as that broker has a replica. If an
+ * operator replaces that broker, the pin passes to the new follower.
+ */
 export function toStep(
   shard: Shard,
   decision: Decision,
@@ -55,9 +58,13 @@ export function toStep(
   const isAbandoned = action === "discard" || action === "keep";
   const last = shard.assignment?.[isAbandoned ? "generation" : "abandoned_generation"];
   const history = last === undefined ? {} : { abandoned_generation: last };
-  const isPinned = pinned !== null &&
-    (assignment?.leader === pinned || assignment?.replicas.includes(pinned));
-  const pin = isPinned ? { pinned } : {};
+  const heir = shard.assignment?.move_reason === "operator" ? shard.assignment.joining : undefined;
+  const holder = pinned === null
+    ? undefined
+    : [pinned, heir].find((id) =>
+      id !== undefined && (assignment?.leader === id || assignment?.replicas.includes(id))
+    );
+  const pin = holder === undefined ? {} : { pinned: holder };
   return {
     key: shard.key,
     action,

@@ -63,7 +63,7 @@ function moveFindings(dropped: readonly DroppedMove[], nowMillis: number): Obser
   if (names.length === 0) return [];
   return [{
     code: "move_dropped",
-    problem: `moves stopped making progress in the last hour, and were dropped: ${listed(names)}`,
+    problem: `moves stalled or lost a broker in the last hour, and were dropped: ${listed(names)}`,
     advice: "check the disks and links of their destinations, and repeat a move that you " +
       "requested; to see those that placement is trying again",
     command: "felix placement moves",

@@ -255,3 +255,11 @@ Deno.test("a machine has one vote on the cluster's time, however many workers it
   }
   assertEquals(health.majority(nodes.values(), 0), { baseMs: 0, brokers: 2 });
 });
+
+Deno.test("a drain that waits for paused placement advises to resume it", () => {
+  const { cluster, found, far } = healthy();
+  cluster.set("draining", [far]);
+  cluster.paused = true;
+  const drain = found().find(({ code }) => code === "broker_draining");
+  assertEquals(drain?.command, "felix placement resume");
+});

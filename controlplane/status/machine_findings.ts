@@ -49,7 +49,7 @@ export function* memberFindings(group: Group | null): Generator<Observation> {
 
 /** Findings about the brokers; `health` holds their last health reports, by id. */
 export function* brokerFindings(
-  { nodes, nowMillis, policy }: PlacementInput,
+  { nodes, nowMillis, policy, paused }: PlacementInput,
   health: ReadonlyMap<string, NodeHealth | undefined>,
 ): Generator<Observation> {
   // Report a silent broker before its registration expires, but tolerate one lost heartbeat.
@@ -65,7 +65,7 @@ export function* brokerFindings(
     const host = hostOf(spec.client_addr ?? spec.advertise_addr);
     const name = `${node_id} on ${host}`;
     const found = isUp(node)
-      ? ofRunning(node, name, health.get(node_id) ?? {}, nowMillis)
+      ? ofRunning(node, name, health.get(node_id) ?? {}, nowMillis, paused)
       : [ofStopped(node, name, runningMachines.has(machineOf(node_id)))];
     for (const finding of found) {
       const key = `${machineOf(node_id)} ${finding.code}`;
@@ -116,8 +116,16 @@ function* ofRunning(
   name: string,
   health: NodeHealth,
   nowMillis: number,
+  isPaused: boolean,
 ): Generator<Observation> {
-  if (status.lifecycle === "draining" && machineOf(node_id) !== node_id) {
+  if (status.lifecycle === "draining" && isPaused) {
+    yield {
+      code: "broker_draining",
+      problem: `${name} is draining, but placement is paused`,
+      advice: "to let its shards move",
+      command: "felix placement resume",
+    };
+  } else if (status.lifecycle === "draining" && machineOf(node_id) !== node_id) {
     yield {
       code: "broker_draining",
       problem: `${name} is draining`,

@@ -12,7 +12,7 @@ import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
 const MAX_REMEDIES = 10;
 const LACKING = "felix placement replication --lacking";
 const DURING_MOVES = {
-  advice: "shards are moving, and each move causes this briefly; to suspend rebalancing",
+  advice: "shards are moving, and each move causes this briefly; to suspend moves and repairs",
   command: "felix placement pause",
 };
 

@@ -68,7 +68,7 @@ export function mayCopyToLead(
   if (pinned !== undefined) return false;
   if (fleet.onMachineOf(to, [leader, ...replicas])) return true;
   if (!fleet.loads.hasRoom(shard, to)) return false;
-  if (!fleet.balancesReplicas || replicas.length === 0) return true;
+  if (replicas.length === 0) return true;
   const bytes = bytesOf(shard);
   return bytes === MIN_SHARD_BYTES || bytes <= LIGHT_SHARE * fleet.shareBytes(fleet.loads.of(to));
 }

@@ -104,3 +104,28 @@ Deno.test("balance: an operator's replacement must keep the shard's machines and
   assertEquals(refusal(other, one), "already_replica");
   assertEquals(refusal("d", one), "fewer_zones");
 });
+
+Deno.test("balance: while it is off, no large shard is copied to even out leaders", () => {
+  const steps = plan({ ...grown().input(), balancesReplicas: false });
+  assertEquals(steps.filter(({ action }) => action === "stage"), []);
+});
+
+Deno.test("balance: a pin outlasts a cancelled move, and follows a finished move", () => {
+  const cluster = grown(1);
+  const replace = (from: string, to: string) =>
+    cluster.apply([requestReplacement(cluster.input(), cluster.at("s0"), to, from)]);
+  const settledPin = () => {
+    cluster.reportAll();
+    cluster.settle();
+    return cluster.at("s0").pinned;
+  };
+  replace(cluster.at("s0").replicas[0]!, "d");
+  assertEquals(settledPin(), "d");
+  for (const follower of cluster.at("s0").replicas) {
+    replace(follower, "e");
+    cluster.apply([cancelMove(cluster.input(), cluster.at("s0"))]);
+    assertEquals(settledPin(), "d");
+  }
+  replace("d", "e");
+  assertEquals(settledPin(), "e");
+});

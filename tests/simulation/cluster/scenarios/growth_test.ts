@@ -61,6 +61,12 @@ async function dropStalledCopy(cluster: SimulatedCluster): Promise<void> {
   await poll(async () => await countFindings(cluster, "move_dropped") === 1, WAIT);
 }
 
+async function loseLeaderOfCopy(cluster: SimulatedCluster): Promise<void> {
+  await beginSlowCopy(cluster);
+  (await cluster.leaderOf("large")).kill();
+  await poll(async () => await countFindings(cluster, "move_dropped") === 1, WAIT);
+}
+
 async function replaceFollower(cluster: SimulatedCluster): Promise<void> {
   await create(cluster, "stream", "pinned");
   const { leader, replicas: [replacing, staying], ...key } = await cluster.assignment("pinned");
@@ -92,6 +98,7 @@ export const SCENARIOS: Scenarios = {
   "growth: three full machines take writes again once two are added": { run: relieveFullDisks },
   "growth: a copy that makes progress finishes": { settings: SLOW, run: finishSlowCopy },
   "growth: a copy that stalls is dropped and reported": { settings: SLOW, run: dropStalledCopy },
+  "growth: a move that a failover ends is reported": { settings: SLOW, run: loseLeaderOfCopy },
   "growth: an operator replaces a named follower": { run: replaceFollower },
   "growth: a shard with one replica has a size and a write rate": {
     profile: { replicas: 1, consistency: "Leader" },
