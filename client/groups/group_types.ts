@@ -101,7 +101,7 @@ export interface GroupDescription {
   readonly shards: readonly GroupShard[];
   /** Set if the group is ordered. */
   readonly ordered?: true;
-  /** The group's subject filters, if it has any. */
+  /** The group's subject filters; absent in an unfiltered group. */
   readonly subjects?: readonly string[];
 }
 

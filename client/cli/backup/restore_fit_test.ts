@@ -51,7 +51,7 @@ Deno.test("a topic that is restored alone says that its groups' offsets are not"
   assertEquals((await plan(ORDERS, "orders-old", [GROUPS])).notes, []);
 });
 
-Deno.test("a restore asks before it adds a tenant to which nobody could log in", async () => {
+Deno.test("a restore asks before it adds a tenant that has no credentials", async () => {
   const tenant: Entry = { type: "tenant", tenant_id: "t1" };
   const questionOf = async (entries: Entry[], present: Entry[]) => {
     const metadata = { entries: present, streams: [], caches: [] };

@@ -138,7 +138,7 @@ function lockedOutQuestion({ metadata }: Manifest, lacking: readonly Entry[]): s
   );
   if (tenant === undefined || hasLogins) return null;
   return `Neither the cluster nor the backup has a credential for the tenant ${tenant}, so ` +
-    `nobody could use its data. Create the cluster with felix cluster init --tenant ${tenant}, ` +
+    `no client could use it. Create the cluster with felix cluster init --tenant ${tenant}, ` +
     `or restore each ${tenant}/NAMESPACE/NAME into your own tenant with ` +
     "--as TENANT/NAMESPACE/NAME. Restore it as it is?";
 }

@@ -458,7 +458,7 @@ function keyOf({ shard, offset }: Claim): string | number {
 }
 
 /**
- * Whether a seek has made an ordered group deliver a record anew. It must then run again, after its
+ * Whether a seek has made an ordered group redeliver a record. It must then run again, after its
  * predecessors.
  */
 function isReplay(before: HeldClaim, claim: HeldClaim): boolean {

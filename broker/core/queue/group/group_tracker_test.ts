@@ -29,7 +29,7 @@ Deno.test("only a lack of memory keeps a group with many delayed records from ne
   assertEquals([tracker.hasWork(tail), claim(1).offsets], [true, [MANY]]);
   tracker.release({ offset: MANY, attempts: 1 }, 0, 0);
   hasRoom = false;
-  assertEquals(claim(1).offsets, [MANY], "what was handed out before goes on");
+  assertEquals(claim(1).offsets, [MANY], "delivery continues");
   assertEquals(claim(2, 2 * DELAY_MS).offsets, [0, 1]);
 });
 
