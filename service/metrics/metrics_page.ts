@@ -1,7 +1,7 @@
 // Renders Prometheus text (format 0.0.4). In a server with several workers, their
 // values are aggregated with those of the process.
 
-import type { Metric } from "@prometheus-io/client";
+import type { Metric, Registry } from "@prometheus-io/client";
 import type { Family, FamilySnapshot } from "./family.ts";
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -25,8 +25,9 @@ export class MetricsPage {
     // The cast is safe: aggregation reads only names, values and aggregators.
     const all = [this.read(), ...others] as unknown as Metric[][];
     // Imported lazily: loading it at startup would add about 5% to the start time.
-    const { Registry } = await import("@prometheus-io/client");
-    return await Registry.aggregate(all).metrics();
+    // The package's entry point would open a `BroadcastChannel` that cannot be closed.
+    const registry = await import("@prometheus-io/client/lib/registry.js");
+    return await (registry.default as unknown as typeof Registry).aggregate(all).metrics();
   }
 }
 
