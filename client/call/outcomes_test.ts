@@ -2,6 +2,7 @@
 // effect and from whether a broker may have applied the request (spec/client.md §4.1).
 
 import type { FelixClaim } from "../groups/claim.ts";
+import type { FelixGroup } from "../groups/group_handle.ts";
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import type { FelixClient } from "../client_types.ts";
 import { ConnectionError, OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
@@ -88,7 +89,7 @@ const ROWS: Record<Effect, Record<string, Run>> = {
     "group.ackAll": ({ group, claim }, o) => group.ackAll([claim], o),
     "group.discard": ({ group }, o) => group.discard(RECORD, o),
     "group.redrive": ({ group }, o) => group.redrive(RECORD, o),
-    "group.update": ({ group }, o) => group.update({ ordered: true }, o),
+    "group.update": ({ group }, o) => (group as FelixGroup).update({ ordered: true }, o),
     "group.seek if new": ({ group }, o) => group.seek("earliest", { ...o, ifNew: true }),
     "queue.add": ({ queue }, o, value) => queue.add(value, o),
     "queue.addMany": ({ queue }, o) => queue.addMany([{ data: 1 }, { data: 2 }], o),
