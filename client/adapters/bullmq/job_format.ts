@@ -235,7 +235,7 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
     name,
     opts,
     scheduler,
-    timestamp = Number(entry.tick_ms ?? entry.added_ms ?? Date.now()),
+    timestamp = Number((entry.has_tick_id ? entry.tick_ms : entry.added_ms) ?? Date.now()),
   } = header;
   const { data, progress = 0, starts = 0, stalls = 0, resetMs = 0 } = notesOf(entry.progress);
   const failures = errors.filter(({ lapsed }) => !lapsed).map(failureOf);
@@ -251,11 +251,12 @@ export function jsonOf(entry: Entry, header: Header = headerOf(entry.block)): Jo
   const hasFailed = attempts > Number(isRunning || isDone) || (state === "cancelled" && !isDone);
   const stacks = failures.map(({ stack }) => stack).filter((stack) => stack !== "");
   const id = idOf(entry, header);
+  const prevMillis = Number(entry.tick_ms ?? timestamp);
   return {
     id,
     name,
     data: typeof data === "string" ? data : storedData(entry, header),
-    opts: scheduler === undefined ? opts : { ...opts, jobId: id, prevMillis: timestamp, delay: 0 },
+    opts: scheduler === undefined ? opts : { ...opts, jobId: id, prevMillis, delay: 0 },
     timestamp,
     delay: state === "delayed" || state === "retrying" ? delayOf(entry, header, last) : 0,
     priority: opts.priority ?? 0,

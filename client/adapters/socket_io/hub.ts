@@ -97,7 +97,7 @@ export class Hub {
   /** Whether a server has nothing to answer: neither sockets, nor listeners for other servers. */
   #isEmitter(root: Adapter): boolean {
     if (root.nsp.server.engine !== undefined) return false;
-    const events = this.#adaptersOf(root).flatMap(({ nsp }) => nsp.eventNames());
+    const events = this.#adaptersOf(root).flatMap(({ nsp }) => nsp.eventNames?.() ?? []);
     return events.every((event) => OWN_EVENTS.includes(event));
   }
 

@@ -13,7 +13,7 @@ export interface Session {
 export interface Namespace {
   readonly name: string;
   readonly sockets: ReadonlyMap<string, Socket>;
-  eventNames(): (string | symbol)[];
+  eventNames?(): (string | symbol)[];
   readonly server: {
     /** Absent until the server is attached to a port. */
     readonly engine?: object;
